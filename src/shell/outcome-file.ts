@@ -13,20 +13,20 @@ import { parseFence } from "./fence.ts";
 import { textOf } from "./text.ts";
 
 /**
- * What a run leaves on the node and prints, one line a fact; written by runner.ts:
+ * The outcome of a run on a node, parsed from the lines that the runner stores and prints:
  *
  *     run EPOCH RUN_ID
  *     saved edit|unknown RESULT PATH      RESULT numbers the copy, or says why there is none
  *     start INDEX
  *     end INDEX done
  *     end INDEX failed STATUS CODE        CODE is - when the step named none
- *     log WORDS                           the failing tool's last words, a line each
+ *     log WORDS                           one line of the failed step's output
  *     end INDEX skipped blocked|fenced
  *     fenced EPOCH RUN_ID                 a newer run took over the node
- *     undo RESULT WHY                     what became of the way back, where it was gone
+ *     undo RESULT WHY                     the result of the rollback, if one ran
  *     ended
  *
- * A line counts once its newline is there, so that a torn last line is harmless.
+ * A line without a final newline is ignored, so a partial write is harmless.
  */
 export interface RunOutcome {
   readonly run: NodeFence | null;

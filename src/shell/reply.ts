@@ -3,36 +3,39 @@ import type { OutcomeCode } from "../model/node/node-outcome.ts";
 import { type Frame, GREETING } from "./framing.ts";
 import { textOf } from "./text.ts";
 
-/** All that came of sending one script to a node. */
+/** The result of sending one script to a node. */
 export interface Reply {
   /**
-   * `complete`: the end mark was read · `exited`: the channel was closed in order without one · `lost`: the link went
-   * away · `silent`: nothing came for too long, and the link was given up · `late`: it was still answering when its time was
-   * over · `overflow`: more came than was asked for.
+   * How the reply ended: with its end mark (`complete`), with the channel closing before it (`exited`), with a dropped
+   * connection (`lost`), with no output for too long (`silent`), at the deadline (`late`), or with too much output
+   * (`overflow`).
    */
   readonly end: "complete" | "exited" | "lost" | "silent" | "late" | "overflow";
   readonly frame: Frame;
-  /** How the remote process ended; null when nobody said so. A null code is never 0. */
+  /** How the remote process ended, or null if that is unknown. A null `code` never means success. */
   readonly exit: { readonly code: number | null; readonly signal: string | null } | null;
-  /** Latin-1, the beginning and the end of it when it was long. */
+  /** The script's stderr as Latin-1. Long output is cut to its beginning and end. */
   readonly stderr: string;
 }
 
 export interface ReplyFailure {
   readonly outcome: OutcomeCode;
-  /** One line: what happened and what to do next. */
+  /** A one-line message that says what happened and what to do next. */
   readonly message: string;
   readonly isLate?: boolean;
 }
 
-/** What is sent as the command: as little as possible, because it is the account's login shell that reads it. */
+/**
+ * Returns the SSH command that starts the script's shell. It is minimal, because the account's login shell interprets
+ * it.
+ */
 export function loginCommand(become: NodeTarget["become"]): string {
   return `echo ${GREETING}; exec ${become === "sudo" ? "sudo -n -- " : ""}/bin/sh -s`;
 }
 
 /**
- * Why a reply is no answer; undefined when it is one. Told from its shape (DESIGN §7): which marks came, how the process
- * ended, never from what a program said in English. `changing`: the script was to change the node.
+ * Returns why a reply is incomplete, or undefined if it is complete. This relies on the marks and the exit status,
+ * never on error text. `changing` is true if the script changes the node.
  */
 export function replyFailure(reply: Reply, become: NodeTarget["become"], changing: boolean): ReplyFailure | undefined {
   if (reply.frame.status !== null) return undefined;
@@ -63,7 +66,7 @@ export function replyFailure(reply: Reply, become: NodeTarget["become"], changin
   }
 }
 
-/** Nothing of the script ran, so that nothing was done. */
+/** Explains a reply whose script never started, and so changed nothing. */
 function notBegun(reply: Reply, become: NodeTarget["become"]): ReplyFailure {
   const code = reply.exit?.code ?? null;
   if (!reply.frame.greeted) {
@@ -79,7 +82,7 @@ function notBegun(reply: Reply, become: NodeTarget["become"]): ReplyFailure {
   return { outcome: "unsupported-node", message: `${program} ${trouble} (${ending(reply)}${lastWords(reply)})` };
 }
 
-/** These messages only choose the advice. The outcome never depends on them. */
+/** Returns advice for well-known error messages. They affect only the advice, never the outcome code. */
 function knownAdvice({ stderr }: Reply): string | undefined {
   if (/must have a tty/.test(stderr)) return "add Defaults:USER !requiretty to sudoers";
   if (/password (has|is) expired|password change required/i.test(stderr))
@@ -93,7 +96,7 @@ function ending(reply: Reply): string {
   return code === null ? `ended by ${signal ?? "an unnamed signal"}` : `exit status ${code}`;
 }
 
-/** The last thing it said on stderr, fit for one line: `: words`, or nothing. */
+/** Returns the last line of stderr as a message suffix, `: text`, or an empty string. */
 export function lastWords(reply: Reply): string {
   const lines = textOf(reply.stderr).split(/[\r\n]+/);
   const last = lines.map((line) => line.replace(/\p{Cc}/gu, "").trim()).findLast((line) => line !== "");

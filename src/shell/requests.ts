@@ -11,24 +11,24 @@ import { type ScriptSetting, wholeScript } from "./script.ts";
 import { parseRunning, withRestartedServices } from "./services/health-wait.ts";
 import { renderConfirm } from "./undo/guard-script.ts";
 
-/** The script that asks (DESIGN §3.2: all observers of a node travel in one round trip). Read-only. */
+/** Returns the read-only script that runs all queries of a node in one round trip. */
 export function observeScript(queries: NodeQueries, setting: ScriptSetting): string {
   return wholeScript(observation(queries), setting);
 }
 
-/** The script that claims the node, runs the steps and asks again (DESIGN §3.2: one more round trip). */
+/** Returns the script that claims a node, runs the steps and repeats the queries, in one round trip. */
 export function changeScript(request: ChangeRequest, setting: ScriptSetting): string {
   const functions = operationFunctions(request.steps.flatMap((step) => step.operations));
   const change = renderChange(request, observation(request.queries));
   return wholeScript(`${functions}\n${change}`, setting);
 }
 
-/** The script that keeps what a visit did (DESIGN §1). */
+/** Returns the script that confirms a visit's changes, so that the node does not roll them back. */
 export function confirmScript(visit: ConfirmedVisit, setting: ScriptSetting): string {
   return wholeScript(renderConfirm(visit), setting);
 }
 
-/** The facts in a complete answer to either. */
+/** Parses the node's facts from the complete output of an observe or change script. */
 export function factsFrom(sections: ReadonlyMap<string, string>, queries: NodeQueries): NodeFacts {
   const answered = parseQueries(sections, queries);
   const running = parseRunning(sections);
@@ -40,15 +40,15 @@ function observation(queries: NodeQueries): string {
   return `${renderIdentity()}\n${renderQueries(queries)}`;
 }
 
-/** Noise of a login shell, what earlier runs left, and all packages that provide something. */
+/** The output allowance in bytes for login messages, stored state and the list of providing packages. */
 const ALWAYS = 2 * 1024 * 1024;
-/** What is said of one name beside the name itself; of a failed unit also what it logged. */
+/** The output allowance in bytes for each queried name. `OF_UNIT` adds room for the log of a failed unit. */
 const OF_ONE = 1024;
 const OF_UNIT = 32 * 1024;
-/** A name is printed up to four times, and each of its bytes may be escaped as four. */
+/** The output allowance for each character of a name, which may be printed four times and escaped to several bytes. */
 const OF_NAME = 4 * 4 * 4;
 
-/** Bytes of the longest honest answer to these questions, after so many steps. */
+/** Returns the largest legitimate output in bytes for these queries and this number of steps. */
 export function longestAnswer({ packages, paths, units, texts, checks, probes = [] }: NodeQueries, steps = 0): number {
   const names = [...packages, ...paths.map(({ path }) => path), ...units.map(({ name }) => name), ...texts];
   return (

@@ -1,11 +1,11 @@
-# A run that was killed could not empty its log, and a step may have printed a secret there.
+# Empties the previous run's log. A killed run could not do so itself, and a step may have printed a secret there.
 rc_forget() {
   rc_old=''
   { read -r rc_old <"$rc_state/last"; } 2>/dev/null || return 0
   [ ! -s "$rc_state/runs/$rc_old/log" ] || printf '' >"$rc_state/runs/$rc_old/log"
 }
 
-# MOST KEPT: keeps the newest run directories. It starts no process while there are few.
+# MOST KEPT: once there are more than MOST run directories, removes all but the newest KEPT.
 rc_prune() {
   rc_most_runs=$1 rc_kept_runs=$2
   set -- "$rc_state"/runs/*

@@ -11,20 +11,20 @@ import { quote } from "./text.ts";
 import { renderSteps } from "./together.ts";
 import { undoFunctions } from "./undo/prepare-undo.ts";
 
-/** Progress lines of one run; so few that they fit into a socket's buffer and never block the runner. */
+/** The most progress lines in one run, few enough to fit in a socket buffer so that they never block the runner. */
 const PROGRESS_LINES = 250;
 
-/** How many run folders are let grow, and how many are left then. */
+/** The number of run directories above which old runs are pruned, down to `RUNS_KEPT`. */
 const MAX_RUNS = 12;
 const RUNS_KEPT = 4;
 
 /**
- * `rc_perform`: runs the steps in order and prints what became of them, as outcome-file.ts describes, to stdout and to the
- * run's outcome file. It lives through the death of the connection and of the session: SIGHUP and SIGPIPE are caught and
- * do nothing (not ignored, which children would inherit), and what it prints it may fail to print. It holds the node's
- * lock (descriptor 9) and the channel (3); no step inherits either, so that a daemon that a step starts holds up nobody.
- * The log is root's alone: a step that runs as another account could open its own output again, and read what later steps print.
- * Neighbouring steps on files are tried together first. Around the steps it writes the record of what is rollcall's on the node (owned-record.ts).
+ * Defines `rc_perform`, which runs the steps in order, writes their results to stdout and the outcome file, and updates
+ * the list of owned resources.
+ *
+ * It survives a lost connection by trapping SIGHUP and SIGPIPE; ignoring them would be inherited by children. Steps
+ * inherit neither the node's lock (descriptor 9) nor the channel (3), so a daemon that they start cannot hold either.
+ * Only root can read the log, since a step that runs as another account could otherwise read later steps' output.
  */
 export function renderRunner(request: ChangeRequest): string {
   const roles = [...new Set(request.steps.flatMap((step) => [step.role, ...step.needs]))];
@@ -64,7 +64,7 @@ printf '' >"$rc_state/at-work"
 }`;
 }
 
-/** No step begins unless manual edits and the rollback were saved, so the first step of each role fails. */
+/** Returns shell that fails the first step of each role, for when manual edits or the rollback could not be saved. */
 function noRollback(steps: readonly Step[]): string {
   const first = new Map([...steps.entries()].reverse().map(([index, { role }]) => [role, index]));
   const failed = [...first.values()]
@@ -77,12 +77,12 @@ function noRollback(steps: readonly Step[]): string {
   return failed.map((line) => `rc_record ${line}`).join("\n");
 }
 
-/** Only each so many-th step is told of while the steps run. */
+/** Returns the number of steps between two progress marks. */
 export function stepsPerProgress(request: ChangeRequest): number {
   return Math.ceil(request.steps.length / PROGRESS_LINES);
 }
 
-/** Seconds that one step may take at most before its orphan looks at the fence again. */
+/** Returns the longest time in seconds that one step can take, after which an orphaned run checks the fence again. */
 export function longestStepSeconds({ steps, stepTimeoutMs }: Pick<ChangeRequest, "steps" | "stepTimeoutMs">): number {
   const longestMs = Math.max(stepTimeoutMs, ...steps.map(({ timeoutMs }) => timeoutMs ?? 0));
   return 2 * (Math.ceil(longestMs / 1000) + KILL_AFTER_SECONDS) + 20;
@@ -91,8 +91,8 @@ export function longestStepSeconds({ steps, stepTimeoutMs }: Pick<ChangeRequest,
 const RECORD = `rc_record() { printf '%s\\n' "$1" >>"$rc_outcome"; printf '%s\\n' "$1"; }`;
 
 /**
- * `rc_words`: a failing tool's last words, recorded for the next connection too; where they may hold a secret they are only
- * printed, for the controller to mask. It stands in a pipe and so has a shell of its own, which has to catch SIGPIPE itself.
+ * Defines `rc_words`, which prints a failed step's output and stores it for the next connection. Confidential output is
+ * only printed, so that the controller can mask it. It runs in a pipeline, so it traps SIGPIPE itself.
  */
 function words(confidential: boolean): string {
   const say = confidential ? "printf 'log %s\\n' \"$rc_line\"" : 'rc_record "log $rc_line"';
@@ -100,8 +100,8 @@ function words(confidential: boolean): string {
 }
 
 /**
- * `rc_step INDEX ROLE PROGRESS NEED…`; PROGRESS: `yes` prints that it begins. The body runs in a shell of its own that
- * answers `STATUS CODE DETAIL`; when the body ends that shell, there is no answer and its exit status counts.
+ * Defines `rc_step INDEX ROLE PROGRESS NEED…`, which runs one step in a subshell and records its result. If PROGRESS is
+ * `yes`, it prints a progress mark first.
  */
 const STEP = `rc_no_health_data=${NO_HEALTH_DATA}
 rc_words_kept=${WORDS_KEPT}
@@ -115,12 +115,15 @@ function stepFunctions(step: Step, index: number): string {
     return `rc_effect_${index}_${part}() {\n${isLater ? `rc_my_has_file ${quote(enabled)} || ` : ""}${body}\n}\n`;
   });
   const calls = step.operations.map((_operation, part) => `rc_effect_${index}_${part}`);
-  // Each step has a shell of its own, so that the next one has the usual time again.
+  // Each step runs in its own subshell, so this timeout does not affect the next step.
   const timeout = step.timeoutMs === undefined ? "" : `rc_timeout=${Math.ceil(step.timeoutMs / 1000)}; `;
   return `${bodies.join("")}rc_step_${index}() { ${timeout}${calls.length === 0 ? "true" : calls.join(" && ")}; }`;
 }
 
-/** Enabling reloads the manager by itself: one before it is for a unit whose own name only the manager can tell. */
+/**
+ * Returns the system unit that an operation enables, or null. Enabling reloads systemd, so a daemon-reload before it is
+ * needed only to resolve an alias.
+ */
 function unitEnabledBy(operation: NodeOperation | undefined): string | null {
   return operation?.do === "enable-unit" && operation.unit.user === null ? operation.unit.name : null;
 }

@@ -2,27 +2,26 @@ import { STATE_DIRECTORY } from "../model/node/state-directory.ts";
 import { openFrame } from "./framing.ts";
 import portableTools from "./portable-tools.sh";
 
-/** What every script needs to know beside what it asks or does. */
+/** The settings that every node script needs, regardless of its content. */
 export interface ScriptSetting {
-  /** 32 hex digits from a secure source, fresh for each request. */
+  /** The frame boundary: 32 hexadecimal digits from a secure random source, new for each request. */
   readonly boundary: string;
-  /** Where the node keeps rollcall's state; another folder in tests. */
+  /** The node's state directory. Tests override the default. */
   readonly stateDirectory?: string;
 }
 
-/** Bytes from which on it pays to hand bash the script in one piece. */
+/** The script size in bytes from which bash is told to read the script in one piece. */
 const BASH_SLOW = 65_536;
 
 /**
- * bash reads a script on stdin byte by byte, seconds for a file of 5 MB; this line lets it read the rest at once. Other
- * shells read ahead and must not do this.
+ * A first line that makes bash read the rest of the script at once, because it reads stdin byte by byte, which takes
+ * seconds for 5 MB. Other shells read ahead and must skip it.
  */
 const BASH_READS_AT_ONCE = `{ [ -z "\${BASH_VERSION-}" ] || eval "$(cat)"; }\n`;
 
 /**
- * A whole script for `/bin/sh -s` (DESIGN §7). It is one command, in braces: no shell runs any of it before it has read
- * the last byte, so that of a stream that was cut anywhere nothing runs. Its first deed is to close stdin, for itself and
- * so for every child; without that a child that reads stdin would eat what is left of the script.
+ * Wraps a body into a complete script for `/bin/sh -s`. The script is one brace group, so nothing runs if the stream is
+ * truncated. It first closes stdin, so that no child can consume the rest of the script.
  */
 export function wholeScript(body: string, setting: ScriptSetting): string {
   const script = `{ main() {

@@ -1,6 +1,6 @@
 /**
- * One word of POSIX shell that stands for exactly `text`, whatever it holds: quotes, `$`, newlines, a leading dash (which
- * still needs a `--` before it). NUL cannot travel in an argument and is refused.
+ * Quotes any text as one POSIX shell word. A leading dash still needs a preceding `--`. Throws for NUL, which no
+ * argument can contain.
  */
 export function quote(text: string): string {
   if (text.includes("\0")) throw new Error("a shell word cannot hold a NUL character");
@@ -8,7 +8,7 @@ export function quote(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** Several shell words, each quoted. */
+/** Quotes each text as a shell word, and joins the words with spaces. */
 export function quoteWords(...all: readonly string[]): string {
   return all.map(quote).join(" ");
 }
@@ -16,11 +16,12 @@ export function quoteWords(...all: readonly string[]): string {
 const CHUNK = 3 * 16_384;
 const LINE = 1024;
 
-/** Base64 in lines, for `base64 -d` on a node. Linear in time and memory, also for many megabytes. */
+/** Encodes bytes as lines of base64 for `base64 -d` on a node, in linear time and memory. */
 export function base64(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += CHUNK) {
-    // Piece by piece, since a function takes a limited number of arguments; whole triples, so that pieces join.
+    // Chunks keep the argument count within limits. Their size is a multiple of three, so the encoded pieces can be
+    // concatenated.
     const text = btoa(String.fromCharCode(...bytes.subarray(at, at + CHUNK)));
     for (let from = 0; from < text.length; from += LINE) lines.push(text.slice(from, from + LINE));
   }
@@ -28,8 +29,8 @@ export function base64(bytes: Uint8Array): string {
 }
 
 /**
- * A node's answer is decoded as Latin-1, one character a byte, so that nothing in it is lost or refused; what is text for
- * people or a name is turned into real text here, only where it is needed.
+ * Converts a Latin-1 string back to bytes. Node output is decoded as Latin-1, one character per byte, so that no byte
+ * is lost.
  */
 export function latin1Bytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
@@ -37,17 +38,20 @@ export function latin1Bytes(text: string): Uint8Array {
   return bytes;
 }
 
-/** The text whose UTF-8 these bytes are; bytes that are none become U+FFFD. */
+/** Decodes a Latin-1 string of node output as UTF-8. Invalid bytes become U+FFFD. */
 export function textOf(latin1: string): string {
   return new TextDecoder("utf-8", { ignoreBOM: true }).decode(latin1Bytes(latin1));
 }
 
-/** A text as a node would print it, in the form in which its answer is read: what a name that was asked is found by. */
+/** Encodes text as UTF-8 in a Latin-1 string, so that it can be compared with raw node output. */
 export function latin1Of(text: string): string {
   return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
 }
 
-/** For `sleep`: POSIX knows whole seconds only, Debian's all. */
+/**
+ * Formats milliseconds as fractional seconds for `sleep`. POSIX requires only whole seconds, but Debian's accepts
+ * fractions.
+ */
 export function seconds(ms: number): string {
   return (ms / 1000).toFixed(2);
 }

@@ -8,14 +8,14 @@ import { pendingFile, pendingLine } from "./pending-record.ts";
 import { quote } from "./text.ts";
 
 type Placed = Extract<NodeOperation, { do: "write-file" | "make-directory" | "note-pending" }>;
-/** All names of a batch must fit into the arguments of one program. */
+/** The most steps in a batch, because all their names must fit into one program's arguments. */
 const MAX_STEPS = 200;
 
 type Directory = Extract<NodeOperation, { do: "make-directory" }>;
 
 /**
- * The steps of a run in order, neighbours together where they can be (functions/together.ts). `single` runs one step by itself, as each of a
- * batch does that did not go well; of each `every`-th one is told.
+ * Renders a run's steps in order, batching adjacent steps where possible. `single` renders one step alone, which is
+ * also the fallback for a failed batch. Progress is reported once per `every` steps.
  */
 export function renderSteps(
   steps: readonly Step[],
@@ -37,7 +37,7 @@ export function renderSteps(
   };
 }
 
-/** What is done together: files put in place, services enabled, services restarted. */
+/** The kinds of step that can be batched: placing files, enabling services and restarting services. */
 type Kind = "placed" | "enabled" | "restarted";
 
 const BODIES: { readonly [kind in Kind]: (operations: readonly NodeOperation[]) => string } = {
@@ -47,14 +47,14 @@ const BODIES: { readonly [kind in Kind]: (operations: readonly NodeOperation[]) 
 };
 
 interface Batch {
-  /** null: by itself. */
+  /** The kind of batch, or null for a step that runs alone. */
   readonly kind: Kind | null;
   readonly indexes: number[];
-  /** What it has a name for, or goes through. */
+  /** The paths that the batch writes, and their ancestor directories. */
   readonly taken: Set<string>;
 }
 
-/** Neighbours that can be done together are in one batch. */
+/** Groups adjacent steps of the same kind into batches. */
 function inBatches(steps: readonly Step[]): readonly Batch[] {
   const shared = steps.flatMap(({ operations }) => operations.filter(isShared));
   const batches: Batch[] = [];
@@ -93,14 +93,17 @@ function kindOf({ operations, independent }: Step, shared: readonly Directory[])
   return isAllOf("enable-unit", "start-unit", "restart-unit", "clear-pending") ? "restarted" : null;
 }
 
-/** One job for all. Where one of them fails, each is told to start by itself then, which does nothing to those that run. */
+/**
+ * Renders a batch of systemd operations with one call per command. If it fails, the fallback only starts each unit, so
+ * units that already restarted are left alone.
+ */
 function onUnits(operations: readonly NodeOperation[]): string {
   const on = (...verbs: readonly NodeOperation["do"][]) =>
     operations.flatMap((operation) => (verbs.includes(operation.do) && "unit" in operation ? operation.unit : []));
   const names = (...verbs: readonly NodeOperation["do"][]) => on(...verbs).map(({ name }) => quote(name));
   const [enabled, started, restarted] = [names("enable-unit"), names("start-unit"), names("restart-unit")];
   const woken = [...started, ...restarted];
-  // Enabling reloads the manager by itself.
+  // `systemctl enable` reloads the manager itself.
   const isStale = enabled.length === 0 && operations.some((operation) => operation.do === "reload-daemon");
   const records = on("clear-pending").map((unit) => `"$rc_state"/${quote(pendingFile(unit))}`);
   return [
@@ -116,7 +119,10 @@ function onUnits(operations: readonly NodeOperation[]): string {
   ].join(" &&\n");
 }
 
-/** The same for files and folders outside a run, as one command. */
+/**
+ * Returns one shell command that writes files and directories outside a run. `portable` is the fallback for nodes
+ * without GNU tools.
+ */
 export function placeFiles(
   operations: readonly (Directory | Extract<NodeOperation, { do: "write-file" }>)[],
   portable: string,
@@ -147,8 +153,8 @@ ${singles.join(" &&\n")}
 }
 
 /**
- * The body of one batch: all is written into private folders and flushed once, and then gets its name; records of what is due come before
- * the files that make it due.
+ * Renders a batch of file operations: everything is written to private directories, flushed once and then renamed.
+ * Pending restarts are put in place before the files that cause them.
  */
 function renderBatch(operations: readonly Placed[]): string {
   const directories = operations.filter((operation) => operation.do === "make-directory");
@@ -162,7 +168,7 @@ function renderBatch(operations: readonly Placed[]): string {
   const into = [...new Set([...records, ...files].map(({ directory }) => directory))];
   const owned = [...directories.map((directory) => ({ ...directory, staged: quote(directory.path) })), ...files];
   return [
-    // After an earlier step of this run the way of a single one decides.
+    // If an earlier step has created a create-only file, the batch fails and the steps run one by one.
     ...files.flatMap(({ path, onlyNew }) => (onlyNew === true ? `[ ! -e ${path} ] && [ ! -L ${path} ]` : [])),
     ...call(
       "rc_all_free",
@@ -199,7 +205,7 @@ function renderBatch(operations: readonly Placed[]): string {
 
 const RECORDS = '"$rc_state"/pending';
 
-/** Of several records of one unit the last one says it all. */
+/** Returns the pending restart records to write. The last record for each unit wins. */
 function recordsOf(operations: readonly Placed[]) {
   const notes = operations.filter((operation) => operation.do === "note-pending");
   const lines = new Map(
@@ -208,12 +214,12 @@ function recordsOf(operations: readonly Placed[]) {
   return [...lines].map(([file, line]) => ({ line, ...placeOf(file, RECORDS) }));
 }
 
-/** Its folder, and where it is until it is complete, as words of shell. */
+/** Returns a file's directory and its staging path, as shell words. */
 function placeOf(path: string, directory = quote(directoryOf(path))) {
   return { directory, staged: `${directory}/"$rc_new"/${quote(path.slice(path.lastIndexOf("/") + 1))}` };
 }
 
-/** One command for all that have the same beginning. */
+/** Groups items by the command that `begin` returns, and renders one call for each group. */
 function grouped<Item extends { readonly staged: string }>(
   items: readonly Item[],
   begin: (item: Item) => string,
@@ -231,7 +237,10 @@ function call(command: string, words: readonly string[]): string[] {
   return words.length === 0 ? [] : [`${command} ${words.join(" ")}`];
 }
 
-/** With a name that is a word of shell as it is, and not in a folder that this run gives to somebody. */
+/**
+ * Returns whether an operation can be batched: its path must need no quoting, and must not be in a directory that this
+ * run opens to other users.
+ */
 function isPlaced(operation: NodeOperation, shared: readonly Directory[]): boolean {
   if (operation.do === "note-pending") return true;
   if (operation.do !== "write-file" && operation.do !== "make-directory") return false;
@@ -239,7 +248,7 @@ function isPlaced(operation: NodeOperation, shared: readonly Directory[]): boole
   return quote(operation.path) === operation.path && !shared.some(({ path }) => operation.path.startsWith(`${path}/`));
 }
 
-/** Others than root will be able to change names in it. */
+/** Returns whether an operation creates a directory in which users other than root can rename entries. */
 function isShared(operation: NodeOperation): operation is Directory {
   if (operation.do !== "make-directory") return false;
   const [group = 0, others = 0] = operation.mode.slice(-2).split("").map(Number);

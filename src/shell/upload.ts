@@ -7,15 +7,15 @@ import RECEIVE from "./upload.sh";
 export const UPLOAD_SECTION = "upload";
 
 /**
- * A command that prints the content on the node. It must end its line. A shell holds its whole script in memory, so large content is read
- * from a file that the transport uploads first. The upload is gone when the script has ended.
+ * Returns a command that prints the content on the node, and that must end its line. Large content is read from a
+ * temporary upload, because a shell holds its whole script in memory.
  */
 export function printContent(content: FileContent): string {
   if (content.size > INLINE_LIMIT) return `cat ${uploadPath(content)}`;
   return `base64 -d <<'RC_CONTENT'\n${base64(content.bytes())}\nRC_CONTENT`;
 }
 
-/** The contents of `request` that its script expects as uploads, once each. */
+/** Returns the distinct contents in `request` that must be uploaded before its script runs. */
 export function uploadsOf(request: object, script: string): readonly FileContent[] {
   const needed = contentsIn(request).filter(
     (content) => content.size > INLINE_LIMIT && script.includes(uploadPath(content)),
@@ -24,8 +24,8 @@ export function uploadsOf(request: object, script: string): readonly FileContent
 }
 
 /**
- * Stores the rest of stdin as an upload. The bytes may follow only after the begin mark, since some shells read ahead of the command that
- * they run. The final `exit` keeps the shell from ever reading them as commands.
+ * Returns the script that stores the rest of stdin as an upload. Send the bytes only after the begin mark, since some
+ * shells read ahead. The final `exit` keeps the shell from running them as commands.
  */
 export function uploadScript({ sha256, size }: FileContent, setting: ScriptSetting): string {
   const body = `${DISK_SPACE}\n${RECEIVE}\nrc_section ${UPLOAD_SECTION}\nrc_receive ${sha256} ${size}`;

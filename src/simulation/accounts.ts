@@ -27,7 +27,7 @@ export function removeAccount(node: MemoryNode, { name }: OperationOf<"remove-ac
   return null;
 }
 
-/** /etc/passwd and /etc/group as such a machine has them; undefined: another file. */
+/** Generates the simulated node's /etc/passwd or /etc/group. Returns undefined for any other path. */
 export function accountFile(node: MemoryNode, path: string): string | undefined {
   const numbers = new Map([...node.groups].map((group, index) => [group, node.gids.get(group) ?? index]));
   if (path === "/etc/passwd") {

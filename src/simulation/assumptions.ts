@@ -3,7 +3,7 @@ import { textContent } from "../model/text-content.ts";
 import type { MemoryNode } from "./memory-node.ts";
 
 export interface SimulatedProbe extends Probe {
-  /** The lines that a simulated node answers for a key. */
+  /** Returns the probe's output lines for a key on a simulated node. */
   readonly simulate: (node: MemoryNode, key: string) => readonly string[];
 }
 
@@ -11,18 +11,18 @@ export function defineProbe(probe: SimulatedProbe): Probe {
   return probe;
 }
 
-/** The simulation of an operation whose whole result is one value, which a probe reads back. */
+/** Simulates an operation whose only effect is one value that a probe reads back. An undefined value is deleted. */
 export function setValue(node: MemoryNode, key: string, value: string | undefined): null {
   if (value === undefined) node.values.delete(key);
   else node.values.set(key, value);
   return null;
 }
 
-/** Assumes a file that someone else provides, and that it contains `text`. Its directory is not created by this. */
+/** Assumes that a file exists on the simulated node and contains `text`, without creating its directory. */
 export function assumeFile(node: MemoryNode, path: string, text: string): void {
   const known = node.assumed.get(path);
   const before = known?.type === "file" ? new TextDecoder().decode(known.content.bytes()) : "";
-  // No declaration states these attributes, so a plan shows every stated one as a change.
+  // These attributes match no declaration, so a plan shows every declared attribute as a change.
   const unknown = { mode: "7777", owner: "4294967294", group: "4294967294" };
   node.assumed.set(path, {
     type: "file",

@@ -1,7 +1,7 @@
 import { putDirectories, putFile } from "./files/file-operations.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "./memory-node.ts";
 
-/** A step is not run here. Unless data of the node says otherwise, it works, and its check passes from then on. */
+/** Simulates a parcel's step. It succeeds and makes its check pass, unless `node.commands` sets another result. */
 export function runStep(node: MemoryNode, { step, check, passes }: OperationOf<"run-step">): OperationResult {
   const { exitCode, output, isIdle } = node.commands.get(step.run) ?? { exitCode: 0, output: "" };
   if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
@@ -16,7 +16,7 @@ export function validate(node: MemoryNode, run: string | undefined): OperationRe
   return result === undefined || result.exitCode === 0 ? null : { code: "config-refused", detail: result.output };
 }
 
-/** A line is not run here: its outcome is data of the node, and what it creates is an empty file. */
+/** Simulates a command. Its result comes from `node.commands`, and `creates` becomes an empty file. */
 export function runCommand(node: MemoryNode, { run, creates }: OperationOf<"run-command">): OperationResult {
   if (creates !== null && node.files.get(creates) !== undefined) return null;
   return simulateCommand(node, run, creates);

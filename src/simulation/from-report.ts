@@ -3,10 +3,13 @@ import { putDirectories } from "./files/file-operations.ts";
 import type { FileEntry } from "./files/file-tree.ts";
 import type { MemoryNode } from "./memory-node.ts";
 
-/** Fields of a stored drift item. They come from a report and are not trusted. */
+/** The fields of a stored drift item, which are untrusted input. */
 export type Reported = Readonly<Record<string, unknown>>;
 
-/** Makes a path as a report saw it. A file whose bytes are unknown gets their digest, so that it differs as it did. */
+/**
+ * Sets a simulated path to the state in a drift report. A file with unknown content gets the reported digest, so it
+ * differs in the same way.
+ */
 export function replayPath(node: MemoryNode, { path }: Reported, observed: Reported | null): void {
   if (typeof path !== "string") return;
   if (observed !== null) putDirectories(node, directoryOf(path));
@@ -16,7 +19,7 @@ export function replayPath(node: MemoryNode, { path }: Reported, observed: Repor
   else node.files.put(place.path, entryOf(observed, node.files.get(path), node.nowMs));
 }
 
-/** The program and the version that ran there. */
+/** Sets a simulated service's program and version to those in a drift report. */
 export function replayService(node: MemoryNode, declared: Reported, observed: Reported | null): void {
   const { program, profile } = valuesOf(declared);
   const { differs, version } = valuesOf(observed);
@@ -24,7 +27,7 @@ export function replayService(node: MemoryNode, declared: Reported, observed: Re
   if (typeof version === "string") node.saying.set(`version:${profile}`, version);
 }
 
-/** A regular file of which nobody knows what is in it, but perhaps its digest. */
+/** Creates a simulated regular file with unknown content and an optional known digest. */
 export function putUnread(node: MemoryNode, path: string, sha256?: string): void {
   putDirectories(node, directoryOf(path));
   const place = node.files.place(path);
@@ -58,7 +61,7 @@ function entryOf(observed: Readonly<Record<string, unknown>>, before: FileEntry 
   return { ...owned, type, content, readable: true, modifiedMs: nowMs };
 }
 
-/** No text that anybody would write, so that it is as good as unread. */
+/** The placeholder bytes for unknown file content, which match no declared text. */
 const UNKNOWN = new Uint8Array([0]);
 
 export function valuesOf(record: unknown): Readonly<Record<string, unknown>> {

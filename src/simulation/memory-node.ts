@@ -16,15 +16,15 @@ import type { RepositoryPackage } from "./packages/package-repository.ts";
 import type { UnitDefinition } from "./units/unit-file.ts";
 
 /**
- * A machine as values: what questions are answered from and effects change. It outlives the transports that reach it, as
- * a machine outlives its controllers.
+ * A simulated machine that answers queries and is changed by operations. Like a real machine, it outlives the
+ * connections to it.
  */
 export class MemoryNode {
   readonly files: FileTree;
-  /** Login → home folder. */
+  /** Maps each user name to its home directory. */
   readonly users = new Map<string, string>([["root", "/root"]]);
   readonly groups = new Set<string>(["root"]);
-  /** Login → what was said of its account; others have a shell and no further group. */
+  /** The declared attributes of each account. Accounts that are not listed have a login shell and no extra groups. */
   readonly accounts = new Map<
     string,
     {
@@ -35,145 +35,148 @@ export class MemoryNode {
       readonly groups: readonly string[];
     }
   >();
-  /** Group → its number, where one was declared. */
+  /** Maps group names to their declared ids. */
   readonly gids = new Map<string, number>();
-  /** State that a resource type simulates for itself. */
+  /** Key-value state that resource types use in their own simulations. */
   readonly values = new Map<string, string>();
-  /** Files that are taken to exist although nothing here has created them. */
+  /** Files that are assumed to exist, although no resource has created them. */
   readonly assumed = new Map<string, FileEntry>();
   /** Users and groups that own applied paths. They exist, but nothing else is known about them. */
   readonly assumedOwners = new Set<string>();
-  /** By directory that a resource creates: the undeclared ones in it that are assumed to exist as soon as it does. */
+  /** Maps a directory that a resource creates to the undeclared subdirectories that are assumed to appear with it. */
   readonly assumedDirectories = new Map<string, string[]>();
-  /** What operations have saved for their rollback. */
+  /** The file trees that operations have saved for their rollback. */
   readonly savedTrees = new Map<string, readonly (readonly [string, FileEntry])[]>();
-  /** Users whose own service manager runs without a session. */
+  /** The users whose systemd manager runs without a login session. */
   readonly lingering = new Set<string>();
-  /** dpkg's status, keyed by `name:architecture`. */
+  /** The dpkg status of each package, keyed by `name:architecture`. */
   readonly packages = new Map<string, InstalledPackage>();
-  /** What apt can install; of several versions of a name the last one is the candidate. */
+  /** The packages that apt can install. If a name has several versions, the last is the candidate. */
   repository: readonly RepositoryPackage[] = [];
-  /** Units that the manager has loaded, keyed by `unitKey` of their own name; all others are inactive. */
+  /** The units that systemd has loaded, keyed by the `unitKey` of their real name. All other units are inactive. */
   readonly runtime = new Map<string, UnitRuntime>();
   readonly pending = new Map<string, PendingRecord>();
-  /** The record of what is rollcall's; written anew as a whole. */
+  /** The resources that rollcall created on the node. The list is always replaced as a whole. */
   owned: readonly OwnedResource[] = [];
-  /** The fleet that wrote it; null: one without an identity. */
+  /** The id of the fleet that wrote `owned`, or null if that fleet has no identity. */
   owner: string | null = null;
-  /** Lines in it that nobody can read. */
+  /** The number of unreadable lines in the list of owned resources. */
   rejectedLines = 0;
-  /** Exit codes of command lines; a line that is not here succeeds. */
+  /** The simulated results of commands. A command that is not listed succeeds. */
   readonly commands = new Map<string, SimulatedCommandResult>();
-  /** Keys of checks that pass. */
+  /** The keys of the checks that currently pass. */
   readonly passing = new Set<string>();
-  /** What checks print, by key; one that is not here prints nothing. */
+  /** The output of each check, by key. A check that is not listed prints nothing. */
   readonly saying = new Map<string, string>();
-  /** Of upgrades: by `<parcel>/<direction>`. */
+  /** The backups of upgrades, keyed by `<parcel>/<direction>`. */
   readonly backups = new Map<string, Backup>();
-  /** Upgrades that have stopped their service. */
+  /** The backup names of the upgrades that have stopped their service. */
   readonly touched = new Set<string>();
-  /** Containers by name, and under the name of a backup what it keeps; one that nobody has named yet runs, with some image. */
+  /**
+   * The containers by name, and saved containers by backup name. An unlisted container is assumed to be running some
+   * other image.
+   */
   readonly containers = new Map<string, MemoryContainer>();
-  /** What is to take the place of a path; null: nothing is. */
+  /** The staged replacement for each path, or null if the path is to be removed. */
   readonly staged = new Map<string, FileEntry | null>();
-  /** Digests of payloads that are there. */
+  /** The digests of the payloads that are on the node. */
   readonly payloads = new Set<string>();
 
-  /** Sessions on the agents' tmux server that no agent made. */
+  /** The sessions on the agents' tmux server that no agent created. */
   strangers: readonly TerminalSession[] = [];
 
   boots = 1;
-  /** What was installed needs a reboot. */
+  /** Whether an installed update requires a reboot. */
   rebootRequired = false;
 
-  /** Which machine it is, whatever it says. */
+  /** The SSH host key, which identifies the machine. */
   hostKey = "";
   readonly architecture: string = "amd64";
   kernel = "Linux";
   has: ReadonlySet<"dpkg" | "rpm" | "systemd"> = new Set(["dpkg", "systemd"]);
-  /** It has neither curl nor wget: the machine that it is. */
+  /** The node's architecture if it has neither curl nor wget, and otherwise null. */
   fetchesNothing: string | null = null;
-  /** Bytes; null: as many as anybody wants. */
+  /** The free disk space in bytes, or null if it is unlimited. */
   freeBytes: number | null = null;
-  /** Folders under which nothing can be written. */
+  /** The directories that are mounted read-only. */
   readonly readOnly = new Set<string>();
-  /** Somebody else's apt is at work. */
+  /** Whether another process holds the dpkg lock. */
   dpkgLocked = false;
-  /** Nothing of rollcall's own is left. */
+  /** Removes all of rollcall's own state from the node. */
   forgetController(): void {
     Object.assign(this, { fence: null, authority: null, lastRun: null, owned: [], owner: null, rejectedLines: 0 });
     for (const record of [this.pending, this.undone, this.undo, this.payloads]) record.clear();
   }
 
-  /** Services that do not last, keyed by `unitKey`; 0: they die as soon as time passes. */
+  /** The services that crash after they start, keyed by `unitKey`. */
   readonly crashing = new Map<string, Crash>();
-  /** Starts of units so far: each is an invocation of its own. */
+  /** The number of unit starts so far, from which invocation ids are generated. */
   starts = 0;
 
-  /** The node's own time: an effect takes a millisecond, the rest is what a transport lets pass. */
+  /** The node's simulated clock in milliseconds. Each operation takes one, and the transport advances it otherwise. */
   nowMs = 0;
-  /** Every effect that was done, and when: kept for who asks for the order of things, by putting an empty list here. */
+  /** A log of the applied operations with their times. Set it to an empty list to turn logging on. */
   journal: { readonly atMs: number; readonly operation: NodeOperation }[] | null = null;
 
   fence: NodeFence | null = null;
   authority: NodeAuthority | null = null;
   lastRun: RunRecord | null = null;
-  /** By unit, the oldest visit first: how each is taken back. */
+  /** The stored rollbacks of each unit, oldest visit first. */
   readonly undo = new Map<string, readonly UndoEntry[]>();
   readonly undone = new Map<string, UndoRecord>();
-  /** Nothing can be taken back here. */
+  /** If true, every rollback on this node fails. */
   undoFails = false;
-  /** So much longer than usual it is to its next contact. */
+  /** Extra time in milliseconds that passes before the node's next contact. */
   delayMs = 0;
-  /** When the last run ended, or the node booted: guards count from then. */
+  /** When the last run ended or the node booted. Rollback guards count from this time. */
   lastEndMs = 0;
-  /** The run that holds the node's lock. */
+  /** The run that holds the node's lock, or null if there is none. */
   atWork: RunAtWork | null = null;
 
-  /** `files`: what it begins with. */
+  /** Creates a node with a copy of the given file tree. */
   constructor(files: FileTree) {
     this.files = new FileTree(files);
   }
 }
 
-/** What one visit left on the node to be taken back by, as `src/shell/undo`. */
+/** The rollback that one visit stored on a simulated node, mirroring `src/shell/undo`. */
 export interface UndoEntry {
   readonly runId: string;
   readonly rollback: UnitRollback;
   readonly kept: ReadonlyMap<string, FileEntry>;
   readonly owned: readonly OwnedResource[];
-  /** Filled while the visit is at work. */
+  /** The results of the visit's steps, appended as they run. */
   readonly steps: readonly StepResult[];
-  /** After another boot every step counts as begun. */
+  /** The node's boot count during the visit. After another boot, every step counts as started. */
   readonly boots: number;
 }
 
 export interface MemoryContainer {
-  /** SHA-256 of its digest. */
+  /** The SHA-256 digest of the container's image. */
   readonly image: string;
   readonly running: boolean;
 }
 
-/** What an upgrade keeps of a node (DESIGN §3.5). */
+/** The state of a simulated node that an upgrade saves for its rollback. */
 interface Backup {
-  /** undefined: nothing was there. */
+  /** The previous entry at each path, or undefined if the path did not exist. */
   readonly files: ReadonlyMap<string, FileEntry | undefined>;
-  /** What the service said of its version. */
+  /** The key and previous output of the service's version check. */
   readonly said: readonly [key: string, words: string | undefined];
 }
 
 export interface SimulatedCommandResult {
   readonly exitCode: number;
   readonly output: string;
-  /** It succeeds and changes nothing. */
+  /** If true, the command succeeds but has no effect. */
   readonly isIdle?: boolean;
 }
 
-/** A run whose controller is gone, as the next contact finds it. */
+/** A run that continues on the node after its controller has gone. */
 export interface RunAtWork {
-  /** What it does by itself between two contacts. */
+  /** Advances the run by what it would do between two contacts. */
   goOn(): void;
-  /** It has seen a newer fence, ends its step and stops; false: it is stuck inside that step. */
+  /** Stops the run after its current step because of a newer fence. Returns false if it is stuck in that step. */
   stop(): boolean;
 }
 
@@ -184,11 +187,11 @@ export interface InstalledPackage extends Omit<PackageInstance, "native"> {
 }
 
 export interface Crash {
-  /** Left out: always. */
+  /** The condition under which the service crashes. If omitted, it always does. */
   readonly where?: (node: MemoryNode) => boolean;
-  /** From its start, milliseconds of the node's own time. */
+  /** How long after its start the service crashes, in simulated milliseconds. */
   readonly afterMs: number;
-  /** What it logs before it dies. */
+  /** The message that the service logs before it crashes. */
   readonly says: string;
 }
 
@@ -197,28 +200,28 @@ export interface UnitRuntime {
   readonly subState: string;
   readonly result: string;
   readonly restarts: number;
-  /** The unit as it was when it was loaded; another one on disk asks for a daemon-reload. */
+  /** The unit's definition when it was loaded. If the files on disk differ, a daemon-reload is needed. */
   readonly loaded: LoadedUnit;
   readonly invocation: string;
-  /** How it dies each time that it is started; null: it lasts. */
+  /** How the unit crashes after each start, or null if it keeps running. */
   readonly crash: Crash | null;
-  /** When it dies, or is started again after it died; null: it stays as it is. */
+  /** When the unit next crashes or restarts, or null if its state will not change. */
   readonly turnsAtMs: number | null;
   readonly hasRun: boolean;
   readonly skipped: boolean;
-  /** When it became active, by the node's own time. */
+  /** When the unit became active, on the node's simulated clock. */
   readonly sinceMs: number;
 }
 
 export interface LoadedUnit {
   readonly dropIns: readonly string[];
   readonly fragmentPath: string;
-  /** Changes with any byte of the unit's files. */
+  /** A digest that changes whenever the unit's files do. */
   readonly digest: string;
   readonly definition: UnitDefinition;
 }
 
 export type OperationOf<Do extends NodeOperation["do"]> = Extract<NodeOperation, { readonly do: Do }>;
 
-/** Why an effect failed; null: it is done. */
+/** The failure of a simulated operation, or null if it succeeded. */
 export type OperationResult = { readonly code: OperationFailure; readonly detail: string } | null;

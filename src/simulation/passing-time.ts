@@ -1,12 +1,12 @@
 import type { MemoryNode, UnitRuntime } from "./memory-node.ts";
 
-/** systemd gives up after so many starts within so many milliseconds (DefaultStartLimitBurst, DefaultStartLimitIntervalSec). */
+/** systemd gives up after this many starts within `START_INTERVAL_MS` (its DefaultStartLimitBurst). */
 const START_LIMIT = 5;
 const START_INTERVAL_MS = 10_000;
-/** RestartSec= where a unit does not say it. */
+/** The default of systemd's `RestartSec=`, in milliseconds. */
 const RESTART_AFTER_MS = 100;
 
-/** Time passes, in milliseconds: services that do not last die, and are started again where their unit says so. */
+/** Advances a simulated node's clock by `ms`. Crashing services fail, and restart if their unit says so. */
 export function advanceTime(node: MemoryNode, ms: number): void {
   node.nowMs += ms;
   for (const [key, before] of node.runtime) {

@@ -54,7 +54,7 @@ rc_list_trees "$@" | awk -F '\t' -v probe="$rc_probe" -v most="$rc_most" '
   {
     for (place = 1; place <= key_count[$1]; place++) {
       key = keys_of[$1, place]
-      # Once a directory differs, the entries below it are not reported.
+      # A directory that differs stands for everything below it.
       if (reported[key] >= most + 0 || (key in skipped && index($6, skipped[key]) == 1) || !differs(key)) continue
       name = NF > 6 ? $6 "?" : $6
       reported[key]++

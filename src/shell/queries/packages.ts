@@ -5,12 +5,11 @@ import { quote } from "../text.ts";
 import rpmQuery from "./rpm-query.sh";
 
 /**
- * What dpkg knows of names: one `dpkg-query` for all of them, and one more over all packages, with a `grep`, only when a
- * name is unknown: then somebody may provide it (pitfall 20). Architectures are told apart here and not in the question,
- * since `libc6:amd64` is refused where the package is for all of them (pitfalls 18, 19).
+ * Queries the state of packages with one `dpkg-query`, plus a search for providers if a name is unknown. Architectures
+ * are filtered afterwards, because dpkg rejects `libc6:amd64` for a package of architecture `all`. The output is:
  *
  *     <name>|<want> <flag> <status>|<architecture>|<version>
- *     =<status>|<name>|<provides>        of the second one
+ *     =<status>|<name>|<provides> (from the search for providers)
  */
 export const packages: QueryBlock<string, PackageFact> = {
   render(names) {
@@ -38,7 +37,7 @@ fi`;
   },
   parse(section, names) {
     const { instances, providers, native } = read(section);
-    // dpkg itself is always there. Where it does not say so, nothing it says can be relied on, and no fact is given.
+    // dpkg itself is always installed. If the output does not list it, the output is unreliable and yields no facts.
     if (native === undefined) return new Map();
     return new Map(
       names.map((name): [string, PackageFact] => {
@@ -49,7 +48,7 @@ fi`;
   },
 };
 
-/** Asked along with the names: it is installed wherever there is a dpkg, and its architecture is the node's own. */
+/** A package that is always queried too, because it is always installed and reveals the node's native architecture. */
 const SENTINEL = "dpkg";
 
 interface Known {
@@ -83,7 +82,7 @@ function read(section: string): Known {
   return { instances, providers, native };
 }
 
-/** `mail-transport-agent, demo (= 1.0)` → names. */
+/** Extracts the package names from a `Provides` field such as `mail-transport-agent, demo (= 1.0)`. */
 function provided(field: string): string[] {
   return field.split(",").flatMap((entry) => entry.trim().split(/[\s(:]/)[0] || []);
 }

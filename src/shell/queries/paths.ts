@@ -4,34 +4,36 @@ import type { QueryBlock } from "../block.ts";
 import { latin1Of, quote, textOf } from "../text.ts";
 
 /**
- * What is at paths: `stat` and `ls` of all of them, `sha256sum` of the regular files among those that ask for it, `find` of the
- * directories that ask whether they are empty; five processes at most for each {@link BATCH}. Nothing but a regular file
- * is ever opened: reading a pipe or a device need not end, and a link leads to another file (pitfall 31).
+ * Queries the type, attributes, checksum and emptiness of paths, with at most five processes for each {@link BATCH}.
+ * Only regular files are opened, because reading a pipe or device could block. The output has these parts:
  *
- *     stat      `<hex mode>:<size>:<uid>:<gid>:<owner>:<group>:<path>`, then a line with the name and a link's target
- *     acl       only where some path has one: what getfacl prints of those, or ls of all
- *     sha256    what sha256sum prints
- *     empty     the empty directories, and `find <status>` at the end
+ *     stat: `<hex mode>:<size>:<uid>:<gid>:<owner>:<group>:<path>`, then a line with the name and link target
+ *     acl: the output of getfacl or ls, only if some path has an ACL
+ *     sha256: the output of sha256sum
+ *     empty: the empty directories, followed by `find <status>`
  */
 export const paths: QueryBlock<PathQuery, PathFact> = {
   render: (queries) => batches(inOrder(queries)).map(renderBatch).join("\n"),
   parse(section, queries) {
     const batch = readBatches(section);
-    // The root is always there. Where `stat` does not say so, it says nothing that can be relied on, and no fact is given.
+    // The root directory always exists. If `stat` does not list it, the output is unreliable and yields no facts.
     if (!batch.stats.has("/")) return new Map();
     return new Map(queries.map((query) => [query.path, factOf(query, batch)]));
   },
 };
 
-/** Bytes of quoted paths in one command: below what any kernel takes as arguments (128 KiB). */
+/** The maximum bytes of paths in one command, which stays below every kernel's argument limit (128 KiB). */
 const BATCH = 96 * 1024;
 
 const FORMAT = "%f:%s:%u:%g:%U:%G:%n\n%N";
 
-/** The C style keeps a target that contains a newline on one line. busybox ignores it. */
+/**
+ * Shell that runs `stat` on its positional parameters. C-style quoting keeps a link target with a newline on one line,
+ * though busybox ignores it.
+ */
 export const STAT_ARGUMENTS = `echo stat\nQUOTING_STYLE=c stat -c '${FORMAT}' -- / "$@" 2>/dev/null`;
 
-/** Those to hash first, so that one number in the script tells them from the rest. */
+/** Sorts the paths to hash first, so that the script can identify them by a single count. */
 function inOrder(queries: readonly PathQuery[]): readonly PathQuery[] {
   return [...queries.filter(({ hash }) => hash), ...queries.filter(({ hash }) => !hash)];
 }
@@ -40,7 +42,7 @@ function batches(queries: readonly PathQuery[]): readonly (readonly PathQuery[])
   const all: PathQuery[][] = [];
   let size = Number.POSITIVE_INFINITY;
   for (const query of queries) {
-    // With the closing NUL.
+    // Each argument also takes a terminating NUL.
     const length = latin1Of(query.path).length + 1;
     size += length;
     if (size > BATCH) {
@@ -52,14 +54,20 @@ function batches(queries: readonly PathQuery[]): readonly (readonly PathQuery[])
   return all;
 }
 
-/** `stat` does not tell of an ACL, and `ls` only that there is one; a busybox has neither. */
+/**
+ * Shell that prints ACLs. `stat` does not show them and `ls` only shows that one exists, so getfacl is used where it is
+ * installed.
+ */
 const READ_ACLS = `rc_said=$(ls -ldgo --time-style=+@ -- "$@" 2>/dev/null)
 case $rc_said in *'+ '*)
 echo acl
 if command -v getfacl >/dev/null; then getfacl -snpP -- "$@" 2>/dev/null; else printf '%s\\n' "$rc_said"; fi
 esac`;
 
-/** Positional parameters are named by number in a text for `eval`, so that no path is ever read as shell. */
+/**
+ * Renders the queries for one batch of paths. `eval` sees only numbered positional parameters, so no path is
+ * interpreted as shell.
+ */
 function renderBatch(queries: readonly PathQuery[]): string {
   const hashed = queries.filter(({ hash }) => hash).length;
   const directories = queries.flatMap(({ entries }, index) => (entries ? [`"\${${index + 1}}"`] : []));
@@ -83,7 +91,7 @@ done`,
 }
 
 interface Batch {
-  /** Keyed by path, as are the others; all in Latin-1. */
+  /** The `stat` fields of each path. All keys and values in a batch are Latin-1 strings. */
   readonly stats: Map<string, readonly string[]>;
   readonly names: Map<string, string>;
   readonly sums: Map<string, string>;
@@ -108,14 +116,14 @@ function readBatches(section: string): Batch {
     else if (part === "acl") last = readAcl(line, last, batch.acls);
     else if (part === "sha256") readSum(line, batch.sums);
     else if (part === "empty" && line.startsWith("/")) batch.empty.add(line);
-    // GNU find fails when one of its paths is not there; that one has no stat line either.
+    // GNU find exits 1 if one of its paths is missing, which the absent stat line already shows.
     else if (part === "empty" && /^find [01]$/.test(line)) batch.emptyKnown = true;
     else if (part === "stat" && line !== "") last = readStat(line, last, batch);
   }
   return batch;
 }
 
-/** Returns the path that is spoken of, as the next one does. */
+/** Parses one line of `stat` output, and returns the path to which the following line belongs. */
 function readStat(line: string, last: string, { stats, names }: Batch): string {
   const fields = /^([0-9a-f]+):(\d+):(\d+):(\d+):([^:]*):([^:]*):(\/.*)$/.exec(line);
   const path = fields?.[7];
@@ -132,7 +140,9 @@ function readAcl(line: string, last: string, acls: Map<string, string[]>): strin
   return path ?? last;
 }
 
-/** A backslash before the digits says that the name is escaped (pitfall 35); busybox never escapes. */
+/**
+ * Parses one line of sha256sum output. A leading backslash means that the name is escaped, which busybox never does.
+ */
 function readSum(line: string, sums: Map<string, string>): void {
   const [, escaped, sum, name] = /^(\\?)([0-9a-f]{64}) [ *](.*)$/.exec(line) ?? [];
   if (sum === undefined || name === undefined) return;
@@ -172,16 +182,16 @@ const TYPES: ReadonlyMap<number, PathType> = new Map([
   [0o120000, "link"],
 ]);
 
-/** `stat` says UNKNOWN, or nothing, where the node has no name for the number. */
+/** Returns a user or group name, or its number if `stat` printed UNKNOWN or nothing. */
 function account(name: string | undefined, number: string | undefined): string {
   return name === undefined || name === "" || name === "UNKNOWN" ? (number ?? "") : textOf(name);
 }
 
-/** `"/a" -> "b"` with C escapes, or `'/a' -> 'b'` with none. */
+/** Parses a link's target from `"/a" -> "b"` (with C escapes) or `'/a' -> 'b'` (without). */
 function targetOf(path: string, line: string): string | null {
   const quoted = /^"(?:[^"\\]|\\.)*" -> "((?:[^"\\]|\\.)*)"$/.exec(line)?.[1];
   if (quoted !== undefined) return textOf(unescapeC(quoted));
-  // uutils escapes nothing.
+  // The `stat` of uutils uses double quotes but no escapes.
   const unescaped = `"${path}" -> "`;
   if (line.startsWith(unescaped)) return textOf(line.slice(unescaped.length, -1));
   const plain = `'${path}' -> '`;

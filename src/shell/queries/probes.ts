@@ -11,7 +11,7 @@ rc_also="$rc_also$1
 }
 rc_also=''`;
 
-/** Runs each probe once, with all of its keys as arguments. */
+/** Renders shell that runs each probe once, with all of its keys as arguments. */
 export function renderProbes(queries: readonly ProbeQuery[]): string {
   const calls = [...groupBy(queries, ({ probe }) => probe)].map(([{ name, script }, asked]) => {
     const keys = asked.map(({ key }) => quote(key)).join(" ");

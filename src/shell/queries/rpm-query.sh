@@ -1,4 +1,4 @@
-# Answers for rpm in the format of the dpkg query. The first line gives the node's architecture.
+# Prints rpm's package states in the format of the dpkg query. The first line gives the node's architecture.
 echo "dpkg|unknown ok not-installed|$(rpm --eval '%{_arch}')|"
 rc_known=$(rpm -q --qf '%{NAME}|install ok installed|%{ARCH}|%{EVR}\n' "$@" 2>/dev/null) ||
   rpm -q --whatprovides --qf '=install ok installed|%{NAME}|[%{PROVIDENAME},]\n' "$@" 2>/dev/null

@@ -4,8 +4,8 @@ import LOCAL_FILES from "./local-files.sh";
 import RPM_SURVEY from "./rpm-survey.sh";
 
 /**
- * Looks for what people have made of a machine, read-only: `KEY VALUE` a line. dpkg keeps a checksum of
- * each conffile as it was shipped; one that was deleted, or is obsolete, is left out.
+ * A read-only script that lists a machine's local customizations as `KEY VALUE` lines. Edited conffiles are found
+ * through dpkg's checksums, and deleted or obsolete conffiles are skipped.
  */
 export const SURVEY = `{ read -r rc_line </proc/sys/kernel/hostname; } 2>/dev/null && printf 'host %s\\n' "$rc_line"
 while IFS= read -r rc_line; do
@@ -24,13 +24,16 @@ elif command -v dnf >/dev/null 2>&1; then
 ${RPM_SURVEY}fi
 ${LOCAL_FILES}`;
 
-/** Caches, backups, links and identities that the system's own tools maintain. */
+/** Matches the caches, backups, links and host identities in /etc that system tools maintain. */
 const GENERATED =
   /^\/etc\/((alternatives|rc.\.d|pki\/ca-trust\/extracted|selinux\/targeted)\/|ssl\/certs\/(\w{8}\.\d|ca-certificates\.crt)$|systemd\/.*\.(wants|requires)\/|ssh\/ssh_host_|(ld\.so\.cache|machine-id|mtab|\.pwd\.lock|\.updated|\w+-)$)/;
 
-/** Priorities of what an installation brings by itself. */
+/** The Debian priorities of packages that a base installation includes. */
 const BASE = new Set(["required", "important", "standard"]);
-/** The installer marks them as asked for: they belong to the machine, not to what it is for. */
+/**
+ * Matches packages that the installer marks as manually installed, but that belong to the hardware rather than the
+ * workload.
+ */
 const OF_THE_MACHINE =
   /^(linux-(image|headers)-|grub-|shim-|efibootmgr|firmware-|task-|tasksel|installation-report|laptop-detect|os-prober|discover)/;
 const OF_AN_RPM_MACHINE =
@@ -44,7 +47,7 @@ export function parseSurvey(section: string): MachineSurvey {
       .find((line) => line.startsWith(`${key}=`))
       ?.slice(key.length + 1)
       .replace(/^"(.*)"$/, "$1") ?? "";
-  // What another package needs comes with it, whoever asked for it first.
+  // Dependencies of other packages are omitted, even if they were installed manually.
   const needed = new Set(
     said("needs").flatMap((line) =>
       line.split(/[,|]/).flatMap((part) => /^ *([a-z0-9][a-z0-9+.-]+)/.exec(part)?.[1] ?? []),

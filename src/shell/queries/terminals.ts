@@ -10,15 +10,15 @@ import { quote, textOf } from "../text.ts";
 const FIELDS = ["@rollcall_fleet", "@rollcall_run", "@rollcall_projection", "session_attached", "session_name"];
 const FORMAT = ["pid", ...FIELDS].map((field) => `#{${field}}`).join("|");
 
-/** More than any node shows; what it says beyond them is not read. */
+/** The most tmux sessions that are parsed, far more than any real node has. */
 const MAX_SESSIONS = 1000;
 
 /**
- * All sessions of the agents' tmux server, in three processes: the server is asked by its own binary, since that of an upgraded package
- * may not speak to it, and without starting one (`-N`).
+ * Renders the query for the sessions of the agents' tmux server. It runs the server's own binary, since an upgraded
+ * client may be incompatible, and never starts a server (`-N`). The output is:
  *
- *     server <pid>      of the service; 0: it does not run
- *     <pid>|<fleet>|<run>|<projection>|<attached>|<name>     of each session, with the pid of who answers
+ *     server <pid> (0 if the service is not running)
+ *     <pid>|<fleet>|<run>|<projection>|<attached>|<name> (one line per session)
  *     end <status>
  */
 export function renderTerminals(): string {
@@ -30,7 +30,7 @@ printf 'end %s\\n' "$?"
 esac`;
 }
 
-/** null: the section is not there, or says nothing. */
+/** Parses the tmux query's output. Returns null if the section is missing or malformed. */
 export function parseTerminals(section: string | undefined): Terminals | null {
   const [, pid, said = ""] = /^server (\d+)\n([\s\S]*)$/.exec(section ?? "") ?? [];
   if (pid === undefined) return null;

@@ -3,11 +3,11 @@ import type { QueryBlock } from "../block.ts";
 import { latin1Bytes, latin1Of, quote } from "../text.ts";
 
 /**
- * The bytes of small files, in two processes however many there are. Only regular files are opened, and no link is
- * followed. The sizes come first and tell where one file ends and the next begins:
+ * Reads the content of small regular files with two processes in total, without following links. The sizes come first,
+ * and delimit the concatenated contents:
  *
- *     <size>:<path>     a line for each file that is there
- *     bytes             then all of them, one after the other
+ *     <size>:<path> (one line per existing file)
+ *     bytes (followed by all contents)
  */
 export const texts: QueryBlock<string, Uint8Array | null> = {
   render: (paths) => `set -- ${paths.map(quote).join(" ")}\n${READ_ARGUMENTS}`,
@@ -27,7 +27,10 @@ echo bytes
 head -q -c ${TEXT_LIMIT + 1} -- "$@" 2>/dev/null
 fi`;
 
-/** Nothing when the bytes are not as many as the sizes say: a file changed in between, and all behind it would be wrong. */
+/**
+ * Splits the output into files. Returns none if the sizes do not add up, because a file changed and the later offsets
+ * would be wrong.
+ */
 function readTexts(section: string): Map<string, Uint8Array> {
   const start = /(^|\n)bytes\n/.exec(section);
   if (start === null) return new Map();

@@ -1,4 +1,4 @@
-# rc_units INDEX UNIT...: prints what the manager in $rc_manager knows of the units.
+# rc_units INDEX UNIT...: prints the properties of the units, as reported by the manager in $rc_manager.
 rc_units() {
   rc_index=$1 rc_uptime=''
   shift
@@ -35,7 +35,7 @@ rc_units() {
   eval "$rc_manager is-enabled -- $rc_files" 2>/dev/null
 }
 
-# PROPERTY=VALUE...
+# PROPERTY=VALUE...: parses the properties of one unit into variables.
 rc_read_unit() {
   rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_file='' rc_file_state='' rc_outdated=''
   for rc_line in "$@"; do
@@ -54,7 +54,7 @@ rc_read_unit() {
   done
 }
 
-# Whether the links on disk confirm the UnitFileState that the manager has cached.
+# Succeeds if the links on disk confirm the UnitFileState that the manager has cached.
 rc_is_as_shown() {
   [ "$rc_manager $rc_outdated" = 'systemctl no' ] || return 1
   rc_links=disabled

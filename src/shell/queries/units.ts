@@ -8,13 +8,13 @@ import { textOf } from "../text.ts";
 import unitQuery from "./units.sh";
 
 /**
- * What the managers say of units: one `systemctl show` of all. It remembers the state of the links that it saw first, so that units whose links
- * or file are others now are asked about by one `is-enabled`. For each user's manager that is always so, and one `id` more. A manager that does not answer leaves no block, and its units are not known (pitfall 16).
+ * Queries systemd units with one `systemctl show` per manager. systemd caches enablement, so units whose links may have
+ * changed are also checked with `is-enabled`. The units of an unresponsive manager are unknown. The output is:
  *
- *     manager <index> <uptime>      index into the managers asked, seconds since boot
- *     <Property>=<value>            of each unit in turn; values may repeat
- *     shown <number>…               units whose links are as it says
- *     enabled <number>…             units whose state follows, one a line, until something is amiss
+ *     manager <index> <uptime in seconds>
+ *     <Property>=<value> (for each unit in turn; properties may repeat)
+ *     shown <number>… (units whose links match the cached state)
+ *     enabled <number>… (units whose `is-enabled` results follow, one per line)
  */
 export const units: QueryBlock<UnitName, UnitFact> = {
   render: (names) => [FIND_FAILED, SHOW, onManagers(names, "rc_units_and_dependents")].join("\n"),
@@ -33,7 +33,10 @@ export const units: QueryBlock<UnitName, UnitFact> = {
   },
 };
 
-/** Dependents are not known in advance, so the node lists them in a block of their own, `manager <index>+`. */
+/**
+ * Returns the facts of dependent units. They are not known in advance, so the node lists them in a separate `manager
+ * <index>+` block.
+ */
 function dependentFacts(answer: Answer | undefined, user: string | null): [string, UnitFact][] {
   return (answer?.blocks ?? []).map((_, number) => {
     const fact = factOf("", answer, number);
@@ -72,9 +75,9 @@ const SHOW = `rc_properties=${PROPERTIES.join(",")} rc_relations=${DEPENDENT_PRO
 
 interface Answer {
   readonly uptimeMs: number | null;
-  /** Of each unit that was asked, in order. */
+  /** The properties of each queried unit, in order. */
   readonly blocks: readonly ReadonlyMap<string, readonly string[]>[];
-  /** What `is-enabled` says, by the unit's number from 0; null: what `show` says counts. */
+  /** The `is-enabled` result for each unit index, or null if the state from `systemctl show` applies. */
   readonly enabled: ReadonlyMap<number, string | null>;
 }
 
@@ -97,7 +100,7 @@ function readAnswers(section: string): Map<string, Answer> {
   return answers;
 }
 
-/** Properties of one unit stand together, in the manager's order; an empty line stands between two units. */
+/** Splits `systemctl show` output into one property map per unit. Units are separated by an empty line. */
 function readBlocks(lines: readonly string[]): ReadonlyMap<string, readonly string[]>[] {
   return lines
     .join("\n")
@@ -115,13 +118,13 @@ function readBlocks(lines: readonly string[]): ReadonlyMap<string, readonly stri
     .filter((values) => values.has("Id"));
 }
 
-/** One that was asked about, and not reached, is as `show` says. */
+/** Parses the `is-enabled` results. A unit without a result gets null, so its state from `systemctl show` applies. */
 function readEnabled([head, ...lines]: readonly string[]): (readonly [number, string | null])[] {
   const said = lines.filter((line) => line !== "");
   return numbersIn(head).map((number, at) => [number, said[at] ?? null]);
 }
 
-/** From 0; written they begin with 1. */
+/** Converts the 1-based unit numbers in a line to 0-based indexes. */
 function numbersIn(line = ""): readonly number[] {
   return line
     .split(" ")
@@ -130,8 +133,8 @@ function numbersIn(line = ""): readonly number[] {
 }
 
 /**
- * Of an alias `is-enabled` only says that it is one; `show` speaks of the unit behind it (pitfall 11). Of a unit whose file is
- * gone, and which was not asked for that reason, `show` says what was so when the file was there.
+ * Chooses a unit's enablement state. `systemctl show` is used for aliases, which `is-enabled` does not resolve, and is
+ * ignored if the unit file is gone, because it is then outdated.
  */
 function unitFileState(shown: string, fragmentPath: string, enabled: string | null | undefined): string {
   if (typeof enabled === "string" && enabled !== "alias") return enabled;
@@ -190,7 +193,7 @@ const UNITS: Readonly<Record<string, number>> = {
   week: 604_800_000,
 };
 
-/** `1min 30s` → milliseconds; null for `infinity`. */
+/** Converts a systemd time span such as `1min 30s` to milliseconds. Returns null for `infinity`. */
 function spanOf(text: string): number | null {
   const parts = [...text.matchAll(/([0-9.]+)([a-z]+)/g)].map(
     ([, count, unit = ""]) => Number(count) * (UNITS[unit] ?? 0),
@@ -198,19 +201,19 @@ function spanOf(text: string): number | null {
   return parts.length === 0 ? null : parts.reduce((sum, part) => sum + part, 0);
 }
 
-/** Hundredths of a second are what /proc/uptime tells, rounded down. */
+/** The resolution of /proc/uptime, which is rounded down to hundredths of a second. */
 const UPTIME_STEP_MS = 10;
 
 /**
- * Null also where the clock of /proc is another one than the manager's, as in some containers. The clock is read after the
- * manager has answered, so that a unit that came up this moment is not taken for one of those.
+ * Returns how long a unit has been active in milliseconds. Returns null if it is not active, or if /proc/uptime uses a
+ * different clock than systemd, as in some containers.
  */
 function activeFor(state: string, sinceMs: number, uptimeMs: number | null): number | null {
   if (state !== "active" || sinceMs === 0 || uptimeMs === null || uptimeMs + UPTIME_STEP_MS < sinceMs) return null;
   return Math.max(0, Math.round(uptimeMs - sinceMs));
 }
 
-/** `/etc/default/caddy (ignore_errors=yes)` → the path. */
+/** Extracts the path from an entry such as `/etc/default/caddy (ignore_errors=yes)`. */
 function environmentFile(entry: string): string[] {
   const path = /^(\/.*) \(ignore_errors=(?:yes|no)\)$/.exec(entry)?.[1];
   return path === undefined ? [] : [path];

@@ -2,7 +2,10 @@ import type { CheckQuery } from "../../model/node/node-query.ts";
 import { CHECK_SECONDS } from "../../model/node/node-query.ts";
 import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
 
-/** Repeats each check until it passes or the shared time is over. The observation that follows reports the result. */
+/**
+ * Returns shell that retries each check until it passes or the shared timeout expires. The queries that follow report
+ * the result.
+ */
 export function awaitChecks(checks: readonly CheckQuery[], timeoutMs: number): string {
   if (checks.length === 0) return ":";
   const loops = checks.map(

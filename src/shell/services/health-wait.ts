@@ -6,13 +6,13 @@ import { awaitChecks } from "./await-checks.ts";
 import RUNNING_SERVICES from "./running-services.sh";
 import { DEPENDENT_PROPERTIES, onManagers } from "./service-managers.ts";
 
-/** Section of a change's answer: the invocation of each service that ran when the wait began, a line each. */
+/** The output section that lists the invocation id of each service that was running when the health wait began. */
 const RUNNING = "running";
 
-/** Services that a visit may have started: then, and only then, the node is asked which of them are new. */
+/** Returns the units to monitor during the health wait, or none if the visit cannot have started a service. */
 export function servicesToWatch({ steps, queries, healthWait }: ChangeRequest): readonly UnitName[] {
   const operations = steps.flatMap((step) => step.operations);
-  // An upgrade has watched its service already.
+  // An upgrade monitors its service itself.
   if (operations.some((operation) => operation.do === "watch-service")) return [];
   if (healthWait === undefined) return [];
   return healthWait.continues === true || operations.some((operation) => mayStartServices(operation))
@@ -21,8 +21,8 @@ export function servicesToWatch({ steps, queries, healthWait }: ChangeRequest): 
 }
 
 /**
- * After the steps and without the node's lock, since nothing is changed any more: waits when a service runs that did not run
- * before the visit (DESIGN §3.2). One process for each manager, and the wait.
+ * Renders the health wait, which sleeps if a service has started since the visit began. It runs after the steps and
+ * without the node's lock, since it changes nothing.
  */
 export function renderHealthWait(request: ChangeRequest): string {
   const { healthWait, queries } = request;
@@ -47,18 +47,27 @@ export function renderHealthWait(request: ChangeRequest): string {
   );
 }
 
-/** null: nothing was watched. */
+/**
+ * Parses the invocation ids of the services that ran when the health wait began. Returns null if no service was
+ * monitored.
+ */
 export function parseRunning(sections: ReadonlyMap<string, string>): ReadonlySet<string> | null {
   const section = sections.get(RUNNING);
   return section === undefined ? null : new Set(section.split("\n").filter((line) => line !== ""));
 }
 
-/** Has a process of its own now: neither a oneshot that is done nor a unit of another kind has one. */
+/**
+ * Returns whether a unit currently has a running process, which excludes finished oneshots and units that are not
+ * services.
+ */
 export function isRunning({ subState }: UnitFact): boolean {
   return subState === "running";
 }
 
-/** The same process must still run: a service that runs now and did not when the wait began was started again. */
+/**
+ * Marks as `replaced` each running service whose invocation is newer than the start of the health wait, because it has
+ * restarted.
+ */
 export function withRestartedServices(
   units: ReadonlyMap<string, UnitFact>,
   running: ReadonlySet<string>,

@@ -2,24 +2,20 @@ import { STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
 import { textOf } from "../text.ts";
 import failedServices from "./failed-services.sh";
 
-/** Lines of a failed unit that are read, and bytes of each. */
+/** The number of log lines read from a failed unit. `BYTES` limits the length of each line. */
 const LINES = 7;
 const BYTES = 4000;
 
 /**
- * `rc_note_if_failed INVOCATION` with what `show` said of the unit (`$rc_id`, `$rc_active`, `$rc_restarts`, `$rc_up`): adds
- * `<invocation>/<unit>` to `$rc_failed` when the unit failed, was restarted and is not stable yet, or was started again since
- * the health wait began (`$rc_ran`, health-wait.ts).
+ * Defines `rc_note_if_failed INVOCATION`, which adds `<invocation>/<unit>` to `$rc_failed` if the unit failed,
+ * restarted recently, or restarted during the health wait. It uses the variables that `rc_read_unit` sets.
  */
 export const FIND_FAILED = `rc_stable_seconds=${STABLE_AFTER_MS / 1000}
 ${failedServices}`;
 
 /**
- * What failed units logged last themselves, not what systemd says about them; nothing is started where none failed. After a
- * change only what came since it began (`$rc_began`). By unit, since the journal does not learn the invocation of a process that
- * ends at once.
- *
- *     <invocation> <line>
+ * Shell that prints the last log lines of failed units as `<invocation> <line>`, limited to the current change if there
+ * is one. The journal is searched by unit, because it misses the invocation of a process that exits immediately.
  */
 export const READ_LOGS = `if [ -n "$rc_failed" ]; then
 timeout 10 journalctl --sync 2>/dev/null
@@ -34,7 +30,10 @@ done
 done
 fi`;
 
-/** By invocation; without control characters, by which a node could write on the reader's terminal. */
+/**
+ * Parses the log lines by invocation id, removing control characters with which a node could manipulate the user's
+ * terminal.
+ */
 export function parseLogs(section: string): ReadonlyMap<string, readonly string[]> {
   const logs = new Map<string, string[]>();
   for (const line of section.split("\n")) {

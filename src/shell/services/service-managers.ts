@@ -9,7 +9,7 @@ interface Manager {
   readonly units: readonly string[];
 }
 
-/** The system's manager and each user's, with their units, in order of first mention. */
+/** Groups units by their systemd manager, the system's or a user's, in order of first appearance. */
 export function managers(names: readonly UnitName[]): readonly Manager[] {
   const users = [...new Set(names.map(({ user }) => user))];
   return users.map((user) => ({
@@ -18,7 +18,10 @@ export function managers(names: readonly UnitName[]): readonly Manager[] {
   }));
 }
 
-/** Calls `<call> <index> <unit>…` for each manager, with `rc_manager` as the command before the verb. */
+/**
+ * Returns shell that runs `<call> <index> <unit>…` for each systemd manager, with `rc_manager` set to its systemctl
+ * command.
+ */
 export function onManagers(names: readonly UnitName[], call: string): string {
   return managers(names)
     .map((manager, index) => renderManager(manager, `${call} ${index} ${manager.units.map(quote).join(" ")}`))
@@ -27,7 +30,7 @@ export function onManagers(names: readonly UnitName[], call: string): string {
 
 function renderManager({ user }: Manager, call: string): string {
   if (user === null) return `rc_manager=systemctl\n${call}`;
-  // setpriv and not runuser: no session is opened and logged for a question.
+  // Unlike runuser, setpriv does not open and log a session for a read-only query.
   return `rc_ids=$(id ${quote(user)} 2>/dev/null) && {
 rc_uid=\${rc_ids#uid=} rc_gid=\${rc_ids#* gid=}
 rc_uid=\${rc_uid%%[!0-9]*} rc_gid=\${rc_gid%%[!0-9]*}

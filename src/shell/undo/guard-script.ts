@@ -10,13 +10,16 @@ import startGuard from "./start-guard.sh";
 import { guardName, undoStack } from "./undo-directory.ts";
 import { DROP_ROLLBACKS, ROLL_BACK } from "./undo-script.ts";
 
-/** Sets `rc_word` and `rc_whose` to what `$rc_stack/state` says. */
+/**
+ * Defines `rc_read_state`, which reads the guard's state and run id from `$rc_stack/state` into `rc_word` and
+ * `rc_whose`.
+ */
 const READ_STATE = `rc_read_state() { rc_word='' rc_whose=''; { read -r rc_word rc_whose rc_rest <"$rc_stack/state"; } 2>/dev/null; }`;
 
 /**
- * The node's own half of a guarded visit (DESIGN §1). It waits for whoever holds the node's lock, which the kernel frees when a run ends
- * or dies; then it counts down without a clock, and goes back unless `state` has changed. After a boot it begins anew. Each change
- * of `state` happens under `lock`, so that a confirmation that comes too late is told so.
+ * Returns the guard script, which rolls a change back unless it is confirmed in time. It waits for the node's lock,
+ * then counts down without relying on the clock, and starts over after a boot. `state` changes only under `lock`, so a
+ * late confirmation is detected.
  */
 function guardScript(name: string, seconds: number, until: Guard["until"]): string {
   return `{ main() {
@@ -36,8 +39,8 @@ main "$@"; }`;
 }
 
 /**
- * Part of `rc_prepare_undo`. Its file is replaced by a rename, since a shell that is at work reads on in one that is written over. The
- * unit file is for the next boot and needs no daemon-reload, which would take longer than all the rest.
+ * Returns shell that installs and starts the guard. Its script is replaced by a rename, because a running shell would
+ * read an overwritten file. The unit file is only for the next boot, so the slow daemon-reload is skipped.
  */
 export function armGuard(unit: string, { waitMs, until }: Guard): string {
   const name = guardName(unit);
@@ -48,7 +51,10 @@ rc_guard=${name}
 ${startGuard}`;
 }
 
-/** What a run did stays: prints `confirmed`, or `late` where the node had gone back. No other run's way back is touched. */
+/**
+ * Renders the confirmation of a run's changes. It prints `confirmed`, or `late` if the node has already rolled back.
+ * Other runs' rollbacks are not affected.
+ */
 export function renderConfirm({ units, runId, forget }: ConfirmedVisit): string {
   return `${operationLibrary(10)}
 ${READ_FENCE}

@@ -6,8 +6,8 @@ import { undoDirectory, undoStack } from "./undo-directory.ts";
 import { ROLL_BACK, undoScript } from "./undo-script.ts";
 
 /**
- * `rc_prepare_undo`, before the first step: leaves the ways back on the node, or fails · `rc_settle_undo`, after the last one: goes that
- * way where a step failed. Both record what became of it as `undo RESULT WHY`. An ordinary visit costs five processes.
+ * Defines `rc_prepare_undo`, which stores the rollbacks on the node before the first step, and `rc_settle_undo`, which
+ * runs them if a step failed. The result is recorded as `undo RESULT WHY`.
  */
 export function undoFunctions(request: ChangeRequest): string {
   const { rollbacks = [], rollBack } = request;
@@ -25,7 +25,10 @@ return 1
 }`;
 }
 
-/** Which steps were begun is one file under several names. */
+/**
+ * Returns shell that stores one unit's rollback on the node. All units share the list of started steps through hard
+ * links.
+ */
 function prepare(rollback: UnitRollback, request: ChangeRequest): string {
   const { unit, afresh, guard, alreadyKept } = rollback;
   const keep = rollback.keep.filter((path) => !alreadyKept?.includes(path));
@@ -49,7 +52,10 @@ sync "$rc_attempt/do"
 ${guard === null ? '[ ! -e "$rc_stack/state" ] || rm -f -- "$rc_stack/state"' : armGuard(unit, guard)}`;
 }
 
-/** The script of the earlier pass stays valid until the new one replaces it: without a boot id, all its steps count. */
+/**
+ * Returns shell that extends the rollback of an earlier pass. The boot id is cleared while the script is replaced, so
+ * that all steps count as started in between.
+ */
 function extend(rollback: UnitRollback, keep: readonly string[], request: ChangeRequest): string {
   const { unit, guard } = rollback;
   return `${stackOf(unit)}
@@ -78,7 +84,10 @@ const DROP_EARLIER = `rc_depth=0
 const COUNT_EARLIER = `rc_depth=0
 for rc_old in "$rc_stack"/[0-9]*; do [ ! -d "$rc_old" ] || rc_depth=$((rc_depth + 1)); done`;
 
-/** Links cost no bytes, but cannot leave a file system; copies have to be on the disk before the files are replaced. */
+/**
+ * Returns shell that saves files for the rollback as hard links. Across file systems they are copied, and flushed
+ * before the originals are replaced.
+ */
 function keepFiles(paths: readonly string[]): string {
   return `set --
 for rc_path in ${paths.map(quote).join(" ")}; do
@@ -93,7 +102,7 @@ function stackOf(unit: string): string {
   return `rc_stack=${undoStack(unit)}`;
 }
 
-/** Told of as the step after the last one. */
+/** Defines `rc_go_back`, which runs the rollback and reports it as the step after the last. */
 const goBack = ({ steps }: Pick<ChangeRequest, "steps">) => `rc_go_back() {
 printf '\\n%s step ${steps.length}\\n' "$rc_mark" >&3
 rc_roll_back

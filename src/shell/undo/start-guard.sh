@@ -1,4 +1,5 @@
-# Starts $rc_stack/guard now, and as the service $rc_guard after a boot. This is part of a function.
+# Starts $rc_stack/guard now, and installs it as the service $rc_guard for the next boot. This file is part of a
+# function body.
 rc_store "undo/${rc_stack##*/}/state" "armed $rc_run" || return 1
 if [ -d /run/systemd/system ]; then
   mkdir -p /etc/systemd/system/multi-user.target.wants

@@ -4,33 +4,33 @@ import type { UndoRecord } from "../../model/node/undone.ts";
 import { quote } from "../text.ts";
 
 /**
- * All that a unit's way back needs, under `$rc_state/undo/<unit>/`, root's alone:
+ * Returns the directory under `$rc_state` that holds a unit's rollback, readable only by root. It contains:
  *
- *     <depth>-<run>/do        takes back what this run did, by itself (undo-script.ts)
- *     <depth>-<run>/before/   the files that it replaced, under their own paths
- *     <depth>-<run>/begun     the boot in which it was, and the steps that it began
- *     <depth>-<run>/log       what `do` printed
- *     before/                 what a parcel's `backup:` names; `$STATE` is the unit's folder
- *     state                   `STATE RUN WHY`, the last word on it (UndoRecord)
- *     guard, lock             of a guarded visit (guard-script.ts)
+ *     <depth>-<run>/do: the self-contained script that rolls this run back
+ *     <depth>-<run>/before/: the files that the run replaced, under their full paths
+ *     <depth>-<run>/begun: the run's boot id, and the steps that it started
+ *     <depth>-<run>/log: the output of `do`
+ *     before/: the files in a parcel's `backup` list; `$STATE` is the unit's directory
+ *     state: `STATE RUN WHY`, the latest status of the rollback (`UndoRecord`)
+ *     guard, lock: the guard script and its lock
  *
- * A later visit of the same change puts its part on top of what a killed one left.
+ * A later visit of the same change stacks its rollback on top of what a killed run left.
  */
 export function undoDirectory(unit: string): string {
   return `undo/${unit}`;
 }
 
-/** The same in a script, quoted. */
+/** Returns the absolute path of a unit's rollback directory as a shell word. */
 export function undoStack(unit: string): string {
   return `"$rc_state"/${quote(undoDirectory(unit))}`;
 }
 
-/** Of the services that guard it. */
+/** Returns the name of the systemd service that guards a unit's change. */
 export function guardName(unit: string): string {
   return `rollcall-undo-${sha256Hex(unit).slice(0, 12)}`;
 }
 
-/** Prints `UNIT STATE RUN WHY` of each unit; the shell reads them by itself. */
+/** Shell that prints the rollback state of each unit as `undo UNIT STATE RUN WHY`, using only builtins. */
 export const PRINT_UNDO_RECORDS = `for rc_file in "$rc_state"/undo/*/state; do
 { IFS= read -r rc_line <"$rc_file"; } 2>/dev/null || continue
 rc_file=\${rc_file%/state}
@@ -41,7 +41,7 @@ const STATES: ReadonlySet<string> = new Set<UndoRecord["state"]>([
   ...(["undone", "undo-failed", "stays", "armed", "undoing", "confirmed"] as const),
 ]);
 
-/** By unit. */
+/** Parses the rollback states, keyed by unit. Malformed lines are ignored. */
 export function parseUndoRecords(lines: readonly string[]): ReadonlyMap<string, UndoRecord> {
   return new Map(
     lines.flatMap((line) => {

@@ -11,10 +11,10 @@ import rollBackScript from "./roll-back.sh";
 import restoreScript from "./undo-script-restore.sh";
 
 /**
- * The script that takes one visit back, whoever starts it: the run itself, a later one, the guard, or a person. It needs nothing but
- * its own folder, and is one command, so that of a torn file nothing runs. Each part may run twice, and one that fails stops no other.
- * It prints why it failed; exit 0: done · 1: some of it failed · 3: nothing was begun, since a package cannot be had as it was.
- * `begun` says in which boot the run was, and which steps it began; after another boot, which may have started anything, all count.
+ * Returns the self-contained script that rolls back one visit. It is one brace group, so a truncated file runs nothing.
+ * Each part is idempotent, and a failure does not stop the others. After a reboot, all steps count as started.
+ *
+ * It exits 0 on success, 1 if a part failed, and 3 if it did nothing because an old package version is unavailable.
  */
 export function undoScript({ unit, operations }: UnitRollback, request: ChangeRequest): string {
   const all = operations.map(({ operation }) => operation);
@@ -65,7 +65,7 @@ ${renderOperation({ do: "remove-file", path: operation.path })}`;
       const [user, name] = [quote(operation.unit.user ?? ""), quote(operation.unit.name)];
       return `rc_my_stop ${user} ${name} || return 1\nrc_my_ask reset-failed -- ${name} >/dev/null 2>&1 || :`;
     }
-    // What somebody has put into a folder since it was made stays, and so does the folder.
+    // A directory that has gained content since it was created is kept.
     case "remove-directory":
       return `[ -d ${quote(operation.path)} ] || return 0\nrmdir -- ${quote(operation.path)} || :`;
     default:
@@ -74,16 +74,16 @@ ${renderOperation({ do: "remove-file", path: operation.path })}`;
 }
 
 /**
- * The link itself takes the file's place: same inode, so that owner, mode, ACL and label are right. On another file system it is a copy,
- * and a file that was never replaced stays: a full disk would have no room for it.
+ * Shell that restores a saved file by hard link, which preserves its owner, mode, ACL and label. Across file systems it
+ * copies, and skips unchanged files in case the disk is full.
  */
 const RESTORE = restoreScript;
 
 const READ_BEGUN = readBegunScript;
 
 /**
- * `rc_drop_rollback FOLDER`, and `rc_drop_rollbacks` of the stack `$rc_stack`, where a guard needs its own files until it has seen that
- * nobody needs it. `do` goes first: without the files beside it, it would remove what it is to restore.
+ * Defines `rc_drop_rollback DIRECTORY`, and `rc_drop_rollbacks` for all of `$rc_stack` except an active guard's files.
+ * `do` is removed first, because without its saved files it would delete what it should restore.
  */
 export const DROP_ROLLBACKS = `rc_drop_rollback() { rm -f -- "$1/do" && rm -rf -- "$1"; }
 rc_drop_rollbacks() {
@@ -92,8 +92,8 @@ if [ -e "$rc_stack/state" ]; then rm -rf -- "$rc_stack"/[0-9]* "$rc_stack/before
 }`;
 
 /**
- * `rc_roll_back`, of the stack `$rc_stack`: newest first, so that what a killed run left half done is taken back too. What worked is
- * gone afterwards. Sets `rc_undone` to an UndoResult and `rc_why` to the first reason.
+ * Defines `rc_roll_back`, which runs the rollbacks in `$rc_stack` newest first, including those of killed runs, and
+ * removes each that succeeds. It sets `rc_undone` to an `UndoResult` and `rc_why` to the first failure.
  */
 export const ROLL_BACK = `${DROP_ROLLBACKS}
 ${rollBackScript}`;

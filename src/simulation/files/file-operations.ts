@@ -6,7 +6,7 @@ import type { FileEntry, ResolvedPath } from "./file-tree.ts";
 
 type Owner = { readonly owner: string; readonly group: string };
 
-/** By a temp file beside it and a rename, so a link in the way is never written through (DESIGN §3.2). */
+/** Simulates an atomic file write, which never follows a link at the path. */
 export function writeFile(node: MemoryNode, operation: OperationOf<"write-file">): OperationResult {
   const { path, content, mode, owner, group } = operation;
   adoptAssumed(node, path);
@@ -43,7 +43,7 @@ export function makeDirectory(node: MemoryNode, operation: OperationOf<"make-dir
   if (existing === undefined) {
     const obstacle = directoryWriteFailure(node, place);
     if (obstacle !== null) return obstacle;
-    // Closed until it is owned as declared, as a real one.
+    // As on a real node, the directory is private until its owner and mode are set.
     node.files.put(place.path, { type: "directory", mode: "0700", owner: "root", group: "root", immutable: false });
     putAssumedBelow(node, path);
   }
@@ -77,7 +77,7 @@ export function removeDirectory(node: MemoryNode, path: string): OperationResult
   return null;
 }
 
-/** Makes the folders that lead to `path`, and `path` itself, as root's and 0755. */
+/** Creates a directory and its ancestors on a simulated node, owned by root with mode 0755. */
 export function putDirectories(node: MemoryNode, path: string): void {
   if (node.files.follow(path) !== undefined) return;
   putDirectories(node, directoryOf(path));
@@ -89,7 +89,7 @@ function putAssumedBelow(node: MemoryNode, path: string): void {
   for (const below of node.assumedDirectories.get(path) ?? []) putDirectories(node, below);
 }
 
-/** Puts a file and the folders that lead to it on a node, as somebody would who works on it by hand. */
+/** Creates a file and its ancestor directories on a simulated node directly, without an operation's checks. */
 export function putFile(node: MemoryNode, path: string, text: string): void {
   putDirectories(node, directoryOf(path));
   const owned = { mode: "0644", owner: "root", group: "root", immutable: false, readable: true };
@@ -118,7 +118,7 @@ function setOwnerAndMode(node: MemoryNode, path: string, change: Owner & { reado
   return null;
 }
 
-/** Why no name can be made, replaced or removed in a folder. */
+/** Returns the failure if a directory is immutable or read-only, and otherwise null. */
 function directoryWriteFailure(
   node: MemoryNode,
   { directory }: Extract<ResolvedPath, { kind: "place" }>,
@@ -127,7 +127,7 @@ function directoryWriteFailure(
   return isReadOnly(node, directory) ? readOnly(directory) : null;
 }
 
-/** The old file is there until the rename, so both must fit. */
+/** Returns a `disk-full` failure if the new file does not fit. The old file still takes space until the rename. */
 function noRoom(node: MemoryNode, size: number, path: string): OperationResult {
   const full = node.freeBytes !== null && size > node.freeBytes;
   return full ? failed("disk-full", `the file system has no room for ${path}`) : null;
@@ -172,7 +172,7 @@ function readOnly(path: string): NonNullable<OperationResult> {
   return failed("read-only", `${path} is on a read-only file system`);
 }
 
-/** Turns an assumed file into a real one, before it is changed. */
+/** Turns an assumed file into a regular entry of the simulated file tree, before it is changed. */
 export function adoptAssumed(node: MemoryNode, path: string): void {
   const entry = node.assumed.get(path);
   node.assumed.delete(path);

@@ -1,7 +1,7 @@
 import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
-/** One thing at a path. Values: what changes is the tree. */
+/** An immutable description of a file, directory, link or special file in a simulated file tree. */
 export type FileEntry =
   | (Owned & {
       readonly type: "file";
@@ -11,49 +11,49 @@ export type FileEntry =
     })
   | (Owned & { readonly type: "directory" })
   | (Owned & { readonly type: "link"; readonly target: string })
-  /** A device, a socket, a pipe. */
+  /** A device, socket or named pipe. */
   | (Owned & { readonly type: "other" });
 
 interface Owned {
-  /** Four octal digits; a link's is 0777. */
+  /** The mode as four octal digits. Links have 0777. */
   readonly mode: string;
   readonly owner: string;
   readonly group: string;
-  /** chattr +i: nothing about it can be changed, and a directory's list neither. */
+  /** Whether the entry has `chattr +i`, which forbids any change to it or, for a directory, to its entries. */
   readonly immutable: boolean;
 }
 
 const ROOT: FileEntry = { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false };
 
-/** Where a path leads once links in its folders are followed; its last part is not followed, as lstat does not. */
+/** A path with the links in its directories resolved. As with lstat, its last component is not followed. */
 export type ResolvedPath =
   | { readonly kind: "place"; readonly path: string; readonly directory: string }
-  /** Some folder on the way is not there, or is not a folder. */
+  /** An ancestor of the path is missing or is not a directory. */
   | { readonly kind: "no-folder" };
 
 const MAX_LINKS = 40;
 
-/** The files of a node. All paths are absolute and plain (see `absolutePath` in the model). */
+/** The file system of a simulated node. All paths are absolute and normalized, as `absolutePath` requires. */
 export class FileTree {
-  /** By real path, so that a path which is found here as it stands needs no walk. */
+  /** The entries by real path, so that most lookups need no link resolution. */
   readonly #entries: Map<string, FileEntry>;
-  /** Real paths of the links, through which other paths may lead. */
+  /** The real paths of all symbolic links, through which other paths may lead. */
   readonly #links = new Set<string>();
   #dropIns = false;
 
-  /** Begins with what `other` holds. */
+  /** Creates a copy of `other`, or an empty tree. */
   constructor(other?: FileTree) {
     this.#entries = new Map(other === undefined ? [["/", ROOT]] : other.#entries);
     for (const [path, entry] of this.#entries) if (entry.type === "link") this.#links.add(path);
     this.#dropIns = other?.hasDropIns ?? false;
   }
 
-  /** Some folder `….d` holds, or held, a `….conf`: where none does, none needs to be looked for. */
+  /** Whether any `.d` directory has ever held a `.conf` file. If not, the search for drop-ins can be skipped. */
   get hasDropIns(): boolean {
     return this.#dropIns;
   }
 
-  /** What lstat sees. */
+  /** Returns the entry at a path without following a final link, like lstat. */
   get(path: string): FileEntry | undefined {
     const entry = this.#entries.get(path);
     if (entry !== undefined || !this.#passesLink(path)) return entry;
@@ -61,7 +61,7 @@ export class FileTree {
     return place.kind === "place" ? this.#entries.get(place.path) : undefined;
   }
 
-  /** What stat sees: links followed to the end; undefined when they lead nowhere. */
+  /** Returns the entry at a path after following all links, like stat. Returns undefined for a dangling link. */
   follow(path: string): FileEntry | undefined {
     return this.#follow(path, 0);
   }
@@ -73,7 +73,7 @@ export class FileTree {
     return { kind: "place", path: below(directory, lastPart(path)), directory };
   }
 
-  /** Puts an entry at a place that `place` found. */
+  /** Stores an entry at a real path, as returned by `place`. */
   put(real: string, entry: FileEntry): void {
     if (entry.type === "link") this.#links.add(real);
     else this.#links.delete(real);
@@ -86,12 +86,12 @@ export class FileTree {
     this.#entries.delete(real);
   }
 
-  /** Real paths of all links. */
+  /** Returns the real paths of all symbolic links. */
   links(): Iterable<string> {
     return this.#links;
   }
 
-  /** Names in a directory at a real path, sorted. */
+  /** Returns the sorted names in the directory at a real path. */
   list(real: string): string[] {
     const prefix = real === "/" ? "/" : `${real}/`;
     const names: string[] = [];
@@ -107,7 +107,7 @@ export class FileTree {
     return true;
   }
 
-  /** All paths and what is there, sorted: for comparing a node before and after. */
+  /** Returns all entries sorted by path, for comparing a node before and after a change. */
   entries(): [string, FileEntry][] {
     return [...this.#entries].sort(([a], [b]) => (a < b ? -1 : 1));
   }
@@ -136,7 +136,7 @@ export class FileTree {
   }
 }
 
-/** The absolute, plain path that a link at `path` leads to. */
+/** Returns the absolute, normalized path that a link at `path` points to. */
 export function linkTarget(path: string, target: string): string {
   const parts: string[] = [];
   for (const part of (target.startsWith("/") ? target : `${directoryOf(path)}/${target}`).split("/")) {

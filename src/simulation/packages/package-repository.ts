@@ -1,22 +1,22 @@
 import type { FileContent } from "../../model/file-content.ts";
 
-/** A package as apt offers it, and what happens when it is configured. */
+/** A package in the simulated apt repository, with the effects of installing it. */
 export interface RepositoryPackage {
   readonly name: string;
   readonly version: string;
-  /** `all`, `amd64`, … */
+  /** The Debian architecture, such as `all` or `amd64`. */
   readonly architecture: string;
   readonly provides: readonly string[];
-  /** Names that must be installed too, in any version. */
+  /** The packages that must also be installed, in any version. */
   readonly depends: readonly string[];
-  /** Names that cannot be installed beside it. */
+  /** The packages that cannot be installed together with this package. */
   readonly conflicts: readonly string[];
   readonly files: readonly PackageFile[];
   readonly groups: readonly string[];
   readonly users: readonly string[];
-  /** Units that its maintainer scripts enable and start. */
+  /** The units that the package's maintainer scripts enable and start. */
   readonly starts: readonly string[];
-  /** Its configuration fails: dpkg leaves it half-configured. */
+  /** If true, configuring the package fails and dpkg leaves it half-configured. */
   readonly broken: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface PackageFile {
   readonly path: string;
   readonly content: FileContent;
   readonly mode: string;
-  /** dpkg keeps what was edited on the node, and keeps the file when the package is removed. */
+  /** Whether the file is a conffile, which dpkg keeps if it was edited or the package is removed. */
   readonly conffile: boolean;
 }
 

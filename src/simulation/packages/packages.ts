@@ -6,8 +6,8 @@ import { enableUnit, reloadDaemon, startUnit, stopUnit } from "../units/unit-ope
 import type { RepositoryPackage } from "./package-repository.ts";
 
 /**
- * Instances of a name, of every architecture even where one is named, as `dpkg-query` is asked; of a name that dpkg does
- * not know, who provides it.
+ * Returns a package's instances of all architectures, as the real query does, or its providers if dpkg does not know
+ * the name.
  */
 export function packageFact(node: MemoryNode, name: string): PackageFact {
   const plain = plainName(name);
@@ -38,7 +38,7 @@ export function installPackage(node: MemoryNode, operation: OperationOf<"install
   return unpackWithDependencies(node, wanted, new Set()) ?? configurePending(node);
 }
 
-/** A change that another one of the transaction makes possible is retried after it. */
+/** Simulates a package transaction. Failed changes are retried, because another change may have made them possible. */
 export function changePackages(node: MemoryNode, operation: OperationOf<"change-packages">): OperationResult {
   const results = operation.changes.map((change) =>
     change.do === "install-package" ? installPackage(node, change) : removePackage(node, change.name),
@@ -58,7 +58,10 @@ export function removePackage(node: MemoryNode, name: string): OperationResult {
   return null;
 }
 
-/** Unpacks and configures one package, whatever was there. Used for nodes that are born with packages, too. */
+/**
+ * Unpacks and configures one package over any earlier version. It is also used to preinstall packages on new simulated
+ * nodes.
+ */
 export function unpack(node: MemoryNode, wanted: RepositoryPackage): OperationResult {
   const key = `${wanted.name}:${wanted.architecture}`;
   const before = node.packages.get(key);
@@ -108,7 +111,7 @@ function unpackWithDependencies(node: MemoryNode, wanted: RepositoryPackage, und
   return unpack(node, wanted);
 }
 
-/** Every run of apt also ends what an earlier one left half done, and fails where that fails (pitfall 25). */
+/** Configures half-installed packages, as every apt run does, and fails if one of them fails. */
 function configurePending(node: MemoryNode): OperationResult {
   for (const [key, one] of node.packages) {
     if (isInstalled(one) || one.status === "config-files") continue;
@@ -136,7 +139,7 @@ function configure(node: MemoryNode, key: string, wanted: RepositoryPackage): Op
   return null;
 }
 
-/** Without its conffiles, so that they stay, and with them the record of the package (pitfall 17). */
+/** Removes a package but keeps its conffiles, in which case dpkg still lists it as `config-files`. */
 function remove(node: MemoryNode, one: InstalledPackage): void {
   for (const unit of one.package.starts) stopUnit(node, { name: unit, user: null });
   for (const file of one.package.files) {
@@ -152,7 +155,7 @@ function needs(one: InstalledPackage, going: readonly InstalledPackage[]): boole
   return going.some((other) => other.name !== one.name && one.package.depends.includes(other.name));
 }
 
-/** Removed by somebody counts as edited, once dpkg knows the file as its own. */
+/** Returns whether a conffile was edited locally. Deleting an installed conffile counts as an edit. */
 function isEdited(node: MemoryNode, path: string, before: InstalledPackage | undefined): boolean {
   const entry = node.files.get(path);
   const shipped = before?.package.files.find((file) => file.path === path);
@@ -160,7 +163,7 @@ function isEdited(node: MemoryNode, path: string, before: InstalledPackage | und
   return entry?.type === "file" && entry.content.sha256 !== shipped?.content.sha256;
 }
 
-/** The version asked for, or the newest; of a name that only others provide, its one provider (pitfalls 20, 21). */
+/** Returns the package to install: the requested or newest version, or the only provider of a virtual package. */
 function candidate(node: MemoryNode, name: string, version: string | null): RepositoryPackage | undefined {
   const [own = "", architecture] = name.split(":");
   const fits = (one: RepositoryPackage) => architectures(node, architecture).includes(one.architecture);
@@ -171,7 +174,10 @@ function candidate(node: MemoryNode, name: string, version: string | null): Repo
   return version === null && providers.every((other) => other.name === one?.name) ? one : undefined;
 }
 
-/** To apt, a name alone means the node's own architecture. */
+/**
+ * Returns the installed packages that match a name. As in apt, a name without an architecture means the native
+ * architecture.
+ */
 function installedAs(node: MemoryNode, name: string): InstalledPackage[] {
   const [plain, architecture] = name.split(":");
   const among = architectures(node, architecture);

@@ -1,25 +1,25 @@
-/** What of a unit's files decides how it behaves here: the keys that facts or effects depend on (systemd.unit(5)). */
+/** The settings of a systemd unit that affect the simulation. */
 export interface UnitDefinition {
-  /** `simple`, `oneshot`, …; empty for a unit that is no service. */
+  /** The service type, such as `simple` or `oneshot`. It is empty for units that are not services. */
   readonly type: string;
   readonly remainAfterExit: boolean;
-  /** Command lines as written. */
+  /** The `ExecStart=` command lines, unparsed. */
   readonly execStart: readonly string[];
   readonly execReload: readonly string[];
   readonly restart: string;
-  /** As written: with a leading dash, the file may be missing. */
+  /** The `EnvironmentFile=` values. A leading dash means that the file may be missing. */
   readonly environmentFiles: readonly string[];
-  /** ConditionPathExists=: a start does nothing when one is not met. */
+  /** The `ConditionPathExists=` values. A start does nothing if one of them is not met. */
   readonly conditionPaths: readonly string[];
-  /** Links that enabling makes: `multi-user.target.wants`, `reboot.target.requires`. */
+  /** The directories in which enabling creates links, such as `multi-user.target.wants`. */
   readonly linkDirectories: readonly string[];
   readonly aliases: readonly string[];
   readonly also: readonly string[];
-  /** A service that nothing could start: systemd calls it `bad-setting`. */
+  /** True for a service without a command, which systemd reports as `bad-setting`. */
   readonly incomplete: boolean;
 }
 
-/** Reads a unit's fragment followed by its drop-ins, as one text. */
+/** Parses a unit's file and its drop-ins, concatenated into one text. */
 export function parseUnitFile(name: string, text: string): UnitDefinition {
   const settings = readSettings(text);
   const list = (key: string): string[] => settings.get(key) ?? [];
@@ -45,7 +45,7 @@ export function parseUnitFile(name: string, text: string): UnitDefinition {
   };
 }
 
-/** `Section.Key` → values in order; an empty value forgets the ones before it. */
+/** Parses unit settings into a map from `Section.Key` to values. An empty value resets the setting. */
 function readSettings(text: string): Map<string, string[]> {
   const settings = new Map<string, string[]>();
   let section = "";

@@ -5,7 +5,7 @@ import { type FileEntry, lastPart, linkTarget } from "../files/file-tree.ts";
 import type { LoadedUnit, MemoryNode } from "../memory-node.ts";
 import { parseUnitFile, type UnitDefinition } from "./unit-file.ts";
 
-/** Where the managers look for units, first match wins (systemd.unit(5), as Debian builds it). */
+/** The directories in which Debian's systemd looks for system units, highest precedence first. */
 const SYSTEM_DIRECTORIES = [
   "/run/systemd/transient",
   "/etc/systemd/system",
@@ -22,7 +22,7 @@ const USER_DIRECTORIES = [
   "/usr/lib/systemd/user",
 ];
 
-/** Where enabling until the next boot puts its links. */
+/** The directory in which `systemctl enable --runtime` creates its links. */
 export const RUNTIME_ROOT = "/run/systemd/system";
 
 type File = Extract<FileEntry, { readonly type: "file" }>;
@@ -30,16 +30,16 @@ type File = Extract<FileEntry, { readonly type: "file" }>;
 export type FoundUnit =
   | { readonly kind: "not-found"; readonly id: string }
   | { readonly kind: "masked"; readonly id: string; readonly fragmentPath: string }
-  /** `id` is the unit's own name, whatever alias it was asked for by. */
+  /** `id` is the unit's real name, even if it was looked up by an alias. */
   | { readonly kind: "found"; readonly id: string; readonly unit: LoadedUnit };
 
-/** The unit as its files say now, whatever is running. Undefined: there is no manager to ask. */
+/** Looks up a unit in the files on disk, ignoring what is loaded. Returns undefined if its manager is unreachable. */
 export function findUnit(node: MemoryNode, name: UnitName): FoundUnit | undefined {
   const directories = unitDirectories(node, name.user);
   return directories === undefined ? undefined : find(node, directories, name.name, false);
 }
 
-/** The folders that the manager of `user` reads; undefined when it cannot be reached (pitfall 16). */
+/** Returns the unit directories of the system's or a user's manager, or undefined if that manager is unreachable. */
 export function unitDirectories(node: MemoryNode, user: string | null): readonly string[] | undefined {
   if (!node.has.has("systemd")) return undefined;
   if (user === null) return SYSTEM_DIRECTORIES;
@@ -49,12 +49,12 @@ export function unitDirectories(node: MemoryNode, user: string | null): readonly
     : undefined;
 }
 
-/** Where enabling puts its links: the folder that its owner writes. */
+/** Returns the directory in which `systemctl enable` creates links for the system or for a user. */
 export function linkRoot(node: MemoryNode, user: string | null): string {
   return user === null ? "/etc/systemd/system" : `${node.users.get(user) ?? ""}/.config/systemd/user`;
 }
 
-/** `is-enabled`'s word; empty when there is no unit file. */
+/** Returns what `systemctl is-enabled` would print, or an empty string if there is no unit file. */
 export function unitFileState(node: MemoryNode, name: UnitName, found: FoundUnit): string {
   if (found.kind === "not-found") return "";
   if (found.kind === "masked") return found.fragmentPath.startsWith("/run/") ? "masked-runtime" : "masked";
@@ -72,7 +72,7 @@ function stateByLinks(node: MemoryNode, user: string | null, id: string, definit
   return definition.also.length > 0 ? "indirect" : "static";
 }
 
-/** The links that enabling makes. */
+/** Returns the paths of the links that enabling a unit creates. */
 export function enablingLinks(root: string, id: string, definition: UnitDefinition): string[] {
   return [
     ...definition.linkDirectories.map((directory) => `${root}/${directory}/${id}`),
@@ -80,7 +80,10 @@ export function enablingLinks(root: string, id: string, definition: UnitDefiniti
   ];
 }
 
-/** The links whose presence means enabled, whatever the unit's file says by now: disabling takes them all. */
+/**
+ * Returns the existing links that enable a unit, regardless of its current [Install] section. Disabling removes them
+ * all.
+ */
 export function linksTo(node: MemoryNode, root: string, id: string): string[] {
   return [...node.files.links()].filter((path) => {
     if (!path.startsWith(`${root}/`)) return false;
@@ -91,28 +94,28 @@ export function linksTo(node: MemoryNode, root: string, id: string): string[] {
   });
 }
 
-/** A target wants it: else the manager forgets it as soon as it is done. */
+/** Returns whether a target wants or requires the unit. Otherwise systemd unloads it as soon as it is inactive. */
 export function isReferenced(node: MemoryNode, { name, user }: UnitName): boolean {
   const roots = user === null ? [linkRoot(node, user), RUNTIME_ROOT] : [linkRoot(node, user)];
   return roots.some((root) => linksTo(node, root, name).some((path) => isDependencyLink(path, name)));
 }
 
-/** Names of units that targets want: the manager has them loaded, running or not. */
+/** Returns the names of the units that targets want, which systemd keeps loaded even when they are inactive. */
 export function wantedUnits(node: MemoryNode, user: string | null): string[] {
   const roots = user === null ? [linkRoot(node, user), RUNTIME_ROOT] : [linkRoot(node, user)];
   const links = [...node.files.links()].filter((path) => roots.some((root) => path.startsWith(`${root}/`)));
   return links.filter((path) => isDependencyLink(path, lastPart(path))).map(lastPart);
 }
 
-/** `….wants/NAME` or `….requires/NAME`. */
+/** Returns whether a path has the form `….wants/NAME` or `….requires/NAME`. */
 function isDependencyLink(path: string, id: string): boolean {
   return path.endsWith(`.wants/${id}`) || path.endsWith(`.requires/${id}`);
 }
 
-/** True when a unit that was loaded has other files by now. */
+/** Returns whether a loaded unit's files have changed on disk since it was loaded. */
 export function needsReload(node: MemoryNode, name: UnitName, found = findUnit(node, name)): boolean {
   const loaded = node.runtime.get(unitKey(name))?.loaded;
-  // Of files that were gone when the manager last looked it takes the new ones by itself.
+  // If the unit had no files when it was last loaded, systemd picks up new files without a reload.
   if (loaded === undefined || loaded.digest === NO_UNIT_FILES) return false;
   return loaded.digest !== (found?.kind === "found" ? found.unit.digest : NO_UNIT_FILES);
 }
@@ -135,7 +138,7 @@ function find(node: MemoryNode, directories: readonly string[], name: string, vi
   return { kind: "found", id: name, unit: load(node, directories, name, path, file) };
 }
 
-/** The first of its files on the managers' way: its own in any folder, then its template's. */
+/** Returns the path of a unit's file: its own file in any directory, or else its template's. */
 function fragment(node: MemoryNode, directories: readonly string[], name: string): string | undefined {
   for (const fileName of candidates(name)) {
     const directory = directories.find((one) => node.files.get(`${one}/${fileName}`) !== undefined);
@@ -144,7 +147,7 @@ function fragment(node: MemoryNode, directories: readonly string[], name: string
   return undefined;
 }
 
-/** Its own file, then its template's. */
+/** Returns the file names that can define a unit: its own name, then its template's. */
 function candidates(name: string): string[] {
   const instance = /^([^@]+@)[^@]+(\.[a-z]+)$/.exec(name);
   return instance === null ? [name] : [name, `${instance[1]}${instance[2]}`];
@@ -176,7 +179,7 @@ function dropIns(node: MemoryNode, directories: readonly string[], name: string)
   );
 }
 
-/** Ten thousand nodes share a handful of units; each is read once. */
+/** Caches parsed units, because thousands of simulated nodes share a few of them. */
 const loadedUnits = new Map<string, LoadedUnit>();
 
 function loadedUnit(
@@ -185,7 +188,7 @@ function loadedUnit(
   files: readonly File[],
   dropIns: readonly string[],
 ): LoadedUnit {
-  // As the manager, by the time of a file too: the same bytes written again ask for a reload.
+  // Like systemd, this includes the modification time, so rewriting identical content also needs a reload.
   const digest = files.map(({ content, modifiedMs }) => `${content.sha256}@${modifiedMs}`).join("+");
   const key = `${name} ${fragmentPath} ${digest} ${dropIns.join(" ")}`;
   const known = loadedUnits.get(key);

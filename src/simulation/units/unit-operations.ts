@@ -36,7 +36,7 @@ const SUB_STATES: Readonly<Record<string, string>> = {
   timer: "waiting",
 };
 
-/** Every unit that runs, or that something refers to, is read again. */
+/** Simulates `systemctl daemon-reload`, which reads every running or referenced unit again. */
 export function reloadDaemon(node: MemoryNode, user: string | null): OperationResult {
   if (unitDirectories(node, user) === undefined) return noManager(user);
   for (const [key, runtime] of node.runtime) {
@@ -73,7 +73,7 @@ export function enableUnit(node: MemoryNode, name: UnitName, reenable = false): 
     const result = other === name.name ? null : enableUnit(node, { name: other, user: name.user });
     if (result !== null) return result;
   }
-  // As `systemctl enable` does, whether it changed anything or not.
+  // `systemctl enable` reloads the manager even if it changed nothing.
   return reloadDaemon(node, name.user);
 }
 
@@ -110,7 +110,7 @@ export function stopUnit(node: MemoryNode, name: UnitName): OperationResult {
   return null;
 }
 
-/** Starts a unit that is down, and restarts one that cannot reload. */
+/** Simulates `reload-or-restart`, which starts a stopped unit and restarts a unit that cannot reload. */
 export function reloadUnit(node: MemoryNode, name: UnitName): OperationResult {
   const found = startable(node, name);
   if ("code" in found) return found;
@@ -150,7 +150,7 @@ function launch(node: MemoryNode, key: string, { id, unit: loaded }: Startable):
   return null;
 }
 
-/** The manager remembers what does not run only as long as something refers to it. */
+/** Unloads an inactive unit that nothing refers to, as systemd does. */
 function forgetIfDone(node: MemoryNode, key: string): void {
   const inactive = node.runtime.get(key)?.activeState === "inactive";
   if (inactive && !isReferenced(node, nameOf(key))) node.runtime.delete(key);
@@ -167,8 +167,8 @@ interface Startable {
 }
 
 /**
- * What a start would start: a unit that is loaded keeps the files it was loaded from until a daemon-reload. Failures are
- * forgotten first, as a start limit outlives the repair (pitfall 5), and what nothing refers to with them.
+ * Returns the definition that a start would use, after resetting a failed state. A loaded unit keeps its old definition
+ * until a daemon-reload.
  */
 function startable(node: MemoryNode, name: UnitName): Startable | NonNullable<OperationResult> {
   const found = findUnit(node, name);

@@ -5,7 +5,7 @@ import { restoreCheckOutput, unwatched, watched } from "./programs.ts";
 
 const DEFAULT_CONTAINER: MemoryContainer = { image: "-", running: true };
 
-/** What the question for a container is answered (resources/upgrade/runtimes/docker.ts). */
+/** Returns the simulated output of a container's status check, or undefined if the key belongs to another check. */
 export function containerReportOf(node: MemoryNode, key: string): string | undefined {
   if (!key.startsWith("container:")) return undefined;
   const { image, running } = node.containers.get(key.slice("container:".length)) ?? DEFAULT_CONTAINER;

@@ -75,7 +75,7 @@ export function stopService(node: MemoryNode, { unit, backup }: OperationOf<"sto
 
 const HEALTHY: ReadonlySet<string> = new Set(["ok", "degraded", "synced", "syncing"]);
 
-/** The service must last that long. */
+/** Simulates the health wait of an upgrade, throughout which the service must keep running. */
 export function watchService(node: MemoryNode, operation: OperationOf<"watch-service">): OperationResult {
   const { unit, backup, waitMs, restarts } = operation;
   advanceTime(node, waitMs);
@@ -85,7 +85,7 @@ export function watchService(node: MemoryNode, operation: OperationOf<"watch-ser
   return watched(node, backup, operation, unit.name);
 }
 
-/** What a service says that lasted as long as it was watched. */
+/** Simulates the version and health checks of a service that has survived the health wait. */
 export function watched(node: MemoryNode, backup: string, operation: Watched, name: string): OperationResult {
   const { check, version } = operation;
   const said = version ?? node.backups.get(backup.replace(/back$/, "forward"))?.said[1];
@@ -131,7 +131,7 @@ export function unwatched(backup: string): string {
   return `${STATE_DIRECTORY}/upgrade-backup/${backup}/${UNWATCHED}`;
 }
 
-/** With mode and owner of what is there. */
+/** Returns the entry for a staged file, with the mode and owner of the file that it replaces. */
 function staged(
   node: MemoryNode,
   path: string,

@@ -13,7 +13,7 @@ import {
 } from "./guards.ts";
 import { syntaxError } from "./template-error.ts";
 
-/** Wraps a value that the engine is about to look into. */
+/** Wraps the code of a value whose contents the engine is about to read. */
 export type Inspect = (value: Code) => Code;
 
 // The filters and tests that MiniJinja evaluates itself, because they agree with Jinja2.
@@ -79,7 +79,9 @@ export function filterCall(name: string, input: Code, args: CallArguments, inspe
 const UNSUPPORTED =
   "docs/templates.md lists the filters and tests. None reads the clock, random numbers or other files.";
 
-/** JavaScript cannot tell 2.0 from 2, so the engine restores the type. */
+/**
+ * Restores the numeric type of a `float` or `round` result in the engine, because JavaScript cannot tell 2.0 from 2.
+ */
 function numberTyped(name: string, input: Code, result: Code): Code {
   if (name === "float") return { ...result, code: `(${result.code} * 1.0)`, type: "number" };
   if (name === "round") return { ...result, code: `(${result.code} + ${input.code} * 0)`, type: "number" };
@@ -94,7 +96,7 @@ function withDefault(input: Code, { positional, named }: CallArguments): Code {
   return { code, place: input.place, ...(fallback.label === undefined ? {} : { label: fallback.label }) };
 }
 
-/** The attribute that every item must have. */
+/** Returns the attribute that a list filter requires on every item, or undefined if it requires none. */
 function requiredAttribute(name: string, { positional, named }: CallArguments): Code | undefined {
   if (named.some(([key]) => key === "default") || /^(un)?defined$/.test(positional[1]?.literal ?? "")) return undefined;
   return name.endsWith("attr") || name === "groupby" ? positional[0] : named.find(([key]) => key === "attribute")?.[1];
@@ -122,7 +124,10 @@ export function methodCall(name: string, input: Code, args: CallArguments, inspe
   return { code: `${defined(inspect(input))}.${name}${argumentList(args)}`, place };
 }
 
-/** The lists are globals of the engine, so that thousands of nodes are not copied for each rendering. */
+/**
+ * Compiles a call of `nodes()` to a lookup in an engine global, so that thousands of nodes are not copied for each
+ * rendering.
+ */
 export function nodesCall({ place }: Code, { positional }: CallArguments): Code {
   return { code: `_nodes[${hostCall("_nodes", place, positional.map(defined))}]`, place, type: "list" };
 }

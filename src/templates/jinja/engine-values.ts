@@ -1,6 +1,6 @@
 import { isList, isMap, mapValues, type Value } from "./value.ts";
 
-/** The engine sorts the keys of a map. Their written order travels under this key, which the guards hide. */
+/** The hidden map key that stores the original key order, because the engine sorts the keys of a map. */
 export const KEY_ORDER = "\uE002";
 
 export function toEngine(value: Value): unknown {

@@ -4,14 +4,16 @@ import { newEnvironment, withTimeLimit } from "./sandbox.ts";
 import { limitError, syntaxError, TemplateError, type TemplatePlace, typeError } from "./template-error.ts";
 import { isList, isMap, type Value } from "./value.ts";
 
-/** Rewritten templates by the engine's name for them. The first is the one to render. */
+/** The rewritten templates of one rendering, keyed by their names in the engine. The first is the main template. */
 export interface Program {
   readonly sources: ReadonlyMap<string, { readonly file: string; readonly code: string }>;
   readonly trimBlocks: boolean;
   readonly lstripBlocks: boolean;
 }
 
-/** A rendering either has a result, or asks for the nodes that fit these selectors and is then repeated. */
+/**
+ * The result of a rendering, or a request for the nodes that match `selectors`, after which the rendering is repeated.
+ */
 export type Rendering = { readonly value: Value } | { readonly selectors: readonly string[] };
 
 export type Globals = Readonly<Record<string, Value | undefined>>;
@@ -21,7 +23,10 @@ const MAX_PROGRAMS = 2000;
 
 let engine: Engine | undefined;
 
-/** `globals._nodes` has the known lists of nodes, by their selectors as JSON. */
+/**
+ * Renders a program in the engine under a time limit. `globals._nodes` holds the known node lists, keyed by their
+ * selectors as JSON.
+ */
 export function run(program: Program, globals: Globals | null): Rendering {
   if (engine === undefined || engine.programs.size > MAX_PROGRAMS) engine = new Engine();
   return withTimeLimit(() => {
@@ -38,12 +43,15 @@ class Engine {
   readonly programs = new Set<string>();
   readonly #environment = newEnvironment();
   readonly #globals = new Map<string, Value>();
-  /** The first thing that a call from the engine had to report. An exception must not cross the engine's frames. */
+  /**
+   * The first result or error from a host function. It is stored because exceptions must not cross the engine's stack
+   * frames.
+   */
   #report: Rendering | TemplateError | undefined;
 
   constructor() {
     const environment = this.#environment;
-    // The guards decide where a name may be undefined.
+    // The guards in the rewritten template decide where a name may be undefined.
     environment.undefinedBehavior = "chainable";
     // Debug output would print values.
     environment.debug = false;
@@ -59,7 +67,7 @@ class Engine {
       environment.addTest(name, (...args: unknown[]) => this.#call(`is ${name}`, args) === true);
   }
 
-  /** Without globals the program is only parsed. */
+  /** Renders a program. If `globals` is null, the program is only parsed. */
   run(program: Program, globals: Globals | null): Rendering {
     const [main = ""] = program.sources.keys();
     this.#report = undefined;
@@ -83,7 +91,7 @@ class Engine {
     this.programs.add(main);
   }
 
-  /** A value that the engine already has is not copied again. `globals` lists every name that the program reads. */
+  /** Updates the engine's globals, skipping unchanged values. `globals` lists every name that the program reads. */
   #setGlobals(globals: Globals): void {
     for (const [name, value] of Object.entries(globals)) {
       if (this.#globals.get(name) === value) continue;
@@ -120,7 +128,10 @@ class Engine {
   }
 }
 
-/** The bindings give an error only as text: `KIND: DETAIL (in NAME:LINE)`, and its causes in the same form. */
+/**
+ * Converts an engine error to a `TemplateError`. The bindings provide only text, in the form `KIND: DETAIL (in
+ * NAME:LINE)`.
+ */
 function engineError(error: Error, { sources }: Program): TemplateError {
   if (error.name === "RuntimeError" || error instanceof RangeError) {
     discardEngine();
