@@ -1,7 +1,7 @@
 import type { ValueMap } from "./jinja/value.ts";
 import type { TemplateScope } from "./render-template.ts";
 
-/** What a template knows of the node it is rendered for. */
+/** The properties of a node that simple (non-Jinja) templates can read. */
 export interface TemplateNode {
   readonly name: string;
   readonly address: string;
@@ -11,7 +11,7 @@ export interface TemplateNode {
   readonly vars: ValueMap;
 }
 
-/** The simple syntax prints a number or boolean as it was written, and knows no lists or maps. */
+/** Returns a node's scalar variables as strings, because simple templates do not support lists or maps. */
 export function scalarVariables({ vars }: TemplateNode): Readonly<Record<string, string>> {
   return Object.fromEntries(
     Object.entries(vars).flatMap(([name, value]) => (typeof value === "object" ? [] : [[name, String(value)]])),
@@ -19,8 +19,8 @@ export function scalarVariables({ vars }: TemplateNode): Readonly<Record<string,
 }
 
 /**
- * The variables of a role's templates (DESIGN §3.2): `node.name`, `node.address`, `node.class`, `node.os`,
- * `node.labels.<label>` and `node.vars.<var>`. A label with dots in its name is written with them.
+ * Returns the variables of a simple template for a node: `node.name`, `node.address`, `node.class`, `node.os`,
+ * `node.labels.<label>` and `node.vars.<var>`.
  */
 export function nodeScope(node: TemplateNode): TemplateScope {
   return new Map([

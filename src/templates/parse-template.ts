@@ -1,10 +1,7 @@
 /**
- * What stands in a template (docs/decisions/005-template-syntax.md):
- *
- *     {{ node.vars.workers }}    the value of a variable
- *     {{ "{{" }}  {{ '}}' }}     the text between the quotes, as it is: how delimiters are written
- *
- * A tag stands on one line. Everything else, `}}` on its own included, is text and is kept byte for byte.
+ * A parsed template in the simple syntax, which has two kinds of tag, each on one line. `{{ node.vars.workers }}`
+ * inserts a variable, and `{{ "{{" }}` inserts the quoted text. All other text is kept byte for byte. See
+ * docs/decisions/005-template-syntax.md.
  */
 export interface SimpleTemplate {
   readonly parts: readonly Part[];
@@ -19,11 +16,11 @@ export interface TemplateVariable {
 
 export interface TemplateProblem {
   readonly code: "undefined-variable" | "malformed-tag" | "unclosed-tag" | "not-text";
-  /** 1-based; columns count UTF-16 units, as editors do. */
+  /** The 1-based line number. Columns are also 1-based, and count UTF-16 code units as editors do. */
   readonly line: number;
   readonly column: number;
   readonly message: string;
-  /** What to do next. */
+  /** Advice on how to fix the problem. */
   readonly hint: string;
 }
 
@@ -32,7 +29,7 @@ const TAG = /\{\{[ \t]*(?:([A-Za-z0-9_][A-Za-z0-9_.-]*)|"([^"\r\n]*)"|'([^'\r\n]
 type Part = string | TemplateVariable;
 type Fault = Pick<TemplateProblem, "code" | "message" | "hint">;
 
-/** Takes a template apart, in time linear in its length; every malformed tag is a problem, not only the first. */
+/** Parses a simple template in linear time, and reports every malformed tag. */
 export function parseTemplate(text: string): SimpleTemplate {
   const parts: Part[] = [];
   const problems: TemplateProblem[] = [];
@@ -62,7 +59,7 @@ function parseLine(text: string, line: number, parts: Part[], problems: Template
 
 const LITERAL_HINT = 'Write {{ "{{" }} where the file itself needs two braces.';
 
-/** What is wrong with the tag at `at` of a line, and where to go on: after the tag, or after a line that never closes it. */
+/** Describes the malformed tag at `at`, and returns the offset at which parsing resumes. */
 function malformed(line: string, at: number): Fault & { readonly end: number } {
   const close = line.indexOf("}}", at);
   if (close === -1) {

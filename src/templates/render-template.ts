@@ -2,20 +2,19 @@ import { utf8 } from "../kit/text.ts";
 import { parseTemplate, type TemplateProblem, type TemplateVariable } from "./parse-template.ts";
 
 /**
- * What a template may name: full names and their values, `node.vars.workers` → `4`. A map and not an object, so that a
- * name reaches what was put in and nothing else, whatever it is called (`__proto__`, `constructor`).
+ * The variables of a simple template by full name, such as `node.vars.workers`. A `Map` keeps names such as `__proto__`
+ * from reaching object properties.
  */
 export type TemplateScope = ReadonlyMap<string, string>;
 
 export type Rendered =
   | { readonly kind: "rendered"; readonly text: string }
-  /** All of them, in the order of the text. */
+  /** All problems of the template, in order of position. */
   | { readonly kind: "problems"; readonly problems: readonly TemplateProblem[] };
 
 /**
- * The text of a file with `template: true` (DESIGN §3.2): variables replaced by their values, and nothing else done to
- * it. Values are put in as they are, neither escaped nor looked into for tags. Bytes must be UTF-8; line ends, a
- * byte-order mark and the last newline, or its absence, stay.
+ * Renders a simple UTF-8 template by substituting its variables. Values are neither escaped nor expanded further, and
+ * line endings and a byte order mark are preserved.
  */
 export function renderTemplate(content: string | Uint8Array, scope: TemplateScope): Rendered {
   const text = typeof content === "string" ? content : utf8(content);
@@ -39,7 +38,7 @@ function undefinedVariable({ name, line, column }: TemplateVariable, scope: Temp
   return { code: "undefined-variable", line, column, message, hint: hintFor(name, scope) };
 }
 
-/** The names beside the one that is missing; when its group is not known either, the groups. */
+/** Returns a hint that lists the known variables with the same prefix, or all variables if there are none. */
 function hintFor(name: string, scope: TemplateScope): string {
   const group = name.slice(0, name.lastIndexOf(".") + 1);
   const beside = [...scope.keys()].filter((known) => group !== "" && known.startsWith(group));
@@ -62,7 +61,7 @@ function notText(bytes: Uint8Array): TemplateProblem {
   };
 }
 
-/** What could be decoded: up to the first replacement character that the bytes do not themselves have. */
+/** Returns the text before the first invalid UTF-8 sequence. */
 function textBeforeFault(bytes: Uint8Array): string {
   const lossy = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
   let offset = 0;

@@ -15,10 +15,13 @@ import { syntaxError } from "./template-error.ts";
 import { stringValue, type Tokens } from "./tokens.ts";
 
 export interface ExpressionContext {
-  /** Collects each name that is read, with the keys that follow it: `node`, `labels`, `env`. */
+  /** Collects each variable that is read, as a path of its name and keys, such as `["node", "labels", "env"]`. */
   readonly reads: string[][];
   readonly inspect: Inspect;
-  /** As in Ansible, a backslash in a string is literal inside `{{ }}` of a YAML value, where YAML has escapes of its own. */
+  /**
+   * Whether backslashes in string literals are literal. As in Ansible, they are inside `{{ }}` in a YAML value, since
+   * YAML has its own escapes.
+   */
   readonly literalBackslashes: boolean;
 }
 
@@ -28,7 +31,10 @@ const AFTER_TEST = new Set(["and", "or", "else", "if", "is", "in", "not", "recur
 const IMPURE_FUNCTIONS = new Set(["lookup", "query", "q", "now", "lipsum", "debug"]);
 const DEEPEST = 60;
 
-/** Reads a Jinja2 expression and writes it again with guards. The methods follow Jinja2's precedence, lowest first. */
+/**
+ * Parses a Jinja2 expression and rewrites it with guards for MiniJinja. The methods follow Jinja2's precedence, lowest
+ * first.
+ */
 export class ExpressionRewriter {
   readonly #tokens: Tokens;
   readonly #context: ExpressionContext;
@@ -39,7 +45,7 @@ export class ExpressionRewriter {
     this.#context = context;
   }
 
-  /** An expression, or several with commas between them. */
+  /** Parses one expression, or several separated by commas. */
   tuple(item: () => Code = () => this.expression()): Code {
     const first = item();
     if (this.#tokens.peek().text !== ",") return first;
@@ -132,7 +138,7 @@ export class ExpressionRewriter {
     return sign === null ? this.#postfix() : { code: `(0 ${sign} ${defined(this.#unary())})`, place, type: "number" };
   }
 
-  /** Applies the filter whose name comes next. */
+  /** Parses the next filter with its arguments, and applies it to `input`. */
   filter(input: Code): Code {
     return filterCall(
       this.#pluginName(),
@@ -157,7 +163,7 @@ export class ExpressionRewriter {
     return hasOne ? { positional: [this.#postfix()], named: [] } : NO_ARGUMENTS;
   }
 
-  /** `ansible.builtin.quote` is `quote`. */
+  /** Parses a filter or test name and drops its collection prefix, so `ansible.builtin.quote` becomes `quote`. */
   #pluginName(): string {
     const name = this.#tokens.name();
     return this.#tokens.accept(".") ? this.#pluginName() : name;
@@ -204,7 +210,7 @@ export class ExpressionRewriter {
           place,
         },
       };
-    // The keys of a map are text, even those that look like numbers.
+    // The keys of a map are always strings, so a numeric index is converted.
     const index =
       key.type === "text" ? key.code : `${defined(key)} ~ "" if ${value.code} is mapping else ${defined(key)}`;
     return { result: { code: `${value.code}[${index}]`, place }, key };
@@ -220,7 +226,7 @@ export class ExpressionRewriter {
       );
     const args = this.#arguments();
     if (code === "nodes") return nodesCall(callee, args);
-    // A macro may test whether its argument is defined.
+    // A macro's arguments are not guarded, because the macro may test whether they are defined.
     return {
       code: `${code}${argumentList(args, ["range", "dict", "namespace"].includes(code) ? defined : (one) => one.code)}`,
       place,
@@ -287,7 +293,7 @@ export class ExpressionRewriter {
   }
 }
 
-/** The engine would divide by zero and print `inf`. */
+/** Guards a divisor against zero, for which the engine would print `inf`. */
 function divisor(value: Code): string {
   return `(${defined(value)} or ${hostCall("_zero_division", value.place, ["0"])})`;
 }

@@ -3,13 +3,13 @@ import { limitError, type TemplatePlace } from "./template-error.ts";
 // MiniJinja lets an undefined name pass through comparisons and filters, sorts the keys of maps, and prints values
 // unlike Python. These functions build the MiniJinja code that closes those gaps.
 
-/** An expression as MiniJinja code. */
+/** A Jinja2 expression rewritten as MiniJinja code. */
 export interface Code {
   readonly code: string;
   readonly place: TemplatePlace;
-  /** What it certainly evaluates to, so that a guard can be left out. */
+  /** The expression's type if it is known statically, which makes some guards unnecessary. */
   readonly type?: "boolean" | "text" | "list" | "number";
-  /** Set if it may be undefined: how to name it then. */
+  /** The name to report if the expression is undefined. It is set only if the expression can be undefined. */
   readonly label?: string;
   /** The value of a string literal. */
   readonly literal?: string;
@@ -22,10 +22,10 @@ export interface CallArguments {
 
 export const NO_ARGUMENTS: CallArguments = { positional: [], named: [] };
 
-/** Guards repeat their operand, so nested ones grow exponentially. */
+/** The size limit for generated code. Guards repeat their operand, so nested guards grow exponentially. */
 const LONGEST_CODE = 1_000_000;
 
-/** Calls a function of ours. The place travels along for its errors. */
+/** Returns MiniJinja code that calls a JavaScript template function, passing the source position for error messages. */
 export function hostCall(name: string, place: TemplatePlace, positional: readonly string[], named = "{}"): string {
   return `([${positional.join(", ")}]|_host("${name}", ${JSON.stringify(place.file)}, ${place.line}, ${named}))`;
 }
@@ -40,7 +40,10 @@ export function defined({ code, label, place }: Code): string {
   return label === undefined ? code : `(${code} if ${code} is defined else ${undefinedError(label, place)})`;
 }
 
-/** A call into JavaScript copies its arguments, so it is made only for values that need it. */
+/**
+ * Returns code that converts a value only if it passes a type test, because each call into JavaScript copies its
+ * arguments.
+ */
 function convertedIf(test: string, name: string, value: Code): string {
   return `(${hostCall(name, value.place, [value.code])} if ${value.code} is ${test} else ${defined(value)})`;
 }
@@ -49,7 +52,7 @@ export function condition(value: Code): string {
   return value.type === "boolean" ? value.code : convertedIf("string", "_condition", value);
 }
 
-/** A map becomes its keys, in the order in which they were written. */
+/** Returns code that converts a map to its keys in their original order, and leaves other values unchanged. */
 export function sequence(value: Code): string {
   return value.type === "list" ? value.code : convertedIf("mapping", "_keys", value);
 }
@@ -59,7 +62,7 @@ export function asTextCode(value: Code): string {
   return `(${value.code} if ${value.code} is string or ${value.code} is float else ${hostCall("string", value.place, [defined(value)])})`;
 }
 
-/** Refuses a secret, whose placeholder would give another result than its value. */
+/** Guards a value against being a secret, whose placeholder would give a different result than its value. */
 export function withoutSecret(value: Code): Code {
   return value.literal !== undefined || (value.type ?? "text") !== "text"
     ? value

@@ -5,16 +5,19 @@ import { Tokens } from "./tokens.ts";
 
 export interface RewriteContext extends Omit<ExpressionContext, "literalBackslashes"> {
   readonly file: string;
-  /** A YAML value that is a single `{{ … }}` keeps its type. Content is always text. */
+  /**
+   * Whether a template that is a single `{{ … }}` keeps its value's type, as in YAML values. File content is always
+   * text.
+   */
   readonly keepsType: boolean;
-  /** The engine's name for an included template. */
+  /** Registers an included template and returns its name in the engine. */
   include(name: string, place: TemplatePlace): string;
 }
 
 const OPENING = /\{[{%#][-+]?/g;
 const END_OF_RAW = /\{%[-+]?\s*endraw\s*[-+]?%\}/g;
 
-/** Jinja2 source as MiniJinja source with guards. Every line keeps its number. */
+/** Rewrites Jinja2 source as MiniJinja source with guards, preserving line numbers. */
 export function rewrite(source: string, context: RewriteContext): string {
   const { file } = context;
   const parts: string[] = [];
@@ -73,7 +76,7 @@ function statement(tokens: Tokens, context: RewriteContext): string {
   const expressions = new ExpressionRewriter(tokens, { ...context, literalBackslashes: false });
   const keyword = tokens.name();
   const code = `${keyword} ${statementBody(keyword, tokens, expressions, context)}`;
-  // Jinja2 tolerates Python's colon.
+  // Jinja2 tolerates a Python-style colon at the end of a statement.
   tokens.accept(":");
   return code;
 }
@@ -124,7 +127,9 @@ function statementBody(
   }
 }
 
-/** A loop over text would run once for each character, which is never what a list variable meant. */
+/**
+ * Returns the code for a loop's items. It rejects strings, because looping over characters is never what was intended.
+ */
 function loopItems(items: Code): string {
   if (items.type === "list") return items.code;
   const { code, place } = items;

@@ -5,13 +5,13 @@ import BINDINGS from "minijinja-js/dist/node/minijinja_js.js?text";
 import WASM_BASE64 from "minijinja-js/dist/node/minijinja_js_bg.wasm?base64";
 import { limitError } from "./template-error.ts";
 
-/** 64 KiB each. */
+/** The engine's memory limit, in WebAssembly pages of 64 KiB. */
 const MEMORY_PAGES = 1536;
 const CPU_LIMIT_MS = 1000;
 
 /**
- * A new instance of MiniJinja. Its bindings are evaluated from their text because an instance is unusable once it has
- * run out of memory or time, and the package offers no way to make a second one.
+ * Creates a new MiniJinja instance. The bindings are evaluated from source, because an instance is unusable after
+ * running out of memory or time, and the package cannot create another.
  */
 export function newEnvironment(): Environment {
   const modules: Readonly<Record<string, object>> = {
@@ -27,7 +27,7 @@ export function newEnvironment(): Environment {
 
 const MEMORY_SECTION = 5;
 
-/** The WebAssembly module, with a maximum added to the declaration of its memory. */
+/** Returns MiniJinja's WebAssembly module, patched to declare a maximum memory size. */
 function boundedModule(): Uint8Array {
   const binary = atob(WASM_BASE64);
   let offset = 8;
@@ -38,7 +38,7 @@ function boundedModule(): Uint8Array {
   while (binary.charCodeAt(offset++) !== MEMORY_SECTION) offset = readSize() + offset;
   const head = binary.slice(0, offset);
   const end = readSize() + offset;
-  // One memory, the flag for a maximum, the minimum as it was, and the maximum.
+  // The new section declares one memory, the flag for a maximum, the original minimum, and the maximum.
   const section = `\x01\x01${binary.slice(offset + 2, end)}${String.fromCharCode((MEMORY_PAGES % 128) + 128, MEMORY_PAGES >> 7)}`;
   const patched = `${head}${String.fromCharCode(section.length)}${section}${binary.slice(end)}`;
   const bytes = new Uint8Array(patched.length);
@@ -48,7 +48,10 @@ function boundedModule(): Uint8Array {
 
 let runner: { readonly script: Script; readonly context: { task?: () => unknown } } | undefined;
 
-/** Stops a task that the engine's instruction count does not bound, such as a regular expression. `reset` discards the engine. */
+/**
+ * Runs a task under a time limit, which also covers work that the engine's instruction count misses, such as regular
+ * expressions. `reset` discards the engine after a timeout.
+ */
 export function withTimeLimit<Result>(task: () => Result, reset: () => void, timeout = CPU_LIMIT_MS): Result {
   runner ??= { script: new Script("task()"), context: createContext({}) };
   runner.context.task = task;
@@ -59,7 +62,7 @@ export function withTimeLimit<Result>(task: () => Result, reset: () => void, tim
     if ((error as { code?: string }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
   }
   reset();
-  // On a busy machine the task may hardly have run.
+  // On a busy machine the task may have had little CPU time, so retry with a longer timeout.
   if (cpuUsage(before).user / 1000 < CPU_LIMIT_MS * 0.7) return withTimeLimit(task, reset, timeout * 3);
   throw limitError("takes more than a second");
 }

@@ -26,7 +26,7 @@ export function containsSecret(value: Value): boolean {
   return found;
 }
 
-/** Replaces marks from the inside out. */
+/** Replaces the secret and filter placeholders in a text, innermost first. */
 export function replaceMarks(
   text: string,
   secret: (reference: string) => string,
@@ -42,7 +42,7 @@ export function secretReferences(text: string): readonly string[] {
   return [...new Set([...text.matchAll(/\uE000Secret:([^\uE001]*)/g)].map(([, reference = ""]) => reference))].sort();
 }
 
-/** As plans show it: `<secret NAME>`. */
+/** Replaces secret placeholders with the form that plans show, `<secret NAME>`. */
 export function shownSecrets(text: string): string {
   return replaceMarks(
     text,

@@ -1,15 +1,15 @@
 export interface TemplatePlace {
-  /** Path in the repository. Empty for a template that is written inside a YAML value. */
+  /** The template's path in the repository, or an empty string for a template inside a YAML value. */
   readonly file: string;
   readonly line: number;
 }
 
-/** Ends a compilation or a rendering. The caller turns it into a diagnostic. */
+/** Thrown when a template fails to compile or render. The caller converts it to a diagnostic. */
 export class TemplateError extends Error {
   readonly code: string;
   readonly hint: string;
   place: TemplatePlace | undefined;
-  /** The expression that has no value, for `undefined-variable`. */
+  /** For `undefined-variable`, the expression that is undefined. */
   subject: string | undefined;
 
   constructor({ code, message, hint }: { code: string; message: string; hint: string }, place?: TemplatePlace) {

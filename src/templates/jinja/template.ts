@@ -8,12 +8,12 @@ import { limitError, syntaxError, type TemplatePlace } from "./template-error.ts
 
 export interface TemplateSource {
   readonly text: string;
-  /** Path in the repository; empty for a YAML value. */
+  /** The template's path in the repository, or an empty string for a YAML value. */
   readonly file: string;
 }
 
 export interface TemplateOptions {
-  /** A single `{{ … }}` gives a list, map, number or boolean instead of its text. */
+  /** If true, a template that is a single `{{ … }}` returns its list, map, number or boolean instead of text. */
   readonly keepsType: boolean;
   /** Finds a file that the file `from` includes. */
   load?(name: string, from: string): TemplateSource | undefined;
@@ -21,7 +21,10 @@ export interface TemplateOptions {
 
 const ENGINE_FUNCTIONS = new Set(["range", "dict", "namespace"]);
 
-/** The names of the programs that the engine has accepted. A name is a digest, and one command loads several states. */
+/**
+ * The digests of the programs that the engine has already parsed successfully, since one command loads several desired
+ * states.
+ */
 const validPrograms = new Set<string>();
 
 export function hasJinja(text: string): boolean {
@@ -30,9 +33,12 @@ export function hasJinja(text: string): boolean {
 
 /** A Jinja2 template with Ansible's settings. The constructor and `render` throw `TemplateError`. */
 export class Template {
-  /** The names that any branch reads, each with the fixed keys after it. Names that the template sets are included. */
+  /**
+   * The variables that any branch reads, each with its constant keys. This includes variables that the template sets
+   * itself.
+   */
   readonly reads: readonly (readonly string[])[];
-  /** This file and those that it includes. */
+  /** The paths of the template and of the files that it includes. */
   readonly files: readonly string[];
   readonly #finalBreaks: number;
   readonly #program: Program;
@@ -113,10 +119,13 @@ function compile(
   };
 }
 
-/** Stands for the program's name until all of its parts are known. */
+/** A placeholder for the program's name, which is a digest and so is known only after all parts are rewritten. */
 const PROGRAM_ID = "\uE003";
 
-/** Ansible's first line `#jinja2: lstrip_blocks: True`. It becomes a comment, so that later lines keep their numbers. */
+/**
+ * Parses Ansible's `#jinja2: lstrip_blocks: True` header, and replaces it with a comment so that later lines keep their
+ * numbers.
+ */
 function withoutHeader({
   text,
   file,

@@ -11,11 +11,11 @@ const TOKEN =
 const END = /[-+]?%\}|-?\}\}/y;
 const KINDS = ["name", "number", "string", "operator"] as const;
 
-/** The tokens of one tag, from its opening to its closing mark. */
+/** A cursor over the tokens of one Jinja tag, between its opening and closing delimiters. */
 export class Tokens {
   readonly file: string;
   readonly closing: Token;
-  /** Offset in the source after the closing mark. */
+  /** The offset in the source just after the closing delimiter. */
   readonly end: number;
   readonly #tokens: Token[] = [];
   position = 0;
@@ -60,7 +60,7 @@ export class Tokens {
     return this.peek(-1);
   }
 
-  /** Consumes and returns the next token if it is one of these. */
+  /** Consumes and returns the next token if its text is one of `texts`, and otherwise returns null. */
   accept(...texts: readonly string[]): string | null {
     return texts.includes(this.peek().text) ? this.next().text : null;
   }
@@ -111,7 +111,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\n": "",
 };
 
-/** The value of a string literal. As in Python, an unknown escape such as `\d` keeps its backslash. */
+/** Decodes a string literal. As in Python, an unknown escape such as `\d` keeps its backslash. */
 export function stringValue(literal: string): string {
   return literal.slice(1, -1).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|[0-7]{1,3}|.)/gs, (whole, code: string) => {
     if (/^[0-7]/.test(code)) return String.fromCharCode(Number.parseInt(code, 8));

@@ -1,4 +1,4 @@
-/** What variables hold and expressions return. */
+/** A value of a template variable or expression. */
 export type Value = string | number | boolean | null | readonly Value[] | ValueMap;
 
 export interface ValueMap {
@@ -20,14 +20,14 @@ export function mapValues<From, To>(
   return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, convert(value, key)]));
 }
 
-/** For messages. The value itself is never named. */
+/** Describes a value's type for error messages, without revealing the value. */
 export function typeName(value: Value): string {
   if (typeof value === "string") return "text";
   if (value === null) return "none";
   return isList(value) ? "a list" : isMap(value) ? "a map" : `a ${typeof value}`;
 }
 
-/** As Python's `str` prints it. */
+/** Formats a value as Python's `str` does. */
 export function pythonText(value: Value): string {
   return typeof value === "string" ? value : pythonLiteral(value);
 }

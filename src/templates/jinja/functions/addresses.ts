@@ -3,7 +3,7 @@ import { typeError } from "../template-error.ts";
 import { isList, type Value } from "../value.ts";
 import type { FunctionTable } from "./signature.ts";
 
-/** The common queries of Ansible's `ipaddr`. What is not an address gives false, and is dropped from a list. */
+/** The common queries of Ansible's `ipaddr` filter. An invalid address gives false, or is dropped from a list. */
 export const ADDRESS_FUNCTIONS: FunctionTable = {
   ipaddr: { run: (input, query = "") => answer(input, String(query), null) },
   ipv4: { run: (input, query = "") => answer(input, String(query), 32) },

@@ -91,7 +91,7 @@ function unicodeEscape(letter: string): string {
   return `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
-/** With Python's separators. */
+/** Serializes a value as JSON with Python's separators. */
 function json(value: Value, options: { indent: Value; sorts: Value; isAscii: Value }, margin = "\n"): string {
   if (typeof value === "string" && containsSecret(value)) return filterMark(["to_json"], value);
   if (!isList(value) && !isMap(value))
@@ -109,7 +109,7 @@ function json(value: Value, options: { indent: Value; sorts: Value; isAscii: Val
   return isList(value) ? `[${body}]` : `{${body}}`;
 }
 
-/** Close to PyYAML, which writes the innermost collections on one line unless it is told not to. */
+/** Serializes a value as YAML like PyYAML, which writes the innermost collections on one line by default. */
 function yaml(value: Value, indent: number, sortMapEntries: boolean, hasFlowLeaves: boolean): string {
   const document = new Document(value, { version: "1.1", sortMapEntries, aliasDuplicateObjects: false });
   visit(document, {

@@ -10,7 +10,7 @@ import { asList, type FunctionTable, isTrue } from "./signature.ts";
 import { TEST_FUNCTIONS } from "./tests.ts";
 import { TEXT_FUNCTIONS } from "./text.ts";
 
-/** Ansible defines some names by itself, so defining them under `vars` would be the wrong advice. */
+/** Returns the hint for an undefined variable. Ansible's built-in variables get a pointer to rollcall's equivalent. */
 function undefinedHint(name: string): string {
   if (/^inventory_hostname\b/.test(name)) return "Write node.name.";
   if (/^ansible_host\b/.test(name)) return "Write node.address.";
@@ -21,7 +21,7 @@ function undefinedHint(name: string): string {
   return "Define it under vars:, or give it a fallback with | default(…).";
 }
 
-/** What the guards call. */
+/** The internal functions that the guards in rewritten templates call. */
 const GUARD_FUNCTIONS: FunctionTable = {
   _undefined: {
     run(name) {
@@ -44,7 +44,10 @@ const GUARD_FUNCTIONS: FunctionTable = {
   _print: { run: (input) => pythonText(input ?? "") },
 };
 
-/** Filters by name, methods with a leading dot, and internal functions with a leading underscore. */
+/**
+ * All template functions by name. Methods start with a dot, internal functions with an underscore, and the rest are
+ * filters.
+ */
 export const FUNCTIONS: FunctionTable = {
   ...GUARD_FUNCTIONS,
   ...TEXT_FUNCTIONS,
@@ -57,7 +60,7 @@ export const FUNCTIONS: FunctionTable = {
 
 export const TESTS = TEST_FUNCTIONS;
 
-/** A test is named `is NAME`. */
+/** Calls a template filter, method or test, and enforces its rules for secrets. Tests are named `is NAME`. */
 export function callFunction(name: string, [input = null, ...positional]: readonly Value[], named: ValueMap): Value {
   const called = name.startsWith("is ") ? TESTS[name.slice(3)] : FUNCTIONS[name];
   if (called === undefined) throw typeError(`there is no filter ${name}`);
@@ -79,7 +82,7 @@ export function callFunction(name: string, [input = null, ...positional]: readon
   return filterMark([name, ...written], input);
 }
 
-/** Inserts the values of secrets and runs the deferred filters. */
+/** Replaces the secret placeholders in rendered text with their values, and runs the deferred filters on them. */
 export function insertSecrets(
   text: string,
   valueFor: (reference: string) => string,

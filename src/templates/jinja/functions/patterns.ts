@@ -33,7 +33,7 @@ export const PATTERN_FUNCTIONS: FunctionTable = {
   },
 };
 
-/** Translates what Python writes differently: inline flags, named groups, `\A`, `\Z`, and a `$` before a final line break. */
+/** Converts a Python regular expression to JavaScript, translating inline flags, named groups, `\A`, `\Z` and `$`. */
 export function pythonPattern(pattern: Value = "", ignoreCase: Value = false, multiline: Value = false): RegExp {
   const [, inline = "", body = ""] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(pythonText(pattern)) ?? [];
   const flags = new Set(`g${inline}${ignoreCase ? "i" : ""}${multiline ? "m" : ""}`);

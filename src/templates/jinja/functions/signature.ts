@@ -2,23 +2,26 @@ import { containsSecret, secretMisuse } from "../secret-marks.ts";
 import { limitError, typeError } from "../template-error.ts";
 import { isList, isMap, typeName, type Value, type ValueMap } from "../value.ts";
 
-/** A filter, method or test. */
+/** The implementation of a template filter, method or test. */
 export interface TemplateFunction {
-  /** Names of the arguments after the input, so that they can be given by name. */
+  /** The names of the arguments after the input, so that they can be passed by name. */
   readonly parameters?: readonly string[];
-  /** `kept`: it moves values without reading them. `deferred`: it runs once the value is known. Otherwise secrets are refused. */
+  /**
+   * How the function treats secrets: `kept` passes them through unread, and `deferred` runs it once their values are
+   * known. If omitted, secrets are rejected.
+   */
   readonly secrets?: "kept" | "deferred";
   run(input: Value, ...args: (Value | undefined)[]): Value;
 }
 
-/** A function with any number of arguments, which gets those that have names as a map. */
+/** A template function that takes any number of arguments, and receives the named arguments as a map. */
 export interface VariadicFunction extends Pick<TemplateFunction, "secrets"> {
   apply(input: Value, args: readonly Value[], named: ValueMap): Value;
 }
 
 export type FunctionTable = Readonly<Record<string, TemplateFunction | VariadicFunction>>;
 
-/** A map stands for its keys. */
+/** Converts a template value to a list, or throws a type error. A map yields its keys. */
 export function asList(value: Value = null): readonly Value[] {
   if (isList(value)) return value;
   if (isMap(value)) return Object.keys(value);
@@ -36,7 +39,7 @@ export function asNumber(value: Value = null): number {
   throw typeError(`expected a number, found ${typeName(value)}`, "Convert it with | int or | float.");
 }
 
-/** A width or an indentation, bounded so that one call cannot fill the memory. */
+/** Converts a template value to a width or indentation, bounded so that one call cannot exhaust memory. */
 export function asWidth(value: Value = null): number {
   if (asNumber(value) > 1000) throw typeError("a width can be at most 1000");
   return asNumber(value);
@@ -66,7 +69,10 @@ export function compare(left: Value, right: Value = null): number {
 
 export const LONGEST_OUTPUT = 4 * 1024 * 1024;
 
-/** Counts the pieces of a result as they are made. The engine's memory limit does not cover JavaScript. */
+/**
+ * Returns a function that counts the pieces of a result and throws at the size limit, because the engine's memory limit
+ * does not cover JavaScript.
+ */
 export function growthLimit(): (piece: string) => string {
   let length = 0;
   return (piece) => {
