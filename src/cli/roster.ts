@@ -154,7 +154,7 @@ function addStatements(node: Command, run: Run): void {
     .option("--remove", "undo it", false);
   node
     .command("down")
-    .description("mark a node down: runs skip it until it is up")
+    .description("mark a node down: runs skip it until node up, a passing recheck or 30 days")
     .argument("<name>")
     .option(...GENERATION)
     .requiredOption("--reason <text>", "why")

@@ -43,7 +43,7 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   "rolled-back": "Somebody put the version before back. Ship a newer version, or: rollcall rollout retry UNIT NODE.",
   inconclusive: "verify passed before anything ran, so it does not show that the change works.",
   failed: "The last try failed, and nobody asked for another: fix or revert it, or rollcall rollout retry UNIT.",
-  down: "The node is marked down. Runs skip it until its recheck passes, or until rollcall node up NODE.",
+  down: "The node is marked down. Runs skip it until rollcall node up NODE, until its recheck passes, or for 30 days.",
   "cut-off": "The node has not answered since a change began. Check its console; it may roll back by itself.",
   unreachable: "The node did not answer the last time. The next run tries again.",
   "never-reported": "The node has never been read. The next run reads it.",

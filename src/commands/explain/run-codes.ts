@@ -77,9 +77,10 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "parcel-withdrawn": "The parcel is withdrawn: no run applies it.",
   "payload-changed":
     "A shipped file changed after the parcel was registered. Before the merge register it again; afterwards the printed command restores it.",
-  "push-declined": "A rule of the remote rejected the observed state. Exempt the observed branches: docs/github.md.",
+  "push-declined":
+    "A rule of the remote rejected the observed state. Exempt the observed branches: docs/github-security.md.",
   "push-protected":
-    "The observed state's branches are protected against this account. Put it on the bypass list: docs/github.md.",
+    "The observed state's branches are protected against this account. Put it on the bypass list: docs/github-security.md.",
   "push-refused": "The remote refused the push; its message says why.",
   "race-lost":
     "Other runs wrote to the observed state again and again. Try again, and look for runs that should not be there.",

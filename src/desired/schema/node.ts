@@ -59,7 +59,7 @@ const nodeKeys = z.strictObject({
   down: z
     .strictObject({ reason: text, recheck: probe.default("reachable"), by: text, since: moment })
     .optional()
-    .describe("Runs skip it until its recheck passes: `rollcall node down`."),
+    .describe("Set by `rollcall node down`. Runs [skip the node](nodes.md#exceptions) for at most 30 days."),
 });
 
 /** A parsed node file, before the fleet's defaults are applied. */

@@ -99,7 +99,7 @@ export const boardSchema = z.strictObject({
     /** The last time that any node answered. */
     read_at: moment.nullable(),
     /**
-     * Whether the observed branch is unsigned, so that anyone who can push to it controls its content (docs/github.md).
+     * Whether the observed branch is unsigned, so that anyone who can push to it controls its content (docs/github-security.md).
      */
     unsigned: z.boolean(),
   }),

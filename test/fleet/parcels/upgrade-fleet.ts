@@ -76,6 +76,7 @@ export async function bringService(
     "echo hello >/etc/api.conf; chmod 0640 /etc/api.conf; chgrp daemon /etc/api.conf",
     write("/etc/systemd/system/releases.service", RELEASE_SERVER),
     "systemctl daemon-reload && systemctl enable -q --now api.service releases.service",
+    "timeout 60 sh -c 'until busybox wget -qO/dev/null http://127.0.0.1:8000/ 2>/dev/null; do sleep 0.1; done'",
   ].join("\n");
   const done = await Promise.all(fleet.nodes.map((node) => node.exec(script)));
   for (const { code, stderr } of done) if (code !== 0) throw new Error(stderr);

@@ -16,6 +16,11 @@ describe("the map of src/README.md", () => {
   it("is read from more than nothing", () => {
     expect(repository.filter((file) => file.path.startsWith("src/")).length).toBeGreaterThan(20);
   });
+  it("names only files and directories that exist", () => {
+    const named = [...readFileSync("src/README.md", "utf8").matchAll(/`((?!test\/)[\w./-]+(?:\/|\.ts))`/g)];
+    expect(named.length).toBeGreaterThan(100);
+    expect(named.map(([, path]) => path).filter((path) => !existsSync(`src/${path}`))).toEqual([]);
+  });
   it("holds for every import", () => expect(importViolations(repository)).toEqual([]));
   it("has its pure folders compiled as such", () => {
     const { include } = JSON.parse(readFileSync("tsconfig.pure.json", "utf8")) as { include: string[] };

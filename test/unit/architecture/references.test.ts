@@ -35,7 +35,7 @@ const targets: Targets = {
 
 describe("a reference", () => {
   it("is read from more than nothing", () => {
-    expect(files.filter(({ text }) => text.includes("DESIGN §")).length).toBeGreaterThan(100);
+    expect(files.filter(({ text }) => text.includes("](")).length).toBeGreaterThan(50);
     expect(headings.length).toBeGreaterThan(10);
   });
 

@@ -86,6 +86,16 @@ describe("YAML examples", () => {
   });
 });
 
+it.each(["plan/content-and-restart", "board/claimed-and-declined"])(
+  "the annotated example is the output in golden/%s",
+  (name) => {
+    const output = readFileSync(`test/golden/${name}.txt`, "utf8")
+      .replace(/^exit 0\n/m, "")
+      .trimEnd();
+    expect(readFileSync("docs/reading-output.md", "utf8")).toContain(output);
+  },
+);
+
 function linksOf(page: string): { target: string; anchor: string | undefined }[] {
   const links = readFileSync(page, "utf8").matchAll(/\]\((?!\w+:)([^)#\s]*)(?:#([^)]+))?\)/g);
   return [...links].map(([, file, anchor]) => ({ target: file === "" ? page : join(dirname(page), file), anchor }));

@@ -56,7 +56,7 @@ const ROWS = {
   promote: { usage: "promote UNIT", does: "approve the next stage" },
   "approve-canary": {
     usage: "approve-canary UNIT",
-    does: "breaking upgrades only: the other nodes may follow the canary",
+    does: "let the other nodes follow a claimed canary, or the canary of a breaking upgrade",
   },
   start: { usage: "start UNIT", does: "restart a canceled rollout with all nodes that are due" },
   rollback: { usage: "rollback UNIT", does: "roll back; for a role, prints the revert command" },
