@@ -5,7 +5,7 @@ export interface NamedRow {
   /** The test file, or the file of data cases, that names the row. */
   readonly file: string;
   readonly line: number;
-  /** Whether a test, a data case or an assertion begins there, or right below the comment that names the row. */
+  /** Whether a test, data case or assertion starts on that line, or directly below the comment that names the row. */
   readonly atTest: boolean;
   /** The title of that test or data case; empty if none was found. */
   readonly title: string;
@@ -15,7 +15,7 @@ const ROW = /\b(?:fleet-state|host-state|rollout-model|upgrade-rollout)\/\d+\.[a
 const TEST = /^\s*(?:(?:it|test|describe|(?:await )?expect)\b|- |["[{\]])/;
 const COMMENT = /^\s*(?:\/\/|#|\*|\/\*)/;
 
-/** Every row that a test names, in its title or in a comment at it: `// host-state/4.verb-install`. */
+/** Lists every row that a test names in its title or in a comment above it, such as `// host-state/4.verb-install`. */
 export function namedRows(): readonly NamedRow[] {
   return readdirSync("test", { recursive: true, encoding: "utf8" })
     .filter((name) => /\.test\.ts$|^(fixtures\/cases|support\/embedded\/cases|invariants)\/.*\.yaml$/.test(name))

@@ -24,7 +24,7 @@ interface Evidence {
   readonly mutations: Readonly<Record<string, MutationResult>>;
 }
 
-/** The README of this folder: totals, then a table for each section of each document. */
+/** Renders the README of this directory: totals, then a table for each section of each document. */
 export function conformancePage(rows: readonly Row[], { named, departures, mutations }: Evidence): string {
   const rated = rows.map((row) => {
     const { status = "as written", how } = departures.find(({ id }) => id === row.id) ?? {};

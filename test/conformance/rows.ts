@@ -2,12 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { z } from "zod";
 
-/** A row of a source document: something that a test can show false. */
+/** One testable requirement from a source document. */
 export interface Row {
-  /** `host-state/4.verb-install` */
+  /** For example, `host-state/4.verb-install`. */
   readonly id: string;
   readonly section: string;
-  /** What has to be built before the row can hold. */
+  /** The feature that the requirement depends on. */
   readonly capability: string;
   readonly requirement: string;
 }

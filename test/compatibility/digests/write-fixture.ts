@@ -1,5 +1,5 @@
-// Has a release apply every resource type and kind of unit to real nodes, and saves its repository:
-//   ROLLCALL_FLEET_MAIN=RELEASE/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE OUTPUT
+// Applies every resource type and kind of unit to real nodes with a released build, and saves the repository.
+// Usage: ROLLCALL_FLEET_MAIN=RELEASE/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE OUTPUT
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ParcelFleet } from "../../fleet/parcels/parcel-fleet.ts";

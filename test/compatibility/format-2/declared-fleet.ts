@@ -11,7 +11,10 @@ stages:
   - { name: production, approval: manual }
 `;
 
-/** Makes what the roles download and clone, and prints the archive's hash and the commit. Both are the same on every node. */
+/**
+ * Creates what the roles download and clone, and prints the archive's hash and the commit, which are the same on every
+ * node.
+ */
 export const PUBLISH = `set -e
 mkdir -p /srv/releases /srv/build/bin; cd /srv/build; echo 1 >bin/run
 tar --mtime=@0 --sort=name -cf /srv/releases/shop.tar bin; sha256sum /srv/releases/shop.tar | cut -c-64

@@ -1,5 +1,5 @@
-// Has release 0.2.0 run a fleet on real nodes, and saves its repository, the nodes' files and its output:
-//   ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE
+// Runs release 0.2.0 on real nodes, and saves the repository, the nodes' files and the output.
+// Usage: ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";

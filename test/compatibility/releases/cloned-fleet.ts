@@ -7,11 +7,11 @@ import { fixturePath, type Release, SECRETS } from "./fixture.ts";
 
 const PERSON = ["-c", "user.name=t", "-c", "user.email=t@example.org"];
 
-/** A release's repository on a remote, and a clone of it. There is no SSH key, so a command that wants a node fails. */
+/** A release's repository on a remote, and a clone of it. There is no SSH key, so commands that contact nodes fail. */
 export class ClonedFleet {
   readonly remote = bareRemote();
   directory: string;
-  /** Further variables for rollcall. */
+  /** Additional environment variables for rollcall. */
   readonly environment: Record<string, string> = {};
 
   constructor(release: Release) {

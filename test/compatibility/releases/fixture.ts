@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import type { Board } from "../../../src/model/document/board.ts";
 import type { Fleet } from "../../fleet/fleet.ts";
 
-/** The releases that ran the scenario of `write-fixture.ts`. `../format-2/` has that of the next one. */
+/** The releases that ran the scenario in `write-fixture.ts`. The scenario of 0.2.0 is in `../format-2/`. */
 export const EARLY_RELEASES = ["6bb5089", "c8a4ab4a"] as const;
 const RELEASES = [...EARLY_RELEASES, "be11443d"] as const;
 export type Release = (typeof RELEASES)[number];
@@ -20,11 +20,11 @@ export function fixturePath(release: Release, file: string): string {
 export interface Printed {
   readonly board: Board;
   readonly rollouts: { readonly rollouts: readonly Record<string, unknown>[] };
-  /** 6bb5089 has no `log`. */
+  /** This is null for release 6bb5089, which has no `log` command. */
   readonly log: unknown;
   /** The result of {@link printedFields}. */
   readonly fields: readonly string[];
-  /** The board after the first run, and when that was. */
+  /** The board after the first run, with its timestamp. */
   readonly early: { readonly at: string; readonly board: Board };
 }
 
@@ -47,7 +47,7 @@ export function cellsOf({ units }: Board): readonly object[] {
     }));
 }
 
-/** In this order, starting from the saved state. */
+/** These commands run in this order, starting from the saved state. */
 const JSON_COMMANDS = [
   "validate",
   "board",
@@ -92,7 +92,7 @@ export function addressOf(release: Release, index: number): string {
 
 export interface FixedAddresses {
   readonly knownHosts: string;
-  /** The node of each connection so far. */
+  /** The name of the node for each connection made so far. */
   readonly contacted: string[];
   close(): void;
 }

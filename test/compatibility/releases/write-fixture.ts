@@ -38,7 +38,7 @@ function file(name: string, content: string): string {
   return `  - { type: file, path: /srv/${name}, content: ${content} }\n`;
 }
 
-/** Leaves a line on the node each time that it runs. */
+/** Returns a command resource that appends a line to a file on the node each time that it runs. */
 function counted(name: string, then = "true"): string {
   return `  - type: command\n    idempotent: false\n${isFirst ? "" : "    reason: counts\n"}    run: |\n      echo ${name} >>/srv/runs; ${then}\n`;
 }

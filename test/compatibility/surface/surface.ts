@@ -14,7 +14,9 @@ interface JsonSchema {
 
 const ACTIONS = [".github/action/action.yml", ".github/actions/rollcall/action.yml"];
 
-/** What a checkout offers besides its commands, one name per line: keys, JSON fields, action inputs and environment variables. */
+/**
+ * Lists a checkout's public interface apart from commands: keys, JSON fields, action inputs and environment variables.
+ */
 export function surfaceOf(root: string): readonly string[] {
   const read = (path: string): string => readFileSync(`${root}/${path}`, "utf8");
   const schemas = readdirSync(`${root}/schemas`).filter((file) => file.endsWith(".json"));

@@ -23,7 +23,7 @@ interface TestResult {
   readonly failureMessages: readonly string[];
 }
 
-/** The test file that runs each folder of data cases. */
+/** The test file that runs each directory of data cases. */
 const CASE_RUNNERS = {
   "test/fixtures/cases/status/": "test/unit/plan/status/status.test.ts",
   "test/fixtures/cases/parcels/": "test/unit/commands/parcels/gate-cases.test.ts",

@@ -7,14 +7,16 @@ import { commitOf } from "./world/repository.ts";
 import type { Runs } from "./world/runs.ts";
 import type { World } from "./world/world.ts";
 
-/** The commands that the board prints, the first alternative first. One that only looks moves nothing on. */
+/**
+ * Returns the commands that the board suggests, in order. Read-only commands are omitted because they make no progress.
+ */
 export function adviceOf({ units }: Board): string[] {
   const hints = units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
   const commands = hints.flatMap((hint) => hint.split(", or ")).filter((hint) => hint.startsWith("rollcall "));
   return [...new Set(commands)].filter((command) => !/^rollcall (check|audit) /.test(command));
 }
 
-/** Rule 3 of DESIGN §3.4: a printed command that is carried out changes the plan. Each line is one that does not. */
+/** Every suggested command must change the status when it is run. Returns a line for each one that does not. */
 export async function idleAdvice(world: World, runs: Runs, key: string): Promise<string[]> {
   const before = statusOf(world.board);
   const idle: string[] = [];
@@ -26,7 +28,7 @@ export async function idleAdvice(world: World, runs: Runs, key: string): Promise
   return idle;
 }
 
-/** What is printed about nodes that did not answer the last time and do so again: a look ends their silence. */
+/** Returns the check and audit commands suggested for nodes that were unreachable and are reachable again. */
 function aboutReturned(world: World): string[] {
   const silent = world.board.silent.filter(
     ({ node, detail }) => !world.off.has(node) && !world.isCutOff(node) && !detail.startsWith("duplicate-machine"),
@@ -37,7 +39,7 @@ function aboutReturned(world: World): string[] {
   return [...new Set(hints)];
 }
 
-/** What people read of the plan, without moments. */
+/** Returns the status that an operator reads on the board, without timestamps. */
 function statusOf({ units, silent }: Board): string {
   return JSON.stringify([
     silent.map(({ node, reason }) => [node, reason]),
@@ -48,7 +50,7 @@ function statusOf({ units, silent }: Board): string {
   ]);
 }
 
-/** Does what a printed line says, with the secret where the line names it. */
+/** Runs a suggested command, and provides the secret if the board's line mentions it. */
 export async function follow(world: World, command: string): Promise<void> {
   const lines = world.board.units.flatMap(({ next, pending }) => [next, ...pending]);
   if (lines.some(({ hint, detail }) => hint.includes(command) && detail.includes(SECRET)))
@@ -71,7 +73,7 @@ function isSignal(word: string): word is "retry" | "resume" | "start" {
   return ["retry", "resume", "start"].includes(word);
 }
 
-/** Merges what `rollcall revert role:x` prepares: what completed before this version. */
+/** Merges what `rollcall revert role:x` would prepare: the last version that completed before this one. */
 function mergeRevert(world: World, role: string): void {
   const [now, digest] = [world.declared.roles[role], world.digestOf(role)];
   const source = lastCompletedBefore(world.observedState.rollouts, unitOf(world.declared, role), digest);

@@ -12,7 +12,7 @@ import { Runs } from "./world/runs.ts";
 interface Case {
   readonly name: string;
   readonly fleet: string;
-  /** Left out: roles. */
+  /** The kind of unit, which defaults to roles. */
   readonly kind?: "agent";
   readonly do: readonly string[];
   readonly says: Readonly<Record<string, string>>;
@@ -23,16 +23,19 @@ interface Case {
 
 const cases: readonly Case[] = parse(readFileSync("test/invariants/laws/cases.yaml", "utf8"));
 
-describe("what once broke a law", () => {
-  it.each(cases)("$name", async ({ fleet, kind, do: path, says, ends, unplanned = [] }) => {
-    const declared = fleetOf(fleet, kind === "agent" ? AGENT : undefined);
-    const operations = operationsOf(declared);
-    const world = await settled(declared);
-    for (const name of path) expect(await operationNamed(operations, name).run(world), name).toBe(true);
-    expect(seen(world).board).toEqual(says);
-    expect((await new Judge().findings(world, path)).map(findingText)).toEqual(
-      unplanned.map((what) => expect.stringContaining(`foresight: ${what}`)),
-    );
-    expect((await new Liveness(new Runs()).endingOf(world)).by).toBe(ends);
-  });
+describe("regression cases from the invariant search", () => {
+  it.each(cases)(
+    "reaches the expected board and breaks no invariant: $name",
+    async ({ fleet, kind, do: path, says, ends, unplanned = [] }) => {
+      const declared = fleetOf(fleet, kind === "agent" ? AGENT : undefined);
+      const operations = operationsOf(declared);
+      const world = await settled(declared);
+      for (const name of path) expect(await operationNamed(operations, name).run(world), name).toBe(true);
+      expect(seen(world).board).toEqual(says);
+      expect((await new Judge().findings(world, path)).map(findingText)).toEqual(
+        unplanned.map((what) => expect.stringContaining(`foresight: ${what}`)),
+      );
+      expect((await new Liveness(new Runs()).endingOf(world)).by).toBe(ends);
+    },
+  );
 });

@@ -7,11 +7,11 @@ import type { World } from "./world/world.ts";
 export interface Day {
   readonly fleet: Declared;
   readonly seed: number;
-  /** How many things happen in it. */
+  /** The number of operations in the sequence. */
   readonly length: number;
 }
 
-/** One random day, the same for the same seed; what it finds is shrunk to what is needed for it. */
+/** Runs one seeded random sequence of operations, and shrinks each finding to the operations that it needs. */
 export async function randomDay({ fleet, seed, length }: Day, judge: Judge): Promise<readonly Finding[]> {
   const operations = operationsOf(fleet);
   const random = randomNumbers(seed);
@@ -30,7 +30,7 @@ function isBroken(world: World): boolean {
   return world.harm.breaches.length > 0 || lies(world).length > 0;
 }
 
-/** Runs are as likely as all the rest; of the rest each kind is as likely as any other. */
+/** Picks `reconcile` about half of the time. Otherwise, every kind of operation is equally likely. */
 function chosen(operations: readonly Operation[], random: () => number): Operation {
   const pick = <Value>(values: readonly Value[]): Value => {
     const value = values[Math.floor(random() * values.length)];
@@ -42,7 +42,7 @@ function chosen(operations: readonly Operation[], random: () => number): Operati
   return pick(operations.filter((one) => one.kind === kind));
 }
 
-/** Leaves out, half by half and one by one, whatever the same finding does not need. */
+/** Removes operations in ever smaller chunks for as long as the same finding still occurs. */
 async function shrunk(finding: Finding, fleet: Declared, judge: Judge): Promise<Finding> {
   let best = finding;
   for (let size = Math.ceil(best.path.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
@@ -56,7 +56,7 @@ async function shrunk(finding: Finding, fleet: Declared, judge: Judge): Promise<
   return best;
 }
 
-/** What that sequence breaks. */
+/** Runs a sequence of operations and returns the invariant violations. */
 async function played(fleet: Declared, path: readonly string[], judge: Judge): Promise<readonly Finding[]> {
   const operations = operationsOf(fleet);
   const world = await settled(fleet);
@@ -64,7 +64,7 @@ async function played(fleet: Declared, path: readonly string[], judge: Judge): P
   return judge.findings(world, path);
 }
 
-/** 0 to 1 (mulberry32). */
+/** Returns a seeded generator (mulberry32) of numbers from 0 to 1. */
 export function randomNumbers(seed: number): () => number {
   let state = seed;
   return () => {

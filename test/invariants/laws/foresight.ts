@@ -8,8 +8,8 @@ export interface SentSteps {
 }
 
 /**
- * The law of foresight: a run executes no command and touches no resource or node that the plan of the same commit and state did not show,
- * as certain or as conditional. Each returned line is a breach.
+ * Checks the foresight invariant: a run executes no command and touches no resource or node that the plan for the same
+ * commit and state did not show, as certain or as conditional. Returns a line for each violation.
  */
 export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): string[] {
   return sent.flatMap(({ node, steps }) => {

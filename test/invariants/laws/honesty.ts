@@ -2,15 +2,15 @@ import { effectOf, namedPathOf, secretPathOf } from "./world/declared.ts";
 import { nameOf } from "./world/kind.ts";
 import type { World } from "./world/world.ts";
 
-/** What it is judged by. */
+/** The parts of the simulated fleet that the honesty checks read. */
 type Judged = Pick<World, "declared" | "text" | "board" | "changed" | "secret">;
 
-/** What somebody other than rollcall wrote. */
+/** The content of a file that was edited outside rollcall. */
 export const BY_HAND = "hand-0";
 
 /**
- * The law of *honesty* (DESIGN §8): what the board calls applied is so on the node, unless somebody other than rollcall changed it since
- * it was last read. Each line is a lie.
+ * Checks the honesty invariant: what the board reports as applied is true on the node, unless the node was changed
+ * outside rollcall since it was last read. Returns a line for each violation.
  */
 export function lies(world: Judged): string[] {
   return world.board.units.flatMap(({ unit, applied }) => {
@@ -44,7 +44,10 @@ function wordOf(text: string): string {
   return text === BY_HAND ? "somebody else's" : "of another version";
 }
 
-/** All is in and was read just now: what is not as declared, or was to be removed and is still there. */
+/**
+ * Lists files that differ from their declaration or should be gone. Call it once the fleet has converged and been
+ * audited.
+ */
 export function leftovers(world: Judged): string[] {
   const { roles, nodes, options } = world.declared;
   return Object.entries(nodes).flatMap(([node, wish]) =>
@@ -61,7 +64,7 @@ export function leftovers(world: Judged): string[] {
   );
 }
 
-/** A run that has the secret and finds nothing to do must have seen whether the nodes have it too. */
+/** Lists nodes with an outdated secret. A run that has the secret and finds nothing to do must have ruled these out. */
 export function oldSecrets(world: Judged): string[] {
   return world.board.units.flatMap(({ unit, applied }) => {
     const role = nameOf(unit);

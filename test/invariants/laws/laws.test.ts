@@ -5,18 +5,20 @@ import { findingText, Judge, kindOf, searched } from "./search.ts";
 import { DAYS, SEARCHES } from "./stage.ts";
 import { fleetOf } from "./world/declared.ts";
 
-// What is told here and how to play one sequence, or a whole night: README.md.
+// README.md explains these tests, and how to replay one sequence or run a long random search.
 const { LAWS_PLAY: play, LAWS_MINUTES: minutes } = process.env;
 
 if (play !== undefined) {
-  it("plays one sequence", async () => {
+  it("the sequence of operations in LAWS_PLAY breaks no invariant", async () => {
     const [fleet = "", path = ""] = play.split(":");
     const findings = await toldStep(fleetOf(fleet), path.trim().split(", "), (text) => process.stdout.write(text));
     expect(findings.map(findingText)).toEqual([]);
   });
 } else if (minutes !== undefined) {
-  // The last day may end later.
-  it("goes through new days for a whole night", { timeout: (Number(minutes) + 10) * 60_000 }, async () => {
+  // The timeout allows for the last sequence, which may end after the time limit.
+  it("new random sequences of operations break no invariant for LAWS_MINUTES minutes", {
+    timeout: (Number(minutes) + 10) * 60_000,
+  }, async () => {
     const end = Date.now() + Number(minutes) * 60_000;
     const found = new Set<string>();
     let days = 0;
@@ -32,16 +34,16 @@ if (play !== undefined) {
     expect([...found]).toEqual([]);
   });
 } else {
-  describe("every sequence of operations keeps the laws", () => {
-    it.each(SEARCHES)("$name", async (search) => {
+  describe("exhaustive search of operations on a simulated fleet", () => {
+    it.each(SEARCHES)("no sequence breaks an invariant: $name", async (search) => {
       const { states, findings } = await searched(search);
       expect(findings.map(findingText)).toEqual([]);
       expect(states).toBeGreaterThan(search.states);
     });
   });
 
-  describe("random days keep the laws", () => {
-    it.each(DAYS)("$fleet", async ({ fleet, length, seeds, ...more }) => {
+  describe("seeded random sequences of operations", () => {
+    it.each(DAYS)("break no invariant on the simulated fleet $fleet", async ({ fleet, length, seeds, ...more }) => {
       const judge = new Judge();
       for (let seed = 1; seed <= seeds; seed++) {
         const findings = await randomDay({ fleet: fleetOf(fleet, more.kind), seed, length }, judge);

@@ -7,13 +7,15 @@ import { editNode, editRole } from "./world/merges.ts";
 import type { Runs } from "./world/runs.ts";
 import type { World } from "./world/world.ts";
 
-/** How a world comes to its end once every node is up and the declaration is good. */
+/** How a simulated fleet converges once every node is up and the declaration is valid. */
 export interface Ending {
-  /** `alone`: scheduled runs suffice · `advised`: after what the board printed was done · `stuck`: never. */
+  /**
+   * This is `alone` if scheduled runs suffice, `advised` if the board's suggested commands are needed, or else `stuck`.
+   */
   readonly by: "alone" | "advised" | "stuck";
-  /** What is wrong at the end, though all is in. */
+  /** What is still wrong on the nodes although the board reports everything as applied. */
   readonly left: readonly string[];
-  /** For people: what the board said when runs alone did not help, and what was done. */
+  /** The board's lines when runs alone did not converge, and the commands that followed. Failure messages show them. */
   readonly told: readonly string[];
 }
 
@@ -21,11 +23,11 @@ const RUNS = 4;
 const ROUNDS = 6;
 
 /**
- * The law of *liveness* (DESIGN §8): with the nodes up and the declaration good, scheduled runs alone lead to all applied; where an operator
- * must decide, doing what the printed line says does.
+ * Checks the liveness invariant: with the nodes up and a valid declaration, scheduled runs alone apply everything.
+ * Where an operator must decide, running the command that the board suggests does.
  */
 export class Liveness {
-  /** By state, so that each is played to its end once. */
+  /** Results are cached by state, so that each state is simulated only once. */
   readonly #known = new Map<string, Ending>();
   readonly #runs: Runs;
 
@@ -52,7 +54,7 @@ export class Liveness {
       passed.push(key);
       world = await this.#runs.after(world, key);
       if (isIn(world)) old.push(...oldSecrets(world));
-      // Audits look at who is marked down.
+      // An audit also checks the nodes that are marked down.
       await world.audit();
       if (isIn(world)) return { by: "alone", left: [...old, ...leftovers(world)], told: [] };
     }
@@ -74,7 +76,10 @@ async function advised(world: World): Promise<Ending> {
   return { by: "stuck", left: [], told: [...told, ...linesOf(world)] };
 }
 
-/** Power and network are back, what harms is replaced, nobody declines or claims what is asked, and runs have their secret. */
+/**
+ * Removes every fault: restores power and network, replaces bad versions, drops declines and claims, and provides the
+ * secret.
+ */
 function mend(world: World): void {
   for (const node of world.nodes.keys())
     for (const role of Object.keys(world.declared.roles))
@@ -92,14 +97,14 @@ function mend(world: World): void {
   for (const [name, role] of Object.entries(world.declared.roles))
     if (role !== null && effectOf(role.text) !== "good") editRole(world, name, "good");
   for (const [name, { declines, claims }] of Object.entries(world.declared.nodes)) {
-    // A claim is of one version: one of an earlier version is in nobody's way.
+    // A claim covers one version, so a claim for an earlier version blocks nothing.
     const earlier = Object.entries(claims).filter(([role, digest]) => world.digestOf(role) !== digest);
     if (declines.length > 0 || earlier.length < Object.keys(claims).length)
       editNode(world, name, { declines: [], claims: Object.fromEntries(earlier) });
   }
 }
 
-/** A fleet of which nothing is asked is in when the board has nothing to say of it. */
+/** A fleet without units counts as converged. */
 function isIn({ board }: World): boolean {
   return board.units.length === 0 || boardExit(board) === 0;
 }

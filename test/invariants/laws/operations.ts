@@ -14,7 +14,7 @@ import {
 } from "./world/merges.ts";
 import type { World } from "./world/world.ts";
 
-/** One thing that can happen in a fleet. `run` answers false where it makes no sense now. */
+/** One event that can happen in a fleet. `run` returns false if it does not apply in the current state. */
 export interface Operation {
   readonly name: string;
   readonly kind: Kind;
@@ -27,22 +27,22 @@ export type Kind =
   | "versions"
   /** Versions that fail on some nodes only, or whose service dies after its start. */
   | "services"
-  /** A version that cuts every machine off that it touches. */
+  /** A version that makes every machine that it touches unreachable. */
   | "cuts"
   | "power"
   | "roster"
   | "roles"
-  /** `down`, declines and claims. */
+  /** Marking nodes down, declining units and claiming them. */
   | "words"
   | "signals"
   | "applies"
   | "unmerged"
-  /** What others do to nodes: a changed file, a new disk. */
+  /** Changes made outside rollcall, such as an edited file or a new disk. */
   | "hands"
   | "addresses"
   | "secrets"
   | "days"
-  /** Nodes on which nothing can be taken back, and those that hear of a confirmation when they have gone back. */
+  /** Nodes on which rollback fails, and nodes that receive a confirmation only after they have rolled back. */
   | "undo"
   /** Runs that are killed. */
   | "killed";

@@ -13,14 +13,14 @@ const CONFIG = "/etc/api/config.toml";
 interface ParcelWorld {
   desk: FleetDesk;
   generation: number;
-  /** How many more times a parcel's command may run until a person decides. */
+  /** How many more times a parcel's command may run before an operator must approve. */
   allowance: number;
   /** The newest version and config that any upgrade declared. */
   version: string;
   config: string;
 }
 
-/** Returns false where it makes no sense now. */
+/** Returns false if the operation does not apply in the current state. */
 type Operation = (world: ParcelWorld) => unknown;
 
 function merge(world: ParcelWorld, files: Readonly<Record<string, string>>): void {
@@ -94,7 +94,7 @@ const OPERATIONS = {
 
 export type ParcelOperation = keyof typeof OPERATIONS;
 
-/** Runs `reconcile`, and checks it against the laws. */
+/** Runs `reconcile`, and checks the invariants. */
 async function judgedRun(world: ParcelWorld, path: readonly string[]): Promise<Finding[]> {
   const { desk } = world;
   const before = desk.clone();
@@ -129,7 +129,10 @@ async function judgedRun(world: ParcelWorld, path: readonly string[]): Promise<F
   ];
 }
 
-/** Tries every sequence of these operations and `reconcile` up to a depth, and judges a run after each. It stops at the first breach. */
+/**
+ * Tries every sequence of these operations and `reconcile` up to a depth, and checks a run after each one. Stops at the
+ * first violation.
+ */
 export async function searchedParcels(names: readonly ParcelOperation[], depth: number): Promise<Searched> {
   const profile = upgradeFiles()["roster/profiles/api.yaml"];
   const desk = new FleetDesk([], {

@@ -7,7 +7,7 @@ it.each<[string, ParcelOperation[], number]>([
   ["names and addresses", ["parcel for n1", "move n1 to new hardware", "swap names", "audit"], 4],
   ["missed upgrades", ["upgrade binary", "upgrade config", "upgrade both", "off or on n2"], 3],
   ["upgrades on new hardware", ["upgrade binary", "upgrade config", "move n1 to new hardware"], 4],
-])("every sequence with %s keeps the laws", async (_name, operations, depth) => {
+])("no sequence of parcel operations with %s breaks an invariant", async (_name, operations, depth) => {
   const { states, findings } = await searchedParcels(operations, depth);
   expect(findings.map(findingText)).toEqual([]);
   expect(states).toBeGreaterThan(40);

@@ -3,7 +3,7 @@ import { type Finding, Judge, operationNamed, settled } from "./search.ts";
 import type { Declared } from "./world/declared.ts";
 import type { World } from "./world/world.ts";
 
-/** Plays a sequence and tells after each step what the board says, and what stands on the nodes. */
+/** Replays a sequence, and prints the board and the nodes' files after each step. */
 export async function toldStep(
   fleet: Declared,
   path: readonly string[],

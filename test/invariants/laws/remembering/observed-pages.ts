@@ -1,4 +1,4 @@
-/** Nobody reads these pages here, and each push would make them anew: search.ts has them made once of each world. */
+/** Skips rendering the pages on each push, because nothing reads them here. search.ts renders them once per state. */
 export function observedPages(): ReadonlyMap<string, string> {
   return new Map();
 }

@@ -1,6 +1,6 @@
 import type { madeOf as real } from "../../../../src/observed/read-cache.ts";
 
-// By the text first: what two worlds share is one string, whose hash is known.
+// The text is the outer key because simulated fleets share the same string, whose hash is already computed.
 const known = new Map<string | undefined, Map<string, unknown>>();
 
 export const madeOf: typeof real = <Made>(
