@@ -43,7 +43,7 @@ function verbsOf(command: Command, path: readonly string[]): readonly Verb[] {
   return [own, ...command.commands.flatMap((sub) => verbsOf(sub, [...path, sub.name()]))];
 }
 
-const NODES = "$(cd roster/nodes 2>/dev/null && ls | sed -n 's/\\.yaml$//p')";
+const NODES = "$(cd roster/nodes 2>/dev/null && ls | sed -n 's/\\.ya*ml$//p')";
 
 function bash(verbs: readonly Verb[]): string {
   const cases = verbs.map(({ path, next, options, takesNodes }) => {

@@ -5,6 +5,7 @@ import { problem, type SourceProblem } from "./contract.ts";
 const VALUES = [
   "ROLLCALL_SSH_KEY",
   "ROLLCALL_AGE_KEY",
+  "ROLLCALL_SIGNING_KEY",
   "GITHUB_TOKEN",
   "GH_TOKEN",
   "ROLLCALL_ID_TOKEN",

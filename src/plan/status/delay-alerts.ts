@@ -18,8 +18,10 @@ export function delayAlerts(
   const aside: AsideFinding[] = [...findings.aside];
   for (const finding of findings.corrective) {
     const { node, unit, item } = finding;
-    const key = `${unit} ${item.resource_id}`;
-    const count = (heartbeats.get(node)?.drift_audits?.[key] ?? 0) + 1;
+    const key = `${unit} ${item.resource.id}`;
+    const earlier = heartbeats.get(node)?.drift_audits ?? {};
+    // Version 0.2.0 stored one count for all differences of a unit, under the second key.
+    const count = (earlier[key] ?? earlier[`${unit} undefined`] ?? 0) + 1;
     Object.assign(counts.get(node) ?? {}, { [key]: count });
     if (count >= alertAfter) corrective.push(finding);
     else

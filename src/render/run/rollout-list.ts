@@ -45,7 +45,7 @@ export function renderRolloutList(
         : statusColour(line.standing, paint)(STATUS_LABELS[line.standing]),
       `${line.applied}/${line.targets} applied${line.failed === 0 ? "" : `, ${line.failed} failed`}`,
       line.ended ? `round ${line.round}` : `wave ${Math.max(line.wave, 1)} of ${line.waves}, round ${line.round}`,
-      `${shownMoment(line.last_at)}${line.current === false ? paint.dim("· not the version on main") : ""}`,
+      `${shownMoment(line.last_at)}${line.current === false ? paint.dim(" · not the version on main") : ""}`,
     ]),
   );
   const hidden =

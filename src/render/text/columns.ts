@@ -22,7 +22,10 @@ export function columnWidths(rows: readonly (readonly string[])[]): readonly num
   return widths;
 }
 
-/** Returns the length of a string in code points. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes start with the escape character
+const COLOUR_CODE = /\u001b\[\d+m/g;
+
+/** Returns the length of a string in code points, without its colour codes. */
 export function length(cell: string): number {
-  return /^[ -~]*$/.test(cell) ? cell.length : [...cell].length;
+  return /^[ -~]*$/.test(cell) ? cell.length : [...cell.replace(COLOUR_CODE, "")].length;
 }

@@ -13,7 +13,7 @@ export interface End {
 }
 
 /** What each run leaves under a name, or with a number, of its own. */
-const OF_RUNS = /^\/var\/lib\/rollcall\/(fence$|last$|runs\/)/;
+const OF_RUNS = /^\/var\/lib\/rollcall\/(fence$|last$|written$|runs\/)/;
 
 /** Looks at the whole: every path that a node has written, markers, the newest rollout, the lock. */
 export class RolloutEnd {

@@ -265,6 +265,7 @@ describe("a reference", () => {
     expect(await resolve("env:TOKEN", { ...environment, TOKEN: "the key\r\nof the fleet" })).toMatchObject(own);
     expect(await resolve("env:TOKEN", { ...environment, TOKEN: "ghs_1" })).toMatchObject(own);
     expect(await resolve("env:TOKEN", { ...environment, TOKEN: "a\nkey\n" })).toMatchObject(own);
+    expect(await resolve("env:TOKEN", { ROLLCALL_SIGNING_KEY: "signer", TOKEN: "signer" })).toMatchObject(own);
     expect(await resolve("env:TOKEN", { ...environment, TOKEN: "mine" })).toEqual(value("mine"));
   });
 });

@@ -24,3 +24,13 @@ describe("columns", () => {
     expect(second?.length).toBeLessThan(80);
   });
 });
+
+it("colour codes take no room in a column", () => {
+  const green = "\u001b[32mok\u001b[39m";
+  expect(
+    columns([
+      [green, "a"],
+      ["failed", "b"],
+    ]),
+  ).toEqual([`${green}      a`, "failed  b"]);
+});
