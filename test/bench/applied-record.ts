@@ -11,7 +11,7 @@ import {
 import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from "../../src/observed/stored-files.ts";
 import { provedRecord } from "../support/engine/predict/proved-record.ts";
 
-/** Records of a fleet repository that all nodes have all of their roles, as the runs of an hour ago would have. */
+/** Writes observed state in which every node has all of its roles applied, as if by a run an hour ago. */
 export async function recordAsApplied(directory: string): Promise<void> {
   const repository = gitRepository(directory);
   const main = await repository.main();

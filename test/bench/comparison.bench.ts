@@ -29,7 +29,7 @@ async function seconds(work) {
   return (performance.now() - start) / 1000;
 }
 
-/** Times the three runs, and asks the nodes after each whether the tool has done the work. */
+/** Times the three runs, and checks on the nodes after each one that the tool did the work. */
 async function measure(tool, nodes) {
   const everywhere = (command) => Promise.all(nodes.map(async (node) => (await node.exec(command)).stdout));
   const processes = () => everywhere("systemctl show -p MainPID app1");

@@ -1,4 +1,4 @@
-// What large fleets cost the controller. docs/benchmarks.md has the method.
+// Measures the controller's time and memory on large fleets. docs/benchmarks.md has the method.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,7 +12,10 @@ const NODES = Number(process.env.BENCH_SIZE ?? 10_000);
 const ROLES = 200;
 const timeout = 3_600_000;
 
-/** Written by the process itself as it ends; rollcall takes its environment away. */
+/**
+ * A hook with which the process reports its own resource usage on exit. It reads the path early, because rollcall
+ * clears its environment.
+ */
 const REPORT = `
 const file = process.env.BENCH_REPORT;
 process.on("exit", () => {

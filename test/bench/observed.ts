@@ -14,7 +14,8 @@ import {
 } from "../support/adapters/observed/large-record.ts";
 import { gitIn } from "../support/git-remote/git-in.ts";
 
-// DESIGN §4's budget, measured: 10,000 nodes, a day of hourly audits, in each of which one node in a hundred says something new.
+// Measures the cost of storing observed state for 10,000 nodes over a day of hourly audits. In each audit, 1 % of the
+// nodes change.
 const [count = 10_000, hours = 24] = process.argv.slice(2).map(Number);
 const nodes = nodeNames(count);
 const top = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
@@ -57,7 +58,7 @@ function someChanges(hour: number, at: Date): ObservedWrites {
   );
 }
 
-/** Bytes of all that the remote can reach, packed as its own housekeeping would. */
+/** Returns the size in bytes of the remote's reachable objects after garbage collection. */
 function packed(remote: string): number {
   gitIn(remote, "gc", "--quiet", "--prune=now");
   const size = /^size-pack: (\d+)$/m.exec(gitIn(remote, "count-objects", "-v"))?.[1];
@@ -69,7 +70,7 @@ async function recorded(answer: Promise<WriteResult>): Promise<void> {
   if (kind !== "recorded") throw new Error(`the record answered ${kind}`);
 }
 
-/** Seconds. `cpu` is of this process and all that it waited for, so that a machine with other work gives the same number. */
+/** Times in seconds. `cpu` covers this process and its children, so other load on the machine does not affect it. */
 interface Cost {
   readonly wall: number;
   readonly cpu: number;
@@ -81,7 +82,10 @@ async function measured(work: () => Promise<unknown>): Promise<Cost> {
   return { wall: (performance.now() - begin) / 1000, cpu: cpuSeconds() - used };
 }
 
-/** proc(5): the 16th and 17th field of `stat` are the children's, in hundredths; elsewhere only this process is known. */
+/**
+ * The 16th and 17th fields of `stat` hold the children's time in hundredths of a second (proc(5)). Without /proc, only
+ * this process counts.
+ */
 function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   const own = (user + system) / 1e6;

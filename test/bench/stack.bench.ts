@@ -1,4 +1,4 @@
-// Wall time of the example fleet with real haproxy, nginx and PostgreSQL, and default waits.
+// Measures the wall time of the example fleet with real haproxy, nginx and PostgreSQL, and default waits.
 import { expect, test } from "vitest";
 import { ExampleStack } from "../slow/stack/example-stack.ts";
 

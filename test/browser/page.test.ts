@@ -20,14 +20,14 @@ afterAll(() => browser.close());
 const SMALL = pageOf(viewOf(troubledFleet()));
 const LARGE = pageOf(largeView());
 
-/** Texts of the page, and those whose colour is too near to their ground. */
+/** The number of texts on the page, and those with too little contrast against their background. */
 interface Contrasts {
   readonly texts: number;
   readonly faint: readonly string[];
 }
 const CONTRASTS = readFileSync("test/browser/contrasts.js", "utf8");
 
-/** The page as a browser has it, and everything that the browser then asks for or complains about. */
+/** Opens the markup in a browser, and collects all further requests, console messages and errors. */
 async function opened(markup: string, options: BrowserContextOptions = {}): Promise<{ page: Page; heard: string[] }> {
   const page = await browser.newPage(options);
   const heard: string[] = [];
@@ -43,7 +43,7 @@ async function opened(markup: string, options: BrowserContextOptions = {}): Prom
   return { page, heard };
 }
 
-it("asks for nothing, and refuses whatever came in with a text", async () => {
+it("the HTML board makes no requests, has readable contrast and blocks injected scripts and images", async () => {
   const { page, heard } = await opened(SMALL);
   expect(heard).toEqual([]);
   await expectContrast(page);
@@ -63,7 +63,7 @@ async function expectContrast(page: Page): Promise<void> {
   }
 }
 
-/** CPU seconds that the page takes to load: other tests share the machine, and a clock would measure them too. */
+/** Returns the CPU seconds that loading the page takes. Wall time would include other tests on the machine. */
 async function workOf(page: Page): Promise<number> {
   const session = await page.context().newCDPSession(page);
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
@@ -72,7 +72,7 @@ async function workOf(page: Page): Promise<number> {
   return metrics.find(({ name }) => name === "TaskDuration")?.value ?? Number.NaN;
 }
 
-it("fits a phone, and reads without script and without style", async () => {
+it("the HTML board fits a phone screen and is readable without JavaScript or CSS", async () => {
   const bare = SMALL.replace(/<style>.*?<\/style>/s, "");
   const { page } = await opened(bare, { javaScriptEnabled: false });
   const [text] = await page.locator("main").allInnerTexts();
@@ -83,7 +83,7 @@ it("fits a phone, and reads without script and without style", async () => {
   expect(await phone.page.evaluate("document.documentElement.scrollWidth")).toBe(390);
 });
 
-it("draws ten thousand nodes in half a second, says how old it is and finds one of them", async () => {
+it("the HTML board renders 10,000 nodes in half a second, shows its age and can be searched", async () => {
   const { page } = await opened(LARGE);
   expect(await workOf(page)).toBeLessThanOrEqual(0.5);
   await expectContrast(page);

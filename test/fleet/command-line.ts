@@ -6,13 +6,13 @@ import { dirname, join } from "node:path";
 import type { Fleet } from "./fleet.ts";
 import type { FleetNode } from "./fleet-node.ts";
 
-/** Short time-outs: some tests wait for a node that is off. */
+/** The timeouts are short because some tests wait for a node that is off. */
 export function fleetFile(generation = 1): string {
   const defaults = "{ user: ops, connect_timeout: 2s, step_timeout: 60s }";
   return `version: 2\ngeneration: ${generation}\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\nsecrets: { env: [APP_KEY, T] }\n`;
 }
 
-/** Another one than what `npm run build` leaves may be tried. */
+/** The entry point under test. ROLLCALL_FLEET_MAIN selects another build. */
 export const MAIN = process.env.ROLLCALL_FLEET_MAIN ?? new URL("../../dist/main.js", import.meta.url).pathname;
 
 export interface Ran {
@@ -21,16 +21,16 @@ export interface Ran {
   readonly stderr: string;
 }
 
-/** One at work, to be watched and killed. */
+/** A running rollcall process that a test can watch and kill. */
 export interface Running {
   readonly process: ChildProcess;
   /** `code` is null when a signal ended it. */
   readonly ended: Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string }>;
-  /** Resolves once its standard error says so. Rejects when it ends without. */
+  /** Resolves when standard error matches the pattern. Rejects if the process ends first. */
   says(words: RegExp): Promise<void>;
 }
 
-/** A fleet repository in a folder of its own, and the built `rollcall` run in it as a person would. */
+/** A fleet repository in a temporary directory, in which the built `rollcall` is run as a user would run it. */
 export class FleetRepository {
   readonly directory = mkdtempSync(join(tmpdir(), "rollcall-repository-"));
   readonly #fleet: Fleet;
@@ -54,7 +54,7 @@ export class FleetRepository {
     return readFileSync(join(this.directory, path), "utf8");
   }
 
-  /** A roster of all nodes of the fleet, each with the roles given by name; `more` is what stands in a node's file beside. */
+  /** Writes a roster in which every node has the given roles. `more` returns extra keys for a node's file. */
   writeFleet(
     roles: Readonly<Record<string, string>>,
     more: (node: FleetNode) => Readonly<Record<string, unknown>> = () => ({}),
@@ -90,7 +90,7 @@ export class FleetRepository {
     return ran as Ran;
   }
 
-  /** As `rollcall`, without waiting for its end. Its id is in `pidFile` before it begins to work. */
+  /** Starts rollcall without waiting for it to end. Its PID is written to `pidFile` before it does any work. */
   start(pidFile: string, ...words: string[]): Running {
     const line = 'echo "$$" >"$0"; exec "$@"';
     const args = ["-c", line, pidFile, process.execPath, MAIN, "-C", this.directory, ...words];
@@ -142,7 +142,7 @@ interface Host {
   readonly died: Promise<never>;
 }
 
-/** Of all repositories of this process: what one has compiled serves the next. They end with it. */
+/** All repositories share these idle processes to reuse compiled code. They end when this process does. */
 const IDLE: Host[] = [];
 
 function newHost(): Host {
@@ -152,7 +152,7 @@ function newHost(): Host {
   const died = once(host, "exit").then(([code]) => {
     throw new Error(`rollcall ended its process with ${code}`);
   });
-  // As it does when it is no longer needed.
+  // An idle process also exits when it is no longer needed, which is not an error.
   died.catch(() => {});
   return { process: host, died };
 }

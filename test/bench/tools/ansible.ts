@@ -48,7 +48,7 @@ function ansibleTool(name, directory, env, hasCanary) {
   };
 }
 
-/** Tuned Ansible and mitogen, as far as they are installed. */
+/** Returns the tuned Ansible and Mitogen variants that are installed. */
 export function ansibleTools(fleet, directory) {
   if (spawnSync("ansible-playbook", ["--version"], { stdio: "ignore" }).status !== 0) return [];
   const hosts = fleet.nodes.map(({ name, address, port }) => `${name} ansible_host=${address} ansible_port=${port}\n`);

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { FleetRepository } from "../../fleet/command-line.ts";
 
-/** Default settings, all nodes in one class, and a new process for each run. */
+/** Runs rollcall with default settings, all nodes in one class, and a new process for each run. */
 export function rollcallTool(fleet) {
   const repository = new FleetRepository(fleet);
   const run = async (command) => {

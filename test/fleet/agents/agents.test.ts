@@ -11,11 +11,11 @@ import { limitMemory } from "./out-of-memory.ts";
 const SECRET = "zz-secret-of-the-critic";
 const TMUX = "tmux -S /run/rollcall-agents/tmux.sock";
 
-/** Each does nothing but run; `witness` is never touched, so that its process tells whether others were. */
+/** The agents only idle. No test touches `witness`, so its PID shows whether unrelated agents were restarted. */
 const AGENTS = [
   { name: "witness", user: "critic", launch: { command: "exec sleep infinity" }, env: { T: { secret_ref: "env:T" } } },
   ...["renamed", "edited", "taken"].map(running),
-  // It outlives its terminal.
+  // This agent keeps running after its terminal closes.
   { ...running("closed"), launch: { command: "trap '' HUP; while :; do sleep 999; done" } },
   { ...running("ended"), launch: { command: "exec cat" } },
   { name: "hungry", launch: { command: "read -r go; exec tail /dev/zero", restart: "never" } },
@@ -58,7 +58,7 @@ const run = async (command: string): Promise<string> => (await node.exec(command
 const apply = (): Promise<Ran> => repository.rollcall("apply");
 const processOf = (agent: string) => run(`systemctl show -p MainPID --value rollcall-agent@${agent}`);
 
-/** Of each agent that differs, its codes. */
+/** Returns the finding codes of each agent that has drifted. */
 async function codes(): Promise<Readonly<Record<string, string>>> {
   const { code, stdout } = await repository.rollcall("--json", "status");
   const { agents } = JSON.parse(stdout) as { agents: readonly AgentStatus[] };
@@ -75,9 +75,9 @@ async function edit(...words: string[]): Promise<void> {
   repository.commit();
 }
 
-describe("agents on a real node", () => {
+describe("terminal agents on a real node", () => {
   // fleet-state/3.disabled-wins, fleet-state/1.derived-env, fleet-state/1.derived-session, fleet-state/1.derived-service, fleet-state/4.plan-dry-run
-  it("are shown by a dry run, and run after the first apply, each in a session of its name", async () => {
+  it("a dry run lists them, and the first apply starts each in a tmux session of its name", async () => {
     const dry = await repository.rollcall("apply", "--dry-run");
     expect([dry.code, dry.stdout]).toEqual([1, expect.stringContaining("session:witness")]);
     expect(await run("ls /etc/rollcall 2>&1")).toContain("No such file");
@@ -93,7 +93,7 @@ describe("agents on a real node", () => {
     expect((await repository.rollcall("verify")).code).toBe(0);
   });
 
-  it("keep the session script of an earlier release, and get the fixed one once it is deleted", async () => {
+  it("apply keeps an earlier release's session script, and installs the current one if it is deleted", async () => {
     const witness = await processOf("witness");
     await node.exec(`cat >${SESSION_PROGRAM}`, { stdin: RELEASED_SESSION_SCRIPT });
     expect(await codes()).toEqual({});
@@ -104,7 +104,7 @@ describe("agents on a real node", () => {
     expect(await processOf("witness")).toBe(witness);
   });
 
-  it("show their terminal to whoever attaches, until he detaches", async () => {
+  it("agent attach connects a terminal to the agent's tmux session until it is detached", async () => {
     let line = "";
     const attach = async (_target: unknown, words: string) => {
       line = words;
@@ -124,7 +124,7 @@ wait`);
   });
 
   // fleet-state/5.no-secrets
-  it("keep their secrets from every other user of the node, and from all that rollcall says", async () => {
+  it("their secrets are hidden from other users, from doctor's output and from observed state", async () => {
     const others = ["agents", "rollcall-tmux", "deploy"].map(
       (user) =>
         `setpriv --reuid=${user} --regid=nogroup --clear-groups sh -c 'grep -rsl ${SECRET.slice(0, 9)} /etc /run /tmp /var/log /proc/[0-9]*/environ /proc/[0-9]*/cmdline; systemctl show "rollcall-agent@*"; ${TMUX} show-environment -g'`,
@@ -139,7 +139,7 @@ wait`);
   // fleet-state/1.one-authority, fleet-state/1.write-identity, fleet-state/1.observe-systemd, fleet-state/1.observe-tmux
   // fleet-state/1.observe-unmanaged, fleet-state/3.drift-file-differs, fleet-state/3.drift-file-missing, fleet-state/3.missing-session
   // fleet-state/3.unexpected-session, fleet-state/3.disabled-running, fleet-state/3.unmanaged, fleet-state/4.status, fleet-state/4.doctor
-  it("have a code for each fault, and one apply mends them all and touches nobody else", async () => {
+  it("status reports a code for each fault, and one apply fixes all without restarting healthy agents", async () => {
     const witness = await processOf("witness");
     const files = await run("sha256sum /etc/rollcall/agents/*");
     await run(`${TMUX} kill-session -t =closed; ${TMUX} rename-session -t =renamed mine; ${TMUX} send-keys -t =ended: C-d
@@ -186,7 +186,7 @@ while systemctl -q is-active rollcall-agent@ended; do sleep 0.1; done`);
   });
 
   // fleet-state/5.partial-projection
-  it("get the rest of their files by the next run, where one could not be written", async () => {
+  it("an environment file that could not be written fails the apply and is written by the next one", async () => {
     const file = "/etc/rollcall/agents/edited.env.generated";
     await run(`echo X=1 >>${file}; rm /etc/rollcall/agents/hungry.env.generated; mount --bind ${file} ${file}`);
     expect([(await apply()).code, repository.git("status", "--porcelain")]).toEqual([1, ""]);
@@ -195,7 +195,7 @@ while systemctl -q is-active rollcall-agent@ended; do sleep 0.1; done`);
     expect([(await apply()).code, await codes()]).toEqual([0, {}]);
   });
 
-  it("restart by themselves after a crash, and only the one that crashed", async () => {
+  it("a crashed agent restarts automatically while the others keep running", async () => {
     const [witness, before] = [await processOf("witness"), await processOf("taken")];
     await run(`kill -9 $(pgrep -P ${before.trim()}); while [ "$(systemctl show -p MainPID --value rollcall-agent@taken)" = ${before.trim()} ]; do sleep 0.1; done
 until systemctl -q is-active rollcall-agent@taken; do sleep 0.1; done`);
@@ -203,7 +203,7 @@ until systemctl -q is-active rollcall-agent@taken; do sleep 0.1; done`);
     expect(await processOf("taken")).not.toBe(before);
   });
 
-  it("that ran out of memory are down, with that code, and started again by an apply that touches nobody else", async () => {
+  it("an agent killed for lack of memory is reported as missing-session, and apply restarts only it", async () => {
     const others = () =>
       run(`for name in $(ls /etc/rollcall/agents | cut -d. -f1 | grep -v hungry); do
 systemctl show -p MainPID --value rollcall-agent@$name; done; pgrep -x tmux`);
@@ -219,7 +219,7 @@ systemctl show -p MainPID --value rollcall-agent@$name; done; pgrep -x tmux`);
 
   // fleet-state/2.closed-ownership, fleet-state/2.closed-path, fleet-state/2.limit-holder, fleet-state/1.observe-holder
   // fleet-state/3.unexpected-session-response, fleet-state/4.preconditions-first, fleet-state/4.verify-ownership
-  it("are left alone, files and all, while it is not clear whose they are", async () => {
+  it("apply fails and changes nothing when a session has the wrong owner or the directory is unsafe", async () => {
     const edited = "echo Y=2 >>/etc/rollcall/agents/taken.env.generated";
     await run(`${edited}; systemctl stop rollcall-agent@taken; ${TMUX} new-session -d -s taken 'sleep 9999'
 d=/run/systemd/system/rollcall-agent@edited.service.d; mkdir $d; printf '[Service]\\nExecStart=\\nExecStart=/bin/id\\n' >$d/x.conf; systemctl daemon-reload`);
@@ -252,7 +252,7 @@ rm -r /run/systemd/system/rollcall-agent@edited.service.d; systemctl daemon-relo
   });
 
   // fleet-state/5.lifecycle-failure, fleet-state/4.verify-drift
-  it("that cannot start fail the apply, say why, and keep their files", async () => {
+  it("an agent that cannot start fails the apply with the reason, and its files are kept", async () => {
     await edit("set", "n1", "taken", "launch.command=/bin/not-there --now");
     const { code, stdout } = await apply();
     expect([code, stdout]).toEqual([1, expect.stringContaining("missing-session")]);
@@ -262,7 +262,7 @@ rm -r /run/systemd/system/rollcall-agent@edited.service.d; systemctl daemon-relo
     const [, back = ""] = /as root on the node: (sh \S+)/.exec(stdout.replace(/\s+/g, " ")) ?? [];
     await run(back);
     expect(await processOf("taken")).not.toBe("0\n");
-    // It hears no SIGTERM either.
+    // This command ignores SIGTERM.
     await edit("set", "n1", "taken", "launch.command=trap '' TERM; while :; do sleep 1; done");
     expect((await apply()).code).toBe(0);
     await edit("stop", "n1", "taken");
@@ -271,7 +271,7 @@ rm -r /run/systemd/system/rollcall-agent@edited.service.d; systemctl daemon-relo
   });
 
   // fleet-state/1.boot-running, fleet-state/1.boot-stopped, fleet-state/1.boot-disabled, fleet-state/1.write-intent
-  it("are back after a reboot and a power cut exactly as declared, without a run", async () => {
+  it("they return to their declared state after a reboot or power cut, without a rollcall run", async () => {
     await node.reboot();
     expect(await codes()).toEqual({});
     await node.kill();
@@ -283,9 +283,9 @@ rm -r /run/systemd/system/rollcall-agent@edited.service.d; systemctl daemon-relo
   });
 
   // fleet-state/2.limit-paths
-  it("survive an upgrade of tmux and the loss of the socket, and leave nothing when they are removed", async () => {
+  it("they survive a tmux upgrade and a lost socket, and a removed agent leaves nothing behind", async () => {
     const witness = await processOf("witness");
-    // As a newer tmux answers for which the running server is too old.
+    // The wrapper behaves like a newer tmux client that rejects the running server.
     await node.exec("mv /usr/bin/tmux /usr/bin/tmux-new; cat >/usr/bin/tmux; chmod 755 /usr/bin/tmux", {
       stdin: NEWER_TMUX,
     });

@@ -22,13 +22,13 @@ afterAll(async () => {
 const run = async (command: string): Promise<string> => (await node.exec(command)).stdout;
 const lastProcess = async (): Promise<number> => Number(await run("read -r _ _ _ _ last </proc/loadavg; echo $last"));
 
-/** What changes something, and not who only asks. */
+/** A systemctl wrapper that logs only the calls that change something. */
 const NOTED_SYSTEMCTL = `#!/bin/sh
 case " $* " in *" daemon-reload "* | *" enable "* | *" restart "*) echo "$*" >>/run/changes ;; esac
 exec /usr/bin/systemctl "$@"
 `;
 
-test("sixty agents are made by as many calls as two, and a look at them costs five processes", async () => {
+test("60 terminal agents need no more systemctl calls than 2, and checking them adds at most 5 processes", async () => {
   await node.exec("cat >/usr/local/sbin/systemctl; chmod 755 /usr/local/sbin/systemctl", { stdin: NOTED_SYSTEMCTL });
   const base = `${BASE_ROLE}  - { type: env, path: /etc/fleet.env, vars: { A: b } }\n  - { type: systemd_unit, name: ssh.service, state: started }\n`;
   const looks: number[] = [];

@@ -1,7 +1,10 @@
 import { execFileSync } from "node:child_process";
 import type { FleetNode } from "../fleet-node.ts";
 
-/** Nodes have no memory controller of their own, so the limit is this machine's: cgroup 1 has it in a tree apart, cgroup 2 at its root. */
+/**
+ * Nodes have no memory controller, so the limit is set on the host: in a separate tree with cgroup v1, at the root with
+ * v2.
+ */
 const SCRIPT = `set -eu
 init=\${1#/proc/} init=\${init%/root}
 tree=$(findmnt -nt cgroup2 -o TARGET | head -n 1)
@@ -14,7 +17,10 @@ echo 33554432 >"$group/$limit"
 for process in $(cat "$service/cgroup.procs"); do echo "$process" >"$group/cgroup.procs"; done
 echo "$group"`;
 
-/** From now on the kernel ends what a service runs as soon as it wants more than 32 MB. Returns what takes the limit away once it has ended. */
+/**
+ * Makes the kernel kill the service's processes above 32 MB. Returns a function that removes the limit after they have
+ * ended.
+ */
 export function limitMemory(node: FleetNode, service: string): () => void {
   const group = execFileSync("sh", ["-c", SCRIPT, "sh", node.root, service], { encoding: "utf8" }).trim();
   return () => void execFileSync("rmdir", [group]);

@@ -4,7 +4,7 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 
-/** What looks, on real nodes and real refs: it leaves both as they were, but for `observed-live`. */
+/** Read-only commands must leave real nodes and all refs except `observed-live` unchanged. */
 const ROLE = `role: site
 version: 1
 description: Test.
@@ -47,14 +47,14 @@ async function quietly(...words: string[]) {
 const [first, second] = [() => fleet.nodes[0] as FleetNode, () => fleet.nodes[1] as FleetNode];
 
 // host-state/3.read-only, host-state/4.dry-run-acts-not
-test("a dry run writes nothing anywhere, before there is any record and after", async () => {
+test("apply --dry-run on a new fleet changes no node and creates no git ref", async () => {
   const before = await quietly("apply", "--dry-run");
   expect([before.code, before.refsAfter]).toEqual([1, before.refsBefore]);
   expect(before.refsAfter).toHaveLength(1);
 });
 
 // rollout-model/7.apply-0-already
-test("an apply goes in waves, records, frees the lock, and leaves the working tree alone", async () => {
+test("apply converges all nodes, creates the observed branches and leaves the working tree unchanged", async () => {
   const before = state();
   const apply = await repository.rollcall("apply", "--json");
   expect([apply.code, apply.stderr]).toEqual([0, expect.any(String)]);
@@ -72,7 +72,7 @@ test("an apply goes in waves, records, frees the lock, and leaves the working tr
 });
 
 // rollout-model/7.audit-0, rollout-model/7.audit-1
-test("an audit writes observed-live, and what changed on a node to the history, which --at reads", async () => {
+test("a clean audit updates only observed-live, and drift goes into the history that --at reads", async () => {
   const green = await quietly("audit");
   expect([green.code, green.stdout]).toEqual([0, expect.stringContaining("2 as declared")]);
   expect(withoutLive(green.refsAfter)).toEqual(withoutLive(green.refsBefore));
@@ -93,7 +93,7 @@ test("an audit writes observed-live, and what changed on a node to the history, 
   expect(history.stdout).toContain("found changed on the node: file:/etc/site");
   const shown = async (...at: string[]) => (await repository.rollcall("node", "show", second().name, ...at)).stdout;
   expect(await shown()).toContain("changed on the node");
-  // Git keeps whole seconds, and what follows is not to be of this one.
+  // Git timestamps have whole seconds, so the next commit must fall in a later second.
   await expect.poll(() => Date.now(), { timeout: 2000 }).toBeGreaterThanOrEqual(Date.parse(then) + 1000);
   expect((await repository.rollcall("apply", second().name)).code).toBe(0);
   expect((await repository.rollcall("audit")).code).toBe(0);
@@ -103,7 +103,7 @@ test("an audit writes observed-live, and what changed on a node to the history, 
   ]);
 });
 
-test("a node that is marked down is listed, its probe is sent as main has it only, and back is said", async () => {
+test("audit lists a node marked down, probes it only once that is committed, and reports its return", async () => {
   const down = [
     "node",
     "down",
@@ -133,7 +133,7 @@ test("a node that is marked down is listed, its probe is sent as main has it onl
   repository.commit();
 });
 
-test("a new version that is not rolled out yet is pending; a later wave waits for its canary", async () => {
+test("an unapplied role version is not drift, and apply refuses a later wave until the canary is done", async () => {
   repository.write({ "host-roles/site.yaml": ROLE.replace("version: 1", "version: 2").replace("one", "two") });
   expect((await repository.rollcall("generation", "bump")).code).toBe(0);
   repository.commit();

@@ -3,7 +3,7 @@ import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, RICH_IMAGE, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
-/** A new machine at its first boot, with Debian's own cloud-init, and a login that the image does not have. */
+/** These tests boot a new machine with Debian's cloud-init and a login user that the image lacks. */
 let fleet: Fleet;
 let node: FleetNode;
 let repository: FleetRepository;
@@ -19,7 +19,7 @@ afterAll(async () => {
 });
 
 const SEED = "/var/lib/cloud/seed/nocloud";
-// Neither git nor curl is there, and what names the machine is in the user-data alone.
+// The machine has neither git nor curl, and only the user-data identifies it.
 const NEW_DISK = `rm /usr/bin/curl; ! command -v git || exit
 printf 'datasource_list: [NoCloud]\\nnetwork: { config: disabled }\\nlocale: false\\n' >/etc/cloud/cloud.cfg.d/99-test.cfg
 mkdir -p ${SEED} && echo 'instance-id: one' >${SEED}/meta-data && cat >${SEED}/user-data
@@ -28,7 +28,7 @@ const STAGES = "cd /var/lib/rollcall/bootstrap && stat -c '%n %Y' *";
 const role = (name: string, path: string) =>
   `role: ${name}\nversion: 1\ndescription: x\nresources:\n  - { type: file, path: ${path}, content: "x\\n" }\n`;
 
-it("a machine boots with the user-data, and an apply that waits for it does the rest", async () => {
+it("a new machine boots with bootstrap's cloud-init user-data, and apply --wait then converges it", async () => {
   repository.write({
     "roster/fleet.yaml": fleetFile().replace("user: ops", "user: operator"),
     "host-roles/host.yaml": role("host", "/etc/base"),
@@ -55,12 +55,12 @@ it("a machine boots with the user-data, and an apply that waits for it does the 
   expect(await repository.rollcall("apply", "web-01")).toMatchObject({ code: 0 });
 });
 
-it("each finished stage left a file, and a second first boot does none of them again", async () => {
+it("bootstrap marks each finished stage, and a second cloud-init run repeats only the unfinished one", async () => {
   await node.exec("cloud-init status --wait");
   const { stdout: before } = await node.exec(STAGES);
   // host-state/6.stage-markers, host-state/6.stage-visible
   expect(before).toMatch(/^host-key.done \d+\nlogin.done \d+\nssh.done \d+\nsudo.done \d+\n$/);
-  // As if its power had been cut before the last stage.
+  // This simulates a power cut before the last stage.
   await node.exec(`touch -d @1 /var/lib/rollcall/bootstrap/*; rm /var/lib/rollcall/bootstrap/ssh.done
 cloud-init clean && cloud-init init --local && cloud-init init && cloud-init modules --mode config && cloud-init modules --mode final`);
   const { stdout: after } = await node.exec(STAGES);
@@ -69,7 +69,7 @@ cloud-init clean && cloud-init init --local && cloud-init init && cloud-init mod
   expect(await repository.rollcall("check")).toMatchObject({ code: 0 });
 });
 
-it("nothing of the first boot is needed later, and nothing of ours runs there", async () => {
+it("a bootstrapped node stays manageable without cloud-init and has no rollcall service or clone", async () => {
   await node.exec("apt-get purge -qy cloud-init && rm -rf /var/lib/cloud /var/lib/rollcall/bootstrap");
   await node.reboot();
   // host-state/6.not-load-bearing
@@ -78,7 +78,7 @@ it("nothing of the first boot is needed later, and nothing of ours runs there", 
 systemctl list-timers --all --no-legend '*rollcall*'; find / -xdev -name .git -o -xdev -name 'host-roles*'`);
   // host-state/6.one-shot-unit, host-state/6.base-timer, host-state/6.shallow-clone
   expect(stdout).toBe("");
-  // The scheduled audit sees what a timer there would.
+  // The scheduled audit detects drift, so the node needs no timer.
   await node.exec("echo by hand >/etc/base");
   expect(await repository.rollcall("audit")).toMatchObject({ code: 1, stdout: expect.stringContaining("/etc/base") });
 });

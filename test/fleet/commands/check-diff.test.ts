@@ -5,7 +5,7 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 
-/** `check --diff` and partial runs as a person types them, on real nodes. */
+/** These tests run `check --diff` and partial runs through the command line on real nodes. */
 const SECRET = "hunter2-marked";
 let fleet: Fleet;
 let node: FleetNode;
@@ -67,7 +67,7 @@ const DIFFS = [
 ];
 
 describe("check --diff", () => {
-  test("shows what text becomes, sizes of bytes, and nothing of secrets; the node stays as it is", async () => {
+  test("shows text diffs and binary sizes, hides secrets and leaves the node unchanged", async () => {
     const before = await snapshot(node);
     const { code, stdout } = await repository.rollcall("check", "n1", "--diff");
     expect(compareSnapshots(before, await snapshot(node))).toEqual([]);
@@ -78,14 +78,14 @@ describe("check --diff", () => {
     for (const line of ["-I am n2", "+I am n1", "binary, 5 bytes → 3 bytes", "+new", "+public", "-even", "+odd"]) {
       expect(stdout).toContain(`│ ${line}\n`);
     }
-    // A secret that this run knows is masked wherever somebody copied it to.
+    // A secret that this run knows is masked in any file that it was copied to.
     expect(stdout).toMatch(/│ -going \S+\n/);
     expect(stdout).toContain("on the node, not shown: only its owner can read it");
     for (const hidden of ["private", SECRET]) expect(stdout).not.toContain(hidden);
     expect(stdout).toMatch(/not selected: 1 node \(n2\)\n$/);
   });
 
-  test("is the same of a dry run, in the document too, and nothing that a run that changes may be asked", async () => {
+  test("matches apply --dry-run --diff and appears in JSON, while a real apply rejects --diff", async () => {
     const check = await repository.rollcall("check", "n1", "--diff");
     expect(await repository.rollcall("apply", "n1", "--dry-run", "--diff")).toMatchObject({
       code: 1,
@@ -106,22 +106,22 @@ describe("check --diff", () => {
   });
 });
 
-describe("a partial run", () => {
+describe("a run limited by selection flags", () => {
   test.each([
     [["--node", "n?", "--class", "c1", "--role", "other"], { nodes: ["n2"], roles: ["host"] }, ["n1"]],
     [["--label", "region=eu", "--unit", "role:host"], { nodes: [], roles: ["other"] }, ["n1", "n2"]],
-  ])("%j", async (words, leftOut, nodes) => {
+  ])("check %j visits only the selected nodes and reports what it left out", async (words, leftOut, nodes) => {
     const { code, stdout } = await repository.rollcall("check", "--json", ...words);
     const { left_out, outcomes } = JSON.parse(stdout);
     expect([code, left_out, outcomes.map((one: { node: string }) => one.node)]).toEqual([1, leftOut, nodes]);
   });
 
-  test("that fits nothing is a usage error with a hint", async () => {
+  test("is a usage error with a hint when no node matches", async () => {
     const { code, stdout } = await repository.rollcall("check", "--node", "x*");
     expect([code, stdout]).toEqual([64, expect.stringContaining("--node x* matches no node\n  wildcards are * and ?")]);
   });
 
-  test("apply changes what was asked for, and says what it left out", async () => {
+  test("apply changes only the selected node and role, and reports what it left out", async () => {
     const { code, stdout } = await repository.rollcall("apply", "--node", "*1", "--role", "other");
     expect([code, stdout]).toEqual([
       0,

@@ -12,7 +12,7 @@ import { BASE_ROLE, GYRUM_PROBER, itemLines } from "../loop-run.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 import { marksOf, seenByPrograms, watchPrograms } from "../watched-programs.ts";
 
-/** The loop as a person types it, on real nodes, with a secret whose value must turn up nowhere. */
+/** These tests run the main commands on real nodes, with a secret whose value must never leak. */
 const SECRET = "Marked-5ecret/with'quotes\"and $signs";
 const MARKS = marksOf("Marked-5ecret");
 const BYTES = { maxBuffer: 256 << 20 };
@@ -44,8 +44,8 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-describe("the loop, in order", () => {
-  test("what nobody reviewed is not applied, unless with a reason, and loudly", async () => {
+describe("the validate, check and apply workflow on real nodes", () => {
+  test("apply refuses uncommitted or unmerged changes, and --allow-unmerged requires a reason", async () => {
     expect(await repository.rollcall("apply")).toMatchObject({ code: 2, stdout: expect.stringContaining("unmerged") });
     repository.commit();
     repository.write({
@@ -68,7 +68,7 @@ describe("the loop, in order", () => {
   // host-state/0.shared-representation, host-state/4.reference, host-state/4.second-report, host-state/0.drift-computed,
   // host-state/4.required-fields, host-state/7.example-valid, host-state/7.example-four-items, host-state/7.example-apply,
   // host-state/7.example-zero, rollout-model/7.apply-0-applied
-  test("validate, check, dry run, apply, check: the source's worked example, item by item", async () => {
+  test("check and a dry run report the same drift, apply fixes it, and a second check is clean", async () => {
     expect(await repository.rollcall("validate")).toMatchObject({ code: 0, stdout: "valid\n" });
     const check = await repository.rollcall("check");
     expect(check).toMatchObject({ code: 1, stdout: expect.stringMatching(/install +package:gyrum-prober/) });
@@ -99,9 +99,9 @@ describe("the loop, in order", () => {
   });
 });
 
-describe("a secret", () => {
+describe("a secret deployed to a real node", () => {
   // host-state/2.env-secret-ref, host-state/3.env-secret-hash
-  test("turns up in no output, no log, no process list, no temporary file and not in git", async () => {
+  test("appears in no output, log, process list, temporary file or git object", async () => {
     const [node] = fleet.nodes;
     if (node === undefined) throw new Error("no node");
     repository.write({
@@ -121,7 +121,7 @@ resources:
   - { type: package, name: demo-broken }
 `,
     });
-    // A node each: what fails first would keep the other one back.
+    // Each failing role gets its own node, because the first failure would block the other role.
     const roster = (name: string, more: string): string =>
       readFileSync(`${repository.directory}/roster/nodes/${name}.yaml`, "utf8").replace("[gyrum-prober]", more);
     repository.write({
@@ -141,18 +141,18 @@ resources:
     const { seen, programs } = await seenByPrograms(node);
     expect(programs).toBeGreaterThan(20);
     expect(seen).toBe("");
-    // The check after the applies finds the file in place, and of the command only its warning.
+    // The check after the applies finds the file in place, and only warns about the command.
     expect(outputs.map(({ code }) => code)).toEqual([1, 1, 1, 0, 1]);
     expect((await node.exec('. /etc/app/env; printf %s "$APP_KEY"')).stdout).toBe(SECRET);
     const said = outputs.map(({ stdout, stderr }) => stdout + stderr).join("\n");
-    // What the failing step said is shown, with the value masked.
+    // The failing step's output is shown with the secret masked.
     expect(said).toMatch(/tell: command-failed: APP_KEY=.*\*\*\*/);
     expect(said).toContain("package:demo-broken: package-failed");
     for (const mark of MARKS) expect(said).not.toContain(mark);
     expect(await places(node)).toEqual(["/etc/app/env"]);
   });
 
-  test("is left nowhere by a run that is killed, on either side", async () => {
+  test("leaves no stray copy on the node or the controller when the run is killed", async () => {
     const node = fleet.nodes[0] as FleetNode;
     const begin = async (): Promise<void> => {
       await node.exec("rm -f /run/told /etc/app/env");
@@ -161,21 +161,21 @@ resources:
       run.process.kill("SIGKILL");
       await run.ended;
     };
-    // One file alone goes another way than many do.
+    // A single file is transferred differently from a batch of files.
     await watchPrograms(node, MARKS);
     await begin();
     await node.exec("flock /var/lib/rollcall/lock true");
     expect(await places(node)).toEqual(["/etc/app/env"]);
     expect((await seenByPrograms(node)).seen).toBe("");
     await begin();
-    // With all that runs there, as in a power cut: what the step has printed so far is in its log.
+    // Killing all shells on the node simulates a power cut, which leaves the step's output in its log.
     await node.exec("kill -KILL $(pgrep -x sh | grep -vx $$); flock /var/lib/rollcall/lock true");
     expect((await repository.rollcall("apply", "n1")).code).toBe(1);
     expect(await places(node)).toEqual(["/etc/app/env"]);
   });
 });
 
-test("key rotate gives all nodes a new key, and takes the old one only when every node opens with it", async () => {
+test("key rotate adds the new SSH key everywhere and removes the old one only when all nodes accept it", async () => {
   const file = join(repository.directory, ".git/new-key");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", file]);
   const keys = "/home/ops/.ssh/authorized_keys";
@@ -192,7 +192,7 @@ test("key rotate gives all nodes a new key, and takes the old one only when ever
   });
   expect(await inFile()).toEqual(["2", "1"]);
   await fleet.nodes[1]?.exec(`chattr -i ${keys}`);
-  // The old key in another file that sshd reads: it is not said to be gone.
+  // The old key is also in another file that sshd reads, so it must not be reported as removed.
   await fleet.nodes[0]?.exec(`grep ssh- ${keys} | head -1 >/etc/ssh/fleet_authorized_keys`);
   expect(await repository.rollcall("key", "rotate", file)).toMatchObject({
     code: 4,
@@ -212,7 +212,7 @@ test("key rotate gives all nodes a new key, and takes the old one only when ever
   renewed.remove();
 });
 
-test("node leave takes rollcall's own files off a machine that left the roster, and nothing else", async () => {
+test("node leave removes only rollcall's own files, and refuses a node that is still in the roster", async () => {
   const node = fleet.nodes[1] as FleetNode;
   const renewed = new FleetRepository(fleet, { ROLLCALL_SSH_KEY_FILE: join(repository.directory, ".git/new-key") });
   renewed.git("pull", "-q", repository.directory, "main");
@@ -230,7 +230,7 @@ test("node leave takes rollcall's own files off a machine that left the roster, 
   renewed.remove();
 });
 
-/** Files of the node that hold the secret, and what of the controller's folder does: objects of git, and what is left of temporary files. */
+/** Returns the node's files that contain the secret, and asserts that the controller's git objects and files do not. */
 async function places(node: FleetNode): Promise<string[]> {
   const directories = "/etc /var /root /home /tmp /usr /opt /srv /dev/shm";
   const there = await node.exec(`/usr/bin/grep -rlaF -f /run/marks ${directories} 2>/dev/null`);

@@ -3,13 +3,13 @@ import { FleetRepository, type Ran } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
-/** Whoever is root on one node of several (promise 3: it harms only itself), through the built command line. */
+/** An attacker with root on one node must not be able to harm the others. These tests use the built command line. */
 let fleet: Fleet;
 let repository: FleetRepository;
 let hostile: FleetNode;
 let others: readonly FleetNode[];
 
-/** Stands for sudo, and so for all that the controller is answered. */
+/** Replaces sudo, and thereby controls everything that the node sends to the controller. */
 const SUDO = `#!/bin/sh
 drip() { while printf x; do sleep 0.2; done; }
 case $(cat /run/mood) in
@@ -39,7 +39,7 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-/** Merges another version of the role while the node is in that mood, and carries it out. */
+/** Merges a new version of the role and reconciles while the hostile node misbehaves as `mood` selects. */
 async function change(mood: string, version: number): Promise<Ran> {
   await hostile.exec(`echo ${mood} >/run/mood`);
   const text = repository.read("roster/fleet.yaml").replace(/generation: \d+/, `generation: ${version}`);
@@ -51,21 +51,21 @@ async function change(mood: string, version: number): Promise<Ran> {
 const states = (nodes: readonly FleetNode[]): Promise<string[]> =>
   Promise.all(nodes.map(async (node) => (await node.exec("cat /etc/state")).stdout.trim()));
 
-describe("the others get their change", () => {
-  test("where one answers junk, of which not a line reaches the runner as a command", async () => {
+describe("reconcile still updates the healthy nodes", () => {
+  test("when one node sends junk, and none of it reaches the CI runner as a workflow command", async () => {
     const { code, stdout, stderr } = await change("junk", 2);
     expect([code, await states(others)]).toEqual([4, ["2", "2", "2"]]);
     expect(`${stdout}${stderr}`).not.toMatch(/^::|owned/m);
   });
 
-  test("where one answers a letter at a time: before it is asked again", async () => {
+  test("when one node sends a byte at a time, and does so before retrying that node", async () => {
     const { code, stderr } = await change("slow", 3);
     expect([code, await states(others)]).toEqual([4, ["3", "3", "3"]]);
     const end = stderr.indexOf("wave 3 of 3 (1)");
     for (const { name } of others) expect(stderr.slice(0, end)).toContain(`${name} converged`);
   });
 
-  test("where the canary is never done: the board says so, and after three runs it has failed, and a retry begins elsewhere", async () => {
+  test("when the canary hangs, fails after three runs, and the retry starts with another node", async () => {
     expect((await change("honest", 4)).code).toBe(0);
     expect((await change("stuck", 5)).stdout).toContain("in-work: still running");
     const board = await repository.rollcall("board");
