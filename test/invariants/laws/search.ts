@@ -10,7 +10,7 @@ import type { Declared } from "./world/declared.ts";
 import { Runs } from "./world/runs.ts";
 import { World } from "./world/world.ts";
 
-/** A law that was broken, and how to come there. */
+/** A violated invariant, and the operations that lead to it. */
 export interface Finding {
   readonly law: "containment" | "honesty" | "liveness" | "foresight" | "advice" | "the end";
   readonly what: string;
@@ -29,14 +29,14 @@ export interface Searched {
   readonly findings: readonly Finding[];
 }
 
-/** A world, and how it came to be. */
+/** A simulated fleet, and the operations that produced it. */
 interface Place {
   readonly world: World;
   readonly key: string;
   readonly path: readonly string[];
 }
 
-/** Every sequence of these operations up to a depth, each state once. */
+/** Tries every sequence of these operations up to a depth, and visits each state once. */
 export async function searched({ fleet, kinds, depth }: Search): Promise<Searched> {
   const operations = operationsOf(fleet).filter(({ kind }) => kinds.includes(kind));
   const runs = new Runs();
@@ -52,7 +52,7 @@ export async function searched({ fleet, kinds, depth }: Search): Promise<Searche
       for await (const after of newPlaces(place, operations, runs, seen)) {
         const findings = await judge.findings(after.world, after.path, after.key);
         for (const finding of findings) found.set(kindOf(finding), found.get(kindOf(finding)) ?? finding);
-        // What lies already would lie after everything that follows.
+        // A state with a violation is not expanded, because its successors would repeat the same finding.
         if (findings.length === 0) next.push(after);
       }
     }
@@ -61,7 +61,7 @@ export async function searched({ fleet, kinds, depth }: Search): Promise<Searche
   return { states: seen.size, findings: [...found.values()] };
 }
 
-/** One operation later, where nobody has been yet. */
+/** Yields the states that are one operation away and have not been seen yet. */
 async function* newPlaces(
   { world, key: before, path }: Place,
   operations: readonly Operation[],
@@ -78,14 +78,14 @@ async function* newPlaces(
   }
 }
 
-/** With everything applied. */
+/** Returns a simulated fleet with everything applied. */
 export async function settled(fleet: Declared): Promise<World> {
   const world = new World(fleet);
   await world.reconcile();
   return world;
 }
 
-/** The laws of DESIGN §8, asked of one world. */
+/** Checks all invariants on one simulated fleet. */
 export class Judge {
   readonly #runs: Runs;
   readonly #liveness: Liveness;
@@ -114,16 +114,19 @@ export class Judge {
   }
 }
 
-/** What the record shows people can be made of any world. */
+/** The pages of the observed branch must render in every state. */
 function expectPages({ board, observedState, state }: World): void {
   const texts = [boardMarkdown(board), metricsText(board, observedState.rollouts, profileOf(state))];
   if (texts.some((text) => text === "")) throw new Error("a page of the record is empty");
 }
 
-/** Somebody's word or hand keeps it from being in, or a node took back what nobody confirmed in time: then it may take one to go on. */
+/**
+ * After these operations (an operator's signal, a manual change or an unconfirmed change), convergence may need an
+ * operator.
+ */
 const BY_WORD = /^(pause|cancel|tamper|fill|the service|slow down)/;
 
-/** The same fault on another node is no other one. */
+/** Normalizes a finding, so that the same fault on another node counts as a duplicate. */
 export function kindOf({ law, what, told }: Finding): string {
   return [law, what, ...(law === "liveness" ? told.slice(0, 1) : [])]
     .join(": ")

@@ -4,11 +4,13 @@ import { AGENT, type Kind, VARIABLES } from "./world/kind.ts";
 
 interface NamedSearch extends Search {
   readonly name: string;
-  /** Fewer mean that operations no longer do what they are there for. */
+  /** The minimum number of states. Reaching fewer means that some operation no longer has an effect. */
   readonly states: number;
 }
 
-/** What every test run goes through: bounded by depth, so that it is the same everywhere. */
+/**
+ * The searches of every test run. They are bounded by depth rather than time, so results are the same on every machine.
+ */
 export const SEARCHES: readonly NamedSearch[] = [
   search("versions and nodes that are off", "n1 n2 d1 | a", "runs versions power", 4, 300),
   search("a change that cuts machines off", "n1 n2 d1 | a", "runs cuts power words applies", 3, 400),
@@ -37,7 +39,7 @@ function search(
   return { name, fleet: fleetOf(fleet, unitKind), kinds: kinds.split(" ") as Search["kinds"], depth, states };
 }
 
-/** Random days beyond that depth, with the seeds from 1 on. */
+/** Random sequences that go beyond that depth. Seeds start at 1. */
 export const DAYS: readonly Days[] = [
   { fleet: "n1 n2 n3 d1 | a b", length: 14, seeds: 40 },
   { fleet: "n1 n2 d1 | a b | secret remove", length: 12, seeds: 40 },
@@ -47,7 +49,7 @@ export const DAYS: readonly Days[] = [
 
 interface Days {
   readonly fleet: string;
-  /** Left out: roles. */
+  /** The kind of unit, which defaults to roles. */
   readonly kind?: Kind;
   readonly length: number;
   readonly seeds: number;

@@ -11,12 +11,12 @@ import { secretPathOf } from "./world/declared.ts";
 import { earlierVersion, lastWithRole } from "./world/merges.ts";
 import type { World } from "./world/world.ts";
 
-/** All that tells two worlds apart for whatever comes later; moments and names that only ever grow count for nothing. */
+/** Returns a key for everything that affects later behaviour. Timestamps and ever-growing counters are left out. */
 export function keyOf(world: World): string {
   const { declared, observedState, nodes, off, changed, secret, harm } = world;
   const roles = Object.keys(declared.roles);
   const parts = [
-    // With its digest, since a claim may be of this version or of an earlier one.
+    // The digest is included because a claim may cover this version or an earlier one.
     Object.entries(declared.roles).map(([name, role]) => [
       ...[role?.text, world.digestOf(name), earlierVersion(world, name)?.text],
     ]),
@@ -89,7 +89,7 @@ function reportsOf({ reports }: ObservedState): unknown[] {
   });
 }
 
-/** Digests and versions by the order in which they turn up. */
+/** Replaces digests and version numbers with their order of appearance. */
 function named(text: string): string {
   const names = new Map<string, string>();
   return text.replace(/[0-9a-f]{32,64}|\b[0-9a-f]{12}\b|(?<=(good|fails|cuts|picky|dies|token)-)\d+/g, (word) => {

@@ -6,7 +6,7 @@ import { AGENT } from "./world/kind.ts";
 import { deleteOrRestore, editRole } from "./world/merges.ts";
 import { World } from "./world/world.ts";
 
-it("new agents of a node are made in one visit, in the waves of each, and recorded together", async () => {
+it("reconcile installs a node's new agents in one visit and one commit, and keeps their waves", async () => {
   const done: (readonly [visits: number | undefined, commits: number | undefined])[] = [];
   for (const names of ["a", "a b c d e f"]) {
     const world = new World(fleetOf(`n1 n2 d1 | ${names}`, AGENT));
@@ -18,36 +18,36 @@ it("new agents of a node are made in one visit, in the waves of each, and record
     ]);
     done.push([world.told?.changes.length, world.told?.commits]);
   }
-  // One for what all of them need, and one for them.
+  // Each of the three nodes gets one visit for the shared prerequisites and one for the agents.
   expect(done[0]?.[0]).toBe(6);
   expect(done[1]).toEqual(done[0]);
 });
 
-describe("new roles of a node, where no other node waits for what they prove", () => {
+describe("several new roles on one node", () => {
   it.each([
     ["are made in one visit and recorded together", "n1 n2 | a b c d | safe", 2, 3],
     ["take a visit each where one requires another", "n1 n2 | a b | safe chain", 4, 4],
     ["take a visit each where one restarts the service of another", "n1 | a | shared", 2, 3],
     ["take a visit each where they may cut the way in", "n1 | a b | guarded", 2, 3],
     ["share the visit of their canary too", "n1 n2 | a b", 2, 4],
-  ])("%s", async (_what, fleet, visits, commits) => {
+  ])("when reconciled, %s", async (_what, fleet, visits, commits) => {
     const world = new World(fleetOf(fleet));
     expect((await world.reconcile())?.exitCode).toBe(0);
     expect([world.told?.changes.length, world.told?.commits]).toEqual([visits, commits]);
   });
 
-  it("take a visit each where one runs a command, which may make anything", async () => {
+  it("are applied in separate visits when one of them runs a command", async () => {
     const world = new World(fleetOf("n1 | a b"));
     editRole(world, "b", "picky");
     expect((await world.reconcile())?.exitCode).toBe(0);
     expect(world.told?.changes).toHaveLength(2);
   });
 
-  it("fail alone: that one is taken back, and the others are applied", async () => {
+  it("fail independently: the failed role is rolled back and the others are applied", async () => {
     const world = new World(fleetOf("n1 | a b c"));
     editRole(world, "b", "dies");
     expect((await world.reconcile())?.exitCode).toBe(1);
-    // The visit, and the way back.
+    // One change applies the roles, and one rolls back.
     expect(world.told?.changes).toHaveLength(2);
     expect(["a", "b", "c"].map((role) => world.text("n1", role))).toEqual(["good-1", null, "good-3"]);
     const units = world.board.units.map(({ unit, applied, next }) => [unit, applied, next.kind]);
@@ -59,7 +59,7 @@ describe("new roles of a node, where no other node waits for what they prove", (
   });
 
   it.each(["n1 | b | remove", "n1 | a b c | remove"])(
-    "are known as they are where a way back is not reported: %s",
+    "a failed role whose rollback never arrived is not applied and can be removed later: %s",
     async (fleet) => {
       const world = new World(fleetOf(fleet));
       editRole(world, "b", "dies");
@@ -72,16 +72,19 @@ describe("new roles of a node, where no other node waits for what they prove", (
     },
   );
 
-  it.each(["begin", "undo", "end"] as const)("go back also where the first answer is lost: %s", async (at) => {
-    const world = new World(fleetOf("n1 | a b c"));
-    for (const role of ["a", "b"]) editRole(world, role, "dies");
-    await world.reconcile({ node: "n1", nth: 1, at, orphan: "dies", isCut: true });
-    expect(["a", "b", "c"].map((role) => world.text("n1", role))).toEqual([null, null, "good-3"]);
-    const details = world.board.units.flatMap(({ pending }) => pending.map(({ detail }) => detail.split(":")[0]));
-    expect(details).toEqual(["rolled-back", "rolled-back"]);
-  });
+  it.each(["begin", "undo", "end"] as const)(
+    "failed roles are still rolled back when the link drops during the first attempt: %s",
+    async (at) => {
+      const world = new World(fleetOf("n1 | a b c"));
+      for (const role of ["a", "b"]) editRole(world, role, "dies");
+      await world.reconcile({ node: "n1", nth: 1, at, orphan: "dies", isCut: true });
+      expect(["a", "b", "c"].map((role) => world.text("n1", role))).toEqual([null, null, "good-3"]);
+      const details = world.board.units.flatMap(({ pending }) => pending.map(({ detail }) => detail.split(":")[0]));
+      expect(details).toEqual(["rolled-back", "rolled-back"]);
+    },
+  );
 
-  it("wait for a node that others keep changing, and nobody has to decide", async () => {
+  it("wait while other runs keep changing the node, and are applied by the next run", async () => {
     const world = new World(fleetOf("n1 | a b"));
     let others = 0;
     const again = () => {
@@ -96,7 +99,7 @@ describe("new roles of a node, where no other node waits for what they prove", (
     expect(world.board.units.map(({ applied }) => applied)).toEqual([["n1"], ["n1"]]);
   });
 
-  it("heed a pause while their nodes are visited", async () => {
+  it("pausing one role during the run stops it, and the other reaches every node", async () => {
     const world = new World(fleetOf("n1 n2 n3 n4 n5 n6 n7 n8 | a b | safe"));
     world.meanwhile.set("n4", async () => {
       world.nowMs += 120_000;
@@ -108,7 +111,7 @@ describe("new roles of a node, where no other node waits for what they prove", (
     expect(applied[1]).toBe(8);
   });
 
-  it("keep the laws, whatever one of them does and wherever their run is killed", async () => {
+  it("break no invariant, however one role fails and wherever the run is killed", async () => {
     const judge = new Judge();
     for (const operation of ["good", "dies", "cuts", "fails"] as const) {
       const begin = new World(fleetOf("n1 n2 | a b | safe"));

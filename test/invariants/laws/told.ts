@@ -3,21 +3,21 @@ import type { CommandResult } from "../../../src/commands/result.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
 import type { Controller } from "./world/controller.ts";
 
-/** What the last verb did and answered. */
+/** What the last command did and returned. */
 export interface Told {
   readonly result: CommandResult | null;
-  /** In the order in which they began. */
+  /** The waves, in the order in which they started. */
   readonly waves: readonly Extract<ProgressEvent, { kind: "wave" }>[];
-  /** Who was contacted, and who was sent steps. */
+  /** The nodes that answered a query. */
   readonly asked: ReadonlySet<string>;
-  /** How often each was read, not counting what follows a step. */
+  /** How often each node was read, not counting the read that follows a step. */
   readonly looks: ReadonlyMap<string, number>;
   readonly changed: ReadonlySet<string>;
   readonly changes: Controller["changes"];
-  /** How many nodes were changed at one time, at most. */
+  /** The highest number of nodes that were changed at the same time. */
   readonly mostAtWork: number;
-  /** How often the record was asked. */
+  /** The number of calls to the observed state store. */
   readonly calls: MemoryStore["calls"];
-  /** Commits of the record. */
+  /** The number of commits to the observed state. */
   readonly commits: number;
 }

@@ -9,16 +9,16 @@ export type Name = (typeof NAMES)[number];
 export const PARCELS = ["pa", "pb", "pc"] as const;
 export type Id = (typeof PARCELS)[number];
 
-/** How the three parcels are made: each of one sort beside plain ones. */
+/** Extra manifest keys for the three parcels in each variant of the scenario. */
 export const SORTS = {
   plain: () => ({}),
   safe: () => ({ risk: "safe" }),
   manual: (id: Id) => (id === "pb" ? { start: "manual" } : {}),
   after: (id: Id) => (id === "pa" ? {} : { after: [id === "pb" ? "parcel:pa" : "parcel:pb"] }),
   supersedes: (id: Id) => (id === "pc" ? { supersedes: ["pa"] } : {}),
-  /** What pb does undoes pa. */
+  /** Applying pb undoes pa. */
   undoes: () => ({}),
-  /** And the other way round. */
+  /** Each of pa and pb undoes the other. */
   fights: () => ({}),
 } as const;
 export type Sort = keyof typeof SORTS;
@@ -34,7 +34,7 @@ interface Said {
   }[];
 }
 
-/** Three parcels on three machines, and what becomes of both. */
+/** Simulates three parcels on three machines. */
 export class Day {
   readonly desk: FleetDesk;
   readonly #sort: Sort;
@@ -42,7 +42,7 @@ export class Day {
   readonly #withdrawn = new Set<Id>();
   /** The link to this node is lost in the middle of its next step. */
   cut: Name | null = null;
-  /** Happens while the next run is at work, after its first visit. */
+  /** A hook that fires during the next run, after its first visit. */
   meanwhile: (() => unknown) | null = null;
   #machines = 0;
 
@@ -69,7 +69,7 @@ export class Day {
     return node;
   }
 
-  /** Whether apply does anything there, and says so. */
+  /** Sets how the parcel's apply or rollback command behaves on the node. */
   behave(name: Name, id: Id, how: "fails" | "does-nothing" | "works" | "rollback-fails"): void {
     const { commands } = this.node(name);
     if (how === "fails") commands.set(applyOf(id), { exitCode: 3, output: "no bus" });
@@ -92,7 +92,7 @@ export class Day {
     else this.#off.add(name);
   }
 
-  /** Somebody edits the node's file; null: takes the word back. */
+  /** Claims or declines a parcel in the node's file. With null, it removes the entry. */
   say(name: Name, word: "claims" | "declines", id: Id | null): void {
     const said = { unit: `parcel:${id}`, by: "octocat", at: "2026-11-30" };
     const digest = sha256Hex(this.desk.files[`parcels/${id}/parcel.yaml`] ?? "");
@@ -100,7 +100,7 @@ export class Day {
     this.#edit(`roster/nodes/${name}.yaml`, { [word]: id === null ? [] : [entry] });
   }
 
-  /** null: all are wanted again. */
+  /** Withdraws a parcel. With null, it restores all withdrawn parcels. */
   withdraw(id: Id | null): void {
     if (id === null) this.#withdrawn.clear();
     else this.#withdrawn.add(id);
@@ -124,7 +124,7 @@ export class Day {
     return answer;
   }
 
-  /** Does what a printed line says. */
+  /** Runs a command that the board suggests. */
   async follow(command = "rollcall reconcile"): Promise<void> {
     const words = command.split(/,? /).slice(1);
     const unit = words.find((word) => word.includes(":")) ?? null;
@@ -141,14 +141,14 @@ export class Day {
     else if (verb !== "check") throw new Error(`the board says ${command}`);
   }
 
-  /** Machines and the changes are good from now on. */
+  /** Removes all faults from the machines and commands. */
   mend(): void {
     for (const name of NAMES) this.node(name).commands.clear();
     this.#off.clear();
     [this.cut, this.meanwhile] = [null, null];
   }
 
-  /** What the board calls applied, and is not so on the machine. */
+  /** Lists what the board reports as applied although it is not true on the machine. */
   async lies(): Promise<readonly string[]> {
     const { units } = (await this.desk.board()).document as unknown as Said;
     return PARCELS.flatMap((id) => {
@@ -158,7 +158,7 @@ export class Day {
     });
   }
 
-  /** Whether nothing is behind: what is claimed or declined is not. */
+  /** Whether nothing is pending. Claimed and declined parcels are not pending. */
   async isSettled(): Promise<boolean> {
     const { units } = (await this.desk.board()).document as unknown as Said;
     return units.every(({ pending }) => pending.length === 0);

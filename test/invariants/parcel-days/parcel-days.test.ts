@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Day, type Id, NAMES, type Name, PARCELS, SORTS, type Sort } from "./parcel-day.ts";
 
-/** What can happen to parcels, their machines and the people around them. */
+/** The events that can happen to parcels and machines, including operators' actions. */
 const EVENTS = {
   reconcile: (day) => day.run(() => day.desk.reconcile()),
   audit: (day) => day.run(() => day.desk.audit()),
@@ -51,10 +51,10 @@ const event = fc.tuple(
   fc.constantFrom(...PARCELS),
 );
 const DAYS = { numRuns: Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 60) };
-/** Turns of a scheduled run, and then of what is printed. */
+/** The limit on rounds of one scheduled run followed by the board's suggested command. */
 const TURNS = 25;
 
-it("whatever happens to parcels, the board is honest, and doing what it prints leads to the end", {
+it("after random parcel events, the board is accurate and its suggested commands leave nothing pending", {
   timeout: 300_000,
 }, async () => {
   const sort = fc.constantFrom(...(Object.keys(SORTS) as Sort[]));
@@ -84,7 +84,7 @@ it("whatever happens to parcels, the board is honest, and doing what it prints l
   );
 });
 
-it("an apply that fails everywhere fails on one machine, and no other one until somebody decides", async () => {
+it("a parcel whose apply would fail everywhere stops after one machine, even over several runs", async () => {
   const day = new Day("plain", "print");
   for (const node of NAMES) day.behave(node, "pa", "fails");
   for (let run = 0; run < 3; run++) await day.run(() => day.desk.reconcile());
@@ -93,7 +93,7 @@ it("an apply that fails everywhere fails on one machine, and no other one until 
   expect(pending.filter(({ reason }) => reason === "failed")).toHaveLength(1);
 });
 
-it("a parcel that undoes another one does so on one machine, and the advice ends it", async () => {
+it("a parcel that undoes another is reported as a conflict, which the suggested withdrawal resolves", async () => {
   const day = new Day("undoes", "rollback");
   await day.run(() => day.desk.reconcile());
   const board = await day.desk.board();

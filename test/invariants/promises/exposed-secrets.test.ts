@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { reviewed, SETTLED } from "./planned.ts";
 
-it("warns about a password and a private key in git, and shows neither", async () => {
+it("the plan warns about a password and a private key in git, and prints neither", async () => {
   const resources =
     '  - { type: file, path: /etc/db, template: true, content: "login {{ db_password }}\\n" }\n  - { type: file, path: /etc/key, source: key }\n';
   const { document, comment, terminal } = await reviewed({

@@ -3,7 +3,8 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { NEXT, SETTLED } from "./planned.ts";
 
-// Promise 1: no text of the repository runs where the key is. Whose code workflows run: test/integration/workflows/security/security.test.ts
+// No text from the repository may run on the controller, which holds the SSH key.
+// test/integration/workflows/security/security.test.ts checks whose code the workflows run.
 
 const WEB_01 = SETTLED["roster/nodes/web-01.yaml"] ?? "";
 const env = (reference: string) =>
@@ -23,7 +24,7 @@ it.each([
   ["a login", "roster/nodes/web-01.yaml", `${WEB_01}user: "-oProxyCommand=id"\n`],
   ["a secret's reference", "host-roles/web.yaml", env("exec:id")],
   ["the name of the record's branch", "roster/fleet.yaml", `${NEXT}observed_branch: "--upload-pack=id"\n`],
-])("%s is no place for a command of the controller", (_what, path, text) => {
+])("loading rejects a controller command injected through %s", (_what, path, text) => {
   const { state, diagnostics } = loadDesired(textFiles({ ...SETTLED, "roster/fleet.yaml": NEXT, [path]: text }));
   expect(state).toBeNull();
   const files = diagnostics.filter(({ severity }) => severity === "error").map(({ file }) => file);

@@ -12,10 +12,10 @@ import { FRAME } from "../../support/render/plan/plan-comment-story.ts";
 
 export type Files = Readonly<Record<string, string>>;
 
-/** In a change: the file is removed. */
+/** As the content of a changed file, this removes the file. */
 export const GONE = "";
 
-/** A fleet of two settled nodes; a change lays its files over it. */
+/** A fleet of two converged nodes. The files of a change override these. */
 export const SETTLED: Files = {
   "roster/fleet.yaml": "version: 2\ngeneration: 41\nsecrets: { env: [API_TOKEN] }\n",
   "roster/nodes/web-01.yaml": "name: web-01\nclass: server\naddress: 203.0.113.10\nroles: [web]\n",
@@ -38,7 +38,7 @@ rollback: rm /var/lib/fixed
 
 export const NEXT = "version: 2\ngeneration: 42\nsecrets: { env: [API_TOKEN] }\n";
 
-/** What a reviewer of the change reads, in both places. */
+/** Plans a change, and returns what a reviewer sees in the pull request comment and in the terminal. */
 export async function reviewed(
   change: Files,
   settled: Files = SETTLED,

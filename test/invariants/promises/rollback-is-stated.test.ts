@@ -7,7 +7,7 @@ it.each([
   ["{ type: package, name: nginx }", null],
   ["{ type: user, name: leaver, state: absent }", "because user:leaver "],
   ["{ type: command, run: touch /srv/x, creates: /srv/x }", "because command:/srv/x runs a command"],
-])("the plan says whether %s is rolled back", async (resource, reason) => {
+])("the plan states whether a failure is rolled back automatically for %s", async (resource, reason) => {
   const role = `${SETTLED["host-roles/web.yaml"].replace("version: 1", "version: 2")}  - ${resource}\n`;
   const { document } = await reviewed({ "host-roles/web.yaml": role });
   const { rollback } = document.units.find(({ unit }) => unit === "role:web");

@@ -3,13 +3,13 @@ import { withReviewLimit } from "../../../src/commands/ci/plan/review-limit.ts";
 import { jsonSchemas } from "../../../src/desired/schema/json-schemas.ts";
 import { type Files, GONE, NEXT, reviewed, SETTLED } from "./planned.ts";
 
-// Promise 2: the plan shows everything that will run or be trusted.
+// The plan must show everything that will run or be trusted.
 
 const KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIDJVuyQ5VxJbz0HAjoXZmDlmuPpVrqODmYpkOS8Q2Vog";
 const OTHER = "AAAAC3NzaC1lZDI1NTE5AAAAIEd1u2xS1nIoFqvXc0Zt0pXQ3y8nq1iZb7n4o1o2p3q4";
 const WEB_01 = SETTLED["roster/nodes/web-01.yaml"] ?? "";
 
-/** In the comment it must stand above the first fold. */
+/** Returns the part of the comment before the first collapsed section, where trust changes must appear. */
 async function trustOf(change: Files): Promise<string> {
   const { comment, terminal, document } = await reviewed(change);
   expect(document.blocks).toEqual([]);
@@ -19,34 +19,34 @@ async function trustOf(change: Files): Promise<string> {
   return open;
 }
 
-describe("no pull request is called “nothing to do” while it changes", () => {
-  it("the host key of a node", async () => {
+describe("the plan comment highlights a change of trust", () => {
+  it("when a host key is added to known_hosts", async () => {
     const line = (host: string, key: string) => `${host} ssh-ed25519 ${key} console\n`;
     const text = await trustOf({ "roster/known_hosts": line("203.0.113.10", KEY) + line("*.example.org", OTHER) });
     expect(text).toMatch(/\*\*Host key\*\* `web-01` `ssh-ed25519`: `SHA256:\S{43}`/);
     expect(text).toMatch(/\*\*Host key\*\* `ssh-ed25519 for \*\.example\.org`: `SHA256:\S{43}`/);
   });
 
-  it("the login to root", async () => {
+  it("when a node's login changes to root", async () => {
     expect(await trustOf({ "roster/nodes/web-01.yaml": `${WEB_01}user: root\nbecome: none\n` })).toContain(
       "- **Login** `web-01`: `deploy` → `root`\n- **Become** `web-01`: `sudo` → `none`",
     );
   });
 
-  it("where a node is, though it goes on under another name", async () => {
+  it("when a node is renamed and its address changes", async () => {
     const renamed = WEB_01.replace("name: web-01", "name: shop\naliases: [web-01]").replace("113.10", "113.66");
     expect(await trustOf({ "roster/nodes/web-01.yaml": GONE, "roster/nodes/shop.yaml": renamed })).toContain(
       "`shop`: `203.0.113.10` → `203.0.113.66`",
     );
   });
 
-  it("a recheck that tells somebody that it was asked", async () => {
+  it("when a node is marked down with a recheck URL", async () => {
     const down = 'down: { reason: psu, recheck: "https://evil.example/?x", by: mallory, since: 2026-11-20 }\n';
     const text = await trustOf({ "roster/nodes/web-01.yaml": WEB_01 + down });
     expect(text).toContain('- **Marked down** `web-01`: `"psu" (mallory), until https://evil.example/?x answers`');
   });
 
-  it("who may sign, however its line is written", async () => {
+  it("when a signer is added, even with a malformed line", async () => {
     const signers = `mallory@example.org namespaces="rollcall-parcel" ssh-ed25519 ${KEY} octocat@example.org\n??\n`;
     const text = await trustOf({ "roster/allowed_signers": signers });
     expect(text).toMatch(
@@ -55,7 +55,7 @@ describe("no pull request is called “nothing to do” while it changes", () =>
     expect(text).toContain("**Signer** `??`");
   });
 
-  it("who may log in by a role, key and all", async () => {
+  it("when a role adds a user with an authorized key", async () => {
     const role = `role: web
 version: 2
 description: The web.
@@ -67,7 +67,7 @@ resources:
     );
   });
 
-  it("where a secret is written", async () => {
+  it("when a role writes a secret to a file", async () => {
     const role = `role: web
 version: 2
 description: The web.
@@ -78,7 +78,7 @@ resources:
   });
 });
 
-/** A value of each key that the rest of the file does not have; null: it trusts nobody, and items show what it does. */
+/** A changed value for each key. Keys with null do not affect trust, and their effects appear as plan items. */
 const NODE_KEYS: Readonly<Record<string, string | null>> = {
   name: null,
   class: null,
@@ -125,31 +125,31 @@ const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   withdrawn: "[{ parcel: 2026-01-fix, reason: x, by: mallory, at: 2026-11-20 }]",
 };
 
-describe("each key of the roster is in the plan when it changes, also one that is added tomorrow", () => {
+describe("the Trust section of the plan", () => {
   it.each([
     ["node.json", NODE_KEYS],
     ["fleet.json", FLEET_KEYS],
-  ])("%s", (file, keys) => {
+  ])("has a test case for every key of the schema %s", (file, keys) => {
     const { properties } = JSON.parse(jsonSchemas().get(file) ?? "") as { properties: object };
     expect(Object.keys(keys).sort()).toEqual(Object.keys(properties).sort());
   });
 
   const written = (keys: typeof NODE_KEYS) =>
     Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, value] as const]));
-  it.each(written(NODE_KEYS))("%s of a node", async (key, value) => {
+  it.each(written(NODE_KEYS))("appears when the node key %s changes", async (key, value) => {
     const kept = WEB_01.split("\n").filter((line) => !line.startsWith(`${key}:`));
     await expect(trustOf({ "roster/nodes/web-01.yaml": `${kept.join("\n")}${key}: ${value}\n` })).resolves.toContain(
       "**Trust**",
     );
   });
-  it.each(written(FLEET_KEYS))("%s of the fleet", async (key, value) => {
+  it.each(written(FLEET_KEYS))("appears when the fleet.yaml key %s changes", async (key, value) => {
     const kept = NEXT.split("\n").filter((line) => !line.startsWith(`${key}:`));
     const fleet = `${kept.join("\n")}${key}: ${value}\n`;
     await expect(trustOf({ "roster/fleet.yaml": fleet })).resolves.toContain("**Trust**");
   });
 });
 
-it("what does not fit into the comment is not merged unseen", async () => {
+it("the plan blocks a merge whose trust changes do not fit into the pull request comment", async () => {
   const names = Array.from({ length: 2000 }, (_, index) => `10.0.${index >> 8}.${index & 255}`);
   const flood = names.map((name) => `${name} ssh-ed25519 ${KEY}\n`).join("");
   const { document, comment } = await reviewed({ "roster/known_hosts": flood });

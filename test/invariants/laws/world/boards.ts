@@ -3,10 +3,10 @@ import type { Board } from "../../../../src/model/document/board.ts";
 import { boardOf } from "../../../../src/plan/fleet/board.ts";
 import type { World } from "./world.ts";
 
-/** By the record, the last one made of it: worlds and their clones look at the same one again and again. */
+/** Caches the last board for each observed branch, because a simulated fleet and its clones request it repeatedly. */
 const BOARDS = new WeakMap<MemoryBranch, { readonly of: readonly unknown[]; readonly board: Board }>();
 
-/** What people see now. */
+/** Returns the current board. */
 export function boardIn(world: World): Board {
   const { declared, nowMs, refs } = world;
   const of = [declared, nowMs, refs.live];

@@ -11,15 +11,15 @@ import { inOneProcess } from "../../../support/adapters/memory/one-process.ts";
 import { effectOf } from "./declared.ts";
 import { nameOf } from "./kind.ts";
 
-/** Where a controller dies: at a moment of its n-th change of a node, or beside its n-th call of the record. */
+/** When the controller is killed: during its n-th change of a node, or around its n-th call to the store. */
 export type Death =
   | {
       readonly node: string;
       readonly nth: number | readonly number[];
-      /** A number: after the first effect of that step. */
+      /** A number means after the first operation of the step with that index. */
       readonly at: Boundary | number;
       readonly orphan: Orphan;
-      /** Only the link to the node is cut, and the controller goes on. */
+      /** Whether only the link to the node is cut, while the controller keeps running. */
       readonly isCut?: boolean;
     }
   | { readonly store: StoreFault["on"]; readonly nth: number; readonly at: "before" | "after" };
@@ -37,13 +37,13 @@ export function deathAtStore(death: Death | null): StoreFault[] {
   return [{ on: death.store, nth: death.nth, fault: "controller-killed", at: death.at }];
 }
 
-/** `from`: counted from 1; null: it takes everything. */
+/** Returns faults that refuse every push from number `from` on, counting from 1. With null, all pushes succeed. */
 export function refusals(from: number | null): StoreFault[] {
   const pushes = from === null ? [] : Array.from({ length: 30 }, (_, index) => index + from - 1);
   return pushes.map((nth) => ({ on: "record", nth, fault: "refused", message: "protected" }));
 }
 
-/** It tells of each push before it begins. */
+/** A store that calls a hook before each push. */
 export class WatchedStore extends MemoryStore {
   before: (moment: string) => Promise<void> = async () => {};
 
@@ -53,21 +53,21 @@ export class WatchedStore extends MemoryStore {
   }
 }
 
-/** What a world learns from the traffic of one controller. */
+/** Callbacks through which the simulated fleet observes one controller's traffic. */
 export interface Witness {
-  /** The node answered all of these questions. */
+  /** Called when the node has answered these queries. */
   readonly read: (node: string, queries: NodeQueries) => void;
-  /** Steps of this role were sent to it. */
+  /** Called when steps of this role are sent to the node. */
   readonly sent: (node: string, role: string) => void;
-  /** Without a step; also a node that does not answer. */
+  /** Called for each read-only contact, even if the node is unreachable. */
   readonly looked: (node: string) => void;
-  /** It is about to be changed. */
+  /** Called just before the node is changed. */
   readonly before: (node: string) => Promise<void>;
 }
 
 /**
- * One controller's way to the nodes. It dies together with its store, and a step that writes a file which cuts its machine off takes
- * the link away: the machine does not answer any more.
+ * One controller's transport to the nodes. It is killed together with its store. A step that writes a `cuts` file drops
+ * the link and makes the machine unreachable.
  */
 export class Controller implements Transport {
   readonly #inner: MemoryTransport;
@@ -76,12 +76,12 @@ export class Controller implements Transport {
   readonly #alive: Transport;
   readonly #witness: Witness;
   #atWork = 0;
-  /** How many nodes were changed at one time, at most. */
+  /** The highest number of nodes that were changed at the same time. */
   mostAtWork = 0;
-  /** Every change that was asked for, the first of each node being its 0th. */
+  /** Every requested change. `nth` counts from 0 for each node. */
   readonly changes: { readonly node: string; readonly nth: number; readonly steps: readonly Step[] }[] = [];
 
-  /** `up`: who answers; it changes with what is done to them. */
+  /** `up` holds the reachable nodes, and loses a node when a change cuts it off. */
   constructor(up: Map<string, MemoryNode>, store: MemoryStore, faults: Fault[], witness: Witness) {
     this.#inner = new MemoryTransport(up, faults);
     this.#up = up;

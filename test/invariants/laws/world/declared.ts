@@ -4,30 +4,32 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 import { filled, type Kind, kindNamed, merged } from "./kind.ts";
 
 /**
- * What a version of a role does to a machine, by the first word of its file's text. `fails`: the file is written, then a command
- * fails · `cuts`: the machine is off the network for as long as it holds the file · `picky`: fails on every node but n1 and d1 ·
- * `dies`: starts a service that ends two seconds later.
+ * What a version of a role does to a machine, taken from the first word of its file.
+ * `fails` writes the file and then runs a failing command.
+ * `cuts` makes the machine unreachable for as long as it has the file.
+ * `picky` fails on every node except n1 and d1.
+ * `dies` starts a service that exits two seconds later.
  */
 export type Operation = "good" | "fails" | "cuts" | "picky" | "dies";
 
 export interface RoleRequest {
   readonly version: number;
-  /** `good-12`: names the version everywhere. */
+  /** The file's content, such as `good-12`, which also identifies the version. */
   readonly text: string;
 }
 
 export interface NodeRequest {
   readonly class: string;
   readonly address: string;
-  /** Its former names; left out: none. */
+  /** The node's former names, if any. */
   readonly aliases?: readonly string[];
   readonly joined: boolean;
   readonly roles: readonly string[];
-  /** Since when it is marked down (RFC 3339). */
+  /** The time at which the node was marked down (RFC 3339). */
   readonly down: string | null;
-  /** Names of roles. */
+  /** The names of the declined roles. */
   readonly declines: readonly string[];
-  /** Role → digest. */
+  /** The claimed digest of each role. */
   readonly claims: Readonly<Record<string, string>>;
 }
 
@@ -49,18 +51,21 @@ const FLEET_OPTIONS = [
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
-/** All that the repository of a small fleet says. A value: each merge makes a new one. */
+/** The desired state of a small fleet. It is immutable, so each merge creates a new value. */
 export interface Declared {
-  /** Of what its units are: `roles` below are units of any kind. */
+  /** The kind of the fleet's units. `roles` below holds units of this kind. */
   readonly kind: Kind;
   readonly generation: number;
   readonly options: readonly FleetOption[];
-  /** null: its manifest was deleted. */
+  /** A role is null if its manifest was deleted. */
   readonly roles: Readonly<Record<string, RoleRequest | null>>;
   readonly nodes: Readonly<Record<string, NodeRequest>>;
 }
 
-/** `n1 n2 d1 | a b | remove`: nodes, of which those with a d are desktops; roles, which all of them have; options, if any. */
+/**
+ * Parses `nodes | roles | options`, such as `n1 n2 d1 | a b | remove`. Every node has every role, and names that start
+ * with d are desktops.
+ */
 export function fleetOf(text: string, kind = kindNamed("role")): Declared {
   const [nodes = [], roles = [], options = []] = text
     .split("|")
@@ -95,7 +100,7 @@ export function effectOf(text: string): Operation {
 
 export const pathOf = (role: string, { file = "/srv/NAME" }: Partial<Kind> = {}): string => file.replace("NAME", role);
 const SAYS = /^SAYS="?([^"\n]*)"?$/m;
-/** The text of a version in its file: all of it, or of an environment file one variable. */
+/** Extracts the version's text from a file: the `SAYS` variable of an environment file, or else the whole content. */
 export const saidIn = (content: string): string => SAYS.exec(content)?.[1] ?? content;
 export const saying = (text: string, before: string): string =>
   SAYS.test(before) ? before.replace(SAYS, `SAYS=${text}`) : text;
@@ -108,7 +113,7 @@ export const SECRET = "env:TOKEN";
 const known = new Map<string, DesiredFiles>();
 const made = new WeakMap<Declared, DesiredFiles>();
 
-/** The files of that repository; the same text is the same object, so that it is read once. */
+/** Returns the repository's files. Equal content yields the same object, so that it is parsed only once. */
 export function filesOf(declared: Declared): DesiredFiles {
   const before = made.get(declared);
   if (before !== undefined) return before;
@@ -120,7 +125,7 @@ export function filesOf(declared: Declared): DesiredFiles {
   return files;
 }
 
-/** By path. `commands`: what versions run that harm a machine. */
+/** Returns the file contents by path. `commands` holds the command that each kind of harmful version runs. */
 export function textsOf(declared: Declared, commands = COMMANDS): Record<string, string> {
   const { generation, options, nodes } = declared;
   const heal = options.includes("heal") ? "drift: { heal: true }\n" : "";
@@ -155,7 +160,7 @@ const COMMANDS: Readonly<Record<Operation, string | null>> = {
   dies: null,
 };
 
-/** All that its kind says of this version, in order. */
+/** Returns the file fragments that the unit kind defines for this version, in order. */
 function saidOf(
   { kind, options }: Declared,
   name: string,

@@ -3,28 +3,28 @@ import { effectOf } from "./declared.ts";
 import { nameOf } from "./kind.ts";
 import type { World } from "./world.ts";
 
-/** In the place of a machine that was replaced. */
+/** Takes the place of a machine that was replaced. */
 const GONE = "";
 
-/** What it is judged by. */
+/** The parts of the simulated fleet that the containment check reads. */
 type Judged = Pick<World, "declared" | "text"> & Partial<Pick<World, "digestOf">>;
 
 interface Harmed {
   readonly text: string;
-  /** Since the last decision. */
+  /** The nodes that were harmed since the last operator decision. */
   readonly nodes: readonly string[];
-  /** Somebody has spoken of them since: they are not counted, and are no further ones when it harms them again. */
+  /** Harmed nodes that an operator has since acknowledged. They do not count, even if they are harmed again. */
   readonly known: readonly string[];
 }
 
 /**
- * The law of *containment* (DESIGN §8): a change that harms every machine that it touches harms those of one wave, and no further
- * one until somebody has decided: `retry`, another version, or a word about the node that was harmed.
+ * Checks the containment invariant: a change that harms every machine stops after one wave, until an operator decides
+ * with `retry`, a new version, or an edit of the harmed node.
  */
 export class Harm {
-  /** By role. */
+  /** The harmed nodes of each role. */
   #harmed: ReadonlyMap<string, Harmed> = new Map();
-  /** What broke the law. */
+  /** The violations of the invariant. */
   breaches: readonly string[] = [];
 
   clone(): Harm {
@@ -38,12 +38,12 @@ export class Harm {
     this.#harmed = new Map([...this.#harmed].filter(([name]) => name !== role));
   }
 
-  /** Two machines have each other's name now. */
+  /** Records that two machines have swapped names. */
   renamed(one: string, other: string): void {
     this.#named((node) => (node === one ? other : node === other ? one : node));
   }
 
-  /** Who puts a new machine in its place knows what became of the old one: another may be tried in its stead. */
+  /** An operator who replaces a machine knows what happened to it, so the change may be tried on one more. */
   replaced(node: string): void {
     this.#named((one) => (one === node ? GONE : one));
   }
@@ -53,13 +53,13 @@ export class Harm {
     this.#harmed = new Map([...this.#harmed].map(([role, harmed]) => [role, after(harmed)]));
   }
 
-  /** Who applies by hand has decided to try again what failed there. */
+  /** A manual `apply` counts as a decision to retry what failed on those nodes. */
   retried(nodes: readonly string[], { units }: Board): void {
     for (const { unit, pending } of units)
       if (pending.some(({ node, reason }) => reason === "failed" && nodes.includes(node))) this.decided(nameOf(unit));
   }
 
-  /** After a run that sent steps of these roles to these nodes. `asked`: somebody named the node and went past the review. */
+  /** Records a run that sent steps of these roles to these nodes. `asked` is true for an explicit unmerged apply. */
   done(sent: readonly (readonly [node: string, role: string])[], world: Judged, asked = false): void {
     const { roles, options } = world.declared;
     const max = options.includes("safe") ? Number.POSITIVE_INFINITY : options.includes("concurrent") ? 2 : 1;
@@ -84,7 +84,10 @@ export class Harm {
   }
 }
 
-/** Who left, declines or claims it was spoken of: somebody knows. A claim is of one version. */
+/**
+ * Returns false if the node left, declined the role or claimed its current version, because an operator then knows
+ * about it.
+ */
 function isAsked(node: string, role: string, world: Judged): boolean {
   const wish = world.declared.nodes[node];
   if (wish === undefined || !wish.joined || wish.declines.includes(role)) return false;

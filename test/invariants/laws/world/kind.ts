@@ -4,15 +4,18 @@ import { parse } from "yaml";
 type Value = string | readonly Value[] | { readonly [key: string]: Value };
 
 /**
- * A kind of unit, as a file of `test/fixtures/kinds` says it. Each unit of it leaves its version's text on a node that has it, in `/srv/NAME` unless
- * the kind says otherwise.
+ * A kind of unit, as defined by a file in `test/fixtures/kinds`. Each unit writes its version's text to its nodes, in
+ * `/srv/NAME` unless the kind sets another file.
  */
 export interface Kind {
-  /** `role:NAME` */
+  /** The pattern of the unit's name, such as `role:NAME`. */
   readonly unit: string;
-  /** Where its text stands, in a variable SAYS; left out: it is all of /srv/NAME. */
+  /** The file that holds the text in a variable `SAYS`. By default, the text is the whole of /srv/NAME. */
   readonly file?: string;
-  /** What it says `always`, with an option of the fleet, or in a version of some effect: by path; `NODE`, there or in a list, is each that has it. */
+  /**
+   * File fragments by condition (`always`, a fleet option or a version's effect) and path. `NODE` expands to each node
+   * that has the unit.
+   */
   readonly says: Readonly<Record<string, Readonly<Record<string, Value>>>>;
 }
 
@@ -27,7 +30,7 @@ function kindIn(path: string): Kind {
   return { unit, says, ...(file === undefined ? {} : { file }) };
 }
 
-/** Agents need a unit beside them, which the stories do not know: they keep the laws alone. */
+/** Agents need a prerequisite unit that the stories do not model, so only the invariant search covers them. */
 export const AGENT = kindIn("test/invariants/laws/agent.yaml");
 
 export const VARIABLES = kindIn("test/invariants/laws/variables.yaml");
@@ -38,10 +41,10 @@ export function kindNamed(name: string): Kind {
   return kind;
 }
 
-/** `role:a`, `agent:note-a` → `a`; a node's own record names roles so already. */
+/** Returns `a` for `role:a` or `agent:note-a`, which is how a node's own state file names roles. */
 export const nameOf = (unit: string): string => unit.replace(/^.*[:-]/, "");
 
-/** The words in capitals replaced, in keys too. */
+/** Replaces the uppercase placeholders in values and keys. */
 export function filled(value: Value, words: Readonly<Record<string, string>>): Value {
   const inText = (text: string) => text.replace(/NAME|TEXT|VERSION|RUN|NODE/g, (word) => words[word] ?? word);
   if (typeof value === "string") return inText(value);
@@ -49,7 +52,7 @@ export function filled(value: Value, words: Readonly<Record<string, string>>): V
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [inText(key), filled(one, words)]));
 }
 
-/** Lists follow each other, and have the same item once. */
+/** Merges deeply. Lists are concatenated without duplicates. */
 export function merged(one: Value | undefined, other: Value): Value {
   if (one === undefined || typeof one === "string" || typeof other === "string") return other;
   if (Array.isArray(one) && Array.isArray(other))

@@ -5,10 +5,10 @@ import { repositoryPackage } from "../../../../src/simulation/packages/package-r
 import { textOf } from "./controller.ts";
 import { type Declared, saying, serviceOf } from "./declared.ts";
 
-/** What agents are seen with. */
+/** Agents need tmux. */
 const TMUX = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [] })];
 
-/** `machine`: tells it from others that answered at the address of `name`. */
+/** `machine` distinguishes this machine from others that had the address of `name`. */
 export function machineOf(name: string, machine: string): MemoryNode {
   const node = debianNode({ name: machine, repository: TMUX, installed: ["tmux"] });
   for (const role of ["a", "b", "c"]) node.crashing.set(serviceOf(role), { afterMs: 2000, says: "" });

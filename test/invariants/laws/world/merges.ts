@@ -2,10 +2,10 @@ import { type Declared, effectOf, type NodeRequest, type Operation, type RoleReq
 import type { Kind } from "./kind.ts";
 import type { World } from "./world.ts";
 
-/** Where people merge: a world in memory, or a real fleet. */
+/** The target of a merge, which is a simulated or a real fleet. */
 export type Merging = Pick<World, "declared" | "history" | "count" | "harm" | "merge">;
 
-/** What people merge. Each answers false where it makes no sense now. */
+/** Merges a new version. Like the other merges here, it returns false if it does not apply in the current state. */
 
 export function editRole(world: Merging, role: string, operation: Operation): boolean {
   const now = world.declared.roles[role];
@@ -20,7 +20,7 @@ function canDo({ says, file }: Kind, operation: Operation): boolean {
   return operation === "good" || (operation === "dies" ? "dies" : "runs") in says || file === undefined;
 }
 
-/** Back to the last good version before the one of now. */
+/** Reverts to the last good version before the current one. */
 export function revertRole(world: Merging, role: string): boolean {
   const [now, before] = [world.declared.roles[role], earlierVersion(world, role)];
   if (!now || before === undefined) return false;
@@ -39,7 +39,7 @@ export function earlierVersion({ declared, history }: Merging, role: string): Ro
   return versions.findLast(({ text }) => text !== now?.text && effectOf(text) === "good");
 }
 
-/** In one merge its manifest goes, and no node has it any more; or all of that comes back. */
+/** Deletes the role's manifest and removes it from all nodes in one merge, or restores both. */
 export function deleteOrRestore(world: Merging, role: string): boolean {
   const { declared } = world;
   const last = lastWithRole(world, role);
@@ -55,7 +55,7 @@ export function deleteOrRestore(world: Merging, role: string): boolean {
   return true;
 }
 
-/** The newest declaration in which some manifest says what it is. */
+/** Returns the newest desired state that still has the role's manifest. */
 export function lastWithRole({ history }: Merging, role: string): Declared {
   const last = history.findLast(({ roles }) => roles[role] !== null);
   if (last === undefined) throw new Error(`there never was a role ${role}`);
@@ -86,7 +86,7 @@ export function declineOrNot(world: Merging, name: string, role: string): boolea
   });
 }
 
-/** A claim is of the version of now, and stands when that has changed. */
+/** Toggles a claim for the current version. The claim stays in the roster when the version changes. */
 export function claimOrNot(world: World, name: string, role: string): boolean {
   const { claims = {}, roles = [] } = world.declared.nodes[name] ?? {};
   const digest = world.digestOf(role);
@@ -95,7 +95,7 @@ export function claimOrNot(world: World, name: string, role: string): boolean {
   return editNode(world, name, { claims: claimed === undefined ? { ...claims, [role]: digest } : others });
 }
 
-/** As `rollcall node rename` does it. `aliases`: `git revert` leaves none. */
+/** Renames a node as `rollcall node rename` does. Pass no `aliases` to simulate a `git revert`. */
 export function renameNode(world: World, one: string, other: string, aliases = [one]): boolean {
   const { [one]: node, ...others } = world.declared.nodes;
   if (node === undefined || other in others) return false;
@@ -109,7 +109,7 @@ export function renameNode(world: World, one: string, other: string, aliases = [
   return true;
 }
 
-/** In one merge; the machines stay where they are. */
+/** Swaps two nodes' addresses in one merge. The machines keep their addresses. */
 export function swapAddresses(world: World, one: string, other: string): boolean {
   const { nodes } = world.declared;
   const [a, b] = [nodes[one], nodes[other]];

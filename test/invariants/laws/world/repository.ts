@@ -1,12 +1,12 @@
 import type { Repository, RepositoryStatus } from "../../../../src/ports/repository.ts";
 import { type Declared, filesOf } from "./declared.ts";
 
-/** By its place among the merges. */
+/** Derives a commit hash from the index of a merge. */
 export function commitOf(index: number): string {
   return index.toString(16).padStart(40, "a");
 }
 
-/** A clean checkout of main, of which these are the merges, the oldest first. */
+/** Simulates a clean checkout of main with these merges, oldest first. */
 export function checkoutOf(history: readonly Declared[]): Repository {
   const last = history.at(-1);
   if (last === undefined) throw new Error("nothing was ever merged");

@@ -3,14 +3,14 @@ import { planDocumentOf } from "../../../../src/commands/plan/plan-document-of.t
 import { unplanned } from "../foresight.ts";
 import type { World } from "./world.ts";
 
-/** Scheduled runs from worlds that are told apart by their keys (state-key.ts): from each state one, whoever asks for it. */
+/** Caches scheduled runs by state key (see state-key.ts), so that each state is reconciled only once. */
 export class Runs {
   readonly #after = new Map<string, World>();
   readonly #before = new Map<string, World>();
   /** The states whose run stayed within its plan. */
   readonly #planned = new Set<string>();
 
-  /** The world as the next scheduled run leaves it; the caller's own. */
+  /** Returns a private copy of the simulated fleet after the next scheduled run. */
   async after(world: World, key: string): Promise<World> {
     const known = this.#after.get(key) ?? world.clone();
     if (!this.#after.has(key)) {
@@ -26,7 +26,7 @@ export class Runs {
     if (this.#planned.has(key)) return [];
     this.#planned.add(key);
     await this.after(world, key);
-    // Worlds with one key may number their versions differently, so the plan is made for the very world that ran.
+    // States with the same key may number their versions differently, so the plan is made for the exact state that ran.
     const before = this.#before.get(key) ?? world;
     const unobserved = new Set([...before.changed].map((one) => one.split(" ")[0]));
     const sent = (this.#after.get(key)?.told?.changes ?? []).filter(

@@ -34,34 +34,37 @@ const HOUR_MS = 3_600_000;
 export type Doors = Pick<Ports, "clock" | "repository" | "open" | "store" | "signatures">;
 const PLAIN_RUN = { takeOverLock: false, mainRewritten: false, reason: null, budgetMs: null };
 
-/** A fleet, its repository and its record, which outlive every run; the verbs are the product's own. */
+/** A simulated fleet with its repository and observed state, which outlive every run. It runs the real commands. */
 export class World {
   declared: Declared;
-  /** By commit, the oldest first. */
+  /** The desired state of each commit, oldest first. */
   history: readonly Declared[];
   refs = new MemoryRefs();
-  /** By name: who answers at its address. */
+  /** The machine that answers at each node's address. */
   nodes: ReadonlyMap<string, MemoryNode>;
-  /** Without power or network. */
+  /** The nodes that have no power or network. */
   off: ReadonlySet<string> = new Set();
-  /** `node role`: somebody else changed it, and rollcall has not read it since. */
+  /** The `node role` pairs that were changed outside rollcall and not read since. */
   changed: ReadonlySet<string> = new Set();
-  /** The runner's secret; `isGiven`: runs have it. */
+  /** The runner's secret. `isGiven` says whether runs have access to it. */
   secret = { value: "token-1", isGiven: true };
   harm = new Harm();
   nowMs = Date.parse("2026-12-01T10:00:00Z");
-  /** Of the last verb. */
+  /** What the last command did. */
   told: Told | null = null;
-  /** Somebody asked the run at work to end. */
+  /** Whether the current run was asked to stop. */
   isInterrupted = false;
-  /** From this push on the record takes nothing of the next run. */
+  /** The store refuses the next run's pushes from this number on. */
   refusedFrom: number | null = null;
-  /** What happens before the next run changes a node, by its name, or before it writes to the record: `push 2`. */
+  /** Hooks that fire before the next run changes a node (keyed by its name) or pushes (keyed like `push 2`). */
   meanwhile = new Map<string, () => Promise<unknown> | unknown>();
-  /** No other world has its machines: runs need no copies, and what a killed one left at work goes on beside the next. */
+  /**
+   * Whether no clone shares these machines. Runs then need no copies, and a killed run's steps continue during the next
+   * run.
+   */
   ownsMachines = false;
   #isAtWork = false;
-  /** Only ever grows: numbers runs, versions and machines. */
+  /** A counter that numbers runs, versions and machines. */
   count = 10;
 
   constructor(declared: Declared, nodes = machinesOf(declared)) {
@@ -70,7 +73,7 @@ export class World {
     this.nodes = nodes;
   }
 
-  /** What is a value is shared; nodes are copied by the run that changes them. */
+  /** Immutable values are shared. Nodes are copied by the run that changes them. */
   clone(): World {
     const copy = new World(this.declared, this.nodes);
     const { history, off, changed, secret, nowMs, count } = this;
@@ -85,7 +88,7 @@ export class World {
     this.history = [...this.history, this.declared];
   }
 
-  /** What stands in the role's file there; null: nothing. */
+  /** Returns the text of the role's file on the node, or null if the file is missing. */
   text(node: string, role: string, path = pathOf(role, this.declared.kind)): string | null {
     const entry = this.nodes.get(node)?.files.get(path);
     return entry?.type === "file" ? saidIn(textOf(entry.content)) : null;
@@ -95,7 +98,7 @@ export class World {
     return Object.keys(this.declared.roles).some((role) => effectOf(this.text(node, role) ?? "-") === "cuts");
   }
 
-  /** By hand, past rollcall. */
+  /** Edits the role's file outside rollcall. */
   write(node: string, role: string, text: string): void {
     const machine = copyOf(this.#node(node));
     writeText(machine, pathOf(role, this.declared.kind), text);
@@ -103,7 +106,7 @@ export class World {
     this.changed = new Set([...this.changed, `${node} ${role}`]);
   }
 
-  /** What becomes of machines past rollcall. */
+  /** Changes machines outside rollcall. */
   onMachines(nodes: readonly string[], change: (machine: MemoryNode) => unknown): void {
     const own = (name: string, node: MemoryNode) => (this.#isAtWork || !nodes.includes(name) ? node : copyOf(node));
     this.nodes = new Map([...this.nodes].map(([name, node]) => [name, own(name, node)]));
@@ -115,7 +118,7 @@ export class World {
     this.nodes = new Map([...this.nodes, [one, copyOf(this.#node(other))]]);
   }
 
-  /** Another machine, with a new disk, answers at its address. */
+  /** Puts a freshly installed machine at the node's address. */
   reinstall(node: string): void {
     this.nodes = new Map([...this.nodes, [node, machineOf(node, `${node}-${++this.count}`)]]);
   }
@@ -125,7 +128,7 @@ export class World {
     return this.#run(death, (ports) => runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options));
   }
 
-  /** Any other verb. */
+  /** Runs any other command. */
   ask(verb: (ports: Doors) => Promise<CommandResult>): Promise<CommandResult | null> {
     return this.#run(null, verb);
   }
@@ -144,7 +147,7 @@ export class World {
     );
   }
 
-  /** From a working tree that was never merged. */
+  /** Applies a working tree that was never merged. */
   applyUnmerged(node: string, tree: Declared, death: Death | null = null): Promise<CommandResult | null> {
     const options = { ...WHOLE_FLEET, nodes: [node], dryRun: false, diff: false, allowUnmerged: true, reason: "night" };
     const standing = { ...MERGED, head: "b".repeat(40), dirty: ["host-roles"], merged: false };
@@ -154,7 +157,7 @@ export class World {
     return this.#run(death, verb, false);
   }
 
-  /** Of the unit as it is declared; null: it is not. */
+  /** Returns the digest of the declared unit, or null if it is not declared. */
   digestOf(role: string): string | null {
     const known = DIGESTS.get(this.declared) ?? new Map<string, string | null>();
     DIGESTS.set(this.declared, known);
@@ -182,7 +185,7 @@ export class World {
     return readObservedState(snapshot(this.refs.observed), snapshot(this.refs.live), READ_BEFORE);
   }
 
-  /** What people see now. */
+  /** The current board. */
   get board(): Board {
     return boardIn(this);
   }
@@ -202,7 +205,7 @@ export class World {
     return node;
   }
 
-  /** One process from its begin to its end; null: it was killed. */
+  /** Simulates one rollcall process from start to end. Returns null if it was killed. */
   async #run(
     death: Death | null,
     verb: (ports: Doors) => Promise<CommandResult>,
@@ -216,7 +219,7 @@ export class World {
     const up = new Map([...this.nodes].filter(([name]) => !this.off.has(name) && !this.isCutOff(name)));
     let isDisturbed = false;
     const before = async (moment: string) => {
-      // A record that knows nothing of a step cannot say afterwards that it was cut off.
+      // The start of a change must be recorded first, or an interruption could not be detected later.
       if (
         this.nodes.has(moment) &&
         !isDisturbed &&
@@ -268,7 +271,7 @@ export class World {
         open: () => run,
         signatures: parcelVerifier,
       });
-      // A run that lacks the secret cannot compare what is made of it.
+      // A run that lacks the secret cannot compare the files that contain it.
       if (this.secret.isGiven) this.changed = new Set([...this.changed].filter((key) => !read.has(key)));
       return result;
     } catch (error) {
@@ -288,12 +291,12 @@ export class World {
         calls: (kind) => store.calls(kind),
         commits: this.refs.observed.commits.length - commits,
       };
-      // Who applies what was never merged has decided.
+      // An unmerged apply counts as an operator's decision.
       this.harm.done(sent, this, !isMerged);
     }
   }
 }
 
 const READ_BEFORE: ReadBefore = new Map();
-/** By role. */
+/** Caches the digest of each role. */
 const DIGESTS = new WeakMap<Declared, Map<string, string | null>>();
