@@ -8,7 +8,7 @@ import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "../support
 const BOUNDARY = "00112233445566778899aabbccddeeff";
 
 describe("wholeScript", () => {
-  it("reads as this", () => {
+  it("wraps the body in one function with a fixed environment and output markers", () => {
     expect(wholeScript("rc_section hello\necho world", { boundary: BOUNDARY })).toBe(
       `{ main() {
 exec </dev/null
@@ -35,15 +35,18 @@ main; }
 });
 
 interface Cuts {
-  /** The longest that arrives. */
+  /** The longest prefix of the script to try. */
   readonly beginning: string;
-  /** How often it loses its last byte. */
+  /** How many times the prefix is shortened by one byte. */
   readonly times: number;
-  /** What the whole script makes. */
+  /** The file that the complete script creates. */
   readonly touched: string;
 }
 
-/** Each beginning of a script goes to a shell of its own; a small shell starts them, because from a test's process that costs much more. */
+/**
+ * Feeds each prefix to its own shell. One small shell starts them all, because spawning from the test process is much
+ * slower.
+ */
 async function expectNothingOf(shell: readonly string[], { beginning, times, touched }: Cuts): Promise<void> {
   const each = `left=${times}
 beginning=${quote(beginning)}
@@ -58,23 +61,23 @@ done`;
   expect(stderr).not.toMatch(/not found/);
 }
 
-describe.each(SHELLS)("a script in %s %s", (...shell) => {
-  it("cut at any byte does nothing at all", { timeout: 600_000 }, () =>
+describe.each(SHELLS)("a remote script run by %s %s", (...shell) => {
+  it("does nothing when it is truncated at any byte", { timeout: 600_000 }, () =>
     inDirectory(async (directory) => {
       const touched = `${directory}/touched`;
-      // Every line of it, and every beginning of every line, would leave a trace if it ran.
+      // Every line, and every prefix of a line, would leave a trace if it ran.
       const script = wholeScript(`echo first >>${touched}\ncat <<'END' >>${touched}\ndata\nEND\necho >>${touched}`, {
         boundary: BOUNDARY,
         stateDirectory: directory,
       });
-      // All but the last newline is needed.
+      // Only the final newline is optional.
       await expectNothingOf(shell, { beginning: script.slice(0, -2), times: script.length - 2, touched });
       await pipeInto(shell, script);
       expect(readFileSync(touched, "utf8")).toBe("first\ndata\n\n");
     }),
   );
 
-  it("a child that reads stdin eats nothing of it", () =>
+  it("is not consumed by a child process that reads stdin", () =>
     inDirectory(async (directory) => {
       const answer = await answerOf(shell, "rc_section a\ncat\n/bin/sh -c cat\nread -r x || echo closed\n", directory);
       expect(answer.frame.sections.get("a")).toBe("closed\n");
@@ -82,7 +85,7 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
       expect(answer.stderr).toBe("");
     }));
 
-  it("runs in an environment that does not depend on the account", () =>
+  it("runs with a fixed locale, PATH, umask and directory, whatever the account's environment", () =>
     inDirectory(async (directory) => {
       const odd = [
         "env",
@@ -99,7 +102,7 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
       );
     }));
 
-  it("carries 5 MB", () =>
+  it("transfers a 5 MB payload intact", () =>
     inDirectory(async (directory) => {
       const bytes = Buffer.alloc(5_000_000, "rollcall\0\xff\n", "latin1");
       const base64 = bytes.toString("base64").replace(/.{76}/g, "$&\n");
@@ -109,7 +112,7 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
       expect(readFileSync(`${directory}/big`).equals(bytes)).toBe(true);
     }));
 
-  it("of many bytes, cut anywhere near its ends, does nothing at all", () =>
+  it("does nothing when a 70 kB script is truncated near its start or end", () =>
     inDirectory(async (directory) => {
       const filler = `: '${"x".repeat(70_000)}'`;
       const script = wholeScript(`echo ran >"$rc_state/touched"\n${filler}`, {

@@ -6,17 +6,17 @@ import { mergeSummary } from "../../../src/render/github/merge-summary.ts";
 import type { World } from "../laws/world/world.ts";
 import { nextIn, run, textOf, withoutKind } from "./story.ts";
 
-/** What every verb says of one state of the unit `a`. */
+/** What every command reports for one state of the unit `a`. */
 export interface Answers {
   /** Exit codes of `reconcile`, `board`, `audit`, `check` and `rollout status`. */
   readonly exits: string;
-  /** In the words of every answer. */
+  /** Text that the output must contain. */
   readonly says: string;
-  /** Left out: no command helps, or none is needed. */
+  /** The suggested command. It is omitted if no command helps or none is needed. */
   readonly next?: string;
 }
 
-/** One state has one answer, wherever people ask. */
+/** Asserts that the commands and the GitHub pages all report the same status and next step. */
 export async function expectAnswers(world: World, { exits, says, next = "" }: Answers): Promise<void> {
   const codes: (number | null)[] = [];
   for (const verb of ["reconcile", "board", "audit", "check", "status of a"]) {
@@ -24,7 +24,7 @@ export async function expectAnswers(world: World, { exits, says, next = "" }: An
     codes.push(world.told?.result?.exitCode ?? null);
     const text = textOf(world);
     if (verb !== "audit" && verb !== "check") expect(text, verb).toContain(says);
-    // A check reads no record, so that it cannot know.
+    // `check` does not read the observed state, so it cannot suggest a next step.
     expect(nextIn(text), verb).toBe(verb === "check" ? "" : next);
   }
   expect(codes.join(" ")).toBe(exits);
@@ -38,7 +38,7 @@ export async function expectAnswers(world: World, { exits, says, next = "" }: An
   expect(/^\*\*next:\*\* (.*)$/m.exec(issue)?.[1]).toBe(next === "" ? undefined : typed.join(", or "));
 }
 
-/** The summary of a merge run and the issue of the rollout; null: it has none. */
+/** Renders the summary of a merge run, and the rollout's issue if it has one. */
 function onGitHub(world: World): { readonly summary: string; readonly issue: string | null } {
   const [plan] = currentPlan(world.state, world.observedState, new Date(world.nowMs)).units;
   if (plan === undefined) throw new Error("there is no unit");

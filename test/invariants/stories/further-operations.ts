@@ -12,7 +12,7 @@ import { unitOf } from "../laws/world/declared.ts";
 import { editNode, renameNode } from "../laws/world/merges.ts";
 import type { World } from "../laws/world/world.ts";
 
-/** What stories tell beside the operations of the laws, which every search goes through. */
+/** Operations that only stories use, in addition to those of the invariant search. */
 const FURTHER: readonly (readonly [RegExp, (world: World, nodes: readonly string[]) => Promise<unknown> | unknown])[] =
   [
     [
@@ -79,7 +79,7 @@ const FURTHER: readonly (readonly [RegExp, (world: World, nodes: readonly string
           ),
         ),
     ],
-    // Nothing can be written there, by any unit.
+    // A full disk makes every unit's writes fail.
     [
       /^fill the disk of((?: \w+)+)$/,
       (world, nodes) => world.onMachines(nodes, ({ readOnly }) => readOnly.add("/srv")),

@@ -15,7 +15,7 @@ const ORPHANS: readonly Orphan[] = ["finishes", "dies", { boundaries: 0 }, { bou
 const CALLS: readonly StoreCall[] = ["read", "record", "publish", "lock", "keep", "release"];
 const RESTARTS = ["start-unit", "restart-unit"];
 
-/** Three nodes to which a new version is due; where the kind can, a service reads it. */
+/** Returns three nodes with a new version due. If the kind supports it, a service reads the unit's file. */
 async function due(kind: string): Promise<World> {
   const { says, ...rest } = kindNamed(kind);
   const world = await settled(fleetOf(`n1 n2 d1 | a | ${"shared" in says ? "shared" : ""}`, { says, ...rest }));
@@ -23,7 +23,7 @@ async function due(kind: string): Promise<World> {
   return world;
 }
 
-/** From here on what is done to nodes is written down. */
+/** Returns a copy whose nodes log every operation. */
 function copyOf(world: World): World {
   const copy = world.clone();
   copy.onMachines([...copy.nodes.keys()], (machine) => {
@@ -33,7 +33,7 @@ function copyOf(world: World): World {
   return copy;
 }
 
-/** All that is so in the end, and how often each node's services were started. */
+/** Returns the final state, with the number of writes and service starts on each node. */
 function endOf(world: World) {
   const done = (kinds: readonly string[]) =>
     [...world.nodes.values()].map(
@@ -48,8 +48,8 @@ function isRestart(steps: readonly Step[], at: Death["at"]): boolean {
   return steps[at.step]?.operations.some((operation) => RESTARTS.includes(operation.do)) ?? false;
 }
 
-describe.each([...KINDS.keys()])("a rollout of three waves with %s, killed and run again", (kind) => {
-  it("ends as if nothing had been: at every effect, whatever becomes of the orphan, and beside every call of the record", async () => {
+describe.each([...KINDS.keys()])("a three-wave rollout (unit kind: %s) that is killed and run again", (kind) => {
+  it("ends like an uninterrupted one, at whichever node operation or store call it is killed", async () => {
     const begin = await due(kind);
     const straight = copyOf(begin);
     await straight.reconcile();
@@ -81,7 +81,7 @@ describe.each([...KINDS.keys()])("a rollout of three waves with %s, killed and r
       const { restarts, ...end } = endOf(world);
       expect({ ...end, restarts: expected.restarts }, JSON.stringify(death)).toEqual(expected);
       const again = restarts.reduce((sum, count, index) => sum + count - (expected.restarts[index] ?? 0), 0);
-      // Killed between a restart and the note of it, nobody can know that it was done.
+      // After a kill between a restart and its bookkeeping, the next run cannot know that the restart happened.
       expect([0, ...(mayRestartAgain ? [1] : [])], JSON.stringify(death)).toContain(again);
     }
   });

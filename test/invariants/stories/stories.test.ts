@@ -19,11 +19,11 @@ const stories = topics.map((file): [string, readonly Story[]] => [
   parse(readFileSync(`test/invariants/stories/${file}`, "utf8")),
 ]);
 
-describe.each([...KINDS.keys()])("with %s", (name) => {
+describe.each([...KINDS.keys()])("rollout scenarios for the unit kind %s", (name) => {
   const kind = kindNamed(name);
   const judge = new Judge();
   const playable = stories.map(([topic, all]) => [topic, all.filter((story) => canPlay(kind, story))] as const);
-  describe.each(playable.filter(([, all]) => all.length > 0))("%s", (_topic, all) => {
+  describe.each(playable.filter(([, all]) => all.length > 0))("topic %s", (_topic, all) => {
     it.each(all.map((story) => [story.name, story] as const))("%s", async (_name, story) => {
       const fleet = fleetOf(story.fleet, kind);
       const world = story.new === true ? new World(fleet) : await settled(fleet);
@@ -46,14 +46,14 @@ describe.each([...KINDS.keys()])("with %s", (name) => {
         expect([...observed.files.values(), ...live.files.values()].join("")).not.toContain(world.secret.value);
         expect(appliedThen(world), `what --at will say\n${path.join(", ")}`).toEqual(appliedIn(world.board));
         if (answers !== undefined) await expectAnswers(world.clone(), answers);
-        // The three laws, after each step.
+        // The invariants must hold after each step.
         expect((await judge.findings(world, path)).map(findingText)).toEqual([]);
       }
     });
   });
 });
 
-/** By what is kept for later: signs of life and reports on `observed-live` have no history. */
+/** Uses only the permanent branch, because heartbeats and reports on `observed-live` have no history. */
 function appliedThen({ state, refs, nowMs }: World) {
   const observedState = readObservedState(snapshot(refs.observed), NO_FILES);
   const desired = { source: "main" as const, branch: "main", commit: null, unmerged: false };
@@ -68,7 +68,7 @@ function inOneLine(text: string): string {
   return text.replace(/\s+/g, " ");
 }
 
-it("every story is played by some kind", () => {
+it("every YAML rollout scenario runs with at least one unit kind", () => {
   const unplayed = stories.flatMap(([, all]) =>
     all.filter((story) => ![...KINDS.values()].some((kind) => canPlay(kind, story))),
   );

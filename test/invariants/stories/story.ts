@@ -8,23 +8,23 @@ import type { World } from "../laws/world/world.ts";
 import type { Answers } from "./answers.ts";
 import { furtherOperation } from "./further-operations.ts";
 
-/** What the engine does, whatever kind of unit it does it with. README.md has the words. */
+/** A scenario of engine behaviour that applies to every kind of unit. README.md describes the keys. */
 export interface Story {
   readonly name: string;
-  /** As `fleetOf` reads it; it begins with everything applied, unless it is `new`. */
+  /** The fleet in the syntax of `fleetOf`. It starts with everything applied, unless `new` is set. */
   readonly fleet: string;
   readonly new?: boolean;
   readonly steps: readonly Step[];
 }
 
-/** What people do, one after the other, and what is so then. */
+/** Operations to run in order, and the state that is expected afterwards. */
 export interface Step extends Readonly<Partial<Seen>> {
   readonly do: string | readonly string[];
-  /** What happens when the last verb is about to change a node: by its name. */
+  /** Operations that happen just before the last command changes a node, keyed by the node's name. */
   readonly meanwhile?: Readonly<Record<string, string | readonly string[]>>;
-  /** Of the only unit, which has the name `a`. */
+  /** What all commands must report for the only unit, which is named `a`. */
   readonly answers?: Answers;
-  /** Words of the last verb's answer. */
+  /** Text that the last command's output must contain. */
   readonly says?: readonly string[];
 }
 
@@ -33,7 +33,7 @@ const OF_KIND: Readonly<Record<string, string>> = { bad: "runs", picky: "runs", 
 const doneIn = ({ steps }: Story): readonly string[] =>
   steps.flatMap((step) => [...[step.do].flat(), ...Object.values(step.meanwhile ?? {}).flat()]);
 
-/** Whether the kind says all that the story needs. */
+/** Whether the unit kind supports everything that the story needs. */
 export function canPlay({ says }: Kind, story: Story): boolean {
   const options = story.fleet.split("|")[2]?.split(" ") ?? [];
   const needed = doneIn(story).flatMap((name) => OF_KIND[name.split(" ")[0] ?? ""] ?? []);
@@ -52,7 +52,7 @@ export async function run(world: World, name: string): Promise<void> {
 
 type Seen = ReturnType<typeof seen>;
 
-/** All that a story can tell of a world; of units by their name, whatever kind they are. */
+/** Returns everything that a story can assert. Units are keyed by name, without their kind. */
 export function seen(world: World) {
   const { told, declared } = world;
   const units = Object.keys(declared.roles);
@@ -65,40 +65,40 @@ export function seen(world: World) {
   return {
     exit: result?.exitCode ?? null,
     error: error?.code ?? null,
-    /** `n1 failed` */
+    /** For example, `n1 failed`. */
     outcomes: outcomes.map(({ node, outcome }) => `${node} ${outcome}`).join(", "),
-    /** What a plan leaves to its reader. */
+    /** The decisions that a plan leaves to its reader. */
     decisions: decisions.map(({ code }) => code).join(" "),
-    /** Of which nodes, one wave after the other. */
+    /** The nodes of each wave, in order. */
     waves: waves.map((words) => words.join(" ")).join(" | "),
     asked: [...(told?.asked ?? [])].sort().join(" "),
     atOnce: told?.mostAtWork ?? 0,
-    /** In the fleet's order, how often each was read. */
+    /** How often each node was read, in fleet order. */
     looks: [...world.nodes.keys()].map((node) => told?.looks.get(node) ?? 0).join(" "),
     changed: [...(told?.changed ?? [])].sort().join(" "),
     commits: told?.commits ?? 0,
-    /** Of applied facts: `2 transition, 1 already-true`. */
+    /** The grades of the applied nodes, such as `2 transition, 1 already-true`. */
     grades: Object.fromEntries(world.board.units.map(({ unit, grades }) => [nameOf(unit), gradesOf(grades)])),
-    /** Nodes whose own record says that they have a unit. */
+    /** The nodes whose own state file lists a managed resource. */
     owned: [...world.nodes].flatMap(([name, { owned }]) => (owned.length > 0 ? [name] : [])).join(" "),
-    /** Nodes of which the record knows anything. */
+    /** The nodes that appear in the observed state. */
     recorded: [...world.observedState.states.keys()].join(" "),
     next: nextIn(textOf(world)),
-    /** By unit, why it is not applied: `n1 failed`. */
+    /** Why each unit is not applied, such as `n1 failed`. */
     board: Object.fromEntries(
       world.board.units.map(({ unit, pending, claimed }) => {
         const waiting = pending.map(({ node, reason }) => `${node} ${reason}`);
         return [nameOf(unit), [...waiting, ...claimed.map((node) => `${node} claimed`)].join(", ") || "applied"];
       }),
     ),
-    /** By unit, the waves of the next run; or why there are none. */
+    /** The waves of each unit in the next run, or the reason that there are none. */
     due: Object.fromEntries(
       currentPlan(world.state, world.observedState, new Date(world.nowMs)).units.map(({ unit, next }) => [
         nameOf(unit.id),
         next.kind === "start" ? next.waves.map((wave) => wave.join(" ")).join(" | ") : next.kind,
       ]),
     ),
-    /** By unit, which version each node has. */
+    /** The version of each unit on each node. */
     has: Object.fromEntries(
       units.map((unit) => [unit, [...world.nodes.keys()].map((node) => versionOn(world, node, unit)).join(" ")]),
     ),
@@ -111,7 +111,7 @@ interface Answer {
   readonly outcomes?: readonly { readonly node: string; readonly outcome: string }[];
 }
 
-/** As a person reads it; of units by their name. */
+/** Returns the last command's text output, with units named without their kind. */
 export function textOf(world: World): string {
   return withoutKind(world, world.told?.result?.text(PLAIN) ?? "");
 }

@@ -18,8 +18,8 @@ import {
 
 const prober = unit("gyrum-prober.service");
 
-describe("a change", () => {
-  it("does the steps in order, says which, and answers from what they left", async () => {
+describe("MemoryTransport.change", () => {
+  it("runs the steps in order, reports each start, and returns the resulting facts", async () => {
     const begun: number[] = [];
     const result = await reach(node()).change(
       target(),
@@ -38,7 +38,7 @@ describe("a change", () => {
     expect(result.facts).toMatchObject({ fence: { epoch: 1, runId: "run-a" }, busy: false, lastRun: { ended: true } });
   });
 
-  it("of another fleet takes nothing along that the one before recorded as its own", async () => {
+  it("drops the previous fleet's managed resources when another fleet takes over the node", async () => {
     const web = node();
     const made = { role: "web", type: "command", id: "command:x", removal: null, on_release: "keep" } as const;
     const owned = { before: [made], after: [{ resource: made, only: null }] };
@@ -50,7 +50,7 @@ describe("a change", () => {
     expect(second).toMatchObject({ facts: { authority: obeys("b"), owned: { resources: [] } } });
   });
 
-  it("leaves out what a failed step forbids, and nothing else", async () => {
+  it("skips the steps that depend on a failed step, and runs the others", async () => {
     const steps = [
       step([write("/etc/nowhere/x"), write("/etc/b")], "base"),
       step([write("/etc/c")], "web", ["web", "base"]),
@@ -65,14 +65,14 @@ describe("a change", () => {
         { state: "failed", code: "parent-missing" },
         { state: "skipped", code: null },
         { state: "done" },
-        // `needs` is transitive: who requires web names base too, so a skipped step alone forbids nothing.
+        // Callers list `needs` transitively, so a skipped step alone blocks nothing.
         { state: "done" },
       ],
     });
     expect(web.files.get("/etc/b")).toBeUndefined();
   });
 
-  it("sees a service that crashes after its start only once time has passed", async () => {
+  it("detects a service that crashes after starting only if the health wait is long enough", async () => {
     for (const [ms, activeState] of [
       [0, "active"],
       [1900, "active"],
@@ -92,7 +92,7 @@ describe("a change", () => {
     }
   });
 
-  it("tells a service that was started again from one that ran all the time", async () => {
+  it("reports whether a service was restarted during the health wait", async () => {
     for (const [afterMs, replaced] of [
       [400, true],
       [600, false],
@@ -109,7 +109,7 @@ describe("a change", () => {
     }
   });
 
-  it("ends a restart loop in the start limit", async () => {
+  it("ends a service's restart loop with start-limit-hit", async () => {
     const web = node();
     await reach(web).change(target(), request(STEPS), nothing);
     web.crashing.set("gyrum-prober.service", { afterMs: 0, says: "" });
@@ -124,7 +124,7 @@ describe("a change", () => {
   });
 });
 
-describe("the fence", () => {
+describe("the simulated node's fence against concurrent runs", () => {
   const seen = { epoch: 7, runId: "run-z" };
   const cases: readonly [string, MemoryNode["fence"], Parameters<typeof request>[1], string, string][] = [
     ["takes a node that nobody had", null, { epoch: 1, seen: null }, "changed", ""],
@@ -159,7 +159,7 @@ describe("the fence", () => {
     else expect([portrait(web), web.fence]).toEqual([before, fence]);
   });
 
-  it("stops a run that is taken over before its next step", async () => {
+  it("stops a run before its next step when another run takes over", async () => {
     for (const [at, done] of [
       [{ step: 1, operation: 0 }, 1],
       [{ step: 1, operation: 1 }, 2],

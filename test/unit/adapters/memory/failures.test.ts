@@ -21,7 +21,7 @@ const all = (of: MemoryNode, ...operations: NodeOperation[]): void => {
   for (const operation of operations) expect(perform(of, operation)).toBeNull();
 };
 
-describe("an effect that cannot be done", () => {
+describe("an impossible operation on a simulated node", () => {
   const cases: readonly [OperationFailure, string, NodeOperation, ((of: MemoryNode) => void)?][] = [
     ["parent-missing", "no folder", write("/etc/nowhere/x")],
     ["parent-missing", "a file for a folder", write("/etc/hostname/x")],
@@ -146,7 +146,7 @@ describe("an effect that cannot be done", () => {
     ],
   ];
 
-  it.each(cases)("%s: %s", (code, _what, operation, prepare) => {
+  it.each(cases)("fails with %s for %s", (code, _what, operation, prepare) => {
     const web = node();
     prepare?.(web);
     const before = portrait(web);
@@ -155,7 +155,7 @@ describe("an effect that cannot be done", () => {
     if (!leavesTraces) expect(portrait(web)).toEqual(before);
   });
 
-  it("leaves a package half-configured, until its repair", () => {
+  it("leaves a package that failed to install half-configured until it is repaired", () => {
     const web = node();
     perform(web, install("broken"));
     expect(answerQueries(web, asking({ packages: ["broken"] })).packages.get("broken")?.instances).toMatchObject([

@@ -4,27 +4,30 @@ import { MemoryTransport } from "../../../../src/adapters/memory/memory-transpor
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import { node, nothing, portrait, reach, request, STEPS, target } from "../../../support/adapters/memory/fixture.ts";
 
-describe("a fault", () => {
-  it.each(Object.keys(CONNECT_FAULTS) as ConnectFault[])("%s: an outcome of its own, nothing done", async (fault) => {
-    const web = node();
-    const before = portrait(web);
-    const transport = reach(web, [
-      { node: "web-01", fault },
-      { node: "other", fault: "unreachable" },
-    ]);
-    expect(await transport.observe(target(), NO_QUERIES)).toMatchObject({ kind: "failure", outcome: fault });
-    expect(await transport.change(target(), request(STEPS), nothing)).toMatchObject({
-      kind: "failure",
-      outcome: fault,
-    });
-    expect(portrait(web)).toEqual(before);
-  });
+describe("fault injection in MemoryTransport", () => {
+  it.each(Object.keys(CONNECT_FAULTS) as ConnectFault[])(
+    "the connection fault %s is returned as the outcome and changes nothing",
+    async (fault) => {
+      const web = node();
+      const before = portrait(web);
+      const transport = reach(web, [
+        { node: "web-01", fault },
+        { node: "other", fault: "unreachable" },
+      ]);
+      expect(await transport.observe(target(), NO_QUERIES)).toMatchObject({ kind: "failure", outcome: fault });
+      expect(await transport.change(target(), request(STEPS), nothing)).toMatchObject({
+        kind: "failure",
+        outcome: fault,
+      });
+      expect(portrait(web)).toEqual(before);
+    },
+  );
 
-  it("is a node that is not there", async () => {
+  it("an unknown node is reported as unreachable", async () => {
     expect(await reach(node()).observe(target("web-99"), NO_QUERIES)).toMatchObject({ outcome: "unreachable" });
   });
 
-  it("can be for one call only", async () => {
+  it("a fault can be limited to one call", async () => {
     const transport = reach(node(), [{ node: "web-01", fault: "unreachable", on: { kind: "observe", nth: 1 } }]);
     const kinds = [];
     for (let call = 0; call < 3; call++) kinds.push((await transport.observe(target(), NO_QUERIES)).kind);
@@ -32,7 +35,7 @@ describe("a fault", () => {
     expect(transport.calls("web-01")).toEqual({ observe: 3, change: 0, confirm: 0 });
   });
 
-  it("fails any effect, before or after it was done", async () => {
+  it("an operation can be made to fail before or after it takes effect", async () => {
     for (const done of [false, true]) {
       const web = node();
       const fault = {
@@ -52,7 +55,7 @@ describe("a fault", () => {
     }
   });
 
-  it("is slowness beyond a time-out, and none below it", async () => {
+  it("a slow node fails only when the delay exceeds the timeout", async () => {
     const slow = (connectMs: number, programMs: number) =>
       reach(node(), [{ node: "web-01", fault: "slow", connectMs, programMs }]);
     expect(await slow(10_001, 0).observe(target(), NO_QUERIES)).toMatchObject({ outcome: "unreachable" });
@@ -64,7 +67,7 @@ describe("a fault", () => {
     });
   });
 
-  it("is lateness: others overtake", async () => {
+  it("a late node answers after the other nodes", async () => {
     const transport = new MemoryTransport(
       new Map([
         ["a", node("a")],

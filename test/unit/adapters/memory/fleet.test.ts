@@ -28,7 +28,7 @@ const STEPS = [
   ]),
 ];
 
-describe("a thousand nodes in memory", () => {
+describe("a thousand simulated nodes", () => {
   /** Returns the CPU time of checking and changing every node twice. */
   async function applyTwice(count: number): Promise<number> {
     const fleet = new Map(Array.from({ length: count }, (_, index) => [`node-${index}`, node(`node-${index}`)]));

@@ -20,7 +20,7 @@ const all = (of: MemoryNode, ...operations: NodeOperation[]): void => {
 
 const PROGRAM = [{ architecture: "any", url: "https://releases.example.org/v2", sha256: "2".repeat(64) }] as const;
 
-/** The way of an upgrade, up to its health check. */
+/** Returns the operations of an upgrade, up to its health check. */
 const upgrade = (direction: string): readonly NodeOperation[] => {
   const [path, config] = ["/usr/local/bin/prober", "/etc/gyrum/prober.yaml"];
   const backup = `v2/${direction}`;
@@ -49,7 +49,7 @@ const upgrade = (direction: string): readonly NodeOperation[] => {
 
 const API = { container: "api", backup: "v3/forward" } as const;
 
-/** A container is replaced, and taken back. */
+/** The operations that replace a container and roll it back. */
 const REPLACED: readonly NodeOperation[] = [
   { do: "keep-container", ...API, from: null, configs: [] },
   { do: "fetch-image", artifacts: PROGRAM, from: null },
@@ -75,7 +75,7 @@ const REPLACED: readonly NodeOperation[] = [
   { do: "undo-container-stop", ...API, waitMs: 0 },
 ];
 
-/** One of every kind, in an order in which each has something to do. */
+/** One operation of every kind, ordered so that each has something to do. */
 const EVERY_OPERATION: readonly NodeOperation[] = [
   install("gyrum-prober"),
   { do: "make-directory", path: "/etc/gyrum", mode: "0750", owner: "root", group: "gyrum" },
@@ -129,8 +129,8 @@ const EVERY_OPERATION: readonly NodeOperation[] = [
   { do: "remove-package", name: "gyrum-prober" },
 ];
 
-describe("an effect", () => {
-  it("has an example of every kind here", () => {
+describe("operations on a simulated node", () => {
+  it("the test's examples cover every kind of operation", () => {
     const kinds: Record<NodeOperation["do"], true> = {
       "install-package": true,
       "remove-package": true,
@@ -183,7 +183,7 @@ describe("an effect", () => {
 
   // host-state/5.verb-idempotent
   it.each(EVERY_OPERATION.map((operation, index) => [index, operation] as const))(
-    "done twice is done once: %i %j",
+    "operation %i is idempotent: %j",
     (index, operation) => {
       const once = node();
       const twice = node();
@@ -206,7 +206,7 @@ describe("an effect", () => {
     },
   );
 
-  it("is read back", () => {
+  it("the facts reflect each package, file and service operation", () => {
     const web = node();
     const facts = () => {
       const at = [path("/etc/gyrum/prober.yaml"), path("/etc/gyrum")];

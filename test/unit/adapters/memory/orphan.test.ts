@@ -12,7 +12,7 @@ async function finished(): Promise<MemoryNode> {
   return web;
 }
 
-describe("a link lost or a controller killed", () => {
+describe("a change on a simulated node that is interrupted by a lost link or a killed controller", () => {
   const boundaries = boundariesOf(STEPS);
   const name = (at: Boundary) => (typeof at === "string" ? at : `${at.step}.${at.operation}`);
   const attempt = async (web: MemoryNode, fault: "link-lost" | "controller-killed", at: Boundary, orphan: Orphan) => {
@@ -22,7 +22,7 @@ describe("a link lost or a controller killed", () => {
     await expect(change).rejects.toThrow(ControllerKilled);
     await expect(transport.observe(target(), NO_QUERIES)).rejects.toThrow(ControllerKilled);
   };
-  /** What the next controller does: reads, decides (here: the same steps), and again when they were stale. */
+  /** Acts as the next controller: reads the node, sends the same steps, and retries if they were stale. */
   const comeAgain = async (web: MemoryNode): Promise<ChangeResult> => {
     const transport = reach(web);
     let result: ChangeResult | undefined;
@@ -39,7 +39,7 @@ describe("a link lost or a controller killed", () => {
     return result as ChangeResult;
   };
 
-  it("can happen before and after every effect", () => {
+  it("can be interrupted before and after every operation", () => {
     expect(boundaries.map(name)).toEqual([
       "begin",
       "0.0",
@@ -55,9 +55,9 @@ describe("a link lost or a controller killed", () => {
     ]);
   });
 
-  describe.each(["link-lost", "controller-killed"] as const)("%s", (fault) => {
+  describe.each(["link-lost", "controller-killed"] as const)("with the fault %s", (fault) => {
     it.each(boundaries.map((at) => [name(at), at] as const))(
-      "at %s: the same end, whatever the orphan does",
+      "at %s, the next run reaches the same final state whatever the orphaned script does",
       async (_name, at) => {
         const expected = portrait(await finished());
         for (const orphan of ["finishes", "dies", { boundaries: 0 }, { boundaries: 1 }, { boundaries: 3 }] as const) {
@@ -73,7 +73,7 @@ describe("a link lost or a controller killed", () => {
     );
   });
 
-  it("is told by the node: who is at work, how far it came", async () => {
+  it("shows in the node's facts, which report whether it still runs and how far it got", async () => {
     const web = node();
     await attempt(web, "controller-killed", { step: 1, operation: 1 }, { boundaries: 0 });
     const seen = await reach(web).observe(target(), NO_QUERIES);
@@ -88,7 +88,7 @@ describe("a link lost or a controller killed", () => {
     expect(answerQueries(web, NO_QUERIES)).toMatchObject({ busy: false, lastRun: { ended: false } });
   });
 
-  it("makes the next run's steps stale when it had to wait for the orphan", async () => {
+  it("makes the next run's steps stale if that run had to wait for the orphaned script", async () => {
     const web = node();
     await attempt(web, "link-lost", { step: 1, operation: 1 }, { boundaries: 0 });
     const asked = request(STEPS, { epoch: 2, seen: web.fence }, { runId: "run-b" });
@@ -103,7 +103,7 @@ describe("a link lost or a controller killed", () => {
     });
   });
 
-  it("makes steps stale that were decided while the orphan was at work, though it is done by now", async () => {
+  it("makes steps stale that were planned while the orphaned script still ran", async () => {
     const web = node();
     await attempt(web, "link-lost", { step: 1, operation: 1 }, { boundaries: 1 });
     const seen = await reach(web).observe(target(), NO_QUERIES);
@@ -118,7 +118,7 @@ describe("a link lost or a controller killed", () => {
     expect(result.kind).toBe("changed");
   });
 
-  it("keeps the node busy while the orphan hangs", async () => {
+  it("keeps the node busy while the orphaned script hangs", async () => {
     const web = node();
     await attempt(web, "link-lost", { step: 0, operation: 1 }, "hangs");
     const asked = request(STEPS, { epoch: 2, seen: web.fence }, { runId: "run-b" });

@@ -18,8 +18,8 @@ const text = (of: MemoryNode, at: string) => {
   return entry?.type === "file" ? contentText(entry.content) : undefined;
 };
 
-describe("packages of a node in memory", () => {
-  it("are the newest, or the version asked for, up and down", () => {
+describe("packages on a simulated node", () => {
+  it("install at the newest version by default, and upgrade or downgrade to a requested one", () => {
     const web = node();
     for (const [version, expected] of [
       [null, "1.10"],
@@ -32,7 +32,7 @@ describe("packages of a node in memory", () => {
     }
   });
 
-  it("keep a conffile that was edited, replace one that was not, and leave it when removed", () => {
+  it("keep an edited conffile, replace an unedited one, and leave it behind on removal", () => {
     const web = node();
     install(web, "conf", "1.0");
     install(web, "conf", "2.0");
@@ -49,20 +49,20 @@ describe("packages of a node in memory", () => {
     expect(text(web, "/etc/conf.conf")).toBe("mine\n");
   });
 
-  it("bring what they depend on", () => {
+  it("install their dependencies", () => {
     const web = node();
     expect(install(web, "needs-tool")).toBeNull();
     expect(fact(web, "tool")?.instances).toHaveLength(1);
   });
 
-  it("stand for the virtual names that they provide", () => {
+  it("can be installed by a virtual name, and are reported as its provider", () => {
     const web = node();
     expect(fact(web, "mta")).toEqual({ instances: [], providedBy: [] });
     expect(install(web, "mta")).toBeNull();
     expect(fact(web, "mta")).toEqual({ instances: [], providedBy: ["mta-a"] });
   });
 
-  it("are two when the architectures are, and are told apart by who asked", () => {
+  it("have one instance per architecture, and the bare name removes only the native one", () => {
     const web = node();
     install(web, "arch");
     expect(fact(web, "arch")?.instances).toMatchObject([{ architecture: "amd64", native: true }]);
@@ -73,7 +73,7 @@ describe("packages of a node in memory", () => {
     expect(fact(web, "arch")?.instances).toMatchObject([{ architecture: "i386" }]);
   });
 
-  it("stay held through what does not change them", () => {
+  it("stay held after an install that changes nothing", () => {
     const web = node();
     install(web, "tool", "1.2");
     const held = web.packages.get("tool:all");
@@ -84,7 +84,7 @@ describe("packages of a node in memory", () => {
     expect(fact(web, "tool")?.instances).toMatchObject([{ want: "hold", flag: "ok", status: "installed" }]);
   });
 
-  it("start the units that they say, and stop them when they go", () => {
+  it("start their systemd units on install and stop them on removal", () => {
     const starts = ["gyrum-prober.service"];
     const files = [
       {
@@ -106,8 +106,8 @@ describe("packages of a node in memory", () => {
   });
 });
 
-describe("add a node", () => {
-  it("is the same for the same seed, and another machine for another name", () => {
+describe("debianNode", () => {
+  it("derives the same machine id from the same name, and a different one from another name", () => {
     const id = (name: string) =>
       answerQueries(debianNode({ name, repository: REPOSITORY }), asking({})).identity.machineId;
     expect(id("a")).toMatch(/^[0-9a-f]{64}$/);
@@ -115,7 +115,7 @@ describe("add a node", () => {
     expect(id("a")).not.toBe(id("b"));
   });
 
-  it("may have anything on it", () => {
+  it("creates the requested files, users and groups, and throws for an unknown package", () => {
     const web = debianNode({ name: "web", files: { "/srv/a/b": "c" }, users: ["ann"], groups: ["crew"] });
     expect(
       perform(web, { do: "make-directory", path: "/srv/a", owner: "ann", group: "crew", mode: "0600" }),
@@ -124,8 +124,8 @@ describe("add a node", () => {
   });
 });
 
-describe("the file tree", () => {
-  it("follows links in folders, not at the end", () => {
+describe("the file tree of a simulated node", () => {
+  it("follows symlinks in parent directories, but not in the last path component", () => {
     const web = node();
     putFile(web, "/srv/data/x", "x");
     putLink(web, "/etc/data", "../srv/./data");
@@ -143,7 +143,7 @@ describe("the file tree", () => {
     expect(text(web, "/etc/data/x")).toBeUndefined();
   });
 
-  it("lists a folder's own names", () => {
+  it("lists only the direct children of a directory", () => {
     const tree = new FileTree();
     const directory = { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false } as const;
     for (const at of ["/b", "/a", "/a/x", "/a/x/y"]) tree.put(at, directory);

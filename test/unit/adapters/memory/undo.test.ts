@@ -24,8 +24,8 @@ function prepared(steps: readonly Step[], confirmWaitMs = 180_000) {
   return { web, way: reach(web), rollback: rollback as UnitRollback };
 }
 
-describe("a way back", () => {
-  it("is gone as soon as a step fails, and leaves what was there before", async () => {
+describe("automatic rollback on a simulated node", () => {
+  it("restores the previous files as soon as a step fails", async () => {
     const steps = [step([write("/etc/a")]), step([write("/etc/new"), write("/nowhere/b")])];
     const { web, way, rollback } = prepared(steps);
     const result = await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
@@ -36,15 +36,18 @@ describe("a way back", () => {
   it.each([
     ["in time", 180_000, "confirmed", "/etc/a"],
     ["too late", 30_000, "late", "before"],
-  ])("of a guarded change that is confirmed %s", async (_when, waitMs, kind, text) => {
-    const steps = [{ ...step([write("/etc/a")]), confirm: true }];
-    const { web, way, rollback } = prepared(steps, waitMs);
-    await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
-    expect(await way.confirm(target(), visit)).toEqual({ kind });
-    expect(textAt(web, "/etc/a")).toBe(text);
-  });
+  ])(
+    "undoes a change that needs confirmation only if that is late (confirmed %s)",
+    async (_when, waitMs, kind, text) => {
+      const steps = [{ ...step([write("/etc/a")]), confirm: true }];
+      const { web, way, rollback } = prepared(steps, waitMs);
+      await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
+      expect(await way.confirm(target(), visit)).toEqual({ kind });
+      expect(textAt(web, "/etc/a")).toBe(text);
+    },
+  );
 
-  it("that fails says so, and is there for the next one", async () => {
+  it("reports undo-failed when it fails, and keeps the saved state for the next attempt", async () => {
     const steps = [step([write("/etc/a")]), step([write("/nowhere/b")])];
     const { web, way, rollback } = prepared(steps);
     web.undoFails = true;
@@ -53,7 +56,7 @@ describe("a way back", () => {
     expect([textAt(web, "/etc/a"), web.undo.get(UNIT)]).toEqual(["/etc/a", [expect.anything()]]);
   });
 
-  it("does not exist where a command runs", () => {
+  it("is not planned for a step that runs a command", () => {
     const run = step([write("/etc/a"), { do: "run-command", run: "true", creates: null }]);
     expect(prepared([run]).rollback).toBeNull();
   });

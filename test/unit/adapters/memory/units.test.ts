@@ -20,7 +20,7 @@ const fact = (of: MemoryNode, name: UnitName) => {
   return found;
 };
 
-describe("a unit file's state", () => {
+describe("the simulated systemd's UnitFileState", () => {
   const cases: readonly [string, string, string, ((of: MemoryNode) => void)?][] = [
     ["disabled", "x.service", simple],
     ["static", "x.service", "[Service]\nExecStart=/bin/x\n"],
@@ -48,7 +48,7 @@ describe("a unit file's state", () => {
     ],
     ["", "nowhere.service", ""],
   ];
-  it.each(cases)("%s (%s)", (state, name, text, prepare) => {
+  it.each(cases)("is '%s' for the matching setup of %s", (state, name, text, prepare) => {
     const web = node();
     putFile(web, `${LIB}/x@.service`, simple);
     if (text !== "") putFile(web, `${LIB}/${name}`, text);
@@ -62,7 +62,7 @@ describe("a unit file's state", () => {
   }
 });
 
-describe("enabling", () => {
+describe("enabling a systemd unit on a simulated node", () => {
   it("links an instance to its template", () => {
     const web = node();
     putFile(web, `${LIB}/x@.service`, simple);
@@ -74,7 +74,7 @@ describe("enabling", () => {
     expect(fact(web, unit("x@two.service")).unitFileState).toBe("disabled");
   });
 
-  it("answers under the unit's own name for an alias, and acts on it", () => {
+  it("resolves an alias to the real unit, for queries and operations", () => {
     const web = node();
     putFile(web, `${LIB}/mariadb.service`, `${simple}Alias=mysql.service\n`);
     expect(does(web, "enable-unit", unit("mariadb.service"))).toBeNull();
@@ -86,7 +86,7 @@ describe("enabling", () => {
     expect(fact(web, unit("mysql.service")).loadState).toBe("not-found");
   });
 
-  it("of an indirect unit enables what it names, and leaves it indirect", () => {
+  it("enables the Also= unit of an indirect unit, which stays indirect", () => {
     const web = node();
     putFile(web, `${LIB}/x.service`, "[Service]\nExecStart=/bin/x\n[Install]\nAlso=x.socket\n");
     putFile(web, `${LIB}/x.socket`, "[Socket]\nListenStream=/run/x\n[Install]\nWantedBy=sockets.target\n");
@@ -95,7 +95,7 @@ describe("enabling", () => {
     expect(fact(web, unit("x.socket")).unitFileState).toBe("enabled");
   });
 
-  it("of a static unit does nothing, and says so with success", () => {
+  it("succeeds without a change for a static unit", () => {
     const web = node();
     putFile(web, `${LIB}/x.service`, "[Service]\nExecStart=/bin/x\n");
     expect(does(web, "enable-unit", unit("x.service"))).toBeNull();
@@ -103,8 +103,8 @@ describe("enabling", () => {
   });
 });
 
-describe("a running unit", () => {
-  it("reloads, or restarts where it cannot, or starts", () => {
+describe("a service on a simulated node", () => {
+  it("handles a reload by starting if stopped, restarting without ExecReload, or else reloading", () => {
     const web = node();
     const of = unit("x.service");
     putFile(web, `${ETC}/x.service`, simple);
@@ -117,11 +117,11 @@ describe("a running unit", () => {
     perform(web, { do: "reload-daemon", user: null });
     web.nowMs += 1000;
     expect(does(web, "reload-unit", of)).toBeNull();
-    // An effect takes a millisecond: the reload of the manager, and this one.
+    // Each operation takes one millisecond, and there were two: the daemon-reload and this reload.
     expect(fact(web, of).activeForMs).toBe(1002);
   });
 
-  it("that failed stays failed when it is stopped, and starts afresh", () => {
+  it("stays failed when it is stopped after a failure, and can be started again", () => {
     const web = node();
     putFile(web, `${ETC}/x.service`, simple.replace("/bin/x", "/bin/false"));
     does(web, "start-unit", unit("x.service"));
@@ -133,7 +133,7 @@ describe("a running unit", () => {
     expect(fact(web, unit("x.service"))).toMatchObject({ activeState: "active", result: "success" });
   });
 
-  it("keeps what it was loaded from until a daemon-reload", () => {
+  it("keeps its loaded unit file until a daemon-reload", () => {
     const web = node();
     putFile(web, `${ETC}/x.service`, simple);
     does(web, "start-unit", unit("x.service"));
@@ -151,7 +151,7 @@ describe("a running unit", () => {
     expect(fact(web, unit("x.service"))).toMatchObject({ subState: "exited" });
   });
 
-  it("runs on when its files are gone", () => {
+  it("keeps running after its unit file is removed", () => {
     const web = node();
     putFile(web, `${ETC}/x.service`, simple);
     does(web, "start-unit", unit("x.service"));
@@ -167,7 +167,7 @@ describe("a running unit", () => {
     expect(fact(web, unit("x.service")).activeState).toBe("inactive");
   });
 
-  it("that ends at once is remembered as long as a target wants it", () => {
+  it("of type oneshot is recorded as having run only while it is enabled", () => {
     const web = node();
     putFile(web, `${ETC}/x.service`, simple.replace("[Service]", "[Service]\nType=oneshot"));
     does(web, "start-unit", unit("x.service"));
@@ -177,7 +177,7 @@ describe("a running unit", () => {
     expect(fact(web, unit("x.service"))).toMatchObject({ activeState: "inactive", hasRun: true, referenced: true });
   });
 
-  it("is not started when a condition does not hold, and is then as soon as it does", () => {
+  it("is skipped while its ConditionPathExists is unmet, and starts once it is met", () => {
     const web = node();
     putFile(web, `${ETC}/x.service`, `[Unit]\nConditionPathExists=/etc/x\nConditionPathExists=!/etc/y\n${simple}`);
     does(web, "enable-unit", unit("x.service"));
@@ -188,7 +188,7 @@ describe("a running unit", () => {
     expect(fact(web, unit("x.service"))).toMatchObject({ activeState: "active", skipped: false, hasRun: true });
   });
 
-  it("of a user is reached while the user lingers", () => {
+  it("that belongs to a user is reachable only while lingering is enabled", () => {
     const web = node();
     const agent = unit("agent.service", "www-data");
     putFile(web, "/home/www-data/.config/systemd/user/agent.service", simple.replace("multi-user", "default"));
@@ -202,8 +202,8 @@ describe("a running unit", () => {
   });
 });
 
-describe("a unit file", () => {
-  it("is read with its comments, continued lines and emptied lists", () => {
+describe("the simulated systemd's unit file parser", () => {
+  it("handles comments, continuation lines and empty assignments that reset a list", () => {
     const web = node();
     const text =
       "[Service]\n# ExecStart=/bin/no\n;Type=oneshot\nExecStart=/bin/a\nExecStart=\nExecStart=/bin/b \\\n  --flag\nEnvironmentFile=-/etc/a\nEnvironmentFile=/etc/b\n";

@@ -13,7 +13,7 @@ import { secretRef } from "../../../../src/model/secret/secret-ref.ts";
 import { FLEET_WITH_SECRETS, node, role, textFiles } from "../../../support/desired/text-files.ts";
 
 let base: string;
-/** A fleet repository, itself a folder of a larger work tree. */
+/** The fleet repository, which is a subdirectory of a larger work tree. */
 let root: string;
 
 const git = (...args: string[]): unknown =>
@@ -43,8 +43,8 @@ function resolve(ref: string, environment: NodeJS.ProcessEnv = {}, directory = r
   return openSecrets({ root, environment: settings }).resolve(secretRef.parse(ref), { env: LISTED, folder: directory });
 }
 
-describe("a secret whose value is the name of a node and of a role", () => {
-  it("is masked in what nodes say, and no command of rollcall's own loses the name", async () => {
+describe("a secret whose value equals the name of a node and a role", () => {
+  it("is masked in node output, but not in the commands that rollcall suggests", async () => {
     const { state } = loadDesired(
       textFiles({
         "roster/fleet.yaml": FLEET_WITH_SECRETS,
@@ -71,44 +71,44 @@ const LISTED = ["TOKEN", "NONE", "constructor"];
 
 const value = (text: string): SourceResolution => ({ kind: "value", value: text });
 
-describe("env:", () => {
-  it("is a variable of the runner, as it is", async () => {
+describe("an env: secret reference", () => {
+  it("resolves to the environment variable's exact value", async () => {
     expect(await resolve("env:TOKEN", { TOKEN: " a\n" })).toEqual(value(" a\n"));
   });
   it.each([
     ["TOKEN", {}, "the variable TOKEN is not set here"],
     ["TOKEN", { TOKEN: "" }, "the variable TOKEN is empty here"],
     ["constructor", {}, "the variable constructor is not set here"],
-  ])("is absent: %s of %j", async (name, environment, why) => {
+  ])("is absent when %s is unset or empty in %j", async (name, environment, why) => {
     expect(await resolve(`env:${name}`, environment)).toEqual({ kind: "absent", why });
   });
 });
 
-describe("file:", () => {
+describe("a file: secret reference", () => {
   it.each([
     ["one last newline is not part of it", "a b\n", "a b"],
     ["nor is a CRLF", "a\r\n", "a"],
     ["a second newline is", "a\n\n", "a\n"],
     ["blanks are", " a \t", " a \t"],
     ["lines stay", "-----BEGIN-----\nAb+/=\n-----END-----\n", "-----BEGIN-----\nAb+/=\n-----END-----"],
-  ])("%s", async (_what, content, expected) => {
+  ])("resolves to the content without one final newline (%s)", async (_what, content, expected) => {
     put("ignored/x", content);
     expect(await resolve("file:ignored/x")).toEqual(value(expected));
   });
 
-  it("is taken from outside any work tree", async () => {
+  it("reads a file outside any git work tree", async () => {
     writeFileSync(join(base, "outside"), "x\n");
     expect(await resolve("file:outside", {}, base)).toEqual(value("x"));
   });
 
-  it("is absent when it is not there, or empty", async () => {
+  it("is absent when the file is missing or empty", async () => {
     expect(await resolve("file:ignored/none")).toEqual({ kind: "absent", why: "the file ignored/none does not exist" });
     put("ignored/empty", "\n");
     expect(await resolve("file:ignored/empty")).toEqual({ kind: "absent", why: "the file ignored/empty is empty" });
     expect(await resolve("file:ignored/empty/below")).toMatchObject({ kind: "absent" });
   });
 
-  it("is refused when git has it: committed, staged, by way of a link, or in another work tree", async () => {
+  it("is refused when git tracks the file: committed, staged, or reached through a symlink", async () => {
     const committed = { kind: "problem", code: "secret-committed" };
     expect(await resolve("file:committed.txt")).toMatchObject(committed);
     put("ignored/forced", "s3cr3t");
@@ -122,25 +122,25 @@ describe("file:", () => {
     expect(await resolve("file:link", {}, base)).toMatchObject(committed);
   });
 
-  it("is refused when the next git add would take it, whatever its name", async () => {
+  it("is refused when git does not ignore the file, whatever its name", async () => {
     for (const name of ["new.txt", "*", ":(top)x", "-n", "new/deep/x"]) {
       put(name, "s3cr3t");
       expect(await resolve(`file:${name}`), name).toMatchObject({ kind: "problem", code: "secret-not-ignored" });
     }
   });
 
-  it("does not ask a repository that the environment names", async () => {
+  it("ignores GIT_DIR and GIT_WORK_TREE when checking whether the file is committed", async () => {
     const elsewhere = join(base, "elsewhere");
     execFileSync("git", ["init", "-q", elsewhere]);
     const environment = { GIT_DIR: join(elsewhere, ".git"), GIT_WORK_TREE: elsewhere };
     expect(await resolve("file:committed.txt", environment)).toMatchObject({ code: "secret-committed" });
   });
 
-  it("is refused when git cannot say", async () => {
+  it("is refused when git cannot be run", async () => {
     expect(await resolve("file:committed.txt", { PATH: "" })).toMatchObject({ kind: "problem", code: "git-failed" });
   });
 
-  it("does not reach where keys of the runner are, by any link", async () => {
+  it("cannot reach /proc or .git through a symlink", async () => {
     symlinkSync("/proc/self/environ", join(base, "environ"));
     symlinkSync(join(base, "work/.git"), join(base, "dot-git"));
     const forbidden = { kind: "problem", code: "forbidden-path" };
@@ -168,7 +168,7 @@ describe("file:", () => {
   });
 });
 
-describe("age:", () => {
+describe("an age: secret reference", () => {
   const identities: string[] = [];
   const encrypt = async (text: string, ...recipients: string[]): Promise<Uint8Array> => {
     const encrypter = new Encrypter();
@@ -181,7 +181,7 @@ describe("age:", () => {
     put("secrets/armored.age", armor.encode(await encrypt("armored", identities[0] ?? "")));
   });
 
-  it("is a committed file, opened with any of the identities", async () => {
+  it("decrypts the file with any of the configured identities", async () => {
     const [first = "", second = "", hybrid = ""] = identities;
     expect(await resolve("age:secrets/db.age", { ROLLCALL_AGE_KEY: first })).toEqual(value("s3cr3t"));
     expect(await resolve("age:secrets/db.age", { ROLLCALL_AGE_KEY: hybrid })).toEqual(value("s3cr3t"));
@@ -194,20 +194,20 @@ describe("age:", () => {
     );
   });
 
-  it("is absent without an identity", async () => {
+  it("is absent when no identity is configured", async () => {
     const why = "the file secrets/db.age is encrypted, and ROLLCALL_AGE_KEY is not set here";
     expect(await resolve("age:secrets/db.age")).toEqual({ kind: "absent", why });
     expect(await resolve("age:secrets/db.age", { ROLLCALL_AGE_KEY: "" })).toEqual({ kind: "absent", why });
   });
 
-  it("is a problem when the repository lacks it, with or without an identity", async () => {
+  it("fails when the file is missing or links outside the repository", async () => {
     expect(await resolve("age:secrets/none.age")).toMatchObject({ kind: "problem", code: "no-such-file" });
     writeFileSync(join(base, "out.age"), "x");
     symlinkSync(join(base, "out.age"), join(root, "secrets/out.age"));
     expect(await resolve("age:secrets/out.age")).toMatchObject({ kind: "problem", code: "outside-repository" });
   });
 
-  it("is a problem when the identity is none, and does not repeat it", async () => {
+  it("fails with no-key for an invalid identity, without printing it", async () => {
     const [first = ""] = identities;
     const damaged = `${first.slice(0, -1)}${first.endsWith("Q") ? "P" : "Q"}`;
     for (const key of ["hunter2-hunter2", `${first} ${first}`, damaged, "AGE-PLUGIN-YUBIKEY-1ABC"]) {
@@ -222,7 +222,7 @@ describe("age:", () => {
     expect(empty).toMatchObject({ kind: "problem", code: "no-key" });
   });
 
-  it("is a problem when it cannot be decrypted", async () => {
+  it("fails for a wrong key, a damaged file or a plaintext file, without printing the content", async () => {
     const [first = "", second = ""] = identities;
     expect(await resolve("age:secrets/db.age", { ROLLCALL_AGE_KEY: second })).toMatchObject({ code: "undecryptable" });
     const whole = await encrypt("s3cr3t", first);
@@ -247,15 +247,15 @@ describe("age:", () => {
   });
 });
 
-describe("a reference", () => {
-  it("reaches nothing that fleet.yaml does not list", async () => {
+describe("a secret reference", () => {
+  it("cannot read a variable or directory that fleet.yaml does not list", async () => {
     const notListed = { kind: "problem", code: "secret-not-listed" };
     expect(await resolve("env:OTHER", { OTHER: "s3cr3t" })).toMatchObject(notListed);
     const secrets = openSecrets({ root, environment: process.env });
     expect(await secrets.resolve(secretRef.parse("file:x"), { env: [], folder: null })).toMatchObject(notListed);
   });
 
-  it("never gives the controller's own credentials, whatever name leads to them", async () => {
+  it("never resolves to the controller's own SSH key or GitHub token, under any name", async () => {
     const key = join(base, "id_fleet");
     writeFileSync(key, "the key\nof the fleet\n");
     linkSync(key, join(base, "db-password"));
@@ -271,7 +271,7 @@ describe("a reference", () => {
 });
 
 describe("openSecrets", () => {
-  it("looks a reference up once a run, and remembers what must be masked", async () => {
+  it("resolves each reference once per run, and keeps its value for masking", async () => {
     const environment: NodeJS.ProcessEnv = { TOKEN: "first", PATH: process.env.PATH };
     const secrets = openSecrets({ root, environment });
     expect(secrets.values()).toEqual([]);
@@ -282,7 +282,7 @@ describe("openSecrets", () => {
     expect(secrets.values()).toEqual(["first"]);
   });
 
-  it("has another key for each run", () => {
+  it("uses a new 32-byte hash key for each run", () => {
     expect(newHashKey().length).toBe(32);
     expect(newHashKey()).not.toEqual(newHashKey());
   });
