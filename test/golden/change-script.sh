@@ -72,7 +72,8 @@ if ! command -v flock >/dev/null 2>&1; then
     esac
   }
 
-  # After a power loss the link remains, and another process may have the keeper's number.
+  # Succeeds if the lock is held. The keeper is checked by name, because after a power loss another process may have its
+  # pid.
   rc_po_held() {
     rc_po_keeper=$(readlink "$rc_po_lock") && kill -0 "$rc_po_keeper" 2>/dev/null || return 1
     rc_po_keeper=$(ps -A -o pid -o args 2>/dev/null | grep "^ *$rc_po_keeper ") || return 0
@@ -101,12 +102,12 @@ command -v setsid >/dev/null 2>&1 || setsid() { trap '' HUP; exec "$@"; }
 command -v base64 >/dev/null 2>&1 || base64() { tr -d '\n' | openssl base64 -d -A; }
 command -v sha256sum >/dev/null 2>&1 || sha256sum() { shasum -a 256 "$@" 2>/dev/null || openssl dgst -sha256 -r "$@"; }
 
-# uutils is one binary for all tools.
+# Detect uutils coreutils, which is one binary for all tools.
 for rc_po_bin in /usr/local/bin /usr/bin; do
   if [ -z "$rc_portable" ] && [ -e "$rc_po_bin/sync" ] && [ "$rc_po_bin/sync" -ef "$rc_po_bin/stat" ]; then
-    # Its sync flushes every file system unless it is given -d.
+    # The sync of uutils flushes every file system unless it is given -d.
     sync() { { [ "$1" != -f ] && command sync -d "$@" 2>/dev/null; } || command sync "$@"; }
-    # With -k, older versions report a timeout as 125. The clock tells that from a program's own 125.
+    # With -k, older versions report a timeout as 125. The elapsed time distinguishes that from a program's own 125.
     timeout() {
       read -r rc_po_began rc_po_rest </proc/uptime
       command timeout "$@"
@@ -237,14 +238,14 @@ rc_step() {
   if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else tail -c "$rc_words_kept" "$rc_log"; fi | rc_words
 }
 
-# A run that was killed could not empty its log, and a step may have printed a secret there.
+# Empties the previous run's log. A killed run could not do so itself, and a step may have printed a secret there.
 rc_forget() {
   rc_old=''
   { read -r rc_old <"$rc_state/last"; } 2>/dev/null || return 0
   [ ! -s "$rc_state/runs/$rc_old/log" ] || printf '' >"$rc_state/runs/$rc_old/log"
 }
 
-# MOST KEPT: keeps the newest run directories. It starts no process while there are few.
+# MOST KEPT: once there are more than MOST run directories, removes all but the newest KEPT.
 rc_prune() {
   rc_most_runs=$1 rc_kept_runs=$2
   set -- "$rc_state"/runs/*
