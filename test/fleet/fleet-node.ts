@@ -11,7 +11,7 @@ export interface NodeDescription {
   readonly directory: string;
 }
 
-/** What a node needs of its fleet. */
+/** The parts of the fleet that a node uses. */
 export interface FleetHandle {
   readonly keyFile: string;
   readonly knownHostsFile: string;
@@ -23,32 +23,32 @@ export interface FleetHandle {
 
 export interface ExecOptions {
   readonly stdin?: string | Uint8Array;
-  /** Default 60,000. */
+  /** The default is 60,000. */
   readonly timeoutMs?: number;
 }
 
 export interface SshOptions extends ExecOptions {
-  /** root, ops, deploy, fishy, noisy or asks; default ops. */
+  /** One of root, ops, deploy, fishy, noisy and asks. The default is ops. */
   readonly user?: string;
-  /** Default 10. */
+  /** The default is 10. */
   readonly connectTimeoutSeconds?: number;
 }
 
-// A session of root as sudo or cron would start it: nothing of this process's environment.
+// The environment of a root session as sudo or cron would start it. Nothing is inherited from this process.
 const NODE_ENVIRONMENT = {
   PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
   HOME: "/root",
   USER: "root",
   LOGNAME: "root",
 };
-// The kernel and its clock are shared by every node and this machine. What the node's own init may not do, a command
-// that joins its namespaces from outside must not do either; no namespace would hold it back.
+// All nodes share the host's kernel and clock, which no namespace protects. A command that enters a node from outside
+// must therefore lose the same capabilities as the node's init.
 const CONFINED = ["--bounding-set=-sys_time,-sys_module,-sys_rawio", "nsenter"];
 const NAMESPACES = ["-m", "-u", "-i", "-n", "-p", "-C"];
 
 export class FleetNode {
   readonly name: string;
-  /** Where the controller connects to: an address of this machine's loopback, every port mapped to the node's. */
+  /** The loopback address that the controller connects to. Each of its ports maps to the same port of the node. */
   readonly address: string;
   readonly port: number;
   readonly #fleet: FleetHandle;
@@ -64,7 +64,7 @@ export class FleetNode {
     this.port = description.port;
   }
 
-  /** The key it answers with; another one after `wipe`. */
+  /** The node's SSH host key. `wipe` replaces it. */
   get hostKey(): { readonly type: string; readonly base64: string } {
     const [type = "", base64 = ""] = this.#hostKey.split(" ");
     return { type, base64 };
@@ -74,14 +74,14 @@ export class FleetNode {
     return existsSync(`${this.#directory}/pid`);
   }
 
-  /** The console's log: what the boot wrote, and why it failed. */
+  /** The path of the console log, which shows why a boot failed. */
   get consoleLog(): string {
     return `${this.#directory}/console.log`;
   }
 
   /**
-   * The node's tree, /proc and /run included, while it is on. Absolute links in it are resolved against *this*
-   * machine's root: `lstat` and `readlink` them, or use `exec`.
+   * The node's file tree, including /proc and /run, while it is on. Absolute symlinks in it resolve against the host's
+   * root, so use `lstat` and `readlink` on them, or use `exec`.
    */
   get root(): string {
     return `/proc/${this.#init()}/root`;
@@ -92,7 +92,7 @@ export class FleetNode {
     return { upper: `${this.#directory}/upper`, image: this.#fleet.image };
   }
 
-  /** Runs a command with /bin/sh as root in the node, without ssh; works on a cut or frozen node too. */
+  /** Runs a command as root with /bin/sh in the node, without ssh. This also works on a disconnected or frozen node. */
   exec(command: string, options: ExecOptions = {}): Promise<Completed> {
     return runProcess("setpriv", [...CONFINED, "-t", this.#init(), ...NAMESPACES, "--", "/bin/sh", "-c", command], {
       ...(options.stdin === undefined ? {} : { stdin: options.stdin }),
@@ -101,7 +101,7 @@ export class FleetNode {
     });
   }
 
-  /** Runs a command through the node's sshd with OpenSSH's client; exit status 255 when there is no connection. */
+  /** Runs a command through the node's sshd with the OpenSSH client, which exits 255 if it cannot connect. */
   ssh(command: string, options: SshOptions = {}): Promise<Completed> {
     const settings = [
       `UserKnownHostsFile=${this.#fleet.knownHostsFile}`,
@@ -110,7 +110,7 @@ export class FleetNode {
       "BatchMode=yes",
       "IdentitiesOnly=yes",
       "LogLevel=ERROR",
-      "KexAlgorithms=curve25519-sha256", // the default one costs 70 ms of CPU for each connection
+      "KexAlgorithms=curve25519-sha256", // The default costs 70 ms of CPU per connection.
     ].flatMap((setting) => ["-o", setting]);
     const target = `${options.user ?? "ops"}@${this.address}`;
     const args = ["-F", "none", "-i", this.#fleet.keyFile, "-p", String(this.port), ...settings, target, command];
@@ -120,40 +120,42 @@ export class FleetNode {
     });
   }
 
-  /** Unplugs the network cable: packets vanish, nothing is refused. */
+  /** Disconnects the network so that packets are dropped rather than rejected. */
   async cut(): Promise<void> {
     await this.#fleet.verb("cut", this.name);
   }
   async heal(): Promise<void> {
     await this.#fleet.verb("heal", this.name);
   }
-  /** Stops every process of the node: connections open and nobody answers. */
+  /** Suspends all of the node's processes, so connections open but get no response. */
   async freeze(): Promise<void> {
     await this.#fleet.verb("freeze", this.name);
   }
   async thaw(): Promise<void> {
     await this.#fleet.verb("thaw", this.name);
   }
-  /** Power loss; the disk stays. */
+  /** Cuts the power. The disk is preserved. */
   async kill(): Promise<void> {
     await this.#fleet.verb("kill", this.name);
   }
-  /** Power on; resolves when ssh is served and systemd has nothing left to start. */
+  /** Powers the node on, and resolves when sshd is listening and systemd has finished starting. */
   async start(): Promise<void> {
     await this.#fleet.verb("start", this.name);
   }
-  /** Power loss and a new disk with a new machine id and host key; stays off until `start`. */
+  /** Cuts the power and replaces the disk, machine id and host key. The node stays off until `start`. */
   async wipe(): Promise<void> {
     await this.#fleet.verb("wipe", this.name);
     this.#hostKey = (await this.#fleet.describe(this.name)).hostKey;
   }
-  /** An orderly reboot from within; resolves when the node is ready again. */
+  /** Reboots the node cleanly from inside, and resolves when it is ready again. */
   async reboot(): Promise<void> {
     const before = this.bootId;
     await this.exec("systemctl --no-block reboot");
     await this.awaitReboot(before);
   }
-  /** Waits until the node has booted again since `bootId`, and is ready. For reboots that a test causes itself. */
+  /**
+   * Waits until the node has rebooted since `bootId` and is ready. Use it for reboots that the test triggers itself.
+   */
   async awaitReboot(bootId: string, timeoutMs = 30_000): Promise<void> {
     const end = Date.now() + timeoutMs;
     while (this.bootId === bootId) {
@@ -163,7 +165,7 @@ export class FleetNode {
     }
     await this.#fleet.verb("wait", this.name);
   }
-  /** Another one for each boot; the same as /proc/sys/kernel/random/boot_id in the node. */
+  /** The value of /proc/sys/kernel/random/boot_id in the node, which changes with each boot. */
   get bootId(): string {
     return readFileSync(`${this.#directory}/boot-id`, "utf8").trim();
   }

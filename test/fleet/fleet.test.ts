@@ -16,8 +16,8 @@ afterAll(() => fleet?.stop());
 
 const unreachable = { connectTimeoutSeconds: 1 };
 
-describe("a node", () => {
-  test("is a machine of its own: systemd, name, machine id, boot id, addresses", async () => {
+describe("a node of the test fleet", () => {
+  test("has its own systemd, hostname, machine id, boot id and address", async () => {
     expect((await n1.exec("systemctl is-system-running")).stdout).toBe("running\n");
     expect((await n1.exec("cat /proc/1/comm; hostname; hostname -I")).stdout).toMatch(
       /^systemd\nn1\n198\.19\.\d+\.1 \n$/,
@@ -27,22 +27,22 @@ describe("a node", () => {
     expect((await n1.exec(identity)).stdout).toContain(n1.bootId);
   });
 
-  test("runs commands without ssh: status, both streams, stdin, a signal", async () => {
+  test("exec passes stdin and returns stdout, stderr and the exit status, including death by signal", async () => {
     const { code, stdout, stderr } = await n1.exec("cat; echo oops >&2; exit 7", { stdin: "in\n" });
     expect({ code, stdout, stderr }).toEqual({ code: 7, stdout: "in\n", stderr: "oops\n" });
     expect((await n1.exec("kill -9 $$")).code).toBe(137);
   });
 
-  test("lends its tree to this machine", () => {
+  test("exposes its file tree to the host", () => {
     expect(readFileSync(`${n1.root}/etc/hostname`, "utf8")).toBe("n1\n");
   });
 
-  test("cannot reach the machine under it: clock, modules, memory, kernel settings, network, repository", async () => {
-    // Read, not tried out: where it is not refused, `date -s` sets the clock of this machine.
+  test("cannot affect the host's clock, modules, memory, kernel settings, network or apt repository", async () => {
+    // The capabilities are read rather than tried, because a successful `date -s` would set the host's clock.
     const forbidden = (1n << 16n) | (1n << 17n) | (1n << 25n); // sys_module, sys_rawio, sys_time
     const capabilities = "sed -n 's/^CapEff:\\s*/0x/p' /proc/self/status";
     for (const { stdout } of [await n1.exec(capabilities), await n1.ssh(capabilities, { user: "root" })]) {
-      expect(BigInt(stdout.trim()) & (1n << 21n)).not.toBe(0n); // sys_admin, as a root has it
+      expect(BigInt(stdout.trim()) & (1n << 21n)).not.toBe(0n); // A normal root has sys_admin.
       expect(BigInt(stdout.trim()) & forbidden).toBe(0n);
     }
     expect((await n1.exec("echo 1 >/proc/sys/vm/drop_caches")).stderr).toContain("Read-only file system");
@@ -51,15 +51,15 @@ describe("a node", () => {
   });
 });
 
-describe("accounts", () => {
+describe("login accounts on test nodes", () => {
   const become = 'id -un; sudo -n id -un; printf "%s\\n" end';
-  test.each(["ops", "deploy"])("%s: sudo without a password", async (user) => {
+  test.each(["ops", "deploy"])("%s can use sudo without a password", async (user) => {
     expect((await n1.ssh(become, { user })).stdout).toBe(`${user}\nroot\nend\n`);
   });
-  test("root: straight in", async () => {
+  test("root can log in directly", async () => {
     expect((await n1.ssh("id -un", { user: "root" })).stdout).toBe("root\n");
   });
-  test("fishy: a shell that is no Bourne shell and talks first", async () => {
+  test("the user fishy has a fish shell that prints a greeting at login", async () => {
     expect((await n1.ssh("echo $SHELL; ls", { user: "fishy" })).stdout).toBe(
       "fishy: hello from config.fish\n/usr/bin/fish\nfishy: not the real ls\n",
     );
@@ -67,24 +67,24 @@ describe("accounts", () => {
       "\nfishy\nroot\nend\n",
     );
   });
-  test("noisy: .bashrc talks on both streams", async () => {
+  test("the user noisy has a .bashrc that prints to stdout and stderr", async () => {
     const { stdout, stderr } = await n1.ssh(become, { user: "noisy" });
     expect({ stdout, stderr }).toEqual({
       stdout: "noisy: hello from .bashrc\nnoisy\nroot\nend\n",
       stderr: "noisy: a warning from .bashrc\n",
     });
   });
-  test("asks: sudo wants a password", async () => {
+  test("the user asks needs a password for sudo", async () => {
     expect((await n1.ssh("sudo -n true", { user: "asks" })).stderr).toBe("sudo: a password is required\n");
     expect((await n1.ssh("sudo -S -p '' id -un", { user: "asks", stdin: "asks\n" })).stdout).toBe("root\n");
   });
-  test("a German locale is there", async () => {
+  test("the German locale is installed", async () => {
     expect((await n1.exec("LC_ALL=de_DE.UTF-8 ls /nowhere")).stderr).toContain("Datei oder Verzeichnis nicht gefunden");
   });
 });
 
-describe("faults", () => {
-  test("cut is silence for one node, heal ends it, an open session survives", async () => {
+describe("fault injection on test nodes", () => {
+  test("cut makes one node unreachable until heal, and an open SSH session survives", async () => {
     await n1.exec("mkfifo -m 666 /run/go /run/here");
     const session = n1.ssh("echo before; echo >/run/here; read -r _ </run/go; echo after");
     await n1.exec("read -r _ </run/here");
@@ -97,7 +97,7 @@ describe("faults", () => {
     expect((await session).stdout).toBe("before\nafter\n");
   });
 
-  test("freeze: the connection opens and nobody speaks; thaw goes on", async () => {
+  test("freeze lets connections open without a response until thaw", async () => {
     await n1.freeze();
     const { code, stderr } = await n1.ssh("true", unreachable);
     expect({ code, stderr }).toEqual({ code: 255, stderr: expect.stringContaining("banner exchange") });
@@ -105,7 +105,7 @@ describe("faults", () => {
     expect((await n1.ssh("true")).code).toBe(0);
   });
 
-  test("kill is silence, start brings the same disk with another boot", async () => {
+  test("kill powers the node off, and start boots it again from the same disk", async () => {
     const { bootId, hostKey } = n1;
     await n1.exec("echo kept >/root/kept");
     await n1.kill();
@@ -118,13 +118,13 @@ describe("faults", () => {
     expect(n1.bootId).not.toBe(bootId);
   });
 
-  test("reboot from within: /run is new, the disk is not", async () => {
+  test("reboot clears /run and preserves the disk", async () => {
     await n1.exec("touch /run/gone /root/kept");
     await n1.reboot();
     expect((await n1.ssh("ls /run/gone /root/kept", { user: "root" })).stdout).toBe("/root/kept\n");
   });
 
-  test("wipe: a new disk, another machine id and host key", async () => {
+  test("wipe gives the node a new disk, machine id and host key", async () => {
     const { hostKey } = n2;
     const machineId = (await n2.exec("cat /etc/machine-id; touch /root/lost")).stdout;
     await n2.wipe();
@@ -135,8 +135,8 @@ describe("faults", () => {
   });
 });
 
-describe("fleets", () => {
-  test("two at once do not meet, and the end of one is no matter to the other", async () => {
+describe("test fleets", () => {
+  test("two fleets are isolated from each other, and stopping one does not affect the other", async () => {
     const other = await startFleet({ id: "self-other", nodes: 1 });
     try {
       const [stranger] = other.nodes as [FleetNode];
@@ -155,16 +155,16 @@ describe("fleets", () => {
     expect((await n1.ssh("true")).code).toBe(0);
   });
 
-  test("stop leaves nothing; the next start of an id removes what a killed run left", async () => {
+  test("down leaves nothing behind, and up cleans up after a killed run with the same id", async () => {
     const owner = { ...process.env, ROLLCALL_FLEET_OWNER: "" };
     const script = new URL("./fleet.sh", import.meta.url).pathname;
     const run = (...args: string[]) => runProcess(script, args, { env: owner, timeoutMs: 60_000 });
     const id = fleet.id.replace("self", "self-orphan");
     const state = `${process.env.ROLLCALL_FLEET_STATE ?? "/var/tmp/rollcall-fleet"}/${id}`;
-    mkdirSync(`${state}/nodes/n9`, { recursive: true }); // half a fleet
+    mkdirSync(`${state}/nodes/n9`, { recursive: true }); // This simulates a partly created fleet.
     expect(await run("up", id, "1", "--light")).toMatchObject({ code: 0, stderr: "" });
     expect((await run("exec", id, "n1", "cat", "/proc/1/comm")).stdout).toBe("sshd\n");
-    writeFileSync(`${state}/env`, ""); // what only `down` would have known is lost
+    writeFileSync(`${state}/env`, ""); // This loses the state that `down` would need.
     expect(await run("up", id, "1", "--light")).toMatchObject({ code: 0, stderr: "" });
     expect((await run("list")).stdout.match(new RegExp(`^${id} `, "gm"))).toHaveLength(1);
     const slot = /slot (\d+)/.exec(
@@ -177,7 +177,7 @@ describe("fleets", () => {
     );
   });
 
-  test("a fleet of a living process is not taken away", async () => {
+  test("down refuses to remove a fleet whose owning process is still running", async () => {
     const script = new URL("./fleet.sh", import.meta.url).pathname;
     const down = await runProcess(script, ["down", fleet.id], { timeoutMs: 5000 });
     expect(down).toMatchObject({ code: 1, stderr: expect.stringContaining(`belongs to process ${process.pid}`) });

@@ -4,14 +4,14 @@ import { FleetNode, type NodeDescription } from "./fleet-node.ts";
 import { runProcess } from "./run-process.ts";
 
 export interface FleetOptions {
-  /** Small letters, digits and dashes. A fleet that a killed run left under this id is removed first. */
+  /** Lowercase letters, digits and dashes. A fleet that a killed run left under this id is removed first. */
   readonly id: string;
   readonly nodes: number;
-  /** sshd as PID 1, no systemd: many nodes in little time. */
+  /** Runs sshd as PID 1 without systemd, so that many nodes start quickly. */
   readonly light?: boolean;
-  /** Debian packages beyond the image's own, such as docker.io; they make a layer of their own. */
+  /** Extra Debian packages, such as docker.io. They are installed in a separate image layer. */
   readonly extraPackages?: readonly string[];
-  /** The Debian release; default: bookworm. */
+  /** The Debian release. The default is bookworm. */
   readonly suite?: string | undefined;
 }
 
@@ -21,11 +21,13 @@ export interface Fleet {
   /** A private key that every account of every node accepts. */
   readonly keyFile: string;
   readonly knownHostsFile: string;
-  /** Removes the nodes and everything made for them. May be called twice. */
+  /** Removes the nodes and everything created for them. It is safe to call twice. */
   stop(): Promise<void>;
 }
 
-/** What containers and new machines need besides: one more image for both. `fleet.sh image` builds it ahead. */
+/**
+ * The extra packages for container and bootstrap tests, which share one image. `fleet.sh image` builds it in advance.
+ */
 export const RICH_IMAGE = ["docker.io", "iptables", "docker-registry", "cloud-init"];
 
 interface Inventory {

@@ -13,7 +13,7 @@ import { givenSecrets } from "../support/engine/given-secrets.ts";
 import { applyWorks } from "../support/engine/run/apply-works.ts";
 import type { FleetNode } from "./fleet-node.ts";
 
-/** What the test fleet's base role is: small, and of packages that its own repository has. */
+/** A small base role that uses only packages from the test fleet's own apt repository. */
 export const BASE_ROLE = `role: host
 version: 1
 description: The base of the test fleet.
@@ -22,19 +22,21 @@ resources:
   - { type: file, path: /etc/fleet.conf, content: "base\\n" }
 `;
 
-/** The source's worked example (host-state §7), as this repository ships it. */
+/** The example role from the sample fleet. */
 export const GYRUM_PROBER = readFileSync(
   new URL("../fixtures/sample-fleet/host-roles/gyrum-prober.yaml", import.meta.url),
   "utf8",
 );
 
-/** Real nodes with the roles given by name, or those of them that are `listed`, as the engine takes them; all must be valid. */
+/**
+ * Builds the engine's input for real nodes with the given roles, or only the `listed` ones. All roles must be valid.
+ */
 export function fleetWorks(
   nodes: readonly FleetNode[],
   roles: Readonly<Record<string, string>>,
   secrets: SecretValues = givenSecrets(),
   listed: readonly string[] = Object.keys(roles).filter((role) => role !== "host"),
-  /** What else stands in each node's file. */
+  /** Extra YAML for each node's file. */
   more = "",
 ): NodeWork[] {
   const files: Record<string, string | Uint8Array> = {
@@ -66,7 +68,7 @@ export function applyFleet(works: readonly NodeWork[], transport: Transport): Pr
   return applyWorks(works, runContext(transport));
 }
 
-/** `host role verb id` of each item, for a reader. */
+/** Formats each item as `role verb id` for readable assertions. */
 export function itemLines(items: readonly DriftItem[]): string[] {
   return items.map(({ role, action_to_apply, resource }) => `${role} ${action_to_apply.verb} ${resource.id}`);
 }

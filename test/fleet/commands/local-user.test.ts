@@ -6,8 +6,8 @@ import type { FleetNode } from "../fleet-node.ts";
 import { outcomes, ResourcesClient } from "../resources/resources-client.ts";
 
 /**
- * A user of a node who owns a folder in which root writes (promise 3: he gains nothing). He needs no luck: after each program that
- * root's script starts he has all the time he wants to swap names.
+ * A local user who owns a directory in which root writes must gain no privileges. He always wins the race here, because
+ * his attack runs after each program that root's script starts.
  */
 let fleet: Fleet;
 let node: FleetNode;
@@ -16,7 +16,7 @@ let client: ResourcesClient;
 const sh = async (command: string): Promise<string> => (await node.exec(command)).stdout;
 
 const TOOLS = "base64 chmod chown cp ln mkdir mktemp mv readlink rm rmdir sha256sum stat sync";
-/** Stands before each of them on the node. */
+/** A wrapper for each of those tools that runs the attack after the tool exits. */
 const WATCHED_TOOL = `#!/usr/bin/perl
 our ($tool) = $0 =~ m|([^/]+)$|;
 my $status = system { "/usr/bin/$tool" } $tool, @ARGV;
@@ -54,7 +54,7 @@ const WORK = [
   { do: "remove-file", path: "/srv/app/conf/precious" } as const,
 ];
 
-/** What he does each time, in Perl; the folder is his, what root put there is not. */
+/** The attacks, in Perl. The user owns the directory, but not what root has put in it. */
 const ATTACKS: Readonly<Record<string, string>> = {
   "leads a folder to /etc": 'rename "conf", "away"; symlink "/etc", "conf"',
   "puts a link to a file of root's in place of what was just read":
@@ -70,23 +70,26 @@ const state = (): Promise<string> =>
   sh(`stat -c '%n %U %a %h' /etc /etc/precious /root; ls -A /etc /root; cat /etc/precious
     for inode in $(cat /run/inodes); do find /srv/app /etc /root -xdev -inum $inode -printf '%u %m\\n'; done`);
 
-describe("a user who owns the folder", () => {
-  test.each(Object.entries(ATTACKS))("%s", async (_name, attack) => {
-    await sh(`rm -rf /srv/app; install -d -o ops -g ops -m 755 /srv/app /srv/app/conf; install -d -m 700 /srv/app/private
+describe("file operations in a directory that an unprivileged user owns", () => {
+  test.each(Object.entries(ATTACKS))(
+    "leak no secret and leave root's files unchanged when the user %s",
+    async (_name, attack) => {
+      await sh(`rm -rf /srv/app; install -d -o ops -g ops -m 755 /srv/app /srv/app/conf; install -d -m 700 /srv/app/private
       echo root >/etc/precious; chmod 600 /etc/precious
       echo root >/srv/app/secret; echo root >/srv/app/private/file; chmod 600 /srv/app/secret
       stat -c %i /srv/app/secret /srv/app/private /srv/app/private/file >/run/inodes`);
-    const before = await state();
-    await node.exec(`cat >/srv/attack/run; for tool in ${TOOLS}; do ln -s watched /usr/local/sbin/$tool; done`, {
-      stdin: attack,
-    });
-    await client.act(...WORK);
-    await sh("find /usr/local/sbin -type l -delete");
-    expect(await sh("cat /srv/attack/seen")).toBe("");
-    expect(await state()).toBe(before);
-  });
+      const before = await state();
+      await node.exec(`cat >/srv/attack/run; for tool in ${TOOLS}; do ln -s watched /usr/local/sbin/$tool; done`, {
+        stdin: attack,
+      });
+      await client.act(...WORK);
+      await sh("find /usr/local/sbin -type l -delete");
+      expect(await sh("cat /srv/attack/seen")).toBe("");
+      expect(await state()).toBe(before);
+    },
+  );
 
-  test("and once he has stopped, the same steps work", async () => {
+  test("succeed once the user stops interfering", async () => {
     await sh("cd /srv/app; rm -rf conf data mine hidden; install -d -o ops conf");
     expect(outcomes(await client.act(...WORK))).toEqual(WORK.map(() => "done"));
     expect(await sh("cd /srv/app; stat -c '%n %U %a' hidden mine data conf/planted; cat hidden")).toBe(

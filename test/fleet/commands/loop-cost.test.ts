@@ -22,7 +22,7 @@ afterAll(async () => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-/** So many of each type, all as declared once it has been applied. */
+/** A role with `count` resources of each type. */
 function sized(count: number): string {
   const numbers = Array.from({ length: count }, (_all, index) => index);
   const resources = [
@@ -50,7 +50,7 @@ function sized(count: number): string {
 }
 
 // host-state/8.many-resources, rollout-model/5.verify-first
-test("round trips and processes are as many for 400 resources as for ten", async () => {
+test("400 resources need no more SSH round trips or check processes than ten", async () => {
   const exec = vi.spyOn(ssh2.Client.prototype, "exec");
   const costs: number[] = [];
   for (const count of [1, 60]) {
@@ -68,7 +68,7 @@ test("round trips and processes are as many for 400 resources as for ten", async
       expect(await trips(async () => expect(await check()).toMatchObject({ reports: [{ items: [] }] }))).toBe(1);
       looks.push((await lastProcess()) - before);
     }
-    // Others start processes on such a node too, now and then.
+    // The node occasionally starts unrelated processes, so the minimum is used.
     costs.push(Math.min(...looks));
   }
   expect(costs[1]).toBe(costs[0]);

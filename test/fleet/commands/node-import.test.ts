@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 
-/** A machine that somebody set up by hand, taken in, and then kept: nothing on it is touched on the way. */
+/** A machine that was configured by hand is imported and then managed, without any change to it. */
 let fleet: Fleet;
 let repository: FleetRepository;
 
@@ -49,7 +49,7 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-test("a machine is taken in as it is: no drift, no restart, also once the role is enforced", async () => {
+test("node import adopts a hand-built machine without drift or restarts, even once its role is enforced", async () => {
   const [node] = fleet.nodes;
   if (node === undefined) throw new Error("the fleet has no node");
   const where = [node.address, "--port", String(node.port), "--class", "shop"];
@@ -99,11 +99,12 @@ test("a machine is taken in as it is: no drift, no restart, also once the role i
   expect(await repository.rollcall("reconcile")).toMatchObject({ code: 0 });
   expect(await node.exec(RUNNING)).toEqual(before);
 
-  // From then on it is kept.
+  // From now on, changes to the file are reported as drift.
   await node.exec("echo 'port = 1' >/etc/shop/shop.conf");
   expect(await repository.rollcall("check")).toMatchObject({ code: 1, stdout: expect.stringContaining("shop.conf") });
 
-  // Another machine of this kind is compared with the role that is there; here it is the same one, which nobody trusts any more.
+  // A second machine is compared with the existing role. The test reuses the first one, whose host key `node remove`
+  // has dropped.
   expect(await repository.rollcall("node", "remove", "n1")).toMatchObject({ code: 0 });
   expect(await repository.rollcall("node", "import", ...where, "--role", "n1")).toMatchObject({ code: 4 });
   repository.write({ "roster/known_hosts": `${line}\n` });

@@ -4,7 +4,7 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { BASE_ROLE, GYRUM_PROBER } from "../loop-run.ts";
 
-/** Nodes as fleets really have them, through the built command line: the right outcome of each, and of each beside the others. */
+/** These tests run the built command line on unusual nodes, each alone and all together. */
 let fleet: Fleet;
 let repository: FleetRepository;
 let poor: FleetNode;
@@ -26,8 +26,7 @@ resources:
 `;
 
 /**
- * Everything that busybox has a word for is busybox, the shell included, except what belongs to systemd, dpkg and PAM and
- * would not be there on such a node.
+ * Replaces every tool that BusyBox provides, including the shell, except those that belong to systemd, dpkg and PAM.
  */
 const ONLY_BUSYBOX = `for applet in $(busybox --list); do
   path=$(command -v "$applet") || continue
@@ -45,14 +44,14 @@ beforeAll(async () => {
   repository.writeFleet({ host: BASE_ROLE, "gyrum-prober": GYRUM_PROBER, odd: ODD_ROLE }, (node) => ({
     user: node === fishy ? "fishy" : node === asks ? "asks" : "ops",
   }));
-  // What was never merged goes out in one wave: a node that refuses keeps no other back.
+  // An unmerged change is applied in a single wave, so a node that refuses does not block the others.
   repository.commit();
   repository.write({ "host-roles/odd.yaml": `${ODD_ROLE}# not merged\n` });
   await Promise.all([
     poor.exec(ONLY_BUSYBOX),
     fishy.exec("echo 'echo profile speaks; echo and complains >&2; false' >/etc/profile.d/noisy.sh"),
-    // Of this machine's kernel there is one clock only, so that every program of the node is told another time. sshd must start itself anew
-    // for each login there (image.sh): its sandbox forbids what libfaketime does first.
+    // All nodes share the kernel's clock, so libfaketime shifts the time for this node's programs. sshd must re-execute
+    // itself for each login there (see image.sh), because its sandbox forbids the initialization of libfaketime.
     late.exec(
       "echo -8h >/etc/faketimerc; dpkg -L libfaketime | grep '/libfaketime.so.1$' >/etc/ld.so.preload; rm /etc/default/ssh; systemctl restart ssh",
     ),
@@ -66,7 +65,7 @@ afterAll(async () => {
 const apply = (...words: string[]) =>
   repository.rollcall("apply", "--allow-unmerged", "--reason", "a test of nodes", ...words);
 
-test("the nodes are as odd as they should be", async () => {
+test("the test nodes have BusyBox tools, a fish shell, a sudo password and a wrong clock", async () => {
   expect((await poor.exec("for tool in stat sha256sum mv sh; do readlink /usr/bin/$tool; done")).stdout).toBe(
     "/bin/busybox\n".repeat(4),
   );
@@ -76,8 +75,8 @@ test("the nodes are as odd as they should be", async () => {
   expect(Math.abs(Date.now() - 8 * 3_600_000 - clock)).toBeLessThan(60_000);
 });
 
-describe("in order", () => {
-  test("check reads each, and says which one it could not read, and why", async () => {
+describe("nodes with BusyBox, a fish shell, a sudo password or a wrong clock", () => {
+  test("check reads all except the one whose sudo wants a password, and reports why", async () => {
     const check = await repository.rollcall("check", "--json");
     expect(check.code).toBe(4);
     const { reports, outcomes } = JSON.parse(check.stdout);
@@ -89,12 +88,12 @@ describe("in order", () => {
     ]);
     expect(reports.map(({ items }: { items: unknown[] }) => items.length)).toEqual([11, 11, 11]);
     for (const report of reports) {
-      // The controller's clock, not the node's.
+      // The timestamp comes from the controller's clock, not the node's.
       expect(Math.abs(Date.parse(report.started_at) - Date.now())).toBeLessThan(600_000);
     }
   });
 
-  test("apply converges all that it reaches, and does nothing to the one that refuses", async () => {
+  test("apply converges the others and changes nothing on the node that refuses sudo", async () => {
     const applied = await apply("--json");
     expect(applied.code).toBe(1);
     const { reports, outcomes } = JSON.parse(applied.stdout);
@@ -110,7 +109,7 @@ describe("in order", () => {
     expect((await asks.exec("ls -d /srv/odd /var/lib/rollcall 2>/dev/null; dpkg -s gyrum-prober")).code).not.toBe(0);
   });
 
-  test("they are as declared for others too, and their drift is found and healed", async () => {
+  test("apply really changed them, and later drift is detected and repaired", async () => {
     const nodes = [poor, fishy, late];
     const names = nodes.map(({ name }) => name);
     for (const node of nodes) {
@@ -129,7 +128,7 @@ describe("in order", () => {
     expect((await repository.rollcall("check", ...names)).code).toBe(0);
   });
 
-  test("sudo that wants a terminal refuses as well; once it wants nothing, the node converges", async () => {
+  test("sudo with requiretty is reported as sudo-refused, and the node converges once sudo is fixed", async () => {
     const sudo = "echo 'asks ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/asks";
     await asks.exec(`${sudo}; echo 'Defaults:asks requiretty' >>/etc/sudoers.d/asks`);
     const refused = await repository.rollcall("check", asks.name, "--json");
@@ -142,7 +141,7 @@ describe("in order", () => {
     expect((await repository.rollcall("check", asks.name)).code).toBe(0);
   });
 
-  test("the clock of a node may jump: what was written in its past is as declared", async () => {
+  test("a jump of the node's clock causes no drift and does not break apply", async () => {
     await late.exec("rm /etc/ld.so.preload");
     expect((await repository.rollcall("check", late.name)).code).toBe(0);
     await late.exec("systemctl stop gyrum-prober");

@@ -64,7 +64,7 @@ async function startService(reference, path, keys = {}) {
   await host.sh(`cp -p ${path} ${path}.loaded`);
 }
 
-describe("earlier values", () => {
+describe("previous values of a rotated or removed secret", () => {
   it("a failed rotation of an age secret shows the output with both values masked", async () => {
     setSecret("db", "zq-age-1");
     await startService("age:db", "/srv/age");
@@ -73,14 +73,14 @@ describe("earlier values", () => {
     expect(await host.sh("cat /srv/age")).toBe("pw=zq-age-1");
   });
 
-  it("a deleted age secret is still masked", async () => {
+  it("a deleted age secret is still masked in output", async () => {
     repository.git("rm", "-q", "roster/secrets/db.age");
     const plain = { type: "file", path: "/srv/age", content: "none\n", mode: "0600" };
     expect(await reconcile(null, [{ ...plain, validate: "cat /srv/age; false %s" }])).toMatch(/^1 .*pw=\*\*\*/);
     expect(await reconcile(null, [plain])).toMatch(/^0/);
   });
 
-  it("output is withheld during a rotation of an env secret, and after it has failed", async () => {
+  it("node output is withheld during the rotation of an env secret and after that rotation fails", async () => {
     await startService("env:T", "/srv/env");
     environment.T = "zq-env-2";
     for (const command of ["check --diff --json", "audit"]) expect(await rollcall(...command.split(" "))).toMatch(/^1/);
@@ -91,7 +91,7 @@ describe("earlier values", () => {
     expect(await rollcall("reconcile")).toMatch(withheld);
   });
 
-  it("output stays withheld in later runs while a service has not taken up the new value", async () => {
+  it("node output stays withheld in later runs while a service still uses the old value", async () => {
     const keys = {
       health: ["base64 /srv/env.loaded; cmp /srv/env.loaded /srv/env"],
       rollout: { health_timeout: "1s", on_failure: "print" },
@@ -102,7 +102,7 @@ describe("earlier values", () => {
     expect(await rollcall("reconcile")).toMatch(/^1 .*may still hold an earlier value of env:T/);
   });
 
-  it("output returns after the rotation, unless it contains the replaced value", async () => {
+  it("node output is shown again after the rotation, unless it contains the old value", async () => {
     const failing = (run) => [config("/srv/env"), { type: "command", run: `${run}; false`, creates: "/srv/never" }];
     expect(await reconcile("env:T", [config("/srv/env")])).toMatch(/^0/);
     expect(await reconcile("env:T", failing("echo $((6 * 7)) errors"))).toMatch(/^1 .*42 errors/);
@@ -110,7 +110,7 @@ describe("earlier values", () => {
     expect(await reconcile("env:T", failing("cat /srv/env.loaded"))).toMatch(/^1 .*may contain an earlier value/);
   });
 
-  it("output is withheld while the file of a removed secret remains", async () => {
+  it("node output is withheld while the removed secret's file is still on the node", async () => {
     const failing = (run) => [{ type: "command", run: `${run}; false`, creates: "/srv/never" }];
     expect(await reconcile(null, failing("cat /srv/env"))).toMatch(/^1 .*once it is gone from \/srv\/env/);
     await host.sh("rm /srv/env");
@@ -118,8 +118,8 @@ describe("earlier values", () => {
   });
 });
 
-describe("other output while a rotation waits", () => {
-  it("a parcel's verify and the diff of another file are withheld", async () => {
+describe("unrelated node output during a pending secret rotation", () => {
+  it("a parcel's verify output and the diff of another file are withheld", async () => {
     const copy = { type: "file", path: "/srv/copy", content: "none\n" };
     environment.T = "zq-env-3";
     expect(await reconcile("env:T", [config("/srv/waiting"), copy])).toMatch(/^0/);
@@ -134,7 +134,7 @@ describe("other output while a rotation waits", () => {
     expect(await reconcile("env:T", [config("/srv/waiting"), copy])).toMatch(/^0/);
   });
 
-  it("diffs return after the rotation, except for a file with the replaced value", async () => {
+  it("diffs are shown again after the rotation, except for a file that contains the old value", async () => {
     await host.sh("echo edited >/srv/copy");
     expect(await rollcall("check", "--diff")).toContain("-edited");
     await host.sh("echo pw=zq-env-3 >/srv/copy");
@@ -143,7 +143,7 @@ describe("other output while a rotation waits", () => {
   });
 });
 
-describe("a secret in part of a file", () => {
+describe("a secret in a line or block resource", () => {
   const line = { type: "line", path: "/srv/shared", match: "^pw=", line: "pw={{ pw }}" };
   const block = { type: "block", path: "/srv/shared", name: "db", template: true, content: "key={{ pw }}" };
   const mode = (stated) => ({ type: "file", path: "/srv/shared", mode: stated });
@@ -156,19 +156,19 @@ describe("a secret in part of a file", () => {
     expect(await reconcile("age:part", [block])).toMatch(/^1 .*readable-by-others, mode 0640/);
   });
 
-  it("is never readable before a later step sets the stated mode", async () => {
+  it("is not readable by others even if the run fails before the declared mode is set", async () => {
     const keys = { rollout: { on_failure: "print" } };
     expect(await reconcile("age:part", [line, FAILING, mode("0600")], keys)).toMatch(/^1/);
     expect(await host.sh("stat -c %a /srv/shared; cat /srv/shared")).toBe("600\npw=zq-part-1");
   });
 
-  it("makes a file private that an earlier edit has just created", async () => {
+  it("makes the file private when an earlier edit has just created it", async () => {
     const first = { type: "line", path: "/srv/new", line: "a=1", create: true };
     expect(await reconcile("age:part", [first, { ...line, path: "/srv/new", create: true }])).toMatch(/^0/);
     expect(await host.sh("stat -c %a /srv/new")).toBe("600");
   });
 
-  it("only warns on an applied role, until a commit changes it", async () => {
+  it("in a readable file only causes a warning on an applied role, until a commit changes the role", async () => {
     expect(await reconcile("age:part", [line])).toMatch(/^0/);
     await host.sh("chmod 644 /srv/shared");
     expect(await rollcall("check")).toMatch(/^0 .*readable-by-others/);
@@ -182,7 +182,7 @@ describe("a secret in part of a file", () => {
   });
 });
 
-describe("a secret in a checkout", async () => {
+describe("a secret written into a git checkout on a node", async () => {
   const [first, second] = (
     await host.sh(`git config --system safe.directory '*'; mkdir /srv/origin; cd /srv/origin; git init -q
 for version in 1 2; do
@@ -201,7 +201,7 @@ done`)
     expect(new Set(objects.split("\n"))).toEqual(new Set(["PW="]));
   });
 
-  it("stays out of the stash, which still gets other edits", async () => {
+  it("is kept out of git stash on an update, while other local edits are stashed", async () => {
     expect(await reconcile("age:part", [checkout(first), ...edits])).toMatch(/^0/);
     await host.sh("echo mine | tee -a /srv/app/run >>/srv/app/notes");
     expect(await reconcile("age:part", [checkout(second), ...edits])).toMatch(/^0/);
@@ -210,17 +210,17 @@ done`)
     expect(await host.sh("tar -xOf /var/lib/rollcall/checkout-edits/*/*.tar")).toBe("version=1\nPW=zq-part-2\nmine");
   });
 
-  it("comes back with its mode in a rollback", async () => {
+  it("is restored with its file mode by a rollback", async () => {
     expect(await reconcile("age:part", [checkout(first), ...edits, FAILING])).toMatch(/^1 .*rolled.back/);
     expect(await host.sh("stat -c '%a %U' /srv/app/run; cat /srv/app/run")).toBe("700 deploy\nversion=2\nPW=zq-part-2");
   });
 
-  it("stays out of the stash after its resource was removed", async () => {
+  it("is kept out of git stash after its resource was removed", async () => {
     expect(await reconcile(null, [checkout(first)])).toMatch(/^0/);
     expect(await host.sh("cat /srv/app/run")).toBe("version=1\nPW=");
   });
 
-  it("stays out of the stash if a command wrote it", async () => {
+  it("is kept out of git stash when a command wrote it", async () => {
     await host.sh("chmod 600 /srv/app/written; echo PW=zq-part-2 >>/srv/app/written");
     const command = { type: "command", run: "true", creates: "/srv", env: { PW: { secret_ref: "age:part" } } };
     expect(await reconcile(null, [checkout(second), command])).toMatch(/^0/);

@@ -43,7 +43,7 @@ function rotate(value) {
   repository.commit();
 }
 
-it("puts secrets into files, lines and environments", async () => {
+it("reconcile writes secrets into file, line and env resources", async () => {
   repository.writeFleet({ app: ROLE });
   expect(await rollcall("secret", "keygen", "--output", environment.ROLLCALL_AGE_KEY_FILE)).toMatch(/^0/);
   rotate("zq-token-1");
@@ -54,7 +54,7 @@ it("puts secrets into files, lines and environments", async () => {
   expect(await rollcall("secret", "list")).toMatch(/age:token +\w{12} +role:app/);
 });
 
-it("sends no secret to the node or back in a check", async () => {
+it("check and audit send no secret value to or from the node", async () => {
   await node.exec("echo 'Defaults log_input,log_output,!compress_io' >/etc/sudoers.d/log");
   expect(await rollcall("check")).toMatch(/^0/);
   expect(await rollcall("audit")).toMatch(/^0/);
@@ -65,7 +65,7 @@ it("sends no secret to the node or back in a check", async () => {
   expect(await rollcall("apply")).toMatch(/^0/);
 });
 
-it("plans, applies and logs a rotation by name, and redacts a validator", async () => {
+it("a secret rotation is planned, applied and logged by name, and validator output is redacted", async () => {
   rotate("zq-refused");
   expect(await rollcall("reconcile")).toMatch(/^1 .*config-refused/s);
   rotate("zq-token-2");
@@ -78,7 +78,7 @@ it("plans, applies and logs a rotation by name, and redacts a validator", async 
   for (const name of ["age:token", "env:T"]) expect(log).toContain(`new value of the secret ${name}`);
 });
 
-it("does not restore an earlier value without consent", async () => {
+it("reconcile restores a secret's previous value only when ROLLCALL_RESTORE_SECRETS allows it", async () => {
   environment.T = "zq-first's";
   expect(await rollcall("reconcile")).toMatch(/^1 .*ROLLCALL_RESTORE_SECRETS=env:T/s);
   await rollcall("apply");
@@ -88,7 +88,7 @@ it("does not restore an earlier value without consent", async () => {
   expect(await output("cat /srv/password")).toBe("zq-first%27s");
 });
 
-it("lets a second key read the secrets after a rekey", async () => {
+it("a second age key can read the secrets after secret rekey", async () => {
   await rollcall("secret", "keygen", "--output", join(keys, "two"));
   expect(await rollcall("secret", "rekey")).toMatch(/^0/);
   repository.commit();
@@ -97,7 +97,7 @@ it("lets a second key read the secrets after a rekey", async () => {
   expect(await output("cat /srv/token")).toBe("key=zq-token-2");
 });
 
-it("shows no value and no plain hash in any output or git object", async () => {
+it("no output or git object contains a secret's value or its unsalted hash", async () => {
   repository.write({ "host-roles/app.yaml": ROLE.replace("key={{ token }}", "none") });
   expect(await rollcall("check", "--diff")).toContain("has held secrets");
   const everything = printed + repository.git("cat-file", "--batch-all-objects", "--batch");

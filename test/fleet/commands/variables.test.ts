@@ -20,7 +20,7 @@ async function merge(files) {
   return repository.rollcall("reconcile");
 }
 
-it("waits for missing facts, and renders them once they are written", async () => {
+it("a template that needs node facts is applied only after node facts --write has stored them", async () => {
   const content = "{{ facts.codename }} {{ facts.architecture }} {{ facts.cpus }} {{ word }}";
   repository.writeFleet({
     web: `role: web\nversion: 1\ndescription: Test.\nsyntax: jinja\nvars: { word: one }\nresources: [{ type: file, path: /etc/web, template: true, content: "${content}" }]\n`,
@@ -35,14 +35,14 @@ it("waits for missing facts, and renders them once they are written", async () =
   );
 });
 
-it("rolls out a group's value, which only a revert of its commit undoes", async () => {
+it("a changed group variable is rolled out, and reverting the role suggests reverting that commit", async () => {
   expect(await merge({ "roster/groups/all.yaml": "match: [all]\nvars: { word: two }\n" })).toMatchObject({ code: 0 });
   expect(await output("cat /etc/web")).toMatch(/two$/);
   const { stdout, stderr } = await repository.rollcall("revert", "role:web");
   expect(stdout + stderr).toContain(`rollcall revert ${repository.git("rev-parse", "HEAD").slice(0, 12)}`);
 });
 
-it("reports a stale fact, and refuses a role that was rendered for another system", async () => {
+it("audit reports a stale fact, and reconcile refuses a role rendered for another OS release", async () => {
   expect(await merge({ [NODE]: repository.read(NODE).replace(/cpus: \d+/, "cpus: 999") })).toMatchObject({ code: 0 });
   expect((await repository.rollcall("audit")).stdout).toMatch(/stale facts \(1\)\s+n1 +the machine has cpus \d/);
   const { code, stdout } = await merge({ [NODE]: repository.read(NODE).replace(/codename: \w+/, "codename: noble") });

@@ -2,18 +2,18 @@ import { createHash } from "node:crypto";
 import type { FleetNode } from "../fleet-node.ts";
 import type { ParcelFleet } from "./parcel-fleet.ts";
 
-/** It writes its version into its log, and ends when it is told to. */
+/** The container's program logs its version and exits on SIGTERM. */
 const PROGRAM = `#!/bin/sh
 trap 'exit 0' TERM
 echo "api $API_BUILD starts"
 sleep 9999 & wait $!
 `;
 
-/** What each starts: 4.0.0 dies at once. */
+/** The command of each release. 4.0.0 exits immediately. */
 const RELEASES = { "1.0.0": "/api", "2.0.0": "/api", "3.0.0": "/api", "4.0.0": "echo cannot read /data; exit 3" };
 export type Release = keyof typeof RELEASES;
 
-/** In the environment of each container. */
+/** A secret in the environment of each container. */
 export const TOKEN = "hunter2hunter2";
 
 const REGISTRY = `version: 0.1
@@ -28,8 +28,8 @@ const PROFILE = {
 };
 
 /**
- * Images of a program of busybox are made on the first node, whose registry gives them to all; then `api` 1.0.0 runs on each node as its
- * line of `shapes` says. Gives the address of each release, by its digest.
+ * Builds the images on the first node, whose registry serves them to all nodes. Then starts `api` 1.0.0 on each node
+ * with its entry of `shapes`. Returns the digest reference of each release.
  */
 export async function bringContainers(
   fleet: ParcelFleet,
@@ -99,11 +99,11 @@ async function must(node: FleetNode | undefined, script: string): Promise<string
 
 interface Merged {
   readonly greeting?: string;
-  /** Left out: all nodes at once, whatever becomes of the others. */
+  /** The default upgrades all nodes at once and continues after failures. */
   readonly strategy?: Readonly<Record<string, string>>;
 }
 
-/** An upgrade to this image, merged; with another greeting in the config, if one is given. */
+/** Merges an upgrade parcel for this image. If a greeting is given, the parcel also changes the config. */
 export function mergeImage(fleet: ParcelFleet, version: Release, address: string, more: Merged = {}): void {
   const { greeting, strategy = { type: "all_at_once", force_continue: "true" } } = more;
   const template = "{{ vars.greeting }}\n";
@@ -136,7 +136,10 @@ export function mergeImage(fleet: ParcelFleet, version: Release, address: string
   });
 }
 
-/** Who of the node's containers runs, how `api` was made, what it reads and what it has written: seen from outside, since each call of docker costs. */
+/**
+ * Describes the node's containers, and the settings, config and data of `api`. It reads /proc where it can, because
+ * docker calls are slow.
+ */
 export async function containers(node: FleetNode): Promise<string> {
   const { stdout } = await node.exec(`
 said=$(docker container inspect -f '{{slice .Name 1}} {{.State.Status}}{{if eq .Name "/api"}}{{with .HostConfig}}
@@ -155,7 +158,7 @@ export async function idOf(node: FleetNode): Promise<string> {
   return (await node.exec("docker container inspect -f '{{.ID}}' api")).stdout.trim();
 }
 
-/** Stands before docker, and holds the first call of this pattern until /run/go is written. */
+/** Wraps docker so that the first call matching the pattern blocks until /run/go is written. */
 export async function holdAt(node: FleetNode, pattern: string): Promise<void> {
   await node.exec(`[ -p /run/go ] || mkfifo /run/held /run/go
 echo '${pattern}' >/run/trap

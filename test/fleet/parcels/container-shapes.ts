@@ -1,7 +1,7 @@
 import { DEFINITION_FUNCTIONS } from "../../../src/shell/functions/container-definition.ts";
 import { CONTAINER_FUNCTIONS, REPLACE_FUNCTIONS } from "../../../src/shell/functions/containers.ts";
 
-/** Flags of `docker create`, and behind IMAGE what stands behind the image: each thing that people set is in one of them. */
+/** Flag sets for `docker create` that together cover the common options. Text after IMAGE goes after the image name. */
 const SHAPES = [
   "",
   `-e MODE=b -e 'Q=a "b" $c \\d' -e BUILD --label x=y --label vendor=mine -w /srv -u 1000:1000 --stop-signal INT --stop-timeout 5 -h web \\
@@ -16,7 +16,10 @@ const SHAPES = [
     -v /anon -v named:/named -v named:/ro:ro,nocopy -v /etc:/host:ro -v named:/data --mac-address 02:42:ac:11:00:99 --privileged`,
 ];
 
-/** Everything that an image can say by itself differs between the two. `docker import` takes all but the signal, and a fifth of the time. */
+/**
+ * Builds two images with different defaults. `docker import` is five times faster than a build, but cannot set the stop
+ * signal.
+ */
 const BUILD = `build() {
 tar -c . | docker import -c "ENV BUILD=$1 MODE=a" -c "LABEL version=$1 vendor=me" -c "EXPOSE 8080" -c "VOLUME /data" -c "WORKDIR /w$1" -c "USER $1" \\
 -c "HEALTHCHECK --interval=$1s --timeout=3s CMD [\\"/bin/sh\\", \\"-c\\", \\"exit $1\\"]" -c 'ENTRYPOINT ["/bin/sh", "-c"]' -c "CMD [\\"sleep $1\\"]" - "shape:$1"
@@ -24,15 +27,15 @@ printf 'FROM shape:%s\\nSTOPSIGNAL %s\\n' "$@" | docker build -q -t "shape:$1" -
 }
 cd /srv/image && build 600 TERM >/dev/null && build 700 QUIT >/dev/null`;
 
-/** As docker tells it, without what is another one for each container: ids, and names that docker made up. */
+/** Prints a container's inspect output without the ids and generated names that differ between containers. */
 const SEE = `see() {
 docker container inspect -f '{{json .Config}} {{json .HostConfig}}{{range $name, $one := .NetworkSettings.Networks}} {{$name}} {{json $one.IPAMConfig}} {{json $one.Aliases}}{{end}}' "$1" |
 sed -E 's/"[0-9a-f]{64}:[^"]*",?//g; s/"Source":"[0-9a-f]{64}",//g; s/"[0-9a-f]{12}"/ID/g; s/,\\]/]/g; s/"Binds":(null|\\[\\])/NONE/' | tr '{},[]' '\\n' | sort
 }`;
 
 /**
- * Run on a node: of each shape a container is made again with another image, as an upgrade does it, and compared with what the same flags make
- * of that image. Prints what differs.
+ * A script that recreates each container with a new image, as an upgrade does. It prints any difference from a
+ * container that was created from the new image with the same flags.
  */
 export const COMPARE_SHAPES = `${CONTAINER_FUNCTIONS}
 ${REPLACE_FUNCTIONS}

@@ -6,7 +6,7 @@ import { bringContainers, containers, holdAt, idOf, mergeImage, type Release, TO
 import { COMPARE_SHAPES } from "./container-shapes.ts";
 import { ParcelFleet } from "./parcel-fleet.ts";
 
-/** How the container of each node was made. */
+/** The commands that create each node's container. */
 const SHAPES = [
   "run --restart always -p 8080 --label com.docker.compose.project.config_files=/srv/shop/compose.yaml",
   "run --restart unless-stopped --network host --health-cmd true --health-interval 90s",
@@ -38,20 +38,23 @@ const MADE = [
   "on-failure front back:db front",
   "no default bridge",
 ];
-/** One whole version on each node, with its data, made as the old one was; `beside` it the one before, while nobody knows whether it is healthy. */
+/**
+ * The expected state of each node: one version with its data and original settings. `beside` is the old container,
+ * which stays until the new one is known to be healthy.
+ */
 const runs = (...versions: readonly (readonly [Release, greeting: string, beside?: "api.bak exited"])[]) =>
   versions.map(([version, greeting, beside], index) =>
     [...(beside ? [beside] : []), "api running", MADE[index], `${version} a UTC`, greeting, "kept"].join(" | "),
   );
 
-/** Ends what holds the lock of the node, and who would take its work back. */
+/** Kills the process that holds the node's lock, and the service that would roll its work back. */
 const KILL = `systemctl stop 'rollcall-undo-*'; rm -f /etc/systemd/system/rollcall-undo-*
 for fd in /proc/[0-9]*/fd/*; do
   [ "$(readlink "$fd")" != /var/lib/rollcall/lock ] || { fd=\${fd#/proc/}; kill -9 "\${fd%%/*}"; }
 done
 pkill -9 -f '[d]ocker rename'`;
 
-/** With the next commit: their part is done. */
+/** Removes the profile from these nodes with the next commit, because later tests do not need them. */
 function leave(nodes: readonly FleetNode[]): void {
   for (const { name } of nodes) {
     const path = `roster/nodes/${name}.yaml`;
@@ -59,15 +62,15 @@ function leave(nodes: readonly FleetNode[]): void {
   }
 }
 
-describe("an upgrade of a container", () => {
+describe("a Docker container upgrade", () => {
   // upgrade-rollout/9.install
-  it("makes what the same flags would make of the new image", async () => {
+  it("recreates the container as the original docker create flags would with the new image", async () => {
     const { stdout, stderr } = await fleet.canary.exec(COMPARE_SHAPES, { timeoutMs: 110_000 });
     expect(stdout + stderr).toBe("");
   });
 
   // upgrade-rollout/2.new-container-no-code upgrade-rollout/9.acquire upgrade-rollout/9.write-config
-  it("keeps data, networks and settings, and touches no container that it could not bring back", async () => {
+  it("keeps data, networks and settings, and refuses a container that it could not restore", async () => {
     const [first, , , removed] = fleet.nodes as [FleetNode, FleetNode, FleetNode, FleetNode];
     const id = await idOf(removed);
     const backup = "/var/lib/rollcall/upgrade-backup/2.0.0/forward";
@@ -90,7 +93,7 @@ describe("an upgrade of a container", () => {
     expect([plan.text, run.text, record].filter((text) => text.includes(TOKEN))).toEqual([]);
   });
 
-  it("ends whole when the daemon, the node or all that was at work dies in the middle", async () => {
+  it("ends with one working version when dockerd, the node or the upgrade process dies midway", async () => {
     const [first, second, third, removed] = fleet.nodes as [FleetNode, FleetNode, FleetNode, FleetNode];
     leave([removed]);
     merge("3.0.0");
@@ -114,7 +117,7 @@ describe("an upgrade of a container", () => {
     expect(all).toEqual(runs(now, [...now, "api.bak exited"], now));
   });
 
-  it("is taken back on request although somebody has cleaned up", async () => {
+  it("can be rolled back even after docker system prune", async () => {
     const [first, ...others] = fleet.nodes as [FleetNode, ...FleetNode[]];
     leave(others);
     fleet.change({});
@@ -125,7 +128,7 @@ describe("an upgrade of a container", () => {
   });
 
   // upgrade-rollout/9.restore
-  it("whose new version does not last brings back the very same container", async () => {
+  it("restores the original container when the new version crashes", async () => {
     const before = await idOf(fleet.canary);
     merge("4.0.0");
     expect(await rollcall("reconcile")).toEqual({ code: 1, text: expect.stringContaining("cannot read /data") });

@@ -7,7 +7,7 @@ const FLEET_FILE = "roster/fleet.yaml";
 
 export interface Given {
   readonly payload?: Readonly<Record<string, string>>;
-  /** Left out: all. */
+  /** The default is all nodes. */
   readonly nodes?: readonly string[];
   readonly [key: string]: unknown;
 }
@@ -52,7 +52,7 @@ export class ParcelFleet {
     return node;
   }
 
-  /** Registered as `register` does, without a signature and without its gates. */
+  /** Merges a parcel with the registration that `register` would write, but without its signature and checks. */
   merge(id: string, { payload = {}, nodes, ...manifest }: Given): void {
     const hashes = Object.entries(payload).map(([name, text]) => [
       name,
@@ -77,7 +77,7 @@ export class ParcelFleet {
     });
   }
 
-  /** Beside what editing commands wrote before. */
+  /** Commits these files with the next generation, together with any earlier edits in the working tree. */
   change(files: Readonly<Record<string, string>>): void {
     const fleet = this.repository.read(FLEET_FILE);
     this.repository.write({ [FLEET_FILE]: fleet.replace(/^generation: .*$/m, `generation: ${this.generation + 1}`) });
@@ -85,7 +85,7 @@ export class ParcelFleet {
     this.repository.commit();
   }
 
-  /** Runs rollcall, and gives both of its streams as one line. */
+  /** Runs rollcall and returns stdout and stderr as one line. */
   async run(...words: string[]): Promise<{ readonly code: number | null; readonly text: string }> {
     const { code, stdout, stderr } = await this.repository.rollcall(...words);
     return { code, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
