@@ -15,7 +15,7 @@ afterAll(() => fleet?.stop());
 
 describe("a parcel", () => {
   // rollout-model/5.evidence
-  it("ships its payload before its verify runs, is applied once, and its text is in no process list", async () => {
+  it("uploads its payload before verify, is applied once, and keeps its script out of process lists", async () => {
     await fleet.everywhere("echo old >/etc/app.conf");
     fleet.merge("timeout", {
       payload: { "app.conf": "timeout 30\n", "sub/tool.sh": "#!/bin/sh\necho tool\n" },
@@ -38,7 +38,7 @@ describe("a parcel", () => {
   });
 });
 
-/** A program of the steps that stands still at its turn-th call, until `go` is written. */
+/** A wrapper that blocks on call number /root/turn until /root/go is written. */
 const STANDS_STILL = `#!/bin/sh
 case "$*" in */etc/cut-"$(cat /root/turn)")
   count=$(cat /root/count) && echo $((count + 1)) >/root/count
@@ -47,8 +47,8 @@ esac
 exec "/usr/bin/$(basename "$0")" "$@"
 `;
 
-describe("a parcel whose run is killed", () => {
-  it("at any of its steps is applied once, and the next run ends it", async () => {
+describe("a parcel whose rollcall run is killed", () => {
+  it("is finished by the next run and applied exactly once, whichever step was interrupted", async () => {
     const node = fleet.canary;
     await node.exec(`mkfifo /root/begun /root/go
 cat >/usr/local/bin/grep <<'END'\n${STANDS_STILL}END
@@ -71,15 +71,15 @@ chmod +x /usr/local/bin/grep; cp /usr/local/bin/grep /usr/local/bin/tee`);
       expect([turn, next.code, next.stdout + next.stderr]).toEqual([turn, 0, expect.anything()]);
       expect([turn, (await node.exec(`cat ${file}`)).stdout]).toEqual([turn, "new\n"]);
     }
-    // Its verify, its apply and its verify again, at least.
+    // The run was interrupted at least in the first verify, the apply and the second verify.
     expect(turn).toBeGreaterThanOrEqual(3);
-    // Lets the last one go that waits for a beginning.
+    // This releases the last reader that is still waiting on the FIFO.
     await node.exec("echo x >/root/begun; rm /usr/local/bin/grep /usr/local/bin/tee");
   });
 });
 
-describe("parcels that are not what was reviewed", () => {
-  it("a payload that somebody changed on the node is sent again before anything of it runs", async () => {
+describe("a parcel payload that differs from the reviewed one", () => {
+  it("is uploaded again before it runs when it was modified on the node", async () => {
     const apply = 'test -f /root/ready && "$PAYLOAD/tool"';
     const payload = { tool: "#!/bin/sh\ntouch /etc/made\n" };
     fleet.merge("tool", { apply, verify: "test -f /etc/made", rollback: "rm /etc/made", payload });
@@ -96,7 +96,7 @@ done`);
     );
   });
 
-  it("a payload that was changed in git after it was registered stops the run before it asks a node", async () => {
+  it("stops reconcile with exit 2 when it was modified in git after registration", async () => {
     fleet.merge("note", {
       apply: 'cp "$PAYLOAD/note" /etc/note',
       verify: "test -f /etc/note",
@@ -111,8 +111,8 @@ done`);
   });
 });
 
-describe("parcels that prove nothing", () => {
-  it("prose never runs, and a verify that always passes never counts as applied", async () => {
+describe("parcels that cannot be verified", () => {
+  it("steps written as prose never run, and a verify that always passes never counts as applied", async () => {
     fleet.merge("prose", {
       apply: "Please restart the server.",
       verify: "The server answers again.",
@@ -133,8 +133,8 @@ describe("parcels that prove nothing", () => {
   });
 });
 
-describe("two parcels that fight over one file", () => {
-  it("stop at the canary of the second, and the printed way out ends it", async () => {
+describe("two parcels that write different content to one file", () => {
+  it("stop at the second parcel's canary, and the suggested withdraw command resolves the conflict", async () => {
     const writes = (text: string) => ({
       apply: `echo ${text} >/etc/fought`,
       verify: `grep -qx ${text} /etc/fought`,
@@ -158,7 +158,7 @@ describe("two parcels that fight over one file", () => {
 });
 
 describe("a parcel on real nodes", () => {
-  it("that does not do what it says is taken back on its canary, and goes no further", async () => {
+  it("is rolled back on the canary and goes no further when its verify fails", async () => {
     fleet.merge("broken", {
       apply: "echo broken >/etc/app.conf",
       verify: "grep -q working /etc/app.conf",
@@ -172,7 +172,7 @@ describe("a parcel on real nodes", () => {
   });
 
   // rollout-model/2.read-user-service
-  it("runs as the account that it names, which can read its payload", async () => {
+  it("runs as its run_as user, who can read the payload", async () => {
     fleet.merge("user", {
       payload: { note: "hello\n" },
       run_as: "ops",
@@ -188,7 +188,7 @@ describe("a parcel on real nodes", () => {
     expect(first).toMatch(/^ops\n\/run\/user\/\d+\nops\n$/);
   });
 
-  it("reboots its node when the system asks for it, and verifies afterwards", async () => {
+  it("reboots the node when /run/reboot-required exists, and verifies afterwards", async () => {
     const node = fleet.canary;
     const before = node.bootId;
     fleet.merge("patch-day", {
@@ -205,7 +205,7 @@ describe("a parcel on real nodes", () => {
   });
 
   // rollout-model/7.apply-2-signature
-  it("runs only with the signature of somebody who may sign", async () => {
+  it("runs only with a signature from an allowed signer when signatures are required", async () => {
     const key = join(fleet.repository.directory, "..", `signing-${process.pid}`);
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
     const signers = `octocat namespaces="rollcall-parcel" ${readFileSync(`${key}.pub`, "utf8")}`;
@@ -243,7 +243,7 @@ describe("a parcel on real nodes", () => {
     }
   });
 
-  it("that undoes what a role keeps stops at its canary", async () => {
+  it("stops at the canary when it overwrites a file that a role manages", async () => {
     const resources = [{ type: "file", path: "/etc/kept", content: "by a role\n" }];
     fleet.repository.write({
       "host-roles/host.yaml": JSON.stringify({ role: "host", version: "1", description: "Base.", resources }),

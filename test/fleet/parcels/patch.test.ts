@@ -44,7 +44,7 @@ release main linux-image-99 1; release main linux-image-test 2 'Depends: linux-i
 });
 afterAll(() => fleet?.stop());
 
-it("installs only security updates, from fresh lists, and fails on a node without a security source", async () => {
+it("a security patch parcel installs only security updates, and fails without a security apt source", async () => {
   const { bootId } = fleet.canary;
   expect(await patch("security", { updates: "security" })).toMatchObject({
     code: 1,
@@ -60,7 +60,7 @@ it("installs only security updates, from fresh lists, and fails on a node withou
   expect(await ask("apt-mark showauto crypto")).toBe("crypto");
 });
 
-it("is not applied over a failed refresh or an unfinished dpkg", async () => {
+it("a patch parcel fails when apt-get update fails or dpkg was interrupted", async () => {
   await ask("mv /srv/security /srv/away");
   expect(await patch("all")).toMatchObject({ code: 1, text: expect.stringContaining("apt-get update failed") });
   await ask("mv /srv/away /srv/security; touch /run/broken");
@@ -68,7 +68,7 @@ it("is not applied over a failed refresh or an unfinished dpkg", async () => {
   expect(await retry("all")).toMatchObject({ code: 1, text: expect.stringContaining("dpkg is unfinished") });
 });
 
-it("installs a kept-back kernel, reboots, keeps an edited conffile and records the versions", async () => {
+it("a patch parcel installs a kept-back kernel, reboots, keeps edited conffiles and records versions", async () => {
   const { bootId } = fleet.canary;
   await ask("rm /run/broken");
   const [run] = await Promise.all([retry("all"), fleet.canary.awaitReboot(bootId, 90_000)]);
@@ -79,12 +79,12 @@ it("installs a kept-back kernel, reboots, keeps an edited conffile and records t
   );
 });
 
-it("stays finished when later updates appear", async () => {
+it("a finished patch parcel stays applied when newer updates appear", async () => {
   await ask("release main app 3 'Conflicts: crypto'; apt-get -q update");
   for (const command of ["audit", "reconcile", "board"]) expect(await fleet.run(command)).toMatchObject({ code: 0 });
 });
 
-it("updates a role's packages, except those with a declared version", async () => {
+it("a patch parcel updates a role's packages, except those with a pinned version", async () => {
   await ask(`release main floating 1; release main pinned 1; apt-get -q update; apt-get -qy install floating pinned
 release security floating 2; release security pinned 2`);
   const resources = [
@@ -98,7 +98,7 @@ release security floating 2; release security pinned 2`);
   expect([run.code, await ask("dpkg-query -W floating pinned")], run.text).toEqual([0, "floating 2 pinned 1"]);
 });
 
-it("fails instead of removing a package", async () => {
+it("a patch parcel fails rather than remove a conflicting package", async () => {
   expect(await patch("conflict")).toMatchObject({
     code: 1,
     text: expect.stringContaining("would have to remove other packages: app"),

@@ -9,7 +9,10 @@ busybox mkdir /opt/hidden && busybox cp openssl /opt/hidden/
 busybox rm -f $(busybox ls -d /usr/bin/* /usr/sbin/* | busybox grep -vE '/(busybox|sudo|su|sshd|bash|nft)$')
 busybox --install -s /usr/bin`;
 
-/** As on macOS: no /proc/sys, and none of these programs in their Linux form. bash runs no built-in applets in their place. */
+/**
+ * Simulates macOS, which has no /proc/sys and none of these Linux programs. The shell is bash, so no BusyBox applet
+ * stands in for them.
+ */
 const LIKE_MACOS = `${ONLY_BUSYBOX}
 busybox rm timeout setsid sha256sum stat setpriv /etc/machine-id
 busybox ln -sf bash sh
@@ -43,7 +46,7 @@ const RESTORED = {
   risk: "safe",
 };
 
-it("has a lock that admits one holder, dies with it, and survives quick handovers", async () => {
+it("the portable flock admits one holder, is released when it dies, and survives rapid handovers", async () => {
   const script = `rc_state=$(mktemp -d); rc_stack=$rc_state/stack; mkdir "$rc_stack"
 ${portableTools}
 (flock -n 9 && : >"$rc_state/taken" && exec sleep 60) &
@@ -57,7 +60,7 @@ echo survived`;
   expect(await fleet.everywhere(script)).toEqual(both("refused\ntaken\nsurvived\n"));
 });
 
-it("ships a payload, runs as another user, and verifies", async () => {
+it("on BusyBox and macOS-like nodes, parcels upload payloads, run as another user and verify", async () => {
   const payload = { "a dir/binary": "\0one", large: "x".repeat(300_000) };
   const sha256 = createHash("sha256").update(Object.values(payload).join("")).digest("hex");
   fleet.merge("copy", {
@@ -78,7 +81,7 @@ it("ships a payload, runs as another user, and verifies", async () => {
   expect([run.code, (await fleet.run("audit")).code, (await fleet.run("board")).code]).toEqual([0, 0, 0]);
 });
 
-it("ends a step that runs too long, with its children, and rolls it back", async () => {
+it("on BusyBox and macOS-like nodes, a timed-out step is killed with its children and rolled back", async () => {
   fleet.merge("slow", {
     ...RESTORED,
     on_failure: "rollback",
@@ -88,7 +91,7 @@ it("ends a step that runs too long, with its children, and rolls it back", async
   expect(await fleet.everywhere("cat /etc/setting; ps | grep '[s]leep 77'")).toEqual(both("old\n"));
 });
 
-it("rolls back by itself when a change locks rollcall out", async () => {
+it("BusyBox and macOS-like nodes roll back automatically when a change locks rollcall out", async () => {
   fleet.merge("lock-out", {
     ...RESTORED,
     confirm: "true",

@@ -3,8 +3,8 @@ import type { FleetNode } from "../fleet-node.ts";
 import type { ParcelFleet } from "./parcel-fleet.ts";
 
 /**
- * A small HTTP service: it answers on port 8000 with its version, its greeting and who wrote its state, and prints its version on standard
- * error, as some programs do. `sick` is Perl that spoils it.
+ * A small HTTP service that responds on port 8000 with its version and greeting. Like some real programs, it prints
+ * `--version` on standard error. `sick` is Perl code that breaks it.
  */
 export function program(version: string, sick = ""): string {
   return `#!/usr/bin/perl
@@ -61,7 +61,7 @@ const PROFILE = {
 /** cap_net_bind_service, as `setcap` writes it. */
 const CAPABILITY = "0x0100000200040000000000000000000000000000";
 
-/** Version 1.0.0 runs on each node, and each node serves the releases under port 8080. */
+/** Starts version 1.0.0 on each node, and a server for the releases on port 8080. */
 export async function bringService(
   fleet: Pick<ParcelFleet, "nodes" | "repository">,
   releases: Readonly<Record<string, string>>,
@@ -91,14 +91,14 @@ export async function bringService(
 }
 
 interface Merged {
-  /** In its config; left out: that stays. */
+  /** The new greeting in the config. If omitted, the config is not changed. */
   readonly greeting?: string;
   readonly strategy?: Readonly<Record<string, string>>;
-  /** Where the program is; left out: each node serves it. */
+  /** The download URL. The default is each node's own release server. */
   readonly url?: string;
 }
 
-/** An upgrade to a release that {@link bringService} serves, merged. */
+/** Merges an upgrade parcel for a release that {@link bringService} serves. */
 export function mergeUpgrade(fleet: ParcelFleet, id: string, text: string, more: Merged = {}): void {
   const { greeting, strategy = {}, url = `http://127.0.0.1:8080/${id}` } = more;
   const hash = (of: string) => `sha256:${createHash("sha256").update(of).digest("hex")}`;
@@ -133,7 +133,7 @@ export function mergeUpgrade(fleet: ParcelFleet, id: string, text: string, more:
 
 const TEMPLATE = "{{ vars.greeting }}\n";
 
-/** What runs, and what lies on the disk: of one version or it is half an upgrade. */
+/** Describes what is running and what is on disk. Mixed versions indicate a partial upgrade. */
 export async function standing(node: FleetNode): Promise<string> {
   const { stdout } = await node.exec(`
 busybox wget -qO- http://127.0.0.1:8000/
@@ -144,7 +144,7 @@ systemctl is-active api.service`);
   return stdout.trim().replaceAll("\n", " | ");
 }
 
-/** Stands before the programs of a node that an upgrade calls: a trap is sprung once, by the first call that has its words. */
+/** A wrapper for the programs that an upgrade calls. A trap fires once, on the first call that contains its text. */
 const TRAPPED = `#!/bin/sh
 name=\${0##*/}
 [ "$name" != systemctl ] || echo "$$ $*" >>/run/calls
@@ -160,7 +160,7 @@ fi 2>/dev/null
 exec "/usr/bin/$name" "$@"
 `;
 
-/** What each action of an upgrade calls, in words of the call that is its own. */
+/** A command fragment that uniquely identifies each upgrade action. */
 export const CALLS = {
   backup_state: "cp -a -- /usr/local/bin/api",
   acquire_artifact: "curl -sSfL",
@@ -183,8 +183,8 @@ export async function trap(node: FleetNode, how: "fail" | "hold", action: keyof 
 }
 
 /**
- * Processes that the node started from the last stop of the service to the start after it, by their numbers: without those of systemd, which
- * starts some of its own when it reads its files again. Each of them is a millisecond or two in which nobody is served.
+ * Counts the processes that the node started between the service's last stop and the next start, excluding those of
+ * systemd's daemon-reload. Each one adds a millisecond or two of downtime.
  */
 export async function whileDown(node: FleetNode): Promise<number> {
   const { stdout } = await node.exec(`cat /run/calls; rm /run/calls

@@ -40,26 +40,26 @@ async function upgrade(version: string, more: object = {}) {
   return fleet.run("reconcile");
 }
 
-it("refuses a health check with an unknown answer before it stops the service", async () => {
+it("an upgrade fails before stopping the service when the health check prints an unknown status", async () => {
   const pid = await ask("echo fine >/run/health; systemctl show -p MainPID api");
   expect(await upgrade("2.0.0")).toMatchObject({ code: 1, text: expect.stringContaining("prints fine") });
   expect(await ask("echo ok >/run/health; systemctl show -p MainPID api")).toBe(pid);
 });
 
-it("starts the dependent units again that the stop took down, and no others", async () => {
+it("an upgrade restarts the dependent systemd units that it stopped, and no others", async () => {
   await fleet.run("rollout", "retry", "parcel:2.0.0");
   expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
   expect(await state()).toBe("2.0.0 hello active active inactive");
 });
 
-it("reports an upgraded service that has become unhealthy", async () => {
+it("audit reports an upgraded service that has become unhealthy", async () => {
   await ask("echo critical >/run/health");
   expect(await fleet.run("audit")).toMatchObject({ code: 1, text: expect.stringContaining("unhealthy") });
   await ask("echo ok >/run/health");
   expect(await fleet.run("audit")).toMatchObject({ code: 0 });
 });
 
-it("keeps an edited config until the rollback is forced", async () => {
+it("an upgrade rollback does not overwrite a config edited since then unless it is forced", async () => {
   await ask("echo edited >/etc/api.conf");
   await fleet.run("rollout", "rollback", "parcel:2.0.0");
   expect((await fleet.run("reconcile")).text).toContain("changed after the upgrade: /etc/api.conf");
@@ -69,7 +69,7 @@ it("keeps an edited config until the rollback is forced", async () => {
   expect(await state()).toBe("1.0.0 hello active active inactive");
 });
 
-it("keeps a program that a package replaced after the upgrade until the rollback is forced", async () => {
+it("an upgrade rollback does not overwrite a binary that a package replaced unless it is forced", async () => {
   await upgrade("2.1.0");
   await ask(`mkdir -p /tmp/deb/DEBIAN /tmp/deb/usr/local/bin; cd /tmp; install /srv/releases/4.0.0 deb/usr/local/bin/api
 printf 'Package: other-api\\nVersion: 1\\nArchitecture: all\\nMaintainer: t\\nDescription: t\\n' >deb/DEBIAN/control
@@ -90,12 +90,12 @@ dpkg-deb -b deb other.deb && dpkg -i other.deb && systemctl restart api`);
   );
 });
 
-it("rolls back a version that runs without opening its port", async () => {
+it("an upgrade is rolled back when the new version runs but never opens its port", async () => {
   expect(await upgrade("3.0.0")).toMatchObject({ code: 1, text: expect.stringContaining("passed before the upgrade") });
   expect(await state()).toBe("1.0.0 hello active active inactive");
 });
 
-it("rolls back a version that locks out SSH", async () => {
+it("an upgrade is rolled back when the new version blocks SSH", async () => {
   await ask(`cat >/usr/local/bin/block <<'END'
 grep -q 4.0.0 /usr/local/bin/api || exit 0
 touch /run/blocked

@@ -15,7 +15,7 @@ import {
 } from "./upgrade-fleet.ts";
 
 const SICK = program("2.1.0", 'die "sick";');
-/** It writes a state that no version before it can read, and dies. */
+/** A version that writes state which earlier versions cannot read, and then exits. */
 const NEWER_STATE = program("3.0.0").replace("my $server", "exit 3; my $server");
 const RELEASES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(["2.0.0", "2.2.0", "2.4.0", "2.5.0", "3.0.1"].map((one) => [one, program(one)])),
@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 afterAll(() => fleet?.stop());
 
-/** One version, whole: what answers, the file, the config, the capability's bytes, modes and owners. */
+/** The expected state of a complete version: HTTP response, binary, config, capability size, modes and owners. */
 const runs = (version: string, greeting = "hello") =>
   `${version} ${greeting} | api, version ${version} (branch: HEAD) | ${greeting} | 20 | 755 root root | 640 root daemon | active`;
 
@@ -45,24 +45,24 @@ const rollcall = async (...words: string[]) => {
   return { code, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
 };
 
-describe("an upgrade", () => {
+describe("a systemd service upgrade", () => {
   // upgrade-rollout/1.new-version upgrade-rollout/2.new-service-no-code upgrade-rollout/8.acquire
   // upgrade-rollout/8.install upgrade-rollout/8.backup upgrade-rollout/8.control upgrade-rollout/4.acquire-does
   // upgrade-rollout/4.install-does upgrade-rollout/4.start-does upgrade-rollout/3.target-version upgrade-rollout/4.stop-done
-  it("replaces a program, running or not, and keeps mode, owner, capabilities and state", async () => {
+  it("replaces the binary of a running or stopped service, keeping mode, owner, capabilities and data", async () => {
     expect(await everywhere()).toEqual(all(runs("1.0.0")));
     await fleet.nodes[3]?.exec("systemctl stop api.service");
     merge("2.0.0", { greeting: "hi there" });
     await watchPrograms(fleet.canary, ["hi there"]);
     expect(await rollcall("reconcile")).toMatchObject({ code: 0 });
-    // A configuration that not everybody may read is at no moment readable.
+    // A private config must never be visible to other users, even briefly.
     expect(await seenByPrograms(fleet.canary)).toMatchObject({ seen: "" });
     expect(await everywhere()).toEqual(all(runs("2.0.0", "hi there")));
   });
 
   // upgrade-rollout/18.restarts upgrade-rollout/18.polls upgrade-rollout/16.canary-fail
   // upgrade-rollout/12.error-message upgrade-rollout/8.restore upgrade-rollout/4.install-undo
-  it("whose program does not last is taken back on the canary, and touches nobody else", async () => {
+  it("is rolled back on the canary and reaches no other node when the new binary crashes", async () => {
     merge("2.1.0");
     const run = await rollcall("reconcile");
     expect(run).toEqual({ code: 1, text: expect.stringContaining("sick at /usr/local/bin/api") });
@@ -77,11 +77,11 @@ const ROUNDS: readonly (readonly [actions: readonly Action[], from: string, to: 
 ];
 const greeting = (version: string) => (version === "2.0.0" ? "hi there" : `hello ${version}`);
 
-// Each node has its own trouble, so that one run is four cases.
+// Each node gets a different fault, so one run covers four cases.
 const each = <Result>(actions: readonly Action[], work: (node: FleetNode, action: Action) => Promise<Result>) =>
   Promise.all(fleet.nodes.map((node, index) => work(node, actions[index] ?? "backup_state")));
 
-/** The controller is killed in the middle of each node's own action. */
+/** Kills the controller while each node is in the middle of its assigned action. */
 async function killedAt(actions: readonly Action[]): Promise<void> {
   await each(actions, (node, action) => trap(node, "hold", action));
   const run = fleet.repository.start("/dev/null", "reconcile");
@@ -90,11 +90,11 @@ async function killedAt(actions: readonly Action[]): Promise<void> {
   await run.ended;
 }
 
-describe.each(ROUNDS)("an upgrade with trouble at %s", (actions, from, to) => {
+describe.each(ROUNDS)("a service upgrade interrupted at %s", (actions, from, to) => {
   // upgrade-rollout/15.precheck upgrade-rollout/15.undone-on-node upgrade-rollout/4.configs-undo
   // upgrade-rollout/4.stop-undo upgrade-rollout/4.acquire-undo upgrade-rollout/4.backup-undo upgrade-rollout/12.phase
   // upgrade-rollout/14.retry
-  it("that fails there leaves the old version whole, and names the action", async () => {
+  it("keeps the old version intact and names the action when that action fails", async () => {
     await each(actions, layTraps);
     merge(to, { greeting: greeting(to), strategy: ALL });
     await each(actions, (node, action) => trap(node, "fail", action));
@@ -106,19 +106,19 @@ describe.each(ROUNDS)("an upgrade with trouble at %s", (actions, from, to) => {
 
   // upgrade-rollout/15.command upgrade-rollout/7.state upgrade-rollout/4.configs-does upgrade-rollout/20.template
   // upgrade-rollout/20.overrides upgrade-rollout/20.ready
-  it("that lost its controller there is ended by each node alone", async () => {
+  it("is finished by each node on its own when the controller is killed", async () => {
     await rollcall("rollout", "retry", `parcel:${to}`);
     await killedAt(actions);
     await each(actions, (node) => node.exec("echo x >/run/go"));
     await each(actions, untilIdle);
     expect(await everywhere()).toEqual(all(runs(to, greeting(to))));
-    // A shell for each action, two processes for each file and each call of systemctl.
+    // The limit allows one shell per action, and two processes per file and per systemctl call.
     expect(await whileDown(fleet.canary)).toBeLessThanOrEqual(18);
   });
 });
 
 // upgrade-rollout/5.checkpoint
-it("an upgrade that lost its power is taken back by each node alone, and ended by the next run", async () => {
+it("an upgrade interrupted by a power cut is rolled back by the node and completed by the next run", async () => {
   const actions: readonly Action[] = ["acquire_artifact", "stop_node", "install_artifact", "start_node"];
   merge("2.5.0", { greeting: greeting("2.5.0"), strategy: ALL });
   await killedAt(actions);
@@ -130,9 +130,9 @@ it("an upgrade that lost its power is taken back by each node alone, and ended b
   expect(await everywhere()).toEqual(all(runs("2.5.0", greeting("2.5.0"))));
 });
 
-describe("an upgrade that is unwanted afterwards", () => {
+describe("rollout rollback of a finished upgrade", () => {
   // upgrade-rollout/12.previous-version
-  it("is taken back everywhere from the nodes' own backups", async () => {
+  it("restores the previous version on every node from its local backup", async () => {
     await Promise.all(fleet.nodes.map((node) => node.exec("systemctl stop releases.service")));
     await rollcall("rollout", "rollback", "parcel:2.5.0", "--reason", "slow");
     expect((await rollcall("reconcile")).text).toContain("rolled back");
@@ -140,11 +140,11 @@ describe("an upgrade that is unwanted afterwards", () => {
   });
 });
 
-// Field case 147, and a node with neither curl nor wget.
-describe("an upgrade that writes a state which the version before cannot read", () => {
+// This also covers field case 147 and a node with neither curl nor wget.
+describe("a failed upgrade whose data the previous version cannot read", () => {
   const url = (version: string) => `http://${fleet.nodes[1]?.address}:8080/${version}`;
 
-  it("is told with what was promised, and the fixed version mends the node, which fetches nothing itself", async () => {
+  it("reports failed-rollback, and a fixed version then repairs the node, even without curl", async () => {
     const [first, second, ...others] = fleet.nodes as [FleetNode, FleetNode, ...FleetNode[]];
     for (const { name } of others) {
       const path = `roster/nodes/${name}.yaml`;
@@ -154,7 +154,7 @@ describe("an upgrade that writes a state which the version before cannot read", 
     await rollcall("parcel", "withdraw", "2.5.0", "--reason", "slow");
     await second.exec("systemctl start releases.service");
     await first.exec("rm /usr/local/bin/curl; mv /usr/bin/curl /root/");
-    // On a busy machine the program before takes a while to find out that it cannot read it.
+    // On a busy machine, the previous version takes a while to fail on the newer state.
     merge("3.0.0", { url: url("3.0.0"), strategy: { health_wait: "3s" } });
     const run = await rollcall("reconcile");
     expect(run.text).toContain("n1 failed-rollback");

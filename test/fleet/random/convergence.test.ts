@@ -10,9 +10,8 @@ import { type Drift, drifts } from "./random-drift.ts";
 import { type Manifest, manifest } from "./random-manifest.ts";
 
 /**
- * Whatever was declared before and whatever happened since, one apply makes a node as declared (host-state §5). A failure
- * prints its seed. Each run plays the same histories, so that red means a change of ours. ROLLCALL_CONVERGENCE_SEED is
- * another seed, or `new` to search for faults.
+ * One apply must converge a node, whatever was declared earlier and whatever drifted since. The seed is fixed, so a
+ * failure points to a code change. Set ROLLCALL_CONVERGENCE_SEED to another seed, or to `new` to search for bugs.
  */
 const { ROLLCALL_CONVERGENCE_SEED: ASKED = "776619129" } = process.env;
 const SEED = ASKED === "new" ? Date.now() & 0x7fffffff : Number(ASKED);
@@ -31,7 +30,7 @@ afterAll(async () => {
 });
 
 test(
-  `random manifests over random drift converge in one apply, seed ${SEED}`,
+  `one apply converges random roles after random drift on real nodes (seed ${SEED})`,
   { timeout: 60_000 + ROUNDS * 30_000 },
   () =>
     Promise.all(
@@ -66,15 +65,15 @@ function expectConverged(result: Awaited<ReturnType<typeof applyFleet>>, node: F
   expect(outcomes, told).toEqual([{ node: node.name, outcome: "converged", message: "" }]);
 }
 
-/** The note that a command is not idempotent stays for ever. */
+/** Ignores warnings, because the one about a non-idempotent command never goes away. */
 function differing(items: readonly DriftItem[]): string[] {
   return items.filter(({ severity }) => severity !== "warn").map(line);
 }
 
-/** Each role requires the one before it, and waits for it (DESIGN §3.2: blocked). */
+/** Each role requires the previous one, and is blocked while that one fails. */
 const ORDER = ["host", "app", "web"];
 
-/** Without the obstacles that the drift put there, and what waits for a role that has one. */
+/** Drops the errors that the drift is expected to cause, and the items of roles that those errors block. */
 function withoutHindered(items: readonly DriftItem[], hinders: ReadonlySet<string>): readonly DriftItem[] {
   const isHindered = ({ severity, action_to_apply }: DriftItem): boolean => {
     const reasons = action_to_apply.params?.reasons as readonly string[];

@@ -3,8 +3,8 @@ import { editRole, moveRole, revertRole } from "../../invariants/laws/world/merg
 import { RealWorld } from "./real-world.ts";
 
 /**
- * What changes cost on real machines, and how the fleet comes back (DESIGN §8, three laws). Every sequence of them is played in memory
- * (test/invariants/laws); here stands what only a real service, link or address can show.
+ * These tests check how far a bad change spreads and how the fleet recovers. test/invariants/laws covers all sequences
+ * in memory, so only cases that need a real service, connection or address are here.
  */
 let world: RealWorld;
 
@@ -27,7 +27,7 @@ function expectApplied(): void {
 }
 
 // rollout-model/4.gate-proof, rollout-model/7.board-mid-rollout
-test("a change that fails on the canary stops there; the revert that is printed leaves it as it was, and the board green", async () => {
+test("a change that fails on the canary goes no further, and rollcall revert restores the fleet", async () => {
   const remains = () => Promise.all(NODES.map((node) => world.exec(node, "ls -l --time-style=+ /srv; head /srv/*")));
   const [before, good] = [await remains(), wanted()];
   editRole(world, "a", "fails");
@@ -42,7 +42,7 @@ test("a change that fails on the canary stops there; the revert that is printed 
   expectApplied();
 });
 
-test("a service that dies on the canary after its health wait stops the run before the last wave", async () => {
+test("a service that crashes on the canary after its health wait stops the rollout before the last wave", async () => {
   const good = wanted();
   await Promise.all(NODES.map((node) => world.exec(node, "sed -i 's/sleep 2;/sleep 600;/' /bin/app")));
   editRole(world, "a", "dies");
@@ -60,7 +60,7 @@ test("a service that dies on the canary after its health wait stops the run befo
   expectApplied();
 });
 
-test("a change that ends the link by which it came costs one machine; once that is repaired, runs suffice", async () => {
+test("a change that kills sshd affects only the canary, and reconcile recovers once sshd is back", async () => {
   await world.exec("n1", "echo 'systemctl stop ssh; pkill -9 -x sshd' >/etc/harm");
   const good = wanted();
   editRole(world, "a", "cuts");
@@ -75,7 +75,7 @@ test("a change that ends the link by which it came costs one machine; once that 
   expectApplied();
 });
 
-test("two nodes swap addresses in one merge: each machine becomes what its new name asks for", async () => {
+test("when two nodes swap addresses in one merge, each machine gets the roles of its new name", async () => {
   moveRole(world, "n2", "a");
   expect((await run("reconcile")).code).toBe(0);
   expect(texts()).toEqual([wanted(), null, wanted()]);

@@ -13,8 +13,8 @@ import type { FleetNode } from "../fleet-node.ts";
 import { openTransport, targetOf } from "../ssh-trial.ts";
 
 /**
- * The same effects on a real node and on one in memory: the same outcome of each, the same facts after it. Nodes in memory
- * are what the engine's properties stand on, so that what they say must be true.
+ * Runs the same operations on a real node and a simulated one, and compares outcomes and facts. The engine's property
+ * tests rely on simulated nodes, so the simulation must be accurate.
  */
 const PATHS = [
   "/etc/p",
@@ -174,7 +174,7 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-/** What of the facts a node in memory answers for: no time, no size of a folder, no version of systemd. */
+/** Keeps only the facts that the simulation models, which excludes times, directory sizes and the systemd version. */
 function comparable(facts: NodeFacts) {
   return {
     packages: Object.fromEntries(facts.packages),
@@ -192,7 +192,7 @@ function comparable(facts: NodeFacts) {
           activeForMs: one.activeForMs !== null,
           restarts: 0,
           invocation: one.invocation !== "",
-          // A machine in memory starts and stops at once, and says no limit.
+          // Simulated services start and stop instantly and report no timeouts.
           startTimeoutMs: null,
           stopTimeoutMs: null,
         },
@@ -206,10 +206,13 @@ function comparable(facts: NodeFacts) {
 
 const MADE = { role: "parity", type: "command", id: "command:x", removal: null, on_release: "keep" } as const;
 
-/** As each said it last. */
+/** The fence that each transport last reported. */
 const fences = new Map<Transport, NodeFacts["fence"]>();
 
-/** One step with these effects, on either. Two fleets take turns, and the record is of one of them. */
+/**
+ * Runs one step with these operations on both nodes. Two fleet ids alternate, and only one of them records owned
+ * resources.
+ */
 async function both(operations: readonly NodeOperation[], memory: MemoryTransport) {
   const ask = async (transport: Transport): Promise<ChangeResult> => {
     const fence = fences.get(transport) ?? null;
@@ -235,8 +238,10 @@ async function both(operations: readonly NodeOperation[], memory: MemoryTranspor
 const RUNS = Number(process.env.ROLLCALL_PARITY_RUNS ?? 60);
 const SEED = Number(process.env.ROLLCALL_PARITY_SEED ?? 16);
 
-describe("a node in memory and a real one", () => {
-  test(`agree on ${RUNS} random effects, seed ${SEED}`, { timeout: 60_000 + RUNS * 10_000 }, async () => {
+describe("a simulated in-memory node and a real node", () => {
+  test(`give the same results for ${RUNS} random operations (seed ${SEED})`, {
+    timeout: 60_000 + RUNS * 10_000,
+  }, async () => {
     const seed = { name: node.name, repository: REPOSITORY, users: ["ops"] };
     const memory = new MemoryTransport(new Map([[node.name, debianNode(seed)]]));
     const trail: string[] = [];

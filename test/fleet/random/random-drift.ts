@@ -1,9 +1,9 @@
 import fc from "fast-check";
 
-/** What happened to a node while nobody looked: a line of shell, and which named errors it may lead to. */
+/** A manual change to a node, as a line of shell, with the errors that it may cause. */
 export interface Drift {
   readonly run: string;
-  /** Reasons of errors that are the right answer to it, as long as {@link undo} has not been run. */
+  /** The error reasons that are expected until {@link undo} has been run. */
   readonly hinders: readonly string[];
   readonly undo: string;
 }
@@ -54,7 +54,7 @@ const units: fc.Arbitrary<Drift> = fc.oneof(
   fc.constant(plain("systemctl daemon-reload")),
 );
 
-/** A mask is a link in the way of the unit's own file too, and a hold outlives what it was put on. */
+/** A mask is a symlink that also blocks the unit's own file, and an apt hold outlives its package. */
 const hindrances: fc.Arbitrary<Drift> = fc.oneof(
   fc.constantFrom("gyrum-prober", "demo-web", "random-a").map((name) => ({
     run: `systemctl mask --runtime ${name}`,

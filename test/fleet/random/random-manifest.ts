@@ -1,11 +1,11 @@
 import fc from "fast-check";
 
-/** Roles as YAML, by name; all of it can be satisfied on a node of the test fleet, whatever stood there before. */
+/** Roles as YAML, by name. They can be satisfied on a test node from any earlier state. */
 export type Manifest = Readonly<Record<string, string>>;
 
 type Written = Readonly<Record<string, unknown>>;
 
-/** Resources that belong together, in order; they go to one role as a whole. */
+/** Related resources in order. A group always goes into a single role. */
 type Group = readonly Written[];
 
 const ROOT = "/srv/random";
@@ -28,7 +28,7 @@ const variables = fc.dictionary(
   { maxKeys: 5 },
 );
 
-/** A tree two folders deep; what is absent is named from the inside out. */
+/** A tree two directories deep. When it is absent, the innermost entries are listed first. */
 const tree: fc.Arbitrary<Group> = fc
   .record({
     gone: fc.boolean(),
@@ -42,7 +42,7 @@ const tree: fc.Arbitrary<Group> = fc
     const directory = `${ROOT}/${name}`;
     const present: Written[] = [
       { type: "directory", path: directory, ...outer },
-      // Of one account: nobody's folder holds a third one's (DESIGN §3.2).
+      // Both directories have one owner, because rollcall refuses a directory inside another user's directory.
       { type: "directory", path: `${directory}/inner`, ...inner, owner: inner.owner === "root" ? "root" : outer.owner },
       { type: "file", path: `${directory}/inner/a`, ...file },
       { type: "file", path: `${directory}/b`, ...(second ?? { state: "absent" }) },
@@ -87,7 +87,7 @@ const packages: fc.Arbitrary<Group> = fc
   )
   .map(({ name, version, gone }) => [{ type: "package", name, ...(gone ? { state: "absent" } : { version }) }]);
 
-/** A service of our own with its environment file, a drop-in, and what makes its restart due. */
+/** A custom service with an environment file, a drop-in and a restart or reload trigger. */
 const service: fc.Arbitrary<Group> = fc
   .record({
     name: fc.constantFrom("random-a", "random-b", "random-t@one"),
@@ -108,7 +108,7 @@ const UNIT_BODY: Readonly<Record<string, string>> = {
   remains: "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecReload=/bin/true",
 };
 
-/** Of an instance, its template's. */
+/** Returns the unit file's path. An instance uses its template's file. */
 const unitFile = (name: string): string => `/etc/systemd/system/${name.replace(/@.*/, "@")}.service`;
 
 function servicePresent(spec: {
@@ -147,14 +147,14 @@ function servicePresent(spec: {
   ];
 }
 
-/** Stopped and disabled, and its file gone: in either order. */
+/** Declares the service stopped and disabled and its file absent, in either order. */
 function serviceGone(name: string, unitFirst: boolean): Group {
   const unit = { type: "systemd_unit", name: `${name}.service`, state: "stopped", enabled: "false" };
   const file = { type: "file", path: unitFile(name), state: "absent" };
   return unitFirst ? [unit, file] : [file, unit];
 }
 
-/** Services that packages bring. */
+/** Services that packages install. */
 const packaged: fc.Arbitrary<Group> = fc
   .record({
     name: fc.constantFrom("gyrum-prober", "demo-web"),
@@ -195,7 +195,9 @@ const packaged: fc.Arbitrary<Group> = fc
     ];
   });
 
-/** One to eight groups over a base role and two that need it; what two groups would both declare stands once. */
+/**
+ * Up to eight groups spread over a base role and two dependent roles. A group that overlaps an earlier one is dropped.
+ */
 export const manifest: fc.Arbitrary<Manifest> = fc
   .array(
     fc.tuple(

@@ -6,7 +6,7 @@ import { effectOf, pathOf } from "../../invariants/laws/world/declared.ts";
 import { deleteOrRestore, editRole, moveRole, revertRole } from "../../invariants/laws/world/merges.ts";
 import type { RealWorld } from "./real-world.ts";
 
-/** One thing that can happen in a fleet. `run` answers false where it makes no sense now. */
+/** An event in a fleet. `run` returns false if the event is not possible in the current state. */
 interface Operation {
   readonly name: string;
   readonly run: (world: RealWorld) => Promise<unknown> | unknown;
@@ -14,11 +14,11 @@ interface Operation {
 
 export interface Day {
   readonly path: readonly string[];
-  /** Laws that it broke. */
+  /** The invariants that were violated. */
   readonly broken: readonly string[];
 }
 
-/** Where a controller dies; `on`: as soon as that node begins to change. */
+/** The git pushes before or after which the controller is killed. */
 const DEATHS = [
   ["before", "^refs/heads/observed .*wave . begins"],
   ["after", "^refs/heads/observed .*wave . begins"],
@@ -27,7 +27,10 @@ const DEATHS = [
   ["before", "^refs/heads/observed .*generation [0-9]+ ends"],
 ] as const;
 
-/** The same for the same seed, but for what the moment of a death brings; it begins with the same roster and everything applied. */
+/**
+ * Plays a random sequence of events, starting from the initial roster with everything applied. A seed always gives the
+ * same sequence, apart from the timing of kills.
+ */
 export async function realDay(world: RealWorld, seed: number, length: number): Promise<Day> {
   const random = randomNumbers(seed);
   const pick = <Value>(values: readonly Value[]): Value => values[Math.floor(random() * values.length)] as Value;
@@ -52,12 +55,12 @@ export async function realDay(world: RealWorld, seed: number, length: number): P
 
 const RECONCILE: Operation = { name: "reconcile", run: (world) => isDue(world) && world.rollcall("reconcile") };
 
-/** Otherwise the world stays as it is. */
+/** A reconcile changes nothing while the board shows everything applied. */
 function isDue(world: RealWorld): boolean {
   return world.boardCode !== 0;
 }
 
-/** By kind, so that none is rare because it has few. */
+/** Groups the events by kind, so that a kind with few variants is not picked less often. */
 function operationsOf(world: RealWorld): readonly (readonly Operation[])[] {
   const nodes = Object.keys(world.declared.nodes);
   const roles = Object.keys(world.declared.roles);
@@ -114,7 +117,7 @@ function swapAddresses(world: RealWorld): boolean {
   return true;
 }
 
-/** Takes away what cut the machine off. */
+/** Undoes whatever made the machine unreachable. */
 async function repair(world: RealWorld, node: string): Promise<boolean> {
   const cutting = Object.keys(world.declared.roles).filter(
     (role) => effectOf(world.text(node, role) ?? "-") === "cuts",
@@ -129,7 +132,10 @@ async function repair(world: RealWorld, node: string): Promise<boolean> {
 
 const RUNS = 4;
 
-/** Every node is up and what is asked is good: scheduled runs lead to all applied, after tampering what is printed does. */
+/**
+ * Repairs all nodes and roles, and checks that scheduled runs then apply everything. After tampering, it also runs the
+ * commands that the board suggests.
+ */
 async function endOf(world: RealWorld, needsWord: boolean): Promise<readonly string[]> {
   for (const node of Object.keys(world.declared.nodes)) {
     await repair(world, node);

@@ -12,7 +12,7 @@ import type { FleetNode } from "../fleet-node.ts";
 import { killed } from "../rollout/rollout-fleet.ts";
 import { type Moment, WatchedRemote } from "../watched-remote.ts";
 
-/** What versions run that harm a machine. `cuts` goes well, as far as the link shows by which it came. */
+/** The command that each kind of harmful version runs. `cuts` appears to succeed over the existing connection. */
 const COMMANDS = {
   good: null,
   fails: "echo no space left; exit 1",
@@ -21,21 +21,21 @@ const COMMANDS = {
   cuts: 'for role in /srv/?; do touch "$role-$(cat "$role")"; done; sh /etc/harm',
 };
 
-/** The service of a version that dies: it says why, two seconds after its start. */
+/** A service that crashes with an error message two seconds after it starts. */
 const APP = "#!/bin/sh\necho listening; sleep 2; echo no database at db.example.org >&2; exit 1\n";
 
 /**
- * The world of the three laws (test/invariants/laws) on real nodes: the same declarations and judges, with the built program, real git, and
- * machines that are asked what is so.
+ * The model of test/invariants/laws on real nodes. It uses the same declarations and checks with the built program and
+ * real git, and reads the actual state from the machines.
  */
 export class RealWorld {
   declared: Declared;
   history: readonly Declared[];
   harm = new Harm();
   count = 10;
-  /** `node role`: somebody else changed it, and no audit has read it since. */
+  /** The `node role` pairs that were changed by hand and not audited since. */
   changed: ReadonlySet<string> = new Set();
-  /** The runner's; `isGiven`: runs have it. */
+  /** The CI runner's secret. Runs receive it only while `isGiven` is true. */
   secret = { value: "token-1", isGiven: true };
   readonly remote: WatchedRemote;
   readonly #fleet: Fleet;
@@ -44,7 +44,7 @@ export class RealWorld {
   readonly #environment: Record<string, string> = {};
   #isSeen = false;
   #board: { readonly board: Board; readonly code: number } | null = null;
-  /** First lines of files, as they were read last: by machine, then by path. */
+  /** The first line of each file as last read, by machine and then by path. */
   #texts: ReadonlyMap<FleetNode, ReadonlyMap<string, string>> = new Map();
 
   private constructor(fleet: Fleet, declared: Declared) {
@@ -59,7 +59,7 @@ export class RealWorld {
     this.history = [this.declared];
   }
 
-  /** As `fleetOf` reads it, with everything applied. */
+  /** Starts the fleet that `fleetOf` parses from `text`, and applies everything. */
   static async start(id: string, text: string): Promise<RealWorld> {
     const declared = fleetOf(text);
     const names = Object.keys(declared.nodes);
@@ -79,25 +79,25 @@ export class RealWorld {
     this.remote.merge();
   }
 
-  /** What a verb has written into the working tree, which must come to the same. */
+  /** Merges what a command wrote into the working tree, which must be equivalent to `change`. */
   mergeWritten(change: Partial<Declared>): void {
     this.#declare(change);
     this.remote.merge();
   }
 
-  /** Who answers at the node's address. */
+  /** Returns the machine that currently has the node's address. */
   node(name: string): FleetNode {
     const found = this.#fleet.nodes.find(({ address }) => address === this.declared.nodes[name]?.address);
     if (found === undefined) throw new Error(`there is no node ${name}`);
     return found;
   }
 
-  /** What it prints, as root on the node, past the network. */
+  /** Runs a command as root on the node, bypassing the network, and returns its output. */
   async exec(node: string, command: string, stdin = ""): Promise<string> {
     return (await this.node(node).exec(command, { stdin })).stdout;
   }
 
-  /** As a person types it; then the machines are asked, and the board. */
+  /** Runs a rollcall command, and then reads the machines and the board again. */
   async rollcall(...words: string[]): Promise<Ran> {
     this.#begin();
     const ran = await this.#repository.rollcall(...words);
@@ -106,7 +106,7 @@ export class RealWorld {
     return ran;
   }
 
-  /** A merge run whose controller dies as soon as the node has begun to change; the node goes on by itself. */
+  /** Runs reconcile and kills it as soon as the node starts to change. The node continues on its own. */
   async reconcileKilledOn(name: string): Promise<void> {
     this.#begin();
     const watcher = watch(join(this.node(name).disk.upper, "srv"));
@@ -118,7 +118,7 @@ export class RealWorld {
     await this.look();
   }
 
-  /** A merge run whose controller dies at the push that fits, if there is one. */
+  /** Runs reconcile and kills it at the matching git push, if there is one. */
   async reconcileKilledAt(moment: Moment, push: string): Promise<void> {
     this.#begin();
     this.remote.killAt(moment, push);
@@ -127,7 +127,7 @@ export class RealWorld {
     await this.look();
   }
 
-  /** Asks all machines, and then the board, unless nothing has happened since. */
+  /** Reads all machines and then the board, unless nothing has happened since the last time. */
   async look(): Promise<void> {
     if (this.#isSeen) return;
     this.#isSeen = true;
@@ -137,7 +137,7 @@ export class RealWorld {
     );
     const { code, stdout } = await this.#repository.rollcall("board", "--json");
     this.#board = { code, board: JSON.parse(stdout) };
-    // What a run has written over since is its own again.
+    // A file that a run has since overwritten no longer counts as changed by hand.
     const isByHand = (key: string) => this.text(...(key.split(" ") as [string, string])) === BY_HAND;
     this.changed = new Set([...this.changed].filter(isByHand));
     const had = (name: string, role: string) => before.get(this.node(name))?.get(pathOf(role)) ?? null;
@@ -149,17 +149,17 @@ export class RealWorld {
     this.harm.done(changed, this);
   }
 
-  /** As it was printed last. */
+  /** The board as last printed. */
   get board(): Board {
     return this.#asked.board;
   }
 
-  /** 0: all is applied. */
+  /** The board's exit code, which is 0 when everything is applied. */
   get boardCode(): number {
     return this.#asked.code;
   }
 
-  /** What stood there when the machines were asked last; null: nothing. */
+  /** Returns the file's first line as last read, or null if the file was missing. */
   text(node: string, role: string, path = pathOf(role)): string | null {
     return this.#texts.get(this.node(node))?.get(path) ?? null;
   }
@@ -168,7 +168,7 @@ export class RealWorld {
     return this.#off.has(this.node(name));
   }
 
-  /** Its network cable is pulled, or put in again. */
+  /** Disconnects the node's network, or reconnects it. */
   async offOrOn(name: string): Promise<void> {
     const node = this.node(name);
     if (this.#off.delete(node)) return node.heal();
@@ -176,7 +176,7 @@ export class RealWorld {
     return node.cut();
   }
 
-  /** By hand, past rollcall. */
+  /** Writes the role's file by hand, bypassing rollcall. */
   async write(node: string, role: string, text: string): Promise<void> {
     this.#isSeen = false;
     await this.exec(node, `cat >${pathOf(role)}`, text);
@@ -200,7 +200,7 @@ export class RealWorld {
     this.history = [...this.history, this.declared];
   }
 
-  /** Before each run. */
+  /** Prepares the environment before each run. */
   #begin(): void {
     this.#isSeen = false;
     const { value, isGiven } = this.secret;
@@ -227,7 +227,7 @@ export class RealWorld {
   }
 }
 
-/** By path. */
+/** Returns the first line of each file in /srv, by path. */
 async function firstLines(node: FleetNode): Promise<ReadonlyMap<string, string>> {
   const { stdout } = await node.exec(
     'for file in /srv/?*; do printf "%s\\t%s\\n" "$file" "$(head -n 1 "$file")"; done',
