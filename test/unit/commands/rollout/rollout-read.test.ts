@@ -85,7 +85,7 @@ describe("reading rollouts", () => {
     // The log says that it is over, and no marker proves it.
     expect(lines[0]).toContain("due      1/1 applied  round 1");
     expect(lines[1]).toContain(
-      "running  0/1 applied  wave 1 of 1, round 1  2026-11-30 10:00 UTC· not the version on main",
+      "running  0/1 applied  wave 1 of 1, round 1  2026-11-30 10:00 UTC · not the version on main",
     );
     expect(lines[2]).toBe("1 older rollout not shown; use --all");
   });
