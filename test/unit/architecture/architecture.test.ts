@@ -12,8 +12,8 @@ const repository: SourceFile[] = ["src", "test"]
   .filter((path) => code.test(path))
   .map((path) => ({ path, text: readFileSync(path, "utf8") }));
 
-describe("the map of src/README.md", () => {
-  it("is read from more than nothing", () => {
+describe("the architecture in src/README.md", () => {
+  it("is checked against a non-empty list of source files", () => {
     expect(repository.filter((file) => file.path.startsWith("src/")).length).toBeGreaterThan(20);
   });
   it("names only files and directories that exist", () => {
@@ -21,19 +21,19 @@ describe("the map of src/README.md", () => {
     expect(named.length).toBeGreaterThan(100);
     expect(named.map(([, path]) => path).filter((path) => !existsSync(`src/${path}`))).toEqual([]);
   });
-  it("holds for every import", () => expect(importViolations(repository)).toEqual([]));
-  it("has its pure folders compiled as such", () => {
+  it("is respected by every import", () => expect(importViolations(repository)).toEqual([]));
+  it("has exactly its pure directories listed in tsconfig.pure.json", () => {
     const { include } = JSON.parse(readFileSync("tsconfig.pure.json", "utf8")) as { include: string[] };
     const there = PURE_DIRECTORIES.filter((directory) => existsSync(`src/${directory}`)).map(
       (directory) => `src/${directory}`,
     );
     expect(include.filter((entry) => !entry.endsWith(".d.ts")).sort()).toEqual(there.sort());
   });
-  it("holds for every file", () => expect(fileViolations(repository)).toEqual([]));
+  it("has its naming and export rules respected by every file", () => expect(fileViolations(repository)).toEqual([]));
 });
 
-describe("resource types", () => {
-  it("are not recognised by name outside the catalogue", () => expect(typeNameViolations(repository)).toEqual([]));
+describe("the lint rule against testing resource type names", () => {
+  it("finds no violation outside the resource catalogue", () => expect(typeNameViolations(repository)).toEqual([]));
 
   it.each([
     'spec.type === "file"',
@@ -41,12 +41,12 @@ describe("resource types", () => {
     'type === "systemd_unit"',
     "switch (spec.type) {",
     'const ONCE: ReadonlySet<ResourceTypeName> = new Set(["patch"]);',
-  ])("are recognised by name in: %s", (text) => {
+  ])("flags the code %s", (text) => {
     expect(typeNameViolations([{ path: "src/plan/a.ts", text }])).toHaveLength(1);
   });
 });
 
-describe("the guard itself", () => {
+describe("the architecture checker", () => {
   const one = (path: string, ...imports: string[]): SourceFile => ({
     path,
     text: imports.map((target) => `import "${target}";`).join("\n"),
@@ -90,7 +90,7 @@ describe("the guard itself", () => {
       one("src/model/a.ts", "@noble/hashes/sha2.js"),
       "must not import @noble/hashes/sha2.js",
     ],
-  ])("refuses an import %s", (_what, file, message) => {
+  ])("rejects a forbidden import: %s", (_what, file, message) => {
     expect(importViolations([file])).toEqual([expect.stringContaining(message)]);
   });
 
@@ -98,23 +98,23 @@ describe("the guard itself", () => {
     ["a member that imports a member", one("src/resources/a.ts", "./b.ts")],
     ["a member that imports the index", one("src/resources/a.ts", "./index.ts")],
     ["an outsider that imports a member", one("src/plan/a.ts", "../resources/b.ts")],
-  ])("refuses %s of a catalogue", (_what, file) => {
+  ])("rejects %s of a catalogue directory", (_what, file) => {
     const index = one("src/resources/index.ts", "./contract.ts", "./a.ts", "./b.ts");
     expect(importViolations([index, file])).toContainEqual(expect.stringContaining("through its index only"));
   });
 
-  it("lets members share what the index does not list", () => {
+  it("lets catalogue members import a shared module that the index does not list", () => {
     const index = one("src/resources/index.ts", "./a.ts", "./b.ts");
     const a = one("src/resources/a.ts", "./contract.ts", "./ownership.ts", "zod");
     expect(importViolations([index, a, one("src/resources/b.ts", "./ownership.ts")])).toEqual([]);
   });
 
-  it("refuses cycles, however long", () => {
+  it("rejects an import cycle through three files", () => {
     const ring = [one("src/kit/a.ts", "./b.ts"), one("src/kit/b.ts", "./c.ts"), one("src/kit/c.ts", "./a.ts")];
     expect(importViolations(ring)).toEqual(["src/kit/a.ts: imports itself by way of src/kit/b.ts, src/kit/c.ts"]);
   });
 
-  it("refuses a folder that is not on the map", () => {
+  it("rejects a source directory that belongs to no layer", () => {
     expect(importViolations([one("src/attic/a.ts", "../kit/b.ts")])).toEqual([
       expect.stringContaining("not on the map"),
     ]);
@@ -127,11 +127,11 @@ describe("the guard itself", () => {
     ["a unit id by hand", { path: "src/plan/a.ts", text: 'unit.startsWith("role:")' }, "unit ids are written"],
     ["a second way to start git", { path: "src/adapters/a.ts", text: 'spawn("git", [])' }, "starts git"],
     ["a default export by name", { path: "src/plan/a.ts", text: "export { a as default };\n" }, "default export"],
-  ])("refuses a file: %s", (_what, file, message) => {
+  ])("rejects a file for %s", (_what, file, message) => {
     expect(fileViolations([file])).toEqual([expect.stringContaining(message)]);
   });
 
-  it("accepts what it should", () => {
+  it("accepts allowed file names and imports", () => {
     expect(fileViolations([{ path: "src/agents/service.ts", text: "x\n".repeat(300) }])).toEqual([]);
     expect(
       importViolations([one("src/cli/a.ts", "../adapters/ssh/a.ts", "ssh2", "node:fs", "../commands/b.ts")]),

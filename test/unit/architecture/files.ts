@@ -3,18 +3,18 @@ import type { SourceFile } from "./imports.ts";
 
 const CATCH_ALLS = /^(common|helpers?|manager|misc|service|types|utils?)$/;
 const DEFAULT_EXPORT = /^export default\b|^export \{[^}]*\bas default\b/m;
-/** A unit id put together or taken apart by hand: `"role:"`, `` `role:${name}` ``. */
+/** Matches a unit id that is built or parsed by hand, such as `"role:"` or `` `role:${name}` ``. */
 const UNIT_ID = /["'`](role|parcel|agent):(["'`]|\$\{)/;
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*$/gm;
 const UNIT_ID_ALLOWED = "src/model/unit.ts";
 const STARTS_GIT = /\b(spawn|execFile)(Sync)?\(\s*"git"|"simple-git"/;
 const GIT_ADAPTER = "src/adapters/git/start-git.ts";
-/** Their tools insist on it. */
+/** The tools that read these files require a default export. */
 const DEFAULT_EXPORT_ALLOWED = new Set(["vitest.config.ts"]);
-/** A domain word there: the service of an agent. */
+/** In these files "service" is a domain term, the systemd service of an agent. */
 const NAME_ALLOWED = new Set(["src/agents/service.ts"]);
 
-/** Complaints about files that are named for nothing in particular, export a default, or know what a unit id looks like. */
+/** Reports files that have a catch-all name or a default export, start git, or build unit ids by hand. */
 export function fileViolations(files: readonly SourceFile[]): string[] {
   return files.flatMap((file) => {
     const stem = path.basename(file.path).replace(/(\.test)?\.[a-z]+$/, "");

@@ -2,12 +2,14 @@ import path from "node:path/posix";
 import ts from "typescript";
 
 export interface SourceFile {
-  /** Relative to the repository, `/` separated. */
+  /** The path relative to the repository, with `/` as the separator. */
   readonly path: string;
   readonly text: string;
 }
 
-/** The map of src/, lowest first; a file imports its own folder and lower rows, never a neighbour in its row. */
+/**
+ * The layers of src/, lowest first. A file may import its own directory and lower layers, but no sibling in its layer.
+ */
 const LAYERS: readonly (readonly string[])[] = [
   ["kit"],
   ["model"],
@@ -25,7 +27,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ["main"],
 ];
 
-/** Where a folder may look less far down than its row would allow, or to another side. */
+/** Directories whose allowed imports are listed explicitly instead of following from their layer. */
 const NARROWER: Readonly<Record<string, readonly string[]>> = {
   adapters: ["ports", "model", "simulation", "shell", "kit"],
   ports: ["simulation", "model", "kit"],
@@ -34,10 +36,13 @@ const NARROWER: Readonly<Record<string, readonly string[]>> = {
   "shell-analysis": ["model", "kit"],
 };
 
-/** Only these folders see the adapters: everything else goes through ports. */
+/** Only these directories may import adapters. Everything else goes through ports. */
 const SEES_ADAPTERS = ["cli", "migration"];
 
-/** Packages of the pure part, each with the folders that may use it; all others only in {@link EFFECTFUL}. */
+/**
+ * The packages that pure code may use, with the directories allowed to import each. Others are limited to {@link
+ * EFFECTFUL}.
+ */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   zod: ["model", "resources", "desired", "importers", "commands"],
   yaml: ["templates", "desired", "importers", "commands"],
@@ -51,7 +56,9 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 const EFFECTFUL = ["adapters", "migration", "cli", "main"];
 
-/** Compiled without Node's types, so that the compiler refuses clock, process and console there (tsconfig.pure.json). */
+/**
+ * These compile without Node's types (tsconfig.pure.json), so the compiler rejects timers, process and console there.
+ */
 export const PURE_DIRECTORIES = LAYERS.slice(
   0,
   LAYERS.findIndex((row) => row.includes("commands")),
@@ -59,7 +66,7 @@ export const PURE_DIRECTORIES = LAYERS.slice(
   .flat()
   .filter((directory) => directory !== "ports" && directory !== "engine");
 
-/** Folders whose members are listed in an index.ts and know nothing of each other. */
+/** Directories whose members are listed in an index.ts and must not import each other. */
 const CATALOGUES = [
   "src/resources",
   "src/registration",
@@ -69,7 +76,7 @@ const CATALOGUES = [
   "src/shell/operations",
 ];
 
-/** Complaints about imports that go the wrong way, `file: what is wrong`; none when the map of src/README.md holds. */
+/** Returns a `file: problem` line for each import that violates the layers in src/README.md. */
 export function importViolations(files: readonly SourceFile[]): string[] {
   const edges = files.filter((file) => file.path.startsWith("src/")).flatMap(importsOf);
   return [...edges.flatMap((edge) => edgeProblem(edge) ?? []), ...catalogueProblems(edges), ...cycleProblems(edges)];
@@ -82,7 +89,7 @@ interface Edge {
   readonly local: boolean;
 }
 
-/** Every import of a file: types, re-exports, `import()` and `import("…")` types included. */
+/** Lists every import of a file, including type imports, re-exports and `import()` expressions. */
 function importsOf(file: SourceFile): Edge[] {
   return ts.preProcessFile(file.text, true, true).importedFiles.map(({ fileName }) => {
     const local = fileName.startsWith(".");
@@ -120,7 +127,9 @@ function packageProblem(edge: Edge, from: string): string | undefined {
   return `${edge.from}: ${from} must not import ${edge.to}`;
 }
 
-/** Members (what index.ts lists, the contract apart) are known to index.ts alone, and do not know it. */
+/**
+ * Only index.ts may import the members that it lists (apart from the contract), and members must not import index.ts.
+ */
 function catalogueProblems(edges: readonly Edge[]): string[] {
   return CATALOGUES.flatMap((directory) => {
     const index = `${directory}/index.ts`;
@@ -153,7 +162,7 @@ function cycleProblems(edges: readonly Edge[]): string[] {
   return problems;
 }
 
-/** `src/model/node/node.ts` → `model`, and the files beside main.ts are parts of it. */
+/** Returns `model` for `src/model/node/node.ts`, and `main` for files directly in src/. */
 function directoryOf(file: string): string {
   const [first = "", ...below] = file.slice("src/".length).split("/");
   return below.length > 0 ? first : "main";

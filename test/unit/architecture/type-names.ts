@@ -1,6 +1,6 @@
 import { RESOURCE_TYPES } from "../../../src/model/node/resource-types.ts";
 
-/** These are also kinds of entries in a file system, so they only count as the type of a resource. */
+/** These are also kinds of file system entries, so they count only when compared with the type of a resource. */
 const ENTRY_KINDS = ["file", "directory", "link"];
 const OTHER_NAMES = RESOURCE_TYPES.filter((name) => !ENTRY_KINDS.includes(name));
 

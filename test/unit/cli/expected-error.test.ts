@@ -9,11 +9,11 @@ import { sshTransport } from "../../../src/adapters/ssh/transport.ts";
 import { printFailure } from "../../../src/cli/output.ts";
 import { Trouble } from "../../../src/kit/expected-error.ts";
 
-/** What the machine lacks is told with a code of its own and what to do, never as a fault of rollcall. */
+/** Problems with the local machine must get their own error code and a hint, and never look like a bug in rollcall. */
 const directory = mkdtempSync(join(tmpdir(), "rollcall-trouble-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test("a broken repository is git's to explain", async () => {
+test("a corrupt git repository fails with git-failed and a hint", async () => {
   execFileSync("git", ["init", "-q", directory]);
   writeFileSync(join(directory, ".git", "HEAD"), "nonsense\n");
   const failure = await gitRepository(directory)
@@ -23,17 +23,17 @@ test("a broken repository is git's to explain", async () => {
   expect(failure).toMatchObject({ code: "git-failed", hint: expect.stringContaining("status") });
 });
 
-test("known_hosts that cannot be read", async () => {
+test("an unreadable known_hosts file fails with known-hosts-unreadable", async () => {
   const file = join(directory, "known_hosts");
   mkdirSync(file);
-  // Any key that parses: keys are looked at first.
+  // A valid key is needed because keys are checked before known_hosts.
   const key = join(directory, "key");
   spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
   const opened = sshTransport({ knownHostsFile: file, environment: { ROLLCALL_SSH_KEY_FILE: key } });
   await expect(opened).rejects.toMatchObject({ code: "known-hosts-unreadable" });
 });
 
-test("a folder in which this account may not write", () => {
+test("a permission error exits 70 with file-refused and names the path", () => {
   const said: string[] = [];
   const write = vi.spyOn(process.stdout, "write").mockImplementation((text) => said.push(String(text)) > 0);
   const refusal = { code: "EACCES", syscall: "mkdir", path: "/srv/fleet/roster" };
@@ -45,7 +45,7 @@ test("a folder in which this account may not write", () => {
   expect(JSON.parse(said.join(""))).toMatchObject({ error: { code: "file-refused", message } });
 });
 
-test("a page that cannot be written leaves nothing behind, and one that can takes the old one's place", async () => {
+test("writeWhole replaces an existing file, and leaves no temporary file when it fails", async () => {
   const pages = join(directory, "pages");
   mkdirSync(join(pages, "taken"), { recursive: true });
   for (const name of ["taken", "missing/board.html"])

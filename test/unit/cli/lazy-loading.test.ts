@@ -24,13 +24,13 @@ async function loadedBy(entry: string): Promise<string> {
   return [...loaded].join("\n");
 }
 
-it("loads no package and no adapter for --help, but what guards environment and output", async () => {
+it("--help loads no heavy package, and no adapter except those for environment and output", async () => {
   const loaded = await loadedBy("src/cli/program.ts");
   expect(loaded).toContain("commander");
   expect(loaded).not.toMatch(/^(zod|yaml|simple-git|src\/adapters\/(?!system\/(streams|environment)\.).*)$/m);
 });
 
-it("loads neither SSH nor GitHub's code for a verb that stays in the repository", async () => {
+it("commands that only read the repository load neither the SSH nor the GitHub code", async () => {
   const loaded = await loadedBy("src/cli/fleet.ts");
   expect(loaded).toContain("src/adapters/git/git-repository.ts");
   expect(loaded).not.toMatch(/^(ssh2|log-update|src\/adapters\/(ssh|github|secrets)\/.*)$/m);

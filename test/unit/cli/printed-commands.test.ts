@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { commandLine } from "../../../src/cli/program.ts";
 import { printedCommands, wordsOf } from "./printed-commands.ts";
 
-/** null: it is one, with all that it needs. */
+/** Returns the parser's error message, or null if the command line is valid. */
 async function complaintOf(words: readonly string[]): Promise<string | null> {
   const program = commandLine("0", () => async () => {});
   const quiet = (command: Command): void => {
@@ -20,7 +20,7 @@ async function complaintOf(words: readonly string[]): Promise<string | null> {
   }
 }
 
-it("every command that the program or a page prints can be typed as it stands there", async () => {
+it("every rollcall command shown in messages and docs is accepted by the argument parser", async () => {
   const program = commandLine("0", () => async () => {});
   const printed = new Map<string, { readonly where: string; readonly words: readonly string[] }>();
   for (const command of printedCommands()) {
@@ -30,7 +30,7 @@ it("every command that the program or a page prints can be typed as it stands th
   }
   const wrong: string[] = [];
   for (const [text, { where, words }] of printed) {
-    // A verb that is filled in is one of its neighbours.
+    // An interpolated subcommand may be any subcommand of its group.
     const group = program.commands.find((one) => one.name() === words[0]);
     const neighbours = words[1] === "1" ? (group?.commands.map((one) => one.name()) ?? []) : [];
     const verbs = neighbours.length === 0 ? [words[1]] : neighbours;

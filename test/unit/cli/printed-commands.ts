@@ -3,22 +3,22 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import ts from "typescript";
 
-/** A command as somebody reads it, and where. */
+/** A rollcall command shown to users, and where it appears. */
 export interface PrintedCommand {
   readonly where: string;
-  /** What stands behind `rollcall `, to the end of the line. */
+  /** The text after `rollcall `, up to the end of the line. */
   readonly text: string;
-  /** In back-quotes a verb alone is a name, and no command to type. */
+  /** A bare command name in backticks is a reference, not a command line to type. */
   readonly isQuoted: boolean;
 }
 
-/** Stands for what a message fills in. */
+/** A placeholder for a value that a message interpolates. */
 const FILLED = "\uE000";
 
-/** They name things after a verb: a unit's description, the first line of what is signed. */
+/** These files use `rollcall WORD` as a label: in a unit's description, and in the first line of a signed statement. */
 const NAMES = ["src/units/agents/service-files.ts", "src/desired/parcels/statement.ts"];
 
-/** In texts of the program, in documents, and in what tests have seen it print. */
+/** Collects commands from source strings, documentation and golden files. */
 export function printedCommands(): readonly PrintedCommand[] {
   const sources = filesBelow("src", /\.ts$/).filter((path) => !NAMES.includes(path));
   const pages = [...filesBelow("docs", /\.md$/), ...filesBelow(".github", /\.md$/), "README.md"];
@@ -47,7 +47,7 @@ function stringsOf(path: string): readonly string[] {
   return found;
 }
 
-/** Blocks and spans of code in Markdown. */
+/** Extracts the code blocks and code spans from Markdown. */
 function codeIn(page: string): readonly string[] {
   const all = [...page.matchAll(/^ *```(\w*)\n(.*?)^ *```/gms)];
   const blocks = all.flatMap(([, language, text = ""]) => (language === "" || language === "sh" ? text : []));
@@ -69,7 +69,7 @@ function commandsIn(text: string, where: string): readonly PrintedCommand[] {
   }));
 }
 
-/** The words of a command up to where prose goes on. */
+/** Splits a command into words, and stops where the surrounding prose continues. */
 export function wordsOf({ text }: PrintedCommand, program: Command): readonly string[] {
   const words: string[] = [];
   let command = program;

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { printResult } from "../../../src/cli/output.ts";
 
-/** What a verb prints in a workflow when a node wrote `text`. */
+/** Returns what a command prints in a GitHub workflow when a node's output contains `text`. */
 function printed(text: string, json: boolean): string {
   vi.stubEnv("GITHUB_ACTIONS", "true");
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
@@ -15,7 +15,7 @@ function printed(text: string, json: boolean): string {
   return String(write.mock.calls.at(-1)?.[0]);
 }
 
-it("gives GitHub's runner no command that a node wrote", () => {
+it("output in GitHub Actions neutralizes workflow commands that came from a node", () => {
   const text = "a\n  ::add-mask::x\n::stop-commands::y\nz ##[error]w\n";
   expect(printed(text, false)).toBe("a\n  : :add-mask::x\n: :stop-commands::y\nz ## [error]w\n");
   const document = printed(text, true);

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { showChanges } from "../../../src/cli/watch.ts";
 
-it("shows each change once, and ends with the rollout", async () => {
+it("watching a rollout prints each status change once, and ends when the rollout is applied", async () => {
   const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   try {
     const texts = ["wave 1", "wave 1", "wave 2", "applied"];

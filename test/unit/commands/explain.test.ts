@@ -8,7 +8,7 @@ import { RUN_MEANINGS } from "../../../src/commands/explain/run-codes.ts";
 import { TEXT_MEANINGS } from "../../../src/commands/explain/text-codes.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 
-it("explains outcomes, failures and refusals, and finds what is meant", () => {
+it("explain describes a known code, and suggests the closest one for a typo", () => {
   expect(explain("locked-out").text(PLAIN)).toContain("No other node gets it");
   expect(explain("stale-generatoin")).toMatchObject({
     exitCode: 64,
@@ -21,15 +21,15 @@ const source = readdirSync("src", { recursive: true, encoding: "utf8" })
   .map((path) => readFileSync(`src/${path}`, "utf8"))
   .join("\n");
 
-it("explains every code that a message has, and why a resource differs", () => {
+it("explain covers every error code and drift reason in the source", () => {
   const written = source.matchAll(/code: "([a-z][a-z0-9-]+)"|(?:error|problem)\(\s*"([a-z]+(?:-[a-z]+)+)"/g);
-  // zod's own name for a rule of ours.
+  // `custom` is zod's code for our own refinements.
   const codes = [...written].map(([, one, other]) => one ?? other ?? "").filter((code) => code !== "custom");
   expect(codes.length).toBeGreaterThan(250);
   expect([...new Set([...codes, "crash-loop"])].filter((code) => explain(code).exitCode !== 0)).toEqual([]);
 });
 
-it("explains no code that does not exist any more", () => {
+it("explain has no entry for a code that the source no longer uses", () => {
   const known = Object.keys({
     ...FILE_MEANINGS,
     ...RUN_MEANINGS,
@@ -40,6 +40,6 @@ it("explains no code that does not exist any more", () => {
   expect(known.filter((code) => !source.includes(`"${code}"`) && !source.includes(` ${code}: `))).toEqual([]);
 });
 
-it("explains a code that several resource types share for each of them", () => {
+it("explain describes a shared code separately for each resource type", () => {
   expect(explain("missing").document.meaning).toMatch(/For [^:]*\bfile\b.*For user: there is no such account/);
 });

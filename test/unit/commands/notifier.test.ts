@@ -6,7 +6,7 @@ import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { givenSecrets } from "../../support/engine/given-secrets.ts";
 
-it("a webhook that takes its time does not keep a run, and with it the fleet's lock, for long", async () => {
+it("a slow webhook delays a run by less than a minute, and produces a warning", async () => {
   const notify = { url: { secret_ref: "env:HOOK_URL" }, on: ["failed"] };
   const fleet = { version: "2", generation: "1", secrets: { env: ["HOOK_URL"] }, notify };
   const { state } = loadDesired(textFiles({ "roster/fleet.yaml": JSON.stringify(fleet) }));

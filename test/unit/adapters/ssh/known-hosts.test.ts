@@ -29,19 +29,19 @@ function hashed(name: string): string {
 
 const keysOf = (text: string, address: string, port = 22) => identityOf(parseKnownHosts(text), address, port).keys;
 
-describe("known_hosts", () => {
+describe("known_hosts parsing", () => {
   it.each([
     ["a form feed before what looks like a comment", `\f#,* ${A.type} ${A.base64}`],
     ["a byte that ends a text in C", `web ${A.type} ${A.base64}\0`],
     ["a vertical tab in the key", `* ${A.type} ${A.base64.slice(0, 30)}\v${A.base64.slice(30)}`],
     ["a letter that becomes another one when it is small", `\u212aube ${A.type} ${A.base64}`],
-  ])("with %s: nobody reads the line, the program ssh neither", (_what, hidden) => {
+  ])("drops a line with %s before ssh sees it", (_what, hidden) => {
     const { text, ...read } = parseKnownHosts(`${hidden}\n${line("db", B, "@cert-authority ")}`);
     expect(text).toBe(`@cert-authority db ${B.type} ${B.base64}\n`);
     expect([...read.named.keys(), ...read.patterns, ...read.hashed]).toEqual(["db"]);
   });
 
-  it("with a key that is revoked everywhere still finds a host at another port", () => {
+  it("finds a host on a non-default port despite a wildcard @revoked line", () => {
     const identity = identityOf(parseKnownHosts(line("*", B, "@revoked ") + line("web", A)), "web", 2222);
     expect([A, B].map((key) => verifyHostKey(identity, key))).toEqual(["known", "revoked"]);
   });
@@ -74,11 +74,11 @@ describe("known_hosts", () => {
       [],
     ],
     ["without its last newline", line("web", A).trimEnd(), "web", 22, [A]],
-  ])("finds by %s", (_what, text, address, port, keys) => {
+  ])("looks up the right keys given %s", (_what, text, address, port, keys) => {
     expect(keysOf(text, address, port)).toEqual(keys);
   });
 
-  it("tells known, unknown, changed and revoked", () => {
+  it("classifies a presented key as known, unknown, changed or revoked", () => {
     const verdict = (text: string, presented: PublicKey, port = 22) =>
       verifyHostKey(identityOf(parseKnownHosts(text), "web", port), presented);
     expect(verdict(line("web", A), A)).toBe("known");
@@ -90,7 +90,7 @@ describe("known_hosts", () => {
     expect(verdict(line("web", A, "@cert-authority "), A)).toBe("unknown");
   });
 
-  it("takes a line without the port where there is none with it, as OpenSSH does", () => {
+  it("falls back to an entry without a port, as OpenSSH does", () => {
     const text = line("web", A);
     const at = (presented: PublicKey) => verifyHostKey(identityOf(parseKnownHosts(text), "web", 2222), presented);
     expect(at(A)).toBe("known");
@@ -99,25 +99,25 @@ describe("known_hosts", () => {
     expect(verifyHostKey(identityOf(parseKnownHosts(both), "web", 2222), A)).toBe("changed");
   });
 
-  it("knows a host of which only an authority is known", () => {
+  it("detects a host that has only a @cert-authority entry", () => {
     const identity = (text: string) => identityOf(parseKnownHosts(text), "web", 22);
     expect(identity(line("web", A, "@cert-authority ")).authorityOnly).toBe(true);
     expect(identity(line("web", A, "@cert-authority ") + line("web", B)).authorityOnly).toBe(false);
     expect(identity("").authorityOnly).toBe(false);
   });
 
-  it("names fingerprints as ssh-keygen does", () => {
-    // `ssh-keygen -lf` of the same line.
+  it("computes the same fingerprint as ssh-keygen", () => {
+    // The expected value comes from `ssh-keygen -lf` on the same line.
     expect(fingerprint(A)).toBe("SHA256:dpxQe3cn2k41hXuwTAwNvYGYno+3HhjhwqR0t866K2I");
   });
 
-  it("a key's type is what its bytes say, not what the line says", () => {
+  it("takes a key's type from its bytes, not from the line's type field", () => {
     expect(keysOf(`web ssh-rsa ${A.base64}\n`, "web")).toEqual([A]);
     expect(publicKey(Buffer.from([0, 0, 0, 99, 1, 2, 3, 4]))).toBeUndefined();
     expect(publicKey(Buffer.from([0, 0]))).toBeUndefined();
   });
 
-  it("wildcards agree with a regular expression, and end in time", () => {
+  it("matches wildcards like the equivalent regular expression, without exponential backtracking", () => {
     const pattern = fc.string({ unit: fc.constantFrom("a", "b", "*", "?"), minLength: 1, maxLength: 8 });
     const name = fc.string({ unit: fc.constantFrom("a", "b"), minLength: 1, maxLength: 8 });
     fc.assert(

@@ -34,7 +34,7 @@ const sources = async (environment: NodeJS.ProcessEnv): Promise<readonly string[
 };
 
 describe("readPrivateKeys", () => {
-  it.each(["ed25519", "ecdsa", "rsa", "pem"])("takes a key of the form %s", async (name) => {
+  it.each(["ed25519", "ecdsa", "rsa", "pem"])("accepts a private key of the form %s", async (name) => {
     expect(await sources({ ROLLCALL_SSH_KEY: keys[name] })).toEqual(["ROLLCALL_SSH_KEY"]);
   });
 
@@ -42,11 +42,11 @@ describe("readPrivateKeys", () => {
     ["carriage returns", (text: string) => text.replaceAll("\n", "\r\n")],
     ["no last newline", (text: string) => text.trimEnd()],
     ["blanks around", (text: string) => `\n ${text}\n\n`],
-  ])("takes a key as secrets are pasted: %s", async (_what, spoil) => {
+  ])("accepts a pasted key with %s", async (_what, spoil) => {
     expect(await sources({ ROLLCALL_SSH_KEY: spoil(keys.ed25519 ?? "") })).toHaveLength(1);
   });
 
-  it("offers what was named first, then the agent", async () => {
+  it("offers ROLLCALL_SSH_KEY first, then the key file, then the SSH agent", async () => {
     const environment = {
       SSH_AUTH_SOCK: "/nowhere/agent",
       ROLLCALL_SSH_KEY_FILE: join(directory, "rsa"),
@@ -62,21 +62,21 @@ describe("readPrivateKeys", () => {
     ["encrypted-pkcs8", "is encrypted"],
     ["pkcs8", "ssh-keygen -p -f"],
     ["public", "is a public key"],
-  ])("says what is wrong with one of the form %s", async (name, message) => {
+  ])("rejects an unusable key (%s) and explains why", async (name, message) => {
     expect(await readPrivateKeys({ ROLLCALL_SSH_KEY: keys[name] })).toEqual({
       kind: "trouble",
       message: expect.stringContaining(message),
     });
   });
 
-  it("says what is wrong with a broken one, and never shows it", async () => {
+  it("rejects a truncated key without printing it", async () => {
     const broken = (keys.ed25519 ?? "").slice(0, 120);
     const read = await readPrivateKeys({ ROLLCALL_SSH_KEY: broken });
     expect(read).toMatchObject({ kind: "trouble", message: expect.stringContaining("not a readable private key") });
     expect(JSON.stringify(read)).not.toContain("BEGIN");
   });
 
-  it("says that a file cannot be read, even when an agent is there", async () => {
+  it("fails for a missing or empty key file, even when an SSH agent is available", async () => {
     writeFileSync(join(directory, "empty"), "");
     const agent = { SSH_AUTH_SOCK: "/nowhere/agent" };
     const missing = await readPrivateKeys({ ...agent, ROLLCALL_SSH_KEY_FILE: "/nowhere/key" });
@@ -86,7 +86,7 @@ describe("readPrivateKeys", () => {
     });
   });
 
-  it("says how to give one when there is none", async () => {
+  it("explains how to provide a key when none is configured", async () => {
     const none = { kind: "trouble", message: expect.stringContaining("ROLLCALL_SSH_KEY_FILE") };
     expect(await readPrivateKeys({})).toEqual(none);
     expect(await readPrivateKeys({ ROLLCALL_SSH_KEY: " \n", ROLLCALL_SSH_KEY_FILE: "", SSH_AUTH_SOCK: "" })).toEqual(

@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
-it("posts one CloudEvent, and says why it was not taken without naming the address", async () => {
+it("postEvent sends one CloudEvent, and reports a failure without revealing the URL", async () => {
   expect(await postEvent(`${address}/204`, EVENT)).toBeNull();
   expect(heard).toEqual([{ method: "POST", type: "application/cloudevents+json; charset=utf-8", body: EVENT }]);
   expect(await postEvent(`${address}/500`, EVENT)).toBe("it answered with status 500");

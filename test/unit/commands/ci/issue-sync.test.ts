@@ -13,7 +13,7 @@ const issue = (text: string, state: "open" | "closed" = "open") => ({
   what: "x",
 });
 
-it("edits one issue at most every thirty seconds, but for the last word", async () => {
+it("IssueSync edits an issue at most every 30 seconds, except for the final update", async () => {
   const { forge, world, github } = await trial();
   const reporter = new Reporter(forge, "");
   const issues = new IssueSync(reporter, { now: () => new Date(world.now) }, ALL_ISSUES);
@@ -30,14 +30,14 @@ it("edits one issue at most every thirty seconds, but for the last word", async 
   expect(reporter.problems()).toEqual([]);
 });
 
-it("makes nothing while it cannot know what is there", async () => {
+it("IssueSync creates no issue while listing the existing issues fails", async () => {
   const { forge, world, github } = await trial();
   github.fault({ on: "issues/list-for-repo", kind: "answer", status: 500, times: 99 });
   const reporter = new Reporter(forge, "");
   const issues = new IssueSync(reporter, { now: () => new Date(world.now) }, ALL_ISSUES);
   for (const text of ["one", "two", "three", "four", "five"]) await issues.keep(issue(text), false);
   expect(world.issues.size).toBe(0);
-  // Three in a row were enough: a rollout of many waves does not wait for GitHub at each.
+  // It gives up after three failures in a row, so that a rollout does not wait for GitHub at every wave.
   expect(github.requests.length).toBeLessThanOrEqual(13);
   expect(reporter.problems().map(({ code }) => code)).toEqual(["server", "not-tried"]);
   reporter.lastWords();

@@ -11,7 +11,7 @@ import type { HandedNodes } from "../../../../src/engine/shards/collect.ts";
 import type { Shard } from "../../../../src/engine/shards/hand-out.ts";
 import type { NodeOutcome } from "../../../../src/model/node/node-outcome.ts";
 
-/** Two parts of a wave in a folder, as the job before leaves them. */
+/** Writes two shards of a wave to a directory, as the previous job would. */
 async function handed() {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-handed-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -27,7 +27,7 @@ async function handed() {
   return { directory, run, names, wave: outputs.get("wave") ?? "" };
 }
 
-it("a job takes only the very file that the job before named", async () => {
+it("a shard job rejects a handed-over file that is missing or was swapped for another", async () => {
   const { directory, names, wave } = await handed();
   const [one = "", other = ""] = names;
   expect(JSON.parse(await handedFile(directory, wave))).toMatchObject({
@@ -42,18 +42,18 @@ it("a job takes only the very file that the job before named", async () => {
   expect(readdirSync(directory)).toHaveLength(2);
 });
 
-it("a result that is none counts as none", () => {
+it("claimIn returns null for a missing or malformed shard result", () => {
   for (const text of [null, "", "{", "{}", '{ "v": 1, "run_id": "r" }']) expect(claimIn(text)).toBeNull();
 });
 
 it.each([
   ["rolled-back", "due", 1],
   ["converged", "applied", 0],
-  // It is tried again each time.
+  // Every run retries an unreachable node, so a follow-up run would loop forever.
   ["unreachable", "due", 0],
   ["converged", "due", 0, true],
 ] as [NodeOutcome["outcome"], string, number, boolean?][])(
-  "after a wave that ended with %s, while others are %s, %i further runs start (cancelled: %s)",
+  "a sharded wave that ends %s with its unit %s dispatches %i follow-up runs (cancelled: %s)",
   async (outcome, standing, runs, cancelled = false) => {
     const started: string[] = [];
     const forge = { dispatch: async (name: string) => started.push(name) && { kind: "ok", value: { run: null } } };

@@ -3,7 +3,7 @@ import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-d
 
 const NAMES = ["n1", "n2", "n3"];
 
-it("groups nodes by what they answer, and names those that did not", async () => {
+it("ask groups nodes by their answer, and lists the unreachable ones", async () => {
   const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
   fleet.faults = [{ node: "n3", fault: "unreachable" }];
   await fleet.reconcile();

@@ -13,7 +13,10 @@ const NOTE = { type: "file", path: "/etc/note", content: "x" };
 
 type Role = Parameters<typeof fleetOf>[1] & {};
 
-/** One node that has nothing of its role `a`; `acted` is what was done to it: the path, or the kind of effect. */
+/**
+ * Returns one node that lacks everything in its role `a`. `acted` lists each operation's path or, failing that, its
+ * kind.
+ */
 function desk(resources: readonly object[], more: object = {}) {
   const manifest = { role: "NAME", version: "VERSION", description: "Test.", resources };
   const always = { "roster/nodes/NODE.yaml": { roles: ["NAME"], ...more }, "host-roles/NAME.yaml": manifest };
@@ -42,7 +45,7 @@ const idsOf = (answer: { readonly document: object }) =>
 
 describe("a drift report", () => {
   // host-state/4.envelope, host-state/4.reference, host-state/4.dry-run-flag
-  it("says which run looked at which node, when, and whether it could act", async () => {
+  it("contains the run id, host, timestamps and dry-run flag", async () => {
     const one = desk([NOTE]);
     const [report] = reportsOf(await one.check());
     expect(report).toEqual({
@@ -60,7 +63,7 @@ describe("a drift report", () => {
   });
 
   // host-state/4.host, host-state/4.role, host-state/4.declared, host-state/4.idempotent-field, host-state/4.discovered-at
-  it("has items that say whose they are, what is declared, and whether acting twice is safe", async () => {
+  it("has items with the host, role, declared state and idempotent flag", async () => {
     const items = reportsOf(await desk([NOTE, SEED]).check())[0]?.items;
     const whose = { host: "n1", role: "a", discovered_at: "2026-12-01T11:00:00.000Z" };
     const rest = { mode: "0644", owner: "root", group: "root", state: "present" };
@@ -71,7 +74,7 @@ describe("a drift report", () => {
   });
 
   // host-state/3.deterministic, host-state/0.shared-representation
-  it("is the same for each look at the same node, of a check and of a dry run", async () => {
+  it("is identical for repeated checks and a dry run of the same node", async () => {
     const one = desk([DIRECTORY, INDEX, SEED]);
     const looks = [await one.check(), await one.check(), await one.dryRun()];
     const [first, ...others] = looks.map((look) =>
@@ -82,12 +85,12 @@ describe("a drift report", () => {
   });
 });
 
-describe("a run", () => {
+describe("applying a role to one node", () => {
   // host-state/2.order, host-state/4.apply-order
   it.each([
     ["as written", [DIRECTORY, INDEX, NOTE]],
     ["and otherwise when written otherwise", [NOTE, DIRECTORY, INDEX]],
-  ])("acts in the order of the manifest: %s", async (_what, resources) => {
+  ])("applies resources in manifest order (%s)", async (_what, resources) => {
     const one = desk(resources);
     const answer = await one.apply();
     expect([answer.exit, idsOf(answer)]).toEqual([0, [resources.map(({ type, path }) => `${type}:${path}`), []]]);
@@ -95,21 +98,21 @@ describe("a run", () => {
   });
 
   // host-state/4.dry-run-acts-not
-  it("that is dry does nothing", async () => {
+  it("changes nothing and exits 1 in a dry run", async () => {
     const one = desk([NOTE]);
     expect((await one.dryRun()).exit).toBe(1);
     expect(one.acted()).toEqual([]);
   });
 
   // rollout-model/7.apply-0-applied, rollout-model/7.apply-0-already, rollout-model/5.twice
-  it("of apply is 0 when the node has it then, and 0 without a step when it had it before", async () => {
+  it("exits 0, and exits 0 again without a change when repeated", async () => {
     const one = desk([NOTE]);
     expect((await one.apply()).exit).toBe(0);
     expect([(await one.apply()).exit, one.acted()]).toEqual([0, ["/etc/note"]]);
   });
 
   // host-state/8.add-role
-  it("brings a role that was added to the list of a node's file", async () => {
+  it("happens in the next reconcile after the role is added to the node's file", async () => {
     const one = desk([NOTE]);
     moveRole(one.world, "n1", "a");
     await one.world.reconcile();
@@ -120,7 +123,7 @@ describe("a run", () => {
   });
 
   // rollout-model/7.apply-2-identity
-  it("is refused by a machine that is not the one of the roster, and nothing runs", async () => {
+  it("exits 2 and changes nothing when the machine id differs from the roster's", async () => {
     const one = desk([NOTE], { machine_id: "0".repeat(64) });
     const answer = await one.apply();
     expect([answer.exit, answer.document.outcomes]).toMatchObject([2, [{ outcome: "identity-mismatch" }]]);

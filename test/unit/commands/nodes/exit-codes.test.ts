@@ -7,7 +7,7 @@ function outcomes(...codes: OutcomeCode[]): NodeOutcome[] {
   return codes.map((outcome, index) => ({ node: `n${index}`, outcome, message: "" }));
 }
 
-describe("check: 0, 1 drift, 4 some node not observed (DESIGN §5)", () => {
+describe("the exit code of check", () => {
   test.each([
     [0, []],
     [0, ["converged", "skipped"]],
@@ -15,16 +15,16 @@ describe("check: 0, 1 drift, 4 some node not observed (DESIGN §5)", () => {
     [4, ["converged", "unreachable"]],
     [4, ["drift", "host-key-changed"]],
     [4, ["identity-mismatch"]],
-    // Nobody was read.
+    // No node was read.
     [4, ["skipped"]],
-  ] as const)("%d for %j", (code, codes) => expect(checkExit(outcomes(...codes))).toBe(code));
+  ] as const)("is %d for the node outcomes %j", (code, codes) => expect(checkExit(outcomes(...codes))).toBe(code));
 });
 
-describe("apply: 0, 1 failed or not converged, 2 refused (DESIGN §5)", () => {
+describe("the exit code of apply", () => {
   test.each([
     [0, []],
     [0, ["converged", "skipped"]],
-    // No node was visited: never green.
+    // A run that visited no node must not report success.
     [1, ["skipped", "skipped"]],
     // rollout-model/7.apply-1-apply
     [1, ["converged", "failed"]],
@@ -35,10 +35,10 @@ describe("apply: 0, 1 failed or not converged, 2 refused (DESIGN §5)", () => {
     [2, ["converged", "identity-mismatch"]],
     [2, ["duplicate-machine", "duplicate-machine"]],
     [1, ["identity-mismatch", "unreachable"]],
-  ] as const)("%d for %j", (code, codes) => expect(applyExit(outcomes(...codes))).toBe(code));
+  ] as const)("is %d for the node outcomes %j", (code, codes) => expect(applyExit(outcomes(...codes))).toBe(code));
 });
 
-test("only what was read back, or left out on purpose, is good", () => {
+test("converged and skipped are the only node outcomes that count as success", () => {
   const good = Object.entries(OUTCOMES).filter(([, { good }]) => good);
   expect(good.map(([code]) => code)).toEqual(["converged", "skipped"]);
 });

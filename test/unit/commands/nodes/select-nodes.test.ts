@@ -37,7 +37,7 @@ function select(selection: Partial<Selection>) {
 }
 const EVERY = "db host web";
 
-describe("nodes that were asked for", () => {
+describe("selectNodes", () => {
   it.each<readonly [string, Partial<Selection>, string, string, string]>([
     ["nothing: all", {}, "db-01 old-01 web-01 web-02", EVERY, " / "],
     ["a name and an alias", { nodes: ["db-01", "www"] }, "db-01 web-01", EVERY, "old-01 web-02 / "],
@@ -60,7 +60,7 @@ describe("nodes that were asked for", () => {
     ["a role", { roles: ["db"] }, "db-01 web-02", "db", "old-01 web-01 / host web"],
     ["two roles", { roles: ["db", "host"] }, "db-01 old-01 web-01 web-02", "db host", " / web"],
     ["a unit", { unit: "role:db", nodes: ["web-02"] }, "web-02", "db", "db-01 old-01 web-01 / host web"],
-  ])("%s", (_what, selection, nodes, roles, leftOut) => {
+  ])("selects the matching nodes and roles given %s", (_what, selection, nodes, roles, leftOut) => {
     expect(select(selection)).toEqual({ nodes, roles, leftOut });
   });
 
@@ -105,5 +105,5 @@ describe("nodes that were asked for", () => {
       { patterns: ["web-*", "gone-*"] },
       "unknown-node: --node gone-* matches no node",
     ],
-  ])("%s is refused, with a hint", (_what, selection, text) => expect(select(selection)).toContain(text));
+  ])("rejects %s, with a hint", (_what, selection, text) => expect(select(selection)).toContain(text));
 });

@@ -7,17 +7,17 @@ import type { Diagnostic } from "../../../../src/kit/diagnostic.ts";
 import { STEP_GATES, TARGET_GATES } from "../../../../src/registration/index.ts";
 import { FLEET, node, role, textFiles } from "../../../support/desired/text-files.ts";
 
-// A case is data (test/fixtures/cases/parcels/*.yaml): what its parcel says otherwise than PARCEL, and the gates that block it. What must hold
-// for every gate is held here for each case: its own flag lets it pass, on the record, and no other flag does.
+// Each case in test/fixtures/cases/parcels/*.yaml lists how its parcel differs from PARCEL, and the gates that block
+// it. For every blocking gate, its own override flag must let the parcel pass and be recorded, and no other flag may.
 const caseSchema = z.strictObject({
   name: z.string(),
-  /** Name → more lines of its file. */
+  /** Extra lines for each node's file, keyed by node name. */
   nodes: z.record(z.string(), z.string()).default({ "web-01": "", "web-02": "" }),
-  /** null takes a key away. */
+  /** A null value removes the key. */
   parcel: z.record(z.string(), z.unknown()).default({}),
   /** Files under payload/. */
   payload: z.array(z.string()).default([]),
-  /** Gate → the key at which it finds something, and part of what it says. */
+  /** For each blocking gate, the key that it reports and a part of its message. */
   blocked: z.record(z.string(), z.strictObject({ key: z.string(), says: z.string() })).default({}),
   passes: z.literal(true).optional(),
 });
@@ -69,7 +69,7 @@ const suites = readdirSync(directory).map((file) => ({
   cases: z.array(caseSchema).parse(parse(readFileSync(new URL(file, directory), "utf8"))),
 }));
 
-describe.each(suites)("$file", ({ cases }) => {
+describe.each(suites)("parcel registration checks ($file)", ({ cases }) => {
   it.each(cases)("$name", (one) => {
     const gates = Object.keys(one.blocked).sort();
     if ((gates.length === 0) !== (one.passes === true)) throw new Error("a case passes or is blocked");
@@ -105,7 +105,7 @@ function expectOnlyItsOwnFlag(one: Case, gate: string): void {
   expect((passed as Prepared).registration.escapes).toEqual([{ gate, reason, by: "octocat" }]);
 }
 
-it("every gate has a case that it blocks, and all stand in the catalogue once", () => {
+it("every parcel registration check has a test case that it blocks, and is listed only once", () => {
   const blocked = new Set(suites.flatMap(({ cases }) => cases.flatMap((one) => Object.keys(one.blocked))));
   expect([...blocked].sort()).toEqual(GATES.map(({ name }) => name).sort());
 });

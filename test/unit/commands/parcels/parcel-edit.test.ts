@@ -16,7 +16,7 @@ function edited(files: DesiredFiles, edit: Parameters<typeof guardedEdit>[2]) {
 }
 
 describe("parcel new", () => {
-  it("writes a draft that is valid, passes every gate and proves what it does", () => {
+  it("writes a valid draft that passes every registration check without warnings", () => {
     const { ok, files } = edited(FILES, newParcel("first"));
     expect(ok).toBe(true);
     expect(loadDesired(files).diagnostics.map(({ code }) => code)).toEqual(["unregistered"]);
@@ -27,7 +27,7 @@ describe("parcel new", () => {
     });
   });
 
-  it("is not registered before what it waits for", () => {
+  it("a draft cannot be registered while a parcel in its after list is still a draft", () => {
     const { files } = edited(edited(FILES, newParcel("first")).files, newParcel("second"));
     const path = "parcels/second/parcel.yaml";
     const text = `${new TextDecoder().decode(files.read(path)?.bytes())}after: ["parcel:first"]\n`;
@@ -39,7 +39,7 @@ describe("parcel new", () => {
   });
 
   // upgrade-rollout/3.by-hand upgrade-rollout/21.create upgrade-rollout/1.new-service
-  it("writes a draft of an upgrade for the only profile, or the one that is named, and register wants a node of it", () => {
+  it("drafts an upgrade for the only or named profile, and registering needs a node with that profile", () => {
     const profile = (name: string) =>
       `profile: ${name}\nruntime: { type: systemd, service: ${name}.service }\ninstall_target: /usr/local/bin/${name}\nversion: { command: /usr/local/bin/${name} --version }\n`;
     const one = overlay(FILES, [{ path: "roster/profiles/api.yaml", text: profile("api") }]);
@@ -67,7 +67,7 @@ describe("parcel new", () => {
     );
   });
 
-  it("never writes over a parcel, nor under a name that cannot be one", () => {
+  it("refuses to overwrite a parcel or to use an invalid name", () => {
     const { files } = edited(FILES, newParcel("first"));
     expect(edited(files, newParcel("first")).codes).toEqual(["parcel-exists"]);
     expect(edited(files, newParcel("../first")).codes).toEqual(["invalid-name"]);
@@ -81,7 +81,7 @@ describe("parcel withdraw", () => {
     "parcels/old/registration.yaml": "generation: 1\nby: octocat\nat: 2026-11-30\ntargets: [a]\n",
   });
 
-  it("is on the record with reason and author, and said again it replaces what was said", () => {
+  it("records the reason and author, and replaces them when run again", () => {
     const once = edited(REGISTERED, withdrawParcel("old", { reason: "too early", ...WORD }));
     const twice = edited(once.files, withdrawParcel("old", { reason: "replaced: see new", ...WORD }));
     expect(loadDesired(twice.files).state?.fleet).toMatchObject({
@@ -90,7 +90,7 @@ describe("parcel withdraw", () => {
     });
   });
 
-  it("of a draft or of nothing is refused, with what to do instead", () => {
+  it("refuses a draft or an unknown parcel", () => {
     const draft = edited(FILES, newParcel("first")).files;
     const word = { reason: "r", ...WORD };
     expect(edited(draft, withdrawParcel("first", word)).codes).toEqual(["unregistered"]);

@@ -4,12 +4,12 @@ import { PLAIN } from "../../../../src/render/text/colour.ts";
 
 const given = { field: "verify", shell: "sh" } as const;
 
-it("exits 0 when each step counts, a weak one too", () => {
+it("proof exits 0 when every verify step is provable, even if only weakly", () => {
   const { exitCode, document } = runProof(["systemctl is-active nginx", "dpkg -s nginx"], given);
   expect([exitCode, document]).toMatchObject([0, [{ verdict: "provable" }, { verdict: "weak", provable: true }]]);
 });
 
-it("exits 1 when one does not, and says what happens and what to write", () => {
+it("proof exits 1 for a verify step that changes the node, with a reason and a hint", () => {
   const { exitCode, document, text } = runProof(["systemctl is-active nginx", "apt-get install -y nginx"], given);
   expect(exitCode).toBe(1);
   expect(document).toEqual([
@@ -31,7 +31,7 @@ it("exits 1 when one does not, and says what happens and what to write", () => {
   expect(text(PLAIN)).toContain("mutates: apt-get install -y nginx\n  it changes the node");
 });
 
-it("judges a rollback as an apply", () => {
+it("proof flags a rollback step that only reads", () => {
   const { document } = runProof(["systemctl status nginx"], { ...given, field: "rollback" });
   expect(document).toMatchObject([{ verdict: "reads-only" }]);
 });

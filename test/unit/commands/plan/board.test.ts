@@ -37,7 +37,7 @@ interface World {
   readonly lineage?: Partial<Lineage>;
 }
 
-/** Main asks for `edge`, the working tree for `other`; `asked` are the branches of the record that were asked for. */
+/** Main declares `edge` and the working tree declares `other`. `asked` lists the observed branches that were read. */
 async function board(
   options: Partial<BoardOptions> = {},
   { merged = files("edge"), repositoryStatus = {}, lineage = {} }: World = {},
@@ -62,8 +62,8 @@ async function board(
 
 const unitsOf = (document: unknown) => (document as Board).units.map(({ unit }) => unit);
 
-describe("board", () => {
-  it("is about what main asks for, held against the record, and red until somebody proved it", async () => {
+describe("the board command", () => {
+  it("compares main with the observed state, and exits 1 while a unit is unverified", async () => {
     const { exitCode, document, shown, asked } = await board();
     expect([exitCode, unitsOf(document), asked]).toEqual([1, ["role:edge"], ["observed"]]);
     expect(document).toMatchObject({
@@ -75,13 +75,13 @@ describe("board", () => {
   it.each([
     ["is dirty", { dirty: ["roster/fleet.yaml"] }],
     ["stands on an unmerged commit", { merged: false }],
-  ])("says that it leaves out what the working tree has when that %s", async (_what, standing) => {
+  ])("notes that local changes are not shown when the working tree %s", async (_what, standing) => {
     const { shown, document } = await board({}, { repositoryStatus: standing });
     expect(unitsOf(document)).toEqual(["role:edge"]);
     expect(shown).toContain("local changes that are not on origin/main are not shown");
   });
 
-  it("says why no run applies main, and what mends it", async () => {
+  it("explains that a lowered generation blocks runs, and prints the fix", async () => {
     const fleetFile = textContent(FLEET);
     const newest = { commit: MAIN, fleetFile, parentFleetFile: textContent(FLEET.replace("42", "43")) };
     const { shown, document } = await board({}, { lineage: { same: false, newest } });
@@ -90,7 +90,7 @@ describe("board", () => {
     expect(shown).toContain("Run: rollcall generation bump --generation 42");
   });
 
-  it("is about the working tree, and says so, only where there is no main branch", async () => {
+  it("falls back to the working tree, with a notice, when there is no main branch", async () => {
     const { shown, document } = await board(
       {},
       { merged: null, repositoryStatus: { mainBranch: null, merged: false } },
@@ -99,7 +99,7 @@ describe("board", () => {
     expect(shown).toContain("no main branch found: showing the unreviewed working tree");
   });
 
-  it("is kept or printed as a page too, with the same exit code", async () => {
+  it("writes or prints an HTML page with the same exit code", async () => {
     const kept: string[] = [];
     const { exitCode, shown } = await board({ page: async (page) => void kept.push(page) });
     expect([exitCode, shown]).toEqual([1, (await board()).shown]);
@@ -107,7 +107,7 @@ describe("board", () => {
     expect(await board({ page: "text" })).toMatchObject({ exitCode: 1, shown: kept[0] });
   });
 
-  it("asks for no record where there is no history", async () => {
+  it("does not read the observed state outside a git repository", async () => {
     const { asked, exitCode } = await board(
       {},
       { merged: null, repositoryStatus: { git: false, head: null, mainBranch: null } },
@@ -115,13 +115,13 @@ describe("board", () => {
     expect([asked, exitCode]).toEqual([[], 1]);
   });
 
-  it("is of one unit when one was asked for", async () => {
+  it("shows only the requested unit", async () => {
     const both = { merged: files("edge, other") };
     expect(unitsOf((await board({}, both)).document)).toEqual(["role:edge", "role:other"]);
     expect(unitsOf((await board({ unit: "role:other" }, both)).document)).toEqual(["role:other"]);
   });
 
-  it("refuses a unit that is not there, with the one that is near", async () => {
+  it("exits 64 for an unknown unit and suggests the closest name", async () => {
     const { exitCode, document } = await board({ unit: "role:edgee" });
     expect([exitCode, document]).toEqual([
       64,
@@ -132,13 +132,13 @@ describe("board", () => {
     ]);
   });
 
-  it("is a page on request", async () => {
+  it("prints Markdown on request", async () => {
     expect((await board({ markdown: true })).shown).toMatch(
       /^# Board\n\nGeneration 42\. \*\*0 of 1 unit applied\.\*\*\n/,
     );
   });
 
-  it("answers with all diagnostics when what is merged is not valid", async () => {
+  it("exits 1 with the diagnostics when main is invalid", async () => {
     const { exitCode, document } = await board({}, { merged: files("edge, nowhere") });
     expect([exitCode, document]).toMatchObject([1, { ok: false, diagnostics: [{ code: "unknown-role" }] }]);
   });

@@ -10,7 +10,7 @@ interface Simulated {
   readonly runs: readonly { readonly rollouts: readonly { readonly id: string; readonly events: RolloutEvent[] }[] }[];
 }
 
-it("the first plan of a fleet names the canaries that the run takes, though it reads nodes before", async () => {
+it("the first plan of a fleet shows the same canaries and waves as the simulated run", async () => {
   const head = await workingTreeFiles("test/fixtures/sample-fleet");
   const now = new Date("2026-11-30T10:00:00Z");
   const ports = doorsOf({ now, arguments: [], base: null, head, observedState: NOTHING_OBSERVED });

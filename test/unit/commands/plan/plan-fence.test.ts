@@ -7,7 +7,7 @@ import type { Lineage } from "../../../../src/ports/repository.ts";
 import { COMMIT } from "../../../support/engine/predict/proved-record.ts";
 import { doorsOf, readScenario } from "../../../support/plan/document/plan-scenario.ts";
 
-/** Reconciled at generation 41, and changed since: with a number of its own, and without one. */
+/** These scenarios were reconciled at generation 41 and changed afterwards, with and without incrementing it. */
 const raised = readScenario(readFileSync("test/fixtures/scenarios/plan/content-and-restart.txt", "utf8"));
 const text = readFileSync("test/fixtures/scenarios/plan/stale-generation.txt", "utf8");
 const unversioned = readScenario(text);
@@ -42,8 +42,8 @@ async function planned(...given: Parameters<typeof ports>) {
   return { exitCode, blocks, warnings: warnings.map(({ code }) => code) };
 }
 
-describe("a plan of what is merged", () => {
-  it("is blocked as the next merge run would refuse it, with the line that mends it", async () => {
+describe("plan on a merged commit", () => {
+  it("exits 2 when the generation was not incremented, and prints the fix", async () => {
     expect(await planned(forgotten, {})).toEqual({
       exitCode: 2,
       warnings: [],
@@ -68,28 +68,28 @@ describe("a plan of what is merged", () => {
     ["is older than what was reconciled", forgotten, { descends: false }, { behind: "c" }],
     ["is not merged yet", forgotten, {}, { merged: false }],
     ["is not committed yet", forgotten, {}, { dirty: ["roster/fleet.yaml"] }],
-  ] as const)("is not where it %s", async (_what, scenario, lineage, over) => {
+  ] as const)("is not blocked by the generation check when the commit %s", async (_what, scenario, lineage, over) => {
     const { dirty, ...rest } = { dirty: [], ...over };
     expect(await planned(scenario, lineage, { ...rest, dirty: [...dirty] })).toMatchObject({ exitCode: 0, blocks: [] });
   });
 
-  it("is blocked by a role that changed under the version that it had, whatever the number says", async () => {
+  it("is blocked when a role changed without a new version", async () => {
     const blocks = [{ code: "role-version", hint: `Run: rollcall generation bump --base ${COMMIT.slice(0, 12)}` }];
     for (const over of [{}, { merged: false }, { merged: false, dirty: ["host-roles/edge.yaml"] }])
       expect(await planned(unversioned, { recordedFleetFile: undefined }, over)).toMatchObject({ exitCode: 2, blocks });
   });
 
-  it("is blocked where main's own tip was taken back", async () => {
+  it("is blocked when main does not descend from the last reconciled commit", async () => {
     const { exitCode, blocks } = await planned(raised, { descends: false });
     expect({ exitCode, codes: blocks.map(({ code }) => code) }).toEqual({ exitCode: 2, codes: ["not-descending"] });
   });
 
-  it("warns where this clone lacks the history to tell", async () => {
+  it("only warns when a shallow clone lacks the history for the generation check", async () => {
     const expected = { exitCode: 0, blocks: [], warnings: ["shallow-clone"] };
     expect(await planned(forgotten, { shallow: true, descends: false })).toEqual(expected);
   });
 
-  it("is fenced against the base alone where one was named", async () => {
+  it("compares the generation only with --base when that is given", async () => {
     const { doors: all, asked } = ports(raised, {});
     expect((await runPlan(all, { base: "base", scheduleMs: null }, VIEW)).exitCode).toBe(0);
     expect(asked).toEqual([]);
