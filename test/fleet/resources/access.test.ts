@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => host?.fleet.stop());
 
-/** Asks sshd itself. */
+/** Returns whether sshd accepts this key for the user. */
 async function opens(key: string, name: string): Promise<boolean> {
   const options = "-o BatchMode=yes -o StrictHostKeyChecking=no -o IdentitiesOnly=yes";
   return (await host.node.exec(`ssh ${options} -i /root/${key} ${name}@127.0.0.1 true`)).code === 0;
@@ -22,8 +22,8 @@ const sshd = (text: string): Promise<string> =>
   host.sh(`printf '${text}\\n' >/etc/ssh/sshd_config.d/00.conf; systemctl reset-failed; systemctl restart ssh`);
 const SHARED = "/etc/ssh/fleet_authorized_keys";
 
-describe("declared keys are the ones that log in", () => {
-  it("with a second key file, which drift.heal leaves to an explicit apply", async () => {
+describe("a user resource's authorized_keys", () => {
+  it("a key in authorized_keys2 is reported as drift and removed by apply, but not by drift.heal", async () => {
     await sshd(`AuthorizedKeysFile .ssh/authorized_keys .ssh/authorized_keys2 ${SHARED}`);
     const { repository } = host.fleet;
     repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true }\n` });
@@ -37,7 +37,7 @@ describe("declared keys are the ones that log in", () => {
     expect((await host.rollcall("audit")).text).toContain(`user:ana sshd also accepts keys in ${SHARED}`);
   });
 
-  it("with key files elsewhere for one user, without PAM, and with a group of the same name", async () => {
+  it("work with a per-user AuthorizedKeysFile, without PAM, and with a group of the same name", async () => {
     await host.sh("useradd -m old");
     await sshd("UsePAM no\\nMatch User operator\\nAuthorizedKeysFile /etc/ssh/keys/%%u");
     await host.sh("usermod -p '*' ops");
@@ -47,7 +47,7 @@ describe("declared keys are the ones that log in", () => {
     await sshd("");
   });
 
-  it("with a key location that the same change introduces", async () => {
+  it("work when the same change moves sshd's AuthorizedKeysFile", async () => {
     const content = `AuthorizedKeysFile /etc/ssh/moved/%u ${SHARED}\n`;
     await host.applies([{ type: "file", path: "/etc/ssh/sshd_config.d/00.conf", content }, person("eli")]);
     expect(await opens("good", "eli")).toBe(true);
@@ -55,7 +55,7 @@ describe("declared keys are the ones that log in", () => {
     await sshd("");
   });
 
-  it("or the account is not applied: a linked key file, a truncated key", async () => {
+  it("fail the apply when the key file is a symlink or a key is truncated", async () => {
     await host.sh("cp /root/evil.pub /etc/evil; ln -sf /etc/evil /home/ana/.ssh/authorized_keys");
     await host.fails([person("ana", { authorized_keys: [] })], "link-in-the-way");
     await host.sh("rm /home/ana/.ssh/authorized_keys");
@@ -64,8 +64,8 @@ describe("declared keys are the ones that log in", () => {
   });
 });
 
-describe("removing a person", () => {
-  it("is reported until it happens, also for an account that rollcall did not create", async () => {
+describe("removing a user", () => {
+  it("an undeclared account that can still log in is reported, even if rollcall did not create it", async () => {
     await host.applies([person("ana"), person("old")]);
     host.merge([]);
     expect((await host.rollcall("plan", "--base", "HEAD~1")).text).toContain("unmanaged: stays on the nodes");
@@ -78,7 +78,7 @@ describe("removing a person", () => {
     }
   });
 
-  it("closes the login while processes run, and keeps the home from the next account", async () => {
+  it("blocks the login while processes still run, and keeps the uid from being reused", async () => {
     await host.applies([person("cy")]);
     const uid = await host.sh("id -u cy");
     await host.sh("su cy -c 'umask 077; echo mine >~/private'; systemd-run -q -p Type=exec --uid cy -u cy sleep 999");
@@ -95,22 +95,22 @@ describe("removing a person", () => {
   });
 });
 
-describe("a lockout never counts as applied", () => {
-  it("by rollcall's own account", async () => {
+describe("a change that would lock rollcall out of a node", () => {
+  it("fails when it removes rollcall's own account or its sudo group", async () => {
     await host.sh("usermod -aG staff ops; echo '%staff ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops");
     await host.fails([{ type: "user", name: "ops", groups: ["adm"] }], "n1 rolled-back");
     await host.fails([absent("ops")], "own-account");
     expect(await host.node.ssh("sudo -n true")).toMatchObject({ code: 0 });
   });
 
-  it("by a file that sshd would read only later", async () => {
+  it("is rolled back even if sshd would read the file only at its next restart", async () => {
     const file = { type: "file", path: "/etc/ssh/sshd_config.d/allow.conf", content: "AllowUsers ana\n" };
     await host.fails([file], "n1 rolled-back");
     await sshd("");
     expect(await host.node.ssh("true")).toMatchObject({ code: 0 });
   });
 
-  it("by firewall rules that the next boot would load", async () => {
+  it("is rolled back even if the firewall rules would load only at the next boot", async () => {
     await host.sh("systemctl enable nftables");
     const chain = "chain input { type filter hook input priority 0; tcp flags syn reject with tcp reset; }";
     const content = `flush ruleset\ntable inet closed {\n${chain}\n}\n`;
@@ -119,7 +119,7 @@ describe("a lockout never counts as applied", () => {
   });
 });
 
-it("a reboot behind a rate limit is judged after the boot has finished", async () => {
+it("a slow reboot is confirmed after the boot finishes, without hitting an SSH rate limit", async () => {
   // The boot takes longer than the node waits for a confirmation.
   const { repository } = host.fleet;
   repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace("60s", "15s") });
@@ -142,7 +142,7 @@ printf '[Service]\\nExecStartPre=/bin/sleep 4\\n' >/etc/systemd/system/ssh.servi
   );
 }, 120_000);
 
-it("a rotated key keeps the restrictions of the old one", async () => {
+it("key rotate gives the new key the authorized_keys options of the old one", async () => {
   const options = 'from="*,!192.0.2.1",no-agent-forwarding';
   await host.sh(
     `install -d -o ops /home/ops/.ssh; sed 's/^/${options} /' ${SHARED} >/home/ops/.ssh/authorized_keys; : >${SHARED}`,

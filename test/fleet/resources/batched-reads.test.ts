@@ -63,7 +63,9 @@ async function differences() {
   );
 }
 
-/** The kernel's last process id counts them. The least of several checks leaves out what else the node starts. */
+/**
+ * Counts a check's processes from the kernel's last PID. The minimum of several checks excludes unrelated processes.
+ */
 async function processesOfCheck() {
   const lastId = async () => Number(await host.sh("read -r _ _ _ _ last </proc/loadavg; echo $last"));
   const counts = [];
@@ -75,7 +77,7 @@ async function processesOfCheck() {
   return Math.min(...counts);
 }
 
-it("starts no more processes for more resources, except one git for each checkout", async () => {
+it("check starts no more processes for more resources, except one git per checkout", async () => {
   await host.applies(resources(1, 2));
   const few = await processesOfCheck();
   await host.applies(resources(COUNT, 2));
@@ -85,7 +87,7 @@ it("starts no more processes for more resources, except one git for each checkou
 }, 600_000);
 
 it.each(["mawk", "gawk"])(
-  "attributes each difference to its resource with %s",
+  "a batched check attributes each difference to the right resource with %s",
   async (awk) => {
     await host.sh(String.raw`set -e; update-alternatives --set awk /usr/bin/${awk}; cd /srv
     echo 2 | tee 'app=0 %s/back\slash' 'app=0 %s/ü: FAILED' 'git 1/a b' 'git 4/plain' 'app=5 %s/own'

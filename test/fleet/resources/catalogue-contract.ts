@@ -11,13 +11,13 @@ type Resources = readonly Readonly<Record<string, unknown>>[];
 
 /** One entry of `test/fixtures/cases/contract/<type>.yaml`. Expected texts are what `look` prints, with whitespace collapsed. */
 interface ContractCase {
-  /** Only for nodes with this package manager. */
+  /** Restricts the case to nodes with this package manager. */
   readonly manager?: "apt" | "dnf";
   /** Shell that prepares the node. Line N of its output replaces `SETUPN` in the case. */
   readonly setup?: string;
   /** Files below the role's `files/`. */
   readonly files?: Readonly<Record<string, string>>;
-  /** Shell that prints the truth. */
+  /** Shell that prints the actual state. */
   readonly look: string;
   readonly create: Resources;
   readonly created: string;
@@ -25,9 +25,9 @@ interface ContractCase {
   readonly changed: string;
   /** Shell that makes the node differ from `change`. */
   readonly tamper: string;
-  /** Default: `create` with `state: absent`. */
+  /** Defaults to `create` with `state: absent`. */
   readonly remove?: Resources;
-  /** Default: what `look` printed at first. */
+  /** Defaults to what `look` printed before anything was applied. */
   readonly removed?: string;
   /** The plan says that the removal is not rolled back. */
   readonly removalIsFinal?: "true";
@@ -40,7 +40,7 @@ export const CONTRACT_PACKAGES = ["git", "cron", "unzip", "zip"];
 
 type Case = ContractCase & { readonly type: string };
 
-/** A type without a case file fails here. `CONTRACT_TYPE=link` tries one type alone. */
+/** Loads the cases of every type, and fails for a type without a case file. `CONTRACT_TYPE=link` selects one type. */
 function contractCases(manager: string): Case[] {
   const types = RESOURCE_CATALOGUE.filter(({ type }) => (process.env.CONTRACT_TYPE ?? type) === type);
   return types.flatMap(({ type }) => {
@@ -51,7 +51,7 @@ function contractCases(manager: string): Case[] {
   });
 }
 
-/** Takes every type of the catalogue through its life on one node, all in one role. The tests depend on their order. */
+/** Tests the whole lifecycle of every resource type on one node, all in one role. The tests depend on their order. */
 export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" = "apt"): void {
   const cases: Case[] = [];
   let initial: readonly string[] = [];
@@ -174,7 +174,7 @@ async function runsAsPlanned(host: RoleFleet): Promise<readonly string[]> {
   expect(code, text).toBe(0);
   const planned = items.filter(({ severity }) => severity !== "warn");
   const verbOf = (resource: string, verb: string): string =>
-    // Of what was never declared, the plan cannot know whether it exists already.
+    // The plan cannot know whether a newly declared resource already exists.
     planned.some((one) => one.resource === resource && one.why.startsWith("newly declared"))
       ? resource
       : `${resource} ${verb}`;

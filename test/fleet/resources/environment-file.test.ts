@@ -11,7 +11,7 @@ let fleet: Fleet;
 let node: FleetNode;
 let systemd: number;
 
-/** `dump@X` writes the environment that the manager gives it out of X.env to X.out. */
+/** `dump@X` writes the environment that systemd loads from X.env to X.out. */
 const UNIT = `[Service]
 Type=oneshot
 EnvironmentFile=/srv/env/%i.env
@@ -28,8 +28,8 @@ beforeAll(async () => {
 afterAll(() => fleet?.stop());
 
 /**
- * What units get out of these files, without what every unit gets; null for a unit that did not start. All units start
- * in one transaction, and nothing but base64 passes through a shell.
+ * Returns the variables that a unit gets from each file, without the default ones, or null if the unit did not start.
+ * All units start in one transaction, and only base64 passes through a shell.
  */
 async function environmentsOf(files: readonly Uint8Array[]): Promise<(Record<string, string> | null)[]> {
   const named = [new Uint8Array(), ...files];
@@ -48,7 +48,7 @@ function base64(content: Uint8Array): string {
   return Buffer.from(content).toString("base64");
 }
 
-/** `0.out QT0x…`: a line of base64 for each dump of `env -0`. */
+/** Parses a line such as `0.out QT0x…`, which holds the base64 output of `env -0`. */
 function dumpOf(line: string): [string, Record<string, string>] {
   const [name = "", encoded = ""] = line.split(" ");
   const lines = Buffer.from(encoded, "base64").toString().split("\0").slice(0, -1);
@@ -61,7 +61,7 @@ function formatted(vars: ReadonlyMap<string, string>): Uint8Array {
   return new TextEncoder().encode(answer.text);
 }
 
-test("our reading of a file is systemd's", async () => {
+test("systemd reads each EnvironmentFile example as rollcall's parser expects", async () => {
   const environments = await environmentsOf(ENVIRONMENT_CASES.map(({ file }) => file));
   const expected = ENVIRONMENT_CASES.map(({ entries, before254 }) => (systemd < 254 && before254) || entries);
   expect(environments.map((environment, index) => [ENVIRONMENT_CASES[index]?.what, environment])).toEqual(
@@ -70,7 +70,7 @@ test("our reading of a file is systemd's", async () => {
 });
 
 // host-state/2.env-vars
-test("a unit gets every value that we write", async () => {
+test("a systemd unit receives random values unchanged from a generated EnvironmentFile", async () => {
   const seed = Date.now() >>> 0;
   const values = fc.sample(environmentValue, { numRuns: 600, seed });
   const vars = new Map(values.map((value, index) => [`V${index}`, value]));
@@ -78,7 +78,7 @@ test("a unit gets every value that we write", async () => {
   expect(environment, `seed ${seed}`).toEqual(Object.fromEntries(vars));
 });
 
-test("files of any odd text are read as systemd reads them", async () => {
+test("parseEnvironmentFile agrees with systemd on random malformed files", async () => {
   const seed = Date.now() >>> 0;
   const odd = fc.string({
     unit: fc.constantFrom(
@@ -102,7 +102,7 @@ test("files of any odd text are read as systemd reads them", async () => {
     ),
     maxLength: 40,
   });
-  // A backslash in a comment is where versions differ, so there are no comments.
+  // The files have no comments, because systemd versions treat a backslash in a comment differently.
   const files = fc.sample(odd, { numRuns: 200, seed }).map((text) => text.replaceAll(";", ":"));
   const environments = await environmentsOf(files.map((text) => new TextEncoder().encode(text)));
   for (const [index, text] of files.entries()) {
@@ -112,7 +112,7 @@ test("files of any odd text are read as systemd reads them", async () => {
   }
 });
 
-test("the longest value that we write reaches a unit, and one byte more would not", async () => {
+test("the longest allowed EnvironmentFile value reaches a unit, and one more byte is rejected", async () => {
   const longest = formatted(new Map([["A", "x".repeat(128 * 1024 - 3)]]));
   const longer = new TextEncoder().encode(`A=${"x".repeat(128 * 1024 - 2)}\n`);
   const lengths = (await environmentsOf([longest, longer])).map((environment) => environment?.A?.length ?? null);

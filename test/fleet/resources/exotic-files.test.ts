@@ -5,7 +5,10 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { BASE_ROLE } from "../loop-run.ts";
 
-/** Any bytes under any name, from the repository to the disk, all in one role; then what stands in the way of a file. */
+/**
+ * These tests deploy unusual contents and file names from the repository, and then files whose paths are already
+ * occupied.
+ */
 let fleet: Fleet;
 let node: FleetNode;
 let repository: FleetRepository;
@@ -80,14 +83,14 @@ afterAll(async () => {
 const sh = async (command: string): Promise<string> => (await node.exec(command)).stdout;
 const leftovers = (): Promise<string> => sh("find /srv -name '.rollcall*'");
 
-describe("in order", () => {
+describe("apply with unusual files", () => {
   const rollcall = async (...words: string[]): Promise<Ran & { readonly answer: Answer }> => {
     const ran = await repository.rollcall(...words, "--json");
     return { ...ran, answer: JSON.parse(ran.stdout) as Answer };
   };
 
   // host-state/2.file-source
-  test("whatever a repository can hold arrives", async () => {
+  test("deploys binary, empty and large files and special-character names unchanged", async () => {
     const { code, answer } = await rollcall("apply");
     expect(code).toBe(1);
     expect(answer.outcomes[0]?.message).toContain("file:/srv/way/link");
@@ -95,7 +98,7 @@ describe("in order", () => {
       const [sum] = (await sh(`sha256sum <'/srv/exotic/${name}'`)).split(" ");
       expect(sum, name).toBe(createHash("sha256").update(bytes).digest("hex"));
     }
-    // One folder for each name, and in it a file of that name that holds it.
+    // Each name has a directory with a file of the same name, whose content is that name.
     const written = await sh(
       `cd /srv/exotic && find . -mindepth 1 -maxdepth 1 -type d -printf '%P\\0' | xargs -0 -n 1 sh -c 'cd /srv/exotic; set -- "./$1"; set -- "$1" "\${1##*/}"; stat -c "%a %U" "$1/$2"; cat "$1/$2"; echo' sh | LC_ALL=C sort -u`,
     );
@@ -104,7 +107,7 @@ describe("in order", () => {
     expect(await leftovers()).toBe("");
   });
 
-  test("what is in the way is named and stays; once nothing is, all of it is as declared", async () => {
+  test("reports a symlink, directory or FIFO at a file's path, and converges once it is removed", async () => {
     const { code, answer } = await rollcall("apply");
     expect(code).toBe(1);
     const after = answer.reports.find(({ stage }) => stage === "after")?.items ?? [];
@@ -131,7 +134,7 @@ interface Answer {
   }[];
 }
 
-/** As sort(1) orders in the C locale. */
+/** Compares like sort(1) in the C locale. */
 function byteOrder(a: string, b: string): number {
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }

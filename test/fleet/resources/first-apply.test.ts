@@ -23,7 +23,10 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-/** In a process namespace of its own, whose numbers count what the script starts and nothing else; systemd cannot be spoken to from there. */
+/**
+ * Runs the script in its own PID namespace, so the last PID counts only its processes. systemd is unreachable from
+ * there.
+ */
 const COUNTED = "unshare --pid --fork --mount-proc /bin/sh -c '/bin/sh -s; cat /proc/sys/kernel/ns_last_pid >&2'";
 const NOTED_SYNC = '#!/bin/sh\necho "$*" >>/run/flushes\nexec /usr/bin/sync "$@"\n';
 
@@ -32,7 +35,7 @@ const NOTED_SYSTEMCTL = '#!/bin/sh\necho "$1" >>/run/calls\nexec /usr/bin/system
 const reloads = async (): Promise<number> =>
   Number((await node.exec("journalctl --no-pager -t systemd | grep -c 'Reloading[.]'")).stdout);
 
-test("24 resources cost at most 120 processes and 6 flushes on the node", async () => {
+test("applying 24 resources takes at most 120 processes and 6 sync calls on the node", async () => {
   const counts: number[] = [];
   const counting: Transport = {
     observe: (target, queries) => transport.observe(target, queries),
@@ -54,7 +57,7 @@ test("24 resources cost at most 120 processes and 6 flushes on the node", async 
   const works = fleetWorks([node], { one: serviceRole("one"), two: serviceRole("two") });
   await applyFleet(works, counting);
   const [processes = 0, flushes = 0] = counts;
-  // What stands there now is the same as if the files had come one by one.
+  // The result is the same as if the files had been written one by one.
   expect(
     await node.exec("cd /etc/one; stat -c '%n %a %U:%G' . conf.d ports env; ls -A . conf.d; cat env ports"),
   ).toMatchObject({
@@ -66,11 +69,11 @@ test("24 resources cost at most 120 processes and 6 flushes on the node", async 
   expect(flushes).toBeLessThanOrEqual(6);
   const before = await reloads();
   expect(await applyFleet(works, transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
-  // Enabling a service is one, and needs none before it.
+  // Enabling a service reloads systemd, so no separate reload is needed before it.
   expect((await reloads()) - before).toBe(2);
 });
 
-test("two new roles are made in one visit, with one reload; the one that fails is taken back alone", async () => {
+test("two new roles share one visit and one daemon-reload, and only a failing role is rolled back", async () => {
   const repository = new FleetRepository(fleet);
   let generation = 0;
   const apply = async (roles: Readonly<Record<string, string>>) => {
@@ -95,7 +98,7 @@ test("two new roles are made in one visit, with one reload; the one that fails i
     });
     await node.exec("cat >/usr/local/sbin/systemctl; chmod 755 /usr/local/sbin/systemctl", { stdin: NOTED_SYSTEMCTL });
     expect((await repository.rollcall("check")).code).toBe(0);
-    // What it remembers of their links is what lies there, so that nothing more is asked.
+    // The cached enablement symlinks still match, so only `systemctl show` is needed.
     expect((await node.exec("sort -u /run/calls; rm /usr/local/sbin/systemctl")).stdout).toBe("show\n");
     const broken = serviceRole("seven").replace("/bin/sleep infinity", "/bin/false");
     const roles = { four: serviceRole("four"), five: serviceRole("five"), six: serviceRole("six"), seven: broken };

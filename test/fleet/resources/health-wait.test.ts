@@ -5,7 +5,10 @@ import type { FleetNode } from "../fleet-node.ts";
 import { applyFleet, fleetWorks } from "../loop-run.ts";
 import { openTransport } from "../ssh-trial.ts";
 
-/** A service counts once its own process has run for the health wait (DESIGN §3.2), and tells itself why it did not. */
+/**
+ * A service counts as started once the same process has run for the health wait. Otherwise its log explains the
+ * failure.
+ */
 const WAIT_MS = 3000;
 
 let fleet: Fleet;
@@ -51,16 +54,16 @@ function withEndlessWait(role: string): string {
   return role.replace(`${WAIT_MS}ms`, "9m");
 }
 
-describe("a started service", () => {
+describe("the health wait of a started service", () => {
   const lasting = ["ExecStart=/bin/sh -c 'sleep 2; touch /run/lasted; exec sleep infinity'", "ExecReload=/bin/true"];
 
-  test("is read after the health wait", async () => {
+  test("delays the final check until it has elapsed", async () => {
     const { outcome, message } = await applied("lasts", roleOf("lasts", lasting));
     expect({ outcome, message }).toEqual({ outcome: "converged", message: "" });
     expect((await node.exec("test -e /run/lasted")).code).toBe(0);
   });
 
-  test("is not waited for when it is reloaded, or not touched", async () => {
+  test("is skipped when the service is only reloaded or is unaffected", async () => {
     const role = withEndlessWait(roleOf("lasts", lasting, ', reload_on: ["file:/etc/lasts.conf"]')).replace(
       '"one"',
       '"two"',
@@ -72,7 +75,7 @@ describe("a started service", () => {
     expect(untouched.outcome).toBe("converged");
   });
 
-  test("that ends its work at once is not waited for", async () => {
+  test("is skipped for a oneshot service", async () => {
     const { outcome } = await applied("once", withEndlessWait(roleOf("once", ["Type=oneshot", "ExecStart=/bin/true"])));
     expect(outcome).toBe("converged");
   });
@@ -80,7 +83,7 @@ describe("a started service", () => {
   const dying = (words: string, seconds: number): string =>
     `ExecStart=/bin/sh -c 'echo starting; sleep ${seconds}; echo ${words} >&2; exit 1'`;
 
-  test("that dies two seconds later has failed, and says why itself", async () => {
+  test("detects a crash after two seconds and reports the service's log", async () => {
     const answer = await applied("dies", roleOf("dies", [dying("cannot bind port 80", 2)]));
     expect(answer).toMatchObject({
       outcome: "not-converged",
@@ -89,7 +92,7 @@ describe("a started service", () => {
     });
   });
 
-  test("that systemd starts again in a loop has failed, whatever moment it is read at", async () => {
+  test("detects a restart loop and reports it as crash-loop", async () => {
     const role = roleOf("loops", [dying("no database", 1.8), "Restart=always", "RestartSec=100ms"]);
     const { outcome, message } = await applied("loops", role);
     expect(outcome).toBe("not-converged");
@@ -102,7 +105,7 @@ describe("a started service", () => {
     );
   });
 
-  test("that fails while it starts says why itself", async () => {
+  test("reports the service's log when it fails during startup", async () => {
     const answer = await applied(
       "fails",
       roleOf("fails", ["Type=notify", "ExecStart=/bin/sh -c 'echo no licence; exit 3'"]),

@@ -16,7 +16,7 @@ const unit = (name, more) => ({ type: "systemd_unit", name, state: "started", ..
 const roles = {};
 let generation = 0;
 
-/** Merges a version of one role, and returns what became of it. */
+/** Merges a new version of one role, and returns its outcome. */
 async function merge(role, resources, more = {}) {
   roles[role] = JSON.stringify({ role, version: ++generation, description: "Test.", resources, ...more });
   repository.writeFleet(roles);
@@ -36,7 +36,7 @@ async function pendingReasons(role) {
 
 const HEALTHY = { health: ["grep -q good /srv/app", "test ! -e /srv/outage"] };
 
-it("rolls back a change that fails a check of its own role or of another", async () => {
+it("a change is rolled back when it breaks a health check of its own role or another role", async () => {
   expect(await merge("app", [file("/srv/app", "good")], HEALTHY)).toBe("converged: ");
   expect(await merge("app", [file("/srv/app", "bad")], HEALTHY)).toMatch(
     /^rolled-back: role:app is unhealthy: health:grep/,
@@ -47,7 +47,7 @@ it("rolls back a change that fails a check of its own role or of another", async
   expect(await output("ls /srv/outage")).toBe("");
 });
 
-it("keeps a change where an unchanged check already failed, and shows the node as unhealthy", async () => {
+it("a change is kept when the health check was already failing, and the node shows as unhealthy", async () => {
   await node.exec("touch /srv/outage");
   expect((await repository.rollcall("audit")).code).not.toBe(0);
   expect(await pendingReasons("app")).toEqual(["unhealthy"]);
@@ -58,7 +58,7 @@ it("keeps a change where an unchanged check already failed, and shows the node a
   expect(await pendingReasons("app")).toEqual([]);
 });
 
-it("retries a check until the service is ready", async () => {
+it("a role's health check is retried until the service is ready", async () => {
   const text = "[Service]\nExecStart=/bin/sh -c 'sleep 2; touch /run/ready; exec sleep infinity'\n";
   const more = { health: ["test -e /run/ready", { service_active: "late" }], rollout: { health_timeout: "30s" } };
   expect(await merge("late", [file("/etc/systemd/system/late.service", text), unit("late.service")], more)).toBe(
@@ -66,7 +66,7 @@ it("retries a check until the service is ready", async () => {
   );
 });
 
-it("does not touch a service whose validator refuses, and checks the units that depend on it", async () => {
+it("a service is not restarted when its validator fails, and is rolled back when a dependent unit fails", async () => {
   await node.exec(`cd /etc/systemd/system; echo ok >/srv/base
 printf '[Service]\\nExecStart=/bin/sleep infinity\\n' >base.service
 printf '[Unit]\\nRequires=base.service\\nAfter=base.service\\n[Service]\\nExecStartPre=/bin/sh -c "! grep fatal /srv/base"\\nExecStart=/bin/sleep infinity\\n' >client.service
@@ -84,7 +84,7 @@ systemctl daemon-reload; systemctl start client`);
   expect(await output("cat /srv/base; systemctl is-active base client")).toBe("ok\nactive\nactive");
 });
 
-it("does not take a service that finishes its reload late for one that crashed", async () => {
+it("a service that is slow to finish reloading is not treated as crashed", async () => {
   await node.exec(`cat >/srv/slow <<'END'
 trap 'systemd-notify RELOADING=1; touch /run/reloading; sleep 2; systemd-notify --ready; touch /run/reloaded' HUP
 systemd-notify --ready
@@ -99,7 +99,7 @@ systemctl daemon-reload; systemctl start slow`);
   );
 });
 
-it("corrects in the same apply what an earlier command overwrites, and runs that command once", async () => {
+it("a file that an earlier command overwrites is fixed in the same apply, and the command runs once", async () => {
   await node.exec("printf ours >/srv/kept");
   const run = "echo theirs >/srv/kept; touch /srv/unwanted; echo run >>/srv/runs";
   const resources = [
@@ -111,7 +111,7 @@ it("corrects in the same apply what an earlier command overwrites, and runs that
   expect(await output("cat /srv/runs /srv/kept; ls /srv/unwanted")).toBe("run\nours");
 });
 
-it("rolls back both passes of a change that fails after a package", async () => {
+it("a failure after a package install rolls back the steps both before and after the package", async () => {
   const resources = [
     file("/srv/first", ""),
     { type: "package", name: "demo-tool" },

@@ -31,24 +31,24 @@ const source = (url: string): object => ({
 const installed = (): Promise<string> =>
   host.sh("dpkg -l | awk '/^.i +(pair|extra|rival|demo-conf)/ { print $2, $3 }' | xargs");
 
-it("a source that cannot be read fails with apt's reason instead of installing from elsewhere", async () => {
+it("an unreachable apt source fails with apt's error instead of installing from another source", async () => {
   await host.fails([source("http://127.0.0.1:9/"), of("demo-conf")], /apt-get update failed: .*127\.0\.0\.1/);
   expect(await installed()).toBe("");
 });
 
-it("a new source is read although the old lists have the package", async () => {
+it("a new apt source is refreshed even if the old package lists already have the package", async () => {
   await host.applies([source("file:/srv/vendor"), of("demo-conf"), of("pair", "1"), of("pair-common", "1")]);
   expect(await installed()).toBe("demo-conf 3.0 pair 1 pair-common 1");
 });
 
-it("a rollback includes the dependencies that came along", async () => {
+it("a package rollback also restores the dependencies that changed with it", async () => {
   await host.sh("apt-mark auto pair-common");
   await host.fails([of("pair", "2"), FAILING], "n1 rolled-back");
   expect(await installed()).toBe("demo-conf 3.0 pair 1 pair-common 1");
   expect(await host.sh("apt-mark showauto pair-common")).toBe("pair-common");
 });
 
-it("a rollback takes the old version from the source that the change replaced", async () => {
+it("a package rollback installs the old version from the apt source that the change replaced", async () => {
   await host.sh(
     "cp -r /srv/vendor /srv/next; awk -v RS= -v 'ORS=\\n\\n' '!/pair.*Version: 1/' /srv/vendor/Packages >/srv/next/Packages",
   );
@@ -64,7 +64,7 @@ it("a rollback takes the old version from the source that the change replaced", 
   await host.applies([source("file:/srv/vendor")]);
 });
 
-it("adjacent packages move together, and replace each other", async () => {
+it("adjacent package resources are downgraded together and can replace each other", async () => {
   await host.applies([of("pair", "2")]);
   await host.applies([of("pair-common", "1"), of("pair", "1")]);
   const swap = [of("rival"), { ...of("pair"), state: "absent" }];
@@ -77,7 +77,7 @@ it("adjacent packages move together, and replace each other", async () => {
 it.each([
   ["/var/lib/apt/lists/lock", "demo-tool"],
   ["/var/cache/apt/archives/lock", "demo-mta-a"],
-])("%s is waited for", async (lock, name) => {
+])("a package install waits until %s is released", async (lock, name) => {
   // The lock is released two seconds after the step has begun.
   await host.sh(`rm -f /var/lib/apt/lists/*Packages* /run/locked; cat >/run/hold <<'END'
 use Fcntl; open my $file, ">", "${lock}"; my $range = pack "ssx4qqq", F_WRLCK, 0, 0, 0, 0;

@@ -16,7 +16,7 @@ async function planned(...flags) {
   return items.map(({ kind, resource }) => `${kind} ${resource}`);
 }
 
-it("plans no removal of what a rolled-back first apply did not leave", async () => {
+it("plan shows no removals for resources that a rolled-back first apply never left behind", async () => {
   const resources = [
     { type: "link", path: "/srv/link", target: "conf" },
     { type: "line", path: "/srv/conf", line: "extra" },
@@ -28,7 +28,7 @@ it("plans no removal of what a rolled-back first apply did not leave", async () 
   expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
 });
 
-it("begins nothing of a role with an ambiguous match, unless an earlier step may resolve it", async () => {
+it("an ambiguous line match stops a role before any step, unless an earlier step may resolve it", async () => {
   const resources = [
     { type: "directory", path: "/srv/before" },
     { type: "line", path: "/srv/conf", match: "^port", line: "port 3" },
@@ -40,7 +40,7 @@ it("begins nothing of a role with an ambiguous match, unless an earlier step may
   expect(await host.sh("cat /srv/conf /srv/ran")).toBe("port 3");
 });
 
-it("rolls back a reworded line together with the removal of the old one", async () => {
+it("rolling back a changed line resource also restores the old line that was removed", async () => {
   const line = (text) => ({ type: "line", path: "/srv/conf", line: text });
   await host.applies([line("old")], REMOVES);
   await host.fails([line("new"), FAILING], "n1 rolled-back", REMOVES);
@@ -49,14 +49,14 @@ it("rolls back a reworded line together with the removal of the old one", async 
   expect(await host.sh("cat /srv/conf")).toBe("port 3\nnew");
 });
 
-it("shows no unchanged check in a live plan", async () => {
+it("plan --live omits a command whose unless check already passes", async () => {
   const command = { type: "command", run: "touch /srv/checked", unless: "test -e /srv/checked" };
   await host.applies([command]);
   host.merge([command, { type: "directory", path: "/srv/more" }]);
   expect(await planned("--live")).toEqual(["create directory:/srv/more"]);
 });
 
-it("plans the restart of another role's service", async () => {
+it("plan shows the restart of a service that belongs to another role", async () => {
   const service = [
     { type: "file", path: "/etc/systemd/system/w.service", content: "[Service]\nExecStart=/bin/sleep 999\n" },
     { type: "systemd_unit", name: "w.service", state: "started" },

@@ -13,7 +13,7 @@ afterAll(() => host?.fleet.stop());
 describe("several resources on one file", () => {
   const path = "/srv/shared.conf";
 
-  it("see what the earlier ones did, and are rolled back together", async () => {
+  it("each sees the edits of the earlier ones, and all are rolled back together", async () => {
     const state = (): Promise<string> => host.sh(`stat -c '%a %U' ${path}; cat ${path}`);
     await host.applies([
       { type: "file", path, content: "a=1\n#a=0\nb=1\n", create_only: "true" },
@@ -31,7 +31,7 @@ describe("several resources on one file", () => {
     expect(await state()).toBe("600 ops\na=2\nc=1");
   });
 
-  it("an ambiguous match stops the role before its first step, and says what to do", async () => {
+  it("an ambiguous line match stops the role before its first step and suggests occurrence", async () => {
     const command = { type: "command", run: "touch /srv/ran", creates: "/srv/ran" };
     await host.fails(
       [
@@ -79,12 +79,12 @@ it.each([
     "looks like a secret",
     [{ type: "cron", name: "a", schedule: "@daily", run: "x", env: { DB_PASSWORD: "hunter2hunter2" } }],
   ],
-])("validate says: %s", async (message, resources) => {
+])("validate rejects an unsafe role with the message: %s", async (message, resources) => {
   host.merge(resources);
   expect(await host.rollcall("validate")).toMatchObject({ code: 1, text: expect.stringContaining(message) });
 });
 
-it("a file in a new account's home is edited in the same apply", async () => {
+it("a file in a new user's home directory can be edited in the apply that creates the user", async () => {
   await host.applies([
     { type: "user", name: "app", system: "true", create_home: "true" },
     { type: "line", path: "/home/app/.profile", line: "umask 027" },
@@ -92,7 +92,7 @@ it("a file in a new account's home is edited in the same apply", async () => {
   expect(await host.sh("stat -c %U /home/app/.profile; tail -n 1 /home/app/.profile")).toBe("app\numask 027");
 });
 
-it("cron runs a job as the shell would", async () => {
+it("a cron job with quotes, backslashes and percent signs runs as it would in a shell", async () => {
   const job = { type: "cron", schedule: "@reboot", user: "ops", env: { X: "a 'b' é #c" } };
   await host.applies([
     { ...job, name: "plain", run: `printf '%s|' "$X" 'a\\b' \\% >/tmp/job-1\n` },
@@ -126,7 +126,7 @@ it("a command does not run when `when` leaves out all of its triggers", async ()
   await host.sh("test ! -e /srv/reacted");
 });
 
-it("validate warns of a pattern in creates", async () => {
+it("validate warns that a wildcard in a command's creates is taken literally", async () => {
   host.merge([{ type: "command", run: "touch /srv/app-1", creates: "/srv/app-*" }]);
   expect((await host.rollcall("validate")).text).toContain("is not a wildcard");
 });

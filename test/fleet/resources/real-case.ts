@@ -9,35 +9,38 @@ import { nodeScope } from "../../../src/templates/node-scope.ts";
 import { givenSecrets } from "../../support/engine/given-secrets.ts";
 import { CASE_NODE, declare } from "../../support/resources/resource-case.ts";
 
-/** One case that a real node judges: what stands on it, what is declared, and what check, apply and check again must say. */
+/**
+ * A test case for a real node: the initial state, the declaration, and the expected results of check, apply and a
+ * second check.
+ */
 export interface RealCase {
   readonly name: string;
-  /** Shell that brings the node into the state to begin with. */
+  /** Shell that sets up the initial state. */
   readonly setup?: string;
-  /** Records as in a manifest, in order. */
+  /** The resources as written in a manifest, in order. */
   readonly declared: readonly Record<string, unknown>[];
   /** Secrets by reference; all others are absent. */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** Items of the first check, see {@link brief}. */
+  /** The expected items of the first check, as {@link brief} formats them. */
   readonly before: readonly string[];
-  /** `observed` of the first check's items, by resource id; only what is written is compared. */
+  /** The expected `observed` value of the first check's items, for the resource ids listed. */
   readonly observed?: Readonly<Record<string, unknown>>;
-  /** What became of each step; all done when left out. */
+  /** The expected result of each step. By default, all are done. */
   readonly acted?: readonly string[];
-  /** Milliseconds between the last start and the second look. */
+  /** Milliseconds between the last service start and the second check. */
   readonly health_wait?: number;
-  /** Items of the second check; none when left out. */
+  /** The expected items of the second check. The default is none. */
   readonly after?: readonly string[];
-  /** Commands and what they print afterwards. */
+  /** Commands to run afterwards, with their expected output. */
   readonly holds?: Readonly<Record<string, string>>;
 }
 
 const CASES = new URL("../../fixtures/cases/", import.meta.url);
 
-/** Every folder of test/fixtures/cases that has cases for a real node. */
+/** Every directory of test/fixtures/cases that has cases for a real node. */
 export const REAL_CASE_TYPES = readdirSync(CASES).filter((type) => existsSync(new URL(`${type}/real/`, CASES)));
 
-/** Cases of test/fixtures/cases/<type>/real/*.yaml; records are read as the product reads them. */
+/** Loads test/fixtures/cases/<type>/real/*.yaml, parsing the resources as the product does. */
 export function realCases(type: string): RealCase[] {
   const directory = new URL(`${type}/real/`, CASES);
   return readdirSync(directory).flatMap((name) => {
@@ -79,7 +82,7 @@ export function compareRole(role: Role, facts: NodeFacts): readonly DriftEntry[]
   return compareNode([role], { host: "n1", facts, at: new Date(0), everyRole: [role] }).entries;
 }
 
-/** `id: verb reasons`, with the severity before the verb when it is not drift. */
+/** Formats an entry as `id: verb reasons`, with the severity before the verb unless it is drift. */
 export function brief({ resource, finding }: DriftEntry): string {
   const severity = finding.severity === "drift" ? "" : `${finding.severity} `;
   return `${resource.spec.id}: ${severity}${finding.verb} ${finding.reasons.join(" ")}`;

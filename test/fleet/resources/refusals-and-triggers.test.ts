@@ -20,8 +20,8 @@ async function archive(name: string): Promise<object> {
 }
 const tree = (): Promise<string> => host.sh("find /srv/app /srv/outside ! -type d -printf '%p %i %s %C@\\n' | sort");
 
-describe("bad input changes nothing", () => {
-  it("a wrong checksum", async () => {
+describe("apply fails and leaves existing files unchanged", () => {
+  it("when a download has the wrong checksum", async () => {
     await host.applies([await archive("good"), { type: "line", path: "/srv/app/bin/run", line: "edited" }]);
     const before = await tree();
     expect(before).toContain("/srv/app/mine");
@@ -38,7 +38,7 @@ describe("bad input changes nothing", () => {
     ["through-link", "cannot be unpacked"],
     ["into-link", "/srv/app/data is a link"],
     ["special", "special file"],
-  ])("the archive %s", async (name, message) => {
+  ])("when a download is an unsafe or broken archive (%s)", async (name, message) => {
     const before = await tree();
     await host.fails([await archive(name)], message);
     expect(await tree()).toBe(before);
@@ -53,7 +53,7 @@ describe("bad input changes nothing", () => {
     [{ type: "sysctl", name: "net.ipv4.no_such", value: "1" }, "unknown-parameter"],
     [{ type: "git", path: "/srv/app", repo: "/srv/none", commit: "a".repeat(40) }, /rolled-back.*fetch-failed/],
     [{ type: "command", run: "true", unless: "test -e /srv/none" }, "unless-fails"],
-  ])("%j", async (resource, message) => {
+  ])("for the unsatisfiable resource %j", async (resource, message) => {
     const content = (): Promise<string> => host.sh("find /srv/app -type f -exec sha256sum {} + | sort");
     const before = await content();
     await host.fails([resource], message);
@@ -61,7 +61,7 @@ describe("bad input changes nothing", () => {
   });
 });
 
-it("a file that a package brings is edited in the same apply, and purged with it", async () => {
+it("a package's config file can be edited in the apply that installs it, and purge removes it", async () => {
   await host.applies([
     { type: "package", name: "demo-conf" },
     { type: "line", path: "/etc/demo-conf.conf", match: "^level", line: "level = 7" },
@@ -71,16 +71,16 @@ it("a file that a package brings is edited in the same apply, and purged with it
   await host.sh("test ! -e /etc/demo-conf.conf");
 });
 
-it("a line for sshd cannot lock rollcall out", async () => {
+it("a line in sshd_config that would lock rollcall out is rolled back", async () => {
   await host.fails([{ type: "line", path: "/etc/ssh/sshd_config", line: "AllowUsers ana" }], "n1 rolled-back");
 });
 
-describe("run_on", () => {
+describe("a command with run_on", () => {
   const copy = "cat /srv/input >>/srv/history";
   const input = (content: string): object => ({ type: "file", path: "/srv/input", content });
   const reaction = { type: "command", run: copy, undo: copy, run_on: ["file:/srv/input"] };
 
-  it("runs once per change, is marked unverified, and is undone with the old file", async () => {
+  it("runs once per change, is planned as unverified, and on rollback its undo sees the old file", async () => {
     host.merge([input("1"), reaction]);
     expect((await host.rollcall("plan")).text).toContain("unverified");
     await host.applies([input("1"), reaction]);
@@ -89,7 +89,7 @@ describe("run_on", () => {
     expect(await host.sh("cat /srv/history")).toBe("121");
   });
 
-  it("survives a power cut between the change and the command", async () => {
+  it("still runs after a power cut between the triggering change and the command", async () => {
     host.merge([
       input("3"),
       { type: "command", run: "touch /srv/reached; sleep 99", creates: "/srv/reached" },
@@ -105,7 +105,7 @@ describe("run_on", () => {
   });
 });
 
-it("several roles reload one unit once per change, and share a user", async () => {
+it("several roles can share a user and a service, which each role's change reloads once", async () => {
   const unit = { type: "systemd_unit", name: "web.service", state: "started" };
   const content =
     "[Service]\nExecStart=/bin/sleep 999\nExecReload=/bin/sh -c 'cat /srv/*.site >>/run/reloads; echo >>/run/reloads'\n";

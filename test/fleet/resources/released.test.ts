@@ -7,7 +7,10 @@ import { applyFleet, checkFleet, fleetWorks, itemLines } from "../loop-run.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 import { openTransport } from "../ssh-trial.ts";
 
-/** What leaves desired state, what is taken in as it stands, and what must wait for what it requires, on real nodes. */
+/**
+ * These tests cover released resources, the adoption of existing ones, and roles that wait for a requirement, on real
+ * nodes.
+ */
 const UNIT =
   "[Unit]\\nDescription=app\\n[Service]\\nExecStart=/bin/sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n";
 const UNIT_FILE = "/etc/systemd/system/app.service";
@@ -47,7 +50,7 @@ const works = (node: FleetNode, roles: Readonly<Record<string, string>>, listed?
   fleetWorks([node], roles, givenSecrets(), listed);
 
 describe("a node set up by hand exactly as declared", () => {
-  test("is taken in without a change to it, and without a record", async () => {
+  test("is adopted by apply without any change to the node", async () => {
     const node = at(0);
     const byHand = [
       "printf 'base\\n' >/etc/fleet.conf",
@@ -70,7 +73,7 @@ describe("a node set up by hand exactly as declared", () => {
     expect(compareSnapshots(before, await snapshot(node))).toEqual([]);
   });
 
-  test("is kept in all that rollcall has never acted on, whatever its role says", async () => {
+  test("keeps everything that rollcall never changed when the role is removed, despite on_release: remove", async () => {
     const node = at(0);
     const before = await snapshot(node);
     const left = works(node, { host: HOST, app: role("app", "on_release: remove\n", APP) }, []);
@@ -79,11 +82,11 @@ describe("a node set up by hand exactly as declared", () => {
   });
 });
 
-describe("a node that had some of it otherwise", () => {
+describe("a node that partly matched a role before it was managed", () => {
   const more = `${APP.replace("demo-tool", '$&, version: "1.10"')}  - { type: file, path: /etc/app/conf.d/new.conf, content: x }\n`;
   const roles = { host: HOST, app: role("app", "on_release: remove\n", more) };
 
-  test("loses only what rollcall created, also where that was made twice", async () => {
+  test("loses only the resources that rollcall created when the role is removed", async () => {
     const node = at(0);
     const byHand = [
       "DEBIAN_FRONTEND=noninteractive apt-get -qq -y --allow-downgrades install demo-tool=1.2",
@@ -112,17 +115,17 @@ describe("a node that had some of it otherwise", () => {
   });
 });
 
-describe("a role that leaves its node", () => {
+describe("removing a role from a node", () => {
   const kept = { host: HOST, app: role("app", "", APP) };
   const removed = { host: HOST, app: role("app", "on_release: remove\n", APP) };
 
-  test("is recorded while it is there, for root alone", async () => {
+  test("the role's resources are first tracked in an ownership file that only root can read", async () => {
     expect(await applyFleet(works(at(1), kept), transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
     const said = await at(1).exec("stat -c '%a %U' /var/lib/rollcall/owned; wc -l </var/lib/rollcall/owned");
     expect(said.stdout).toBe("600 root\n9\n");
   });
 
-  test("is shown by check and kept by apply, which hands it over", async () => {
+  test("by default, check warns about its resources, and apply keeps them and stops tracking them", async () => {
     const node = at(1);
     const left = works(node, kept, []);
     const before = await snapshot(node);
@@ -138,9 +141,10 @@ describe("a role that leaves its node", () => {
     expect(await checkFleet(left, transport)).toMatchObject({ reports: [{ items: [] }] });
   });
 
-  test("is removed with on_release: remove, and nothing is left of it", async () => {
+  test("on_release: remove deletes its resources, and a directory only once it is empty", async () => {
     const node = at(1);
-    // What was handed over stood there before; so it goes by hand, and rollcall makes it again.
+    // The resources released above now count as pre-existing, so they are deleted by hand and created again by
+    // rollcall.
     const gone = `systemctl -q disable --now app; rm -r /etc/app ${UNIT_FILE} /var/lib/app-index; apt-get -qq -y remove demo-tool`;
     expect((await node.exec(gone)).code).toBe(0);
     expect(await applyFleet(works(node, removed), transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
@@ -171,27 +175,27 @@ describe("a role that leaves its node", () => {
     expect(compareSnapshots(before, await snapshot(node))).toEqual([]);
   });
 
-  test("is removed by the next apply when the one before was killed in the middle", async () => {
+  test("the next apply finishes a removal that was killed midway", async () => {
     const node = at(1);
     const slow = removed.app.replace("ExecStart=/bin/sleep infinity", "$&\\nExecStop=/bin/sleep 2");
     const roles = { host: HOST, app: slow };
     expect(await applyFleet(works(node, roles), transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
     const left = works(node, roles, []);
     const cut = applyFleet(left, transport);
-    // Whoever holds the lock is the run; its steps do not.
+    // Only the run's own process holds the lock. Its steps do not.
     const kill =
       "until systemctl is-active app | grep -q deactivating; do sleep 0.02; done; " +
       "for p in /proc/[0-9]*; do ls -l $p/fd 2>/dev/null | grep -q rollcall/lock && kill -9 $(basename $p); done; :";
     expect((await node.exec(kill)).code).toBe(0);
     expect(await cut).toMatchObject({ outcomes: [{ outcome: "unknown" }] });
-    // All but what the command made, which has stood there since the last time.
+    // Everything is tracked except the command's file, which has existed since the previous test.
     expect((await node.exec("grep -c . /var/lib/rollcall/owned; ls /etc/app/env")).stdout).toBe("8\n/etc/app/env\n");
     expect(await applyFleet(left, transport)).toMatchObject({ outcomes: [{ outcome: "converged" }] });
     expect((await node.exec("ls -d /etc/app 2>/dev/null; grep -c . /var/lib/rollcall/owned")).stdout).toBe("1\n");
     expect(await checkFleet(left, transport)).toMatchObject({ reports: [{ items: [] }] });
   });
 
-  test("is not removed on the word of a record that somebody else wrote", async () => {
+  test("forged entries in the node's ownership file are ignored", async () => {
     const node = at(1);
     const lines = [
       {
@@ -215,13 +219,13 @@ describe("a role that leaves its node", () => {
   });
 });
 
-describe("a role whose requirement failed", () => {
+describe("a role that requires another role", () => {
   const prober = (mode: string) =>
     role("prober", mode, "  - { type: package, name: demo-broken }\n  - { type: file, path: /etc/late, content: x }\n");
   const edge = role("edge", "requires: [prober]\n", "  - { type: file, path: /etc/edge, content: x }\n");
   const other = role("other", "", "  - { type: file, path: /etc/other, content: x }\n");
 
-  test("is blocked, with the reason, and what does not require it goes on", async () => {
+  test("is blocked with the reason when that role fails, while independent roles are applied", async () => {
     const node = at(2);
     const { outcomes } = await applyFleet(works(node, { edge, prober: prober(""), other }), transport);
     expect(outcomes).toEqual([
@@ -237,7 +241,7 @@ describe("a role whose requirement failed", () => {
     expect((await node.exec("grep -c . /var/lib/rollcall/owned")).stdout).toBe("1\n");
   });
 
-  test("is blocked as long as what it requires differs and is only observed", async () => {
+  test("is blocked while that role has drift in observe mode", async () => {
     const node = at(2);
     const before = await snapshot(node);
     const { outcomes } = await applyFleet(works(node, { edge, prober: prober("mode: observe\n"), other }), transport);

@@ -25,14 +25,14 @@ async function archive(name: string, path: string, keys: object = {}): Promise<o
 const absentArchive = (path: string) => ({ type: "download", path, unpack: "true", state: "absent" });
 const tree = (path: string) => host.sh(`cd ${path}; find . -mindepth 1 -printf '%P\\n' | LC_ALL=C sort | xargs`);
 
-describe("a directory", () => {
+describe("a directory resource with purge", () => {
   const needing = [
     { type: "user", name: "shop", home: "/srv/sites/shop" },
     { type: "user", name: "blog" },
     { type: "link", path: "/srv/current", target: "sites/release" },
   ];
 
-  it("keeps homes and the target of a link when it is purged", async () => {
+  it("keeps declared home directories and the target of a declared link", async () => {
     await host.sh(`mkdir -p /srv/sites; cd /srv/sites; mkdir shop blog release stray
       touch shop/data blog/data release/data; useradd -d /srv/sites/blog blog`);
     await host.applies([{ type: "directory", path: "/srv/sites", purge: "true" }, ...needing]);
@@ -46,8 +46,8 @@ describe("a directory", () => {
   });
 });
 
-describe("an archive", () => {
-  it("leaves the directories that were there before it, through a rollback, an upgrade and its removal", async () => {
+describe("an unpacked archive", () => {
+  it("keeps pre-existing directories through a rollback, an upgrade and its removal", async () => {
     await host.sh("mkdir -p /opt/a/bin /opt/a/include; chmod 2775 /opt/a/bin");
     await host.fails([await archive("v1", "/opt/a"), FAILING], "rolled-back");
     expect(await tree("/opt/a")).toBe("bin include");
@@ -67,7 +67,7 @@ describe("an archive", () => {
     expect(await tree("/opt/a")).toBe("bin include own own/deep");
   });
 
-  it("leaves what other resources declare and another archive lists when it is released", async () => {
+  it("when released, leaves the files that other resources or archives still declare", async () => {
     const others = [
       await archive("other", "/opt/b", { id: "other" }),
       { type: "file", path: "/opt/b/bin/tool", content: "mine\n" },
@@ -84,7 +84,7 @@ describe("an archive", () => {
   });
 });
 
-it("a released checkout stays until no declared directory is inside it", async () => {
+it("a released git checkout is removed only when it no longer contains a declared directory", async () => {
   const commit = await host.sh("git -C /srv/in/v1 rev-parse HEAD");
   const inside = { type: "directory", path: "/opt/checkout/own" };
   const keys = { on_release: "remove" };
@@ -96,7 +96,7 @@ it("a released checkout stays until no declared directory is inside it", async (
   expect(await host.sh("ls /opt")).not.toContain("checkout");
 });
 
-describe("an account", () => {
+describe("a user declared absent", () => {
   const absent = { type: "user", name: "ann", state: "absent" };
 
   it("is not removed while a declared file belongs to it", async () => {
@@ -105,7 +105,7 @@ describe("an account", () => {
     expect(await host.sh("id -un ann")).toBe("ann");
   });
 
-  it("leaves its group and an open home behind if other resources need them", async () => {
+  it("leaves its group and home directory behind when other resources need them", async () => {
     const gid = await host.sh("id -g ann");
     await host.applies([{ type: "file", path: "/home/ann/page", content: "page", group: "ann" }, absent]);
     expect(await host.sh("getent passwd ann; getent group ann | cut -d: -f3")).toBe(gid);
