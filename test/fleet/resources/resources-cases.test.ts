@@ -14,7 +14,7 @@ beforeAll(async () => {
   fleet = await startFleet({ id: "resources-cases", nodes: 1 });
   [node] = fleet.nodes as [FleetNode];
   client = new ResourcesClient(node, 20_000);
-  // A user's manager without a login: libpam-systemd would name the runtime folder.
+  // This starts a user's systemd without a login, so it sets the runtime directory that libpam-systemd would.
   await node.exec(`mkdir -p /etc/systemd/system/user@.service.d
     printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >/etc/systemd/system/user@.service.d/fleet.conf
     systemctl daemon-reload; loginctl enable-linger deploy
@@ -22,10 +22,13 @@ beforeAll(async () => {
 });
 afterAll(() => fleet?.stop());
 
-/** check, apply, check again, and the same steps once more: twice is once (host-state §5). */
+/** Each case runs check, apply and check, and then repeats the steps to show that they are idempotent. */
 // host-state/5.verb-idempotent
-describe.each(REAL_CASE_TYPES)("%s", (type) => {
-  test.each(realCases(type).map((one) => [one.name, one] as const))("%s", (_name, one) => play(one));
+describe.each(REAL_CASE_TYPES)("%s resource on a real node", (type) => {
+  test.each(realCases(type).map((one) => [one.name, one] as const))(
+    "check and apply give the expected results: %s",
+    (_name, one) => play(one),
+  );
 });
 
 async function play(one: RealCase): Promise<void> {
@@ -70,7 +73,7 @@ async function hold(one: RealCase): Promise<void> {
   }
 }
 
-/** `/^…/` is a pattern, for what no two looks see alike. */
+/** Treats `/…/` as a regular expression, for values that vary between checks. */
 function patternOrText(expected: string): unknown {
   return /^\/.*\/$/.test(expected) ? expect.stringMatching(new RegExp(expected.slice(1, -1))) : expected;
 }

@@ -8,12 +8,12 @@ import { changeScript, factsFrom, observeScript } from "../../../src/shell/reque
 import { uploadsOf } from "../../../src/shell/upload.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
-/** Sends the product's own scripts to a node without ssh, for what only a real node can judge: questions and effects. */
+/** Runs rollcall's query and operation scripts on a real node, without ssh. */
 export class ResourcesClient {
   readonly #node: FleetNode;
   readonly #stepTimeoutMs: number;
   #epoch = 0;
-  /** As the node said last; undefined: nobody knows, since a change did not end. */
+  /** The fence that the node last reported. It is undefined after a change that did not finish. */
   #fence: NodeFacts["fence"] | undefined;
 
   constructor(node: FleetNode, stepTimeoutMs = 30_000) {
@@ -29,7 +29,7 @@ export class ResourcesClient {
     return facts;
   }
 
-  /** Each effect is a step of its own; they need nothing of each other. */
+  /** Runs each operation as an independent step. */
   async act(...operations: readonly NodeOperation[]): Promise<readonly StepResult[]> {
     const steps = operations.map((operation, index): Step => {
       const role = `r${index}`;
@@ -79,7 +79,7 @@ export class ResourcesClient {
   }
 }
 
-/** `done`, or the code of the failure. */
+/** Returns `done` or the failure code for each step. */
 export function outcomes(steps: readonly StepResult[]): string[] {
   return steps.map(({ state, code, detail }) => (state === "done" ? state : (code ?? `${state}: ${detail}`)));
 }

@@ -25,10 +25,10 @@ function write(path: string, bytes: string | Uint8Array = "new\n", more: object 
   return { do: "write-file", path, content, mode: "0644", owner: "root", group: "root", ...more };
 }
 
-/** Nothing of ours may be left beside the files. */
+/** Lists rollcall's temporary files, of which none may remain. */
 const leftovers = (directory: string): Promise<string> => sh(`find ${directory} -name '.rollcall*'`);
 
-describe("any bytes, any name", () => {
+describe("writing files on a real node", () => {
   const CONTENTS: Record<string, string | Uint8Array> = {
     empty: "",
     "no final newline": "a\nb",
@@ -54,7 +54,7 @@ describe("any bytes, any name", () => {
   ];
 
   // host-state/2.file-content
-  test("contents arrive as they are, and twice is once", async () => {
+  test("preserves empty, binary and large contents, and is idempotent", async () => {
     await sh("mkdir -p /srv/contents");
     const entries = Object.entries(CONTENTS).map(([, bytes], index) => ({ path: `/srv/contents/${index}`, bytes }));
     const operations = entries.map(({ path, bytes }) => write(path, bytes));
@@ -75,7 +75,7 @@ describe("any bytes, any name", () => {
     expect(await leftovers("/srv")).toBe("");
   });
 
-  test("names are only names", async () => {
+  test("treats shell syntax and special characters in file names literally", async () => {
     await sh("mkdir -p /srv/names");
     const paths = NAMES.map((name) => `/srv/names/${name}`);
     expect(outcomes(await client.act(...paths.map((path) => write(path, path))))).toEqual(paths.map(() => "done"));
@@ -93,8 +93,8 @@ describe("any bytes, any name", () => {
   });
 });
 
-describe("owner and mode", () => {
-  test("come with the content, special bits and numbers too", async () => {
+describe("the owner and mode of a written file", () => {
+  test("are set as declared, including setuid bits and numeric ids", async () => {
     await sh("mkdir -p /srv/owners");
     await client.act(
       write("/srv/owners/a", "a", { mode: "4750", owner: "ops", group: "deploy" }),
@@ -106,7 +106,7 @@ describe("owner and mode", () => {
     expect(paths.get("/srv/owners/b")?.found).toMatchObject({ mode: "0000", owner: "4711", uid: 4711, gid: 4712 });
   });
 
-  test("attributes of a replaced file are kept, its capabilities, set-id bits and ACL are not", async () => {
+  test("a replaced file keeps its user xattrs but loses capabilities and set-id bits", async () => {
     const names = (file: string) => `python3 -c 'import os; print(*sorted(os.listxattr("${file}")))'`;
     await sh(`mkdir -p /srv/kept; cd /srv/kept; echo old >a; echo old >b; chmod 4755 a b
       python3 -c 'import os, struct
@@ -114,14 +114,14 @@ for f in "ab":
     os.setxattr(f, "user.note", b"mine")
     os.setxattr(f, "security.capability", struct.pack("<IIIII", 0x02000001, 1024, 0, 0, 0))'`);
     expect(await sh(names("/srv/kept/a"))).toBe("security.capability user.note\n");
-    // By itself, and then together with another.
+    // The file is written alone first, and then in a batch.
     expect(outcomes(await client.act(write("/srv/kept/a")))).toEqual(["done"]);
     expect(outcomes(await client.act(write("/srv/kept/b"), write("/srv/kept/c")))).toEqual(["done", "done"]);
     for (const name of ["a", "b"]) expect(await sh(names(`/srv/kept/${name}`)), name).toBe("user.note\n");
     expect(await sh("cd /srv/kept; stat -c %a a b c; cat a b c")).toBe("644\n644\n644\nnew\nnew\nnew\n");
   });
 
-  test("an owner or group that is not there is named, and the old file stays", async () => {
+  test("an unknown owner or group fails with no-such-owner and keeps the old file", async () => {
     await sh("mkdir -p /srv/owners; echo old >/srv/owners/d");
     const results = await client.act(
       write("/srv/owners/d", "new", { owner: "nobody-here" }),
@@ -135,8 +135,8 @@ for f in "ab":
   });
 });
 
-describe("what stands in the way", () => {
-  test("is named, not written through, not replaced", async () => {
+describe("a symlink, directory or special file at a file's path", () => {
+  test("fails the write with a specific code and is left untouched", async () => {
     await sh(`mkdir -p /srv/way/dir; cd /srv/way; echo precious >target; ln -s target link; ln -s nowhere dangling
       ln -s /dev/null masked; mkfifo pipe; mknod device c 1 3`);
     const names = ["link", "dangling", "masked", "dir", "pipe", "device"];
@@ -155,7 +155,7 @@ describe("what stands in the way", () => {
     expect(await leftovers("/srv")).toBe("");
   });
 
-  test("when files are removed: a link goes itself, a directory and a device stay", async () => {
+  test("remove-file deletes a symlink itself, and refuses a directory or FIFO", async () => {
     await sh(
       "mkdir -p /srv/gone/dir; cd /srv/gone; echo precious >target; ln -s target link; ln -s nowhere dangling; mkfifo pipe",
     );
@@ -167,7 +167,7 @@ describe("what stands in the way", () => {
     expect(await sh("ls -A /srv/gone; cat /srv/gone/target")).toBe("dir\npipe\ntarget\nprecious\n");
   });
 
-  test("is what lstat says, and nothing but a file is opened", async () => {
+  test("is reported as lstat sees it, without being opened, in dash, bash and BusyBox", async () => {
     await sh(
       "mkdir -p /srv/look/empty /srv/look/full/x; cd /srv/look; mkfifo pipe; ln -s /etc/passwd link; ln -s 'a\nb\\ü' odd",
     );
@@ -188,8 +188,8 @@ describe("what stands in the way", () => {
   });
 });
 
-describe("what the disk refuses", () => {
-  test("read-only, full and immutable are named by facts; the old file stays, and nothing is left", async () => {
+describe("file writes that fail on the node", () => {
+  test("read-only, full and immutable targets get specific codes and keep the old file", async () => {
     await sh(`mkdir -p /mnt/ro /mnt/full /srv/fixed/folder
       mount -t tmpfs tmpfs /mnt/ro && echo old >/mnt/ro/f && mount -o remount,ro /mnt/ro
       mount -t tmpfs -o size=64k tmpfs /mnt/full && echo old >/mnt/full/f
@@ -215,7 +215,7 @@ describe("what the disk refuses", () => {
     await sh("chattr -i /srv/fixed/f /srv/fixed/folder; umount /mnt/ro /mnt/full");
   });
 
-  test("a file system without inodes left is full too", async () => {
+  test("a file system without free inodes is reported as disk-full", async () => {
     await sh(
       "mkdir -p /mnt/inodes; mount -t tmpfs -o nr_inodes=3 tmpfs /mnt/inodes; touch /mnt/inodes/a /mnt/inodes/b",
     );
@@ -223,7 +223,7 @@ describe("what the disk refuses", () => {
     await sh("umount /mnt/inodes");
   });
 
-  test("content that does not arrive whole never takes the file's place", async () => {
+  test("content with the wrong checksum never replaces the file", async () => {
     await sh("mkdir -p /srv/torn; echo old >/srv/torn/f");
     const { content, ...rest } = write("/srv/torn/f", "whole") as Extract<NodeOperation, { do: "write-file" }>;
     const torn = { ...rest, content: { ...content, bytes: () => new TextEncoder().encode("half") } };
@@ -231,7 +231,7 @@ describe("what the disk refuses", () => {
     expect(await sh("cat /srv/torn/f; ls -A /srv/torn")).toBe("old\nf\n");
   });
 
-  test("a run may be killed at any moment: the old file or the new one, no restart lost, and nothing left by the next run", async () => {
+  test("a kill at any point leaves the old or new file, keeps the pending restart and is cleaned up later", async () => {
     const unit = { name: "killed.service", user: null };
     const steps = (text: string): NodeOperation[][] => [
       [{ do: "note-pending", unit, how: "restart", because: ["file:/srv/killed/f"] }, write("/srv/killed/f", text)],
@@ -242,7 +242,8 @@ describe("what the disk refuses", () => {
         steps(text).map((operations, index) => ({ role: "r", resource: `${index}`, needs: ["r"], operations })),
       );
     await sh("mkdir -p /srv/killed /srv/other; chown ops /srv/other");
-    // Each of these programs stands at another point of the batch; a folder of somebody else's is written to by itself.
+    // Each program runs at a different point of the batch. A file in another user's directory is written outside the
+    // batch.
     const cases = [
       ..."stat mkdir sha256sum chown chmod sync mv rmdir".split(" ").map((tool) => [tool, run] as const),
       ["sync", (text: string) => client.act(write("/srv/other/f", text))] as const,
@@ -273,8 +274,8 @@ kill -KILL $shells`;
   }, 120_000);
 });
 
-describe("directories", () => {
-  test("are made, adorned and removed, and twice is once", async () => {
+describe("directory operations on a real node", () => {
+  test("create and remove idempotently, and refuse symlinks, non-empty directories and missing parents", async () => {
     const make = { do: "make-directory", path: "/srv/made", mode: "2775", owner: "ops", group: "deploy" } as const;
     for (let time = 0; time < 2; time++) {
       expect(outcomes(await client.act(make))).toEqual(["done"]);

@@ -25,7 +25,7 @@ const install = (name: string, version: string | null = null, repair = false): N
 const remove = (name: string): NodeOperation => ({ do: "remove-package", name });
 const act = async (...operations: NodeOperation[]): Promise<string[]> => outcomes(await client.act(...operations));
 
-/** `installed 1.0` of each instance, in words; providers in brackets. */
+/** Describes each installed instance of the packages, such as `installed 1.0`, with providers in brackets. */
 async function know(...names: string[]): Promise<string[]> {
   const { packages } = await client.observe({ packages: names });
   return names.map((name) => {
@@ -38,15 +38,15 @@ async function know(...names: string[]): Promise<string[]> {
   });
 }
 
-describe("versions", () => {
+describe("apt package versions", () => {
   // host-state/2.package-version
-  test("present takes what apt takes, and never moves what is there", async () => {
+  test("installing without a version keeps the version that is already installed", async () => {
     expect(await act(install("demo-tool", "1.2"))).toEqual(["done"]);
     for (let time = 0; time < 2; time++) expect(await act(install("demo-tool"))).toEqual(["done"]);
     expect(await know("demo-tool")).toEqual(["install installed 1.2 all"]);
   });
 
-  test("what no source offers is unknown: a name, a version, a version of a virtual name", async () => {
+  test("an unavailable name or version, or a versioned virtual package, fails with package-unknown", async () => {
     const results = await client.act(
       install("no-such-package"),
       install("demo-tool", "9.9"),
@@ -62,8 +62,8 @@ describe("versions", () => {
   });
 });
 
-describe("names", () => {
-  test("a virtual one is known by who provides it", async () => {
+describe("apt package names", () => {
+  test("a virtual package is reported by the package that provides it", async () => {
     expect(await know("demo-mta", "default-mta")).toEqual(["", ""]);
     expect(await act(install("demo-mta"))).toEqual(["done"]);
     expect(await know("demo-mta", "demo-mta-a", "default-mta")).toEqual([
@@ -73,7 +73,7 @@ describe("names", () => {
     ]);
   });
 
-  test("one name in two architectures is two instances; each is removed by itself", async () => {
+  test("a package installed for two architectures is reported and removed per architecture", async () => {
     await sh("dpkg --add-architecture i386; apt-get -q update");
     expect(await act(install("demo-arch"), install("demo-arch:i386"))).toEqual(["done", "done"]);
     const both = "install installed 1.0 amd64, install installed 1.0 i386 foreign";
@@ -85,8 +85,8 @@ describe("names", () => {
   });
 });
 
-describe("what must not be touched", () => {
-  test("a hold stays, and is the reason", async () => {
+describe("apt package operations", () => {
+  test("changing or removing a held package fails with package-held", async () => {
     await act(install("demo-tool", "1.2"));
     await sh("apt-mark hold demo-tool");
     expect(await act(install("demo-tool", "1.10"), remove("demo-tool"))).toEqual(["package-held", "package-held"]);
@@ -95,7 +95,7 @@ describe("what must not be touched", () => {
     await sh("apt-mark unhold demo-tool");
   });
 
-  test("an edited conffile outlives the upgrade, and a removal keeps it", async () => {
+  test("an edited conffile survives an upgrade and a removal", async () => {
     expect(await act(install("demo-conf", "1.0"))).toEqual(["done"]);
     await sh("echo edited >>/etc/demo-conf.conf");
     expect(await act(install("demo-conf", "2.0"))).toEqual(["done"]);
@@ -107,7 +107,7 @@ describe("what must not be touched", () => {
     expect(await know("demo-conf")).toEqual(["install installed 2.0 all"]);
   });
 
-  test("others are not removed along", async () => {
+  test("a removal fails if it would also remove dependent packages", async () => {
     expect(await act(install("demo-depends"))).toEqual(["done"]);
     const [result] = await client.act(remove("demo-tool"));
     expect(result).toMatchObject({
@@ -121,7 +121,7 @@ describe("what must not be touched", () => {
     expect(await act(remove("demo-depends"), remove("demo-tool"))).toEqual(["done", "done"]);
   });
 
-  test("nor by an install; and lists that are too old are fetched again", async () => {
+  test("an install refreshes stale lists, and fails if it would remove another package", async () => {
     await act(install("demo-tool"));
     await sh(`mkdir -p /srv/late/tree/DEBIAN; cd /srv/late
       printf 'Package: demo-late\\nVersion: 1.0\\nArchitecture: all\\nMaintainer: x <x@example.org>\\nDescription: x\\n' >one
@@ -144,14 +144,14 @@ describe("what must not be touched", () => {
     ]);
   });
 
-  test("questions are not asked", async () => {
+  test("an install never waits for interactive input", async () => {
     expect(await act(install("demo-noninteractive"), install("demo-asks"))).toEqual(["done", "done"]);
     expect(await sh("cat /var/lib/demo-asks/colour")).toBe("default\n");
   });
 });
 
-describe("dpkg in trouble", () => {
-  test("busy is waited for, and named when it takes too long", async () => {
+describe("package operations with a busy or broken dpkg", () => {
+  test("wait for the dpkg lock, and fail with dpkg-busy on timeout", async () => {
     const slow = node.exec("DEBIAN_FRONTEND=noninteractive apt-get -yq install demo-slow");
     await sh("until pgrep -f '[d]emo-slow.postinst configure'; do sleep 0.02; done");
     const hasty = new ResourcesClient(node, 3_000);
@@ -169,7 +169,7 @@ describe("dpkg in trouble", () => {
     await sh("rm /run/demo-slow-go");
   });
 
-  test("killed in the middle: the next run finishes it, its own package and any other", async () => {
+  test("finish an interrupted dpkg run first, whichever package is installed next", async () => {
     for (const [operation, name] of [
       [install("demo-slow", null, true), "demo-slow"],
       [install("demo-web"), "demo-web"],
@@ -186,7 +186,7 @@ describe("dpkg in trouble", () => {
     }
   });
 
-  test("a package that cannot be configured is a failure with its own words, each time", async () => {
+  test("fail with dpkg's message when a package cannot be configured, and fail again on retry", async () => {
     const [first] = await client.act(install("demo-broken"));
     expect(first).toMatchObject({ code: "package-failed" });
     expect(first?.detail).toContain("demo-broken: cannot be configured");
@@ -195,7 +195,7 @@ describe("dpkg in trouble", () => {
     expect(await act(remove("demo-broken"))).toEqual(["done"]);
   });
 
-  test("asking changes nothing and costs the same for one name and for many", async () => {
+  test("querying packages changes nothing in the dpkg and apt databases", async () => {
     const before = await sh(
       "find /var/lib/dpkg /var/lib/apt /var/cache/apt -newermt 2000-01-01 -printf '%p %T@ %C@\\n' | sort",
     );

@@ -43,14 +43,14 @@ const PACKAGES = ["dpkg", "libc6:amd64", "demo-mta", "no-such-package", "demo-to
 const EVERYTHING = { paths: PATHS, packages: PACKAGES, units: [...UNITS, { name: "q.service", user: "deploy" }] };
 
 // host-state/3.read-only
-test("asking changes nothing on the node", async () => {
+test("querying paths, packages and units changes nothing on the node", async () => {
   const before = await snapshot(node);
   await ask(EVERYTHING);
   expect(compareSnapshots(before, await snapshot(node))).toEqual([]);
 });
 
 // host-state/3.file-query, host-state/3.unit-query
-test("busybox's tools give the same answers", async () => {
+test("node queries return the same facts with BusyBox tools as with GNU tools", async () => {
   await node.exec(`mkdir -p /srv/busybox; for tool in stat sha256sum find grep id env; do
     ln -sf /bin/busybox /srv/busybox/$tool; done`);
   const own = await ask(EVERYTHING);
@@ -65,7 +65,7 @@ test("busybox's tools give the same answers", async () => {
   expect(own.packages.get("libc6:amd64")?.instances).toHaveLength(1);
 });
 
-test("many names cost the processes of one, on systemd and dpkg too", async () => {
+test("querying 200 paths, packages and units starts no more processes than querying one of each", async () => {
   const tools = ["stat", "sha256sum", "find", "dpkg-query", "grep", "systemctl", "id", "setpriv"];
   await node.exec(`mkdir -p /srv/counting; for tool in ${tools.join(" ")}; do
     printf '#!/bin/sh\\necho %s >>/run/calls\\nexec %s "$@"\\n' $tool "$(command -v $tool)" >/srv/counting/$tool
@@ -92,7 +92,7 @@ test("many names cost the processes of one, on systemd and dpkg too", async () =
   expect(await counted(many)).toBe(`${cost.join("\n")}\n`);
 });
 
-test("versions sort as dpkg sorts them", async () => {
+test("compareDebianVersions agrees with dpkg --compare-versions on random versions", async () => {
   const part = fc.stringMatching(/^[0-9a-z.+~]{0,4}$/);
   const version = fc
     .tuple(fc.constantFrom("", "0:", "1:", "2:"), fc.nat(20), part, fc.option(part))

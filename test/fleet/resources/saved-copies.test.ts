@@ -37,14 +37,14 @@ async function reconciled(resources: readonly object[]): Promise<string> {
   return text;
 }
 
-it("keeps no copy of content that rollcall wrote, even after a rollback", async () => {
+it("no backup is saved of content that rollcall wrote itself, even after a rollback", async () => {
   await host.applies(twoFiles("1"));
   await host.fails([...twoFiles("2"), FAILING], "rolled-back");
   await host.applies(twoFiles("3"));
   expect(await everyCopy()).toBe("");
 });
 
-it("saves an edit that an unrelated merge overwrites, for root alone, and the result and the log say where", async () => {
+it("an overwritten manual edit is saved for root only, and the result and the log give its path", async () => {
   await host.sh("echo night >/etc/b");
   const text = await reconciled(twoFiles("4"));
   expect(await copyOf("manual edit of /etc/b", text)).toBe("night");
@@ -54,28 +54,28 @@ it("saves an edit that an unrelated merge overwrites, for root alone, and the re
   expect(await host.sh("find /var/lib/rollcall/saved /var/lib/rollcall/written -perm /077 -o ! -user root")).toBe("");
 });
 
-it("takes a manual return to the previous version for an edit, and lists it in the JSON of apply", async () => {
+it("a file reverted by hand counts as a manual edit, and its backup is listed by apply --json", async () => {
   await host.sh("printf 3 >/etc/a; touch -d '+1 minute' /etc/a");
   const [{ saved }] = JSON.parse((await host.fleet.repository.rollcall("apply", "--json")).stdout).outcomes;
   expect(saved).toEqual([{ path: "/etc/a", manual_edit: true, copy: expect.any(String), skipped: null }]);
   expect(await host.sh(`cat ${saved[0].copy}`)).toBe("3");
 });
 
-it("says that a file was too large to keep", async () => {
+it("apply reports when an overwritten manual edit was too large to save", async () => {
   await forgetCopies();
   await host.sh("truncate -s 11M /etc/b");
   expect((await host.rollcall("apply")).text).toContain("did not save the manual edit of /etc/b (too large to keep");
   expect(await everyCopy()).toBe("");
 });
 
-it("overwrites nothing if the copy cannot be written", async () => {
+it("no file is overwritten when the backup of a manual edit cannot be written", async () => {
   await host.sh("echo night >/etc/b; touch /var/lib/rollcall/saved");
   await host.fails(twoFiles("5"), "no copy of /etc/b could be saved");
   expect(await host.sh("cat /etc/a /etc/b")).toBe("4night");
   await forgetCopies();
 });
 
-it("keeps the copies of the last 20 runs", async () => {
+it("backups of manual edits are kept for the last 20 runs", async () => {
   await host.sh(
     "for n in $(seq 25); do mkdir -p /var/lib/rollcall/saved/old-$n; touch -d @$n /var/lib/rollcall/saved/old-$n; done",
   );
@@ -83,12 +83,12 @@ it("keeps the copies of the last 20 runs", async () => {
   expect(await host.sh("cd /var/lib/rollcall/saved; ls | wc -l; ls -tr | head -n 1")).toBe("20\nold-7");
 });
 
-it("saves an edit on a node that an earlier release wrote", async () => {
+it("an overwritten file is backed up on a node last managed by an earlier release", async () => {
   await host.sh("rm /var/lib/rollcall/written; echo earlier >/etc/b");
   expect(await copyOf("previous /etc/b", (await host.rollcall("apply")).text)).toBe("earlier");
 });
 
-it("saves the edits of every type that overwrites content, and nothing else", async () => {
+it("every resource type that overwrites content backs up manual edits, and nothing else", async () => {
   const sha256 = (name: string) => host.sh(`sha256sum </srv/in/${name} | cut -c-64`);
   const key = await host.sh("ssh-keygen -q -t ed25519 -N '' -f /srv/in/key; cat /srv/in/key.pub");
   const role = async (version: string) => [

@@ -36,7 +36,7 @@ async function checkout(tag: string, path: string): Promise<object> {
 describe.each([
   ["archive", archive],
   ["checkout", checkout],
-])("a customised %s", (name, filler) => {
+])("a deployed %s with other resources declared inside it", (name, filler) => {
   const path = `/opt/${name}`;
   const role = async (version: string): Promise<object[]> => [
     { type: "directory", path, owner: "deploy", mode: "0750" },
@@ -51,14 +51,14 @@ describe.each([
   const expected = (version: number): string =>
     `LICENSE bin/ conf/ logs@ deploy 750 root 600 ${version} private ${version} added`;
 
-  it("is created, after a failed attempt left nothing", async () => {
+  it("leaves nothing after a failed first attempt, and is then created", async () => {
     await host.fails([...(await role("v1")), FAILING], /rolled-back:? file:\/srv\/failing/);
     expect(await host.sh(`find ${path} || true`)).toBe("");
     await host.applies(await role("v1"));
     expect(await state()).toBe(expected(1));
   });
 
-  it("is upgraded, after a failed attempt was rolled back", async () => {
+  it("is rolled back after a failed upgrade, and then upgraded with those resources reapplied", async () => {
     host.merge(await role("v2"));
     const { text } = await host.rollcall("plan");
     expect(text).toContain("on 1 of 1 node · 1 to change · highest");
@@ -69,7 +69,7 @@ describe.each([
     expect(await state()).toBe(expected(2));
   });
 
-  it("repairs a lost execute bit, unless a resource declares that mode", async () => {
+  it("gets a lost execute bit back, unless another resource declares that mode", async () => {
     await host.sh(`chmod -x ${path}/bin/run`);
     expect((await host.rollcall("check")).text).toContain(`modified, ${path}/bin/run`);
     expect(await host.rollcall("apply")).toMatchObject({ code: 0 });
@@ -83,17 +83,17 @@ describe.each([
     }
   });
 
-  it("names the file that was tampered with", async () => {
+  it("check names the file that was modified", async () => {
     await host.sh(`echo x >${path}/bin/run`);
     expect((await host.rollcall("check")).text).toContain(`modified, ${path}/bin/run`);
   });
 });
 
-it("the declared file never entered the checkout's objects", async () => {
+it("a file declared inside a git checkout never enters the checkout's git objects", async () => {
   expect(await host.sh("git -C /opt/checkout cat-file --batch-all-objects --batch")).not.toContain("private");
 });
 
-it("git's errors name their cause", async () => {
+it("a git resource explains a tag id given as commit, and an untracked file in the way", async () => {
   const [tag, commit] = (await host.sh("git -C /srv/in/app rev-parse v1 'v1^{}'")).split("\n");
   await host.fails([{ ...(await checkout("v1", "/opt/git")), commit: tag }], `declare its commit, ${commit}`);
   await host.applies([await checkout("v1", "/opt/git")]);
@@ -102,7 +102,7 @@ it("git's errors name their cause", async () => {
   expect(await host.sh("cat /opt/git/bin/only-2")).toBe("mine");
 });
 
-it("a tree that its owner cannot change is refused whole, and the advice works", async () => {
+it("an archive upgrade is refused when its owner cannot write the tree, and recurse: true fixes that", async () => {
   await host.sh("mkdir /opt/old; tar -xf /srv/in/v1 -C /opt/old");
   const upgrade = await archive("v2", "/opt/old", { owner: "deploy" });
   await host.fails([upgrade], /n1 rolled-back.*recurse: true/);
@@ -111,7 +111,7 @@ it("a tree that its owner cannot change is refused whole, and the advice works",
   expect(await host.sh("cat /opt/old/LICENSE")).toBe("2");
 });
 
-it("two archives share a directory with exclude, one of them made on Windows", async () => {
+it("two archives, one made on Windows, can share a directory by using exclude", async () => {
   await host.applies([
     await archive("v1", "/opt/both", { id: "app" }),
     await archive("windows.zip", "/opt/both", { id: "plugin", exclude: ["LIC*"] }),
@@ -119,11 +119,11 @@ it("two archives share a directory with exclude, one of them made on Windows", a
   expect(await host.sh("cat /opt/both/LICENSE /opt/both/dir/file")).toBe("1\nx");
 });
 
-it("a compressed file is not taken for an archive", async () => {
+it("unpacking a plain gzip file fails because it is not a tar or zip archive", async () => {
   await host.fails([await archive("plain.gz", "/opt/plain")], "not a tar or zip archive");
 });
 
-it("recurse leaves out only the declarations that contradict it", async () => {
+it("a recursive directory owner skips only the entries declared with another owner", async () => {
   await host.sh("mkdir -p /srv/r/a /srv/r/b; cd /srv/r; touch a/f b/f c");
   await host.applies([
     { type: "directory", path: "/srv/r", recurse: "true", owner: "deploy" },
@@ -135,7 +135,7 @@ it("recurse leaves out only the declarations that contradict it", async () => {
   expect(await host.sh("cd /srv/r; stat -c %U a/f b/f c d | xargs")).toBe("deploy root deploy root");
 });
 
-it("one file of a shipped tree gets its own mode, and purge refuses a name that is not UTF-8", async () => {
+it("an excluded file of a source tree can have its own mode, and purge refuses non-UTF-8 names", async () => {
   host.fleet.repository.write({ "host-roles/host/files/tree/bin/run": ":", "host-roles/host/files/tree/data": "" });
   await host.applies([
     { type: "directory", path: "/srv/tree", source: "tree", purge: "true", exclude: ["bin/run"] },

@@ -1,4 +1,4 @@
-/** One resource as a manifest has it. */
+/** One resource as written in a manifest. */
 export type Written = Readonly<Record<string, string | boolean | readonly string[] | Readonly<Record<string, string>>>>;
 
 const service = (name: string): string => `[Service]
@@ -8,7 +8,7 @@ ExecStart=/bin/sleep infinity
 WantedBy=multi-user.target
 `;
 
-/** A service of twelve resources, as they are usually declared. */
+/** Returns the twelve resources of a typical service. */
 export function serviceResources(name: string): readonly Written[] {
   return [
     { type: "directory", path: `/etc/${name}`, mode: "0750" },

@@ -77,7 +77,7 @@ async function afterSetup() {
   return { remote, run };
 }
 
-test("after github setup, reconcile and audit read and push with the deploy key", async () => {
+test("after github setup, the reconcile and audit workflows fetch and push with the deploy key", async () => {
   const { remote, run } = await afterSetup();
   const reconciled = await run("reconcile", "git config core.sshCommand; git remote get-url origin");
   expect(reconciled?.conclusion, reconciled?.log).toBe("success");
@@ -94,13 +94,13 @@ test("after github setup, reconcile and audit read and push with the deploy key"
   expect(remote.requests).toEqual([]);
 });
 
-test("a workspace that belongs to another user is used, as in a container job", async () => {
+test("the reconcile workflow works in a workspace owned by another user, as in a container job", async () => {
   const { run } = await afterSetup();
   const reconciled = await run("reconcile", "chown -R 1234 . && ! git status");
   expect(reconciled?.conclusion, reconciled?.log).toBe("success");
 });
 
-test("a refused key or an unknown host is reported in ssh's words, with the setting to change", async () => {
+test("a rejected deploy key or unknown git host is reported with ssh's error and the setting to change", async () => {
   const { run } = await afterSetup();
   const files = 'hosts=$(ls "$RUNNER_TEMP"/*_known_hosts)';
   const refused = await run("reconcile", `${files}; echo '${newKeyPair().private}' >"\${hosts%_known_hosts}"`);

@@ -15,7 +15,7 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 
-describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
+describe.each(EARLY_RELEASES)("a fleet last managed by release %s", (release) => {
   const printed = printedBy(release);
   let fleet: Fleet;
   let forwarded: FixedAddresses;
@@ -61,7 +61,7 @@ describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
     forwarded.close();
   });
 
-  test("has the same board and history, without contacting a node", async () => {
+  test("shows the same board and history, without contacting a node", async () => {
     const board = await json("board");
     expect(cellsOf(board)).toEqual(cellsOf(printed.board));
     expect(board.damaged).toEqual([]);
@@ -86,7 +86,7 @@ describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
     expect(cellsOf(await json("board"))).toEqual(cellsOf(printed.board));
   });
 
-  test("prints every JSON field that the release printed", async () => {
+  test("still prints every JSON field that the release printed", async () => {
     const fields = new Set(await printedFields(json));
     expect(printed.fields.filter((field) => !fields.has(field))).toEqual([]);
   });
@@ -99,7 +99,7 @@ describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
     expect(await onAll("cat /srv/paused")).toEqual(["two", "one", "one"]);
   });
 
-  test("removes a role that leaves a node, and one whose manifest is deleted", async () => {
+  test("removes the resources of a role that is unassigned or whose manifest is deleted", async () => {
     await succeeds("node", "set", "n3", "roles-=app", "roles-=extra");
     rmSync(`${repository.directory}/host-roles/extra.yaml`);
     repository.commit();
@@ -110,7 +110,7 @@ describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
     expect(await on(3, "grep /srv/edited /var/lib/rollcall/owned")).toContain('"on_release":"keep"');
   });
 
-  test("takes the next change, a resume and a retry", async () => {
+  test("accepts a new change, a rollout resume and a rollout retry", async () => {
     replace("host-roles/canceled.yaml", "three", "four");
     await merge();
     await onAll("touch /srv/fixed; echo own corrupt >>/var/lib/rollcall/owned");
@@ -137,7 +137,7 @@ describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
   test.each([
     ["an unknown field", `sed -i '/^own /s/}$/,"later":1}/' owned`, `sed -i 's/,"later":1//' owned`],
     ["a newer format", "echo 99 >format", "rm format"],
-  ])("leaves a node alone whose state has %s", async (_what, write, restore) => {
+  ])("refuses to change a node whose stored state has %s", async (_what, write, restore) => {
     await on(2, `cd /var/lib/rollcall && ${write}`);
     const before = await snapshot(node(2));
     const { code, stdout } = await repository.rollcall("apply", "n2");

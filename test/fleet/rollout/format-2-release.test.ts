@@ -17,10 +17,10 @@ function useRestoredFleet(): void {
   afterAll(() => fleet?.stop());
 }
 
-describe("a fleet that 0.2.0 ran with all its features", () => {
+describe("a fleet last managed by 0.2.0, using all its features", () => {
   useRestoredFleet();
 
-  test("has the same board and history, without contacting a node", async () => {
+  test("shows the same board and history, without contacting a node", async () => {
     const board = await fleet.json("board");
     const summary = ({ units }) =>
       units.map(({ unit, digest, standing, applied }) => ({ unit, digest, standing, applied }));
@@ -48,7 +48,7 @@ describe("a fleet that 0.2.0 ran with all its features", () => {
     expect(cellsOf(await fleet.json("board"))).toEqual(cellsOf(printed.board));
   });
 
-  test("puts the drained node back once it is healthy", async () => {
+  test("returns the drained node to service once it is healthy", async () => {
     expect(await fleet.everywhere("ls /srv/out 2>/dev/null || true")).toEqual(["", "", "/srv/out"]);
     await fleet.everywhere("rm -f /srv/sick");
     await fleet.succeeds("rollout", "retry", "role:drained");
@@ -68,7 +68,7 @@ describe("a fleet that 0.2.0 ran with all its features", () => {
     expect(await fleet.everywhere("busybox wget -qO- http://127.0.0.1:8000/")).toEqual(Array(3).fill("1.0.0 hello"));
   });
 
-  test("removes what the release created when a role leaves a node", async () => {
+  test("removes what 0.2.0 created when a role is unassigned from a node", async () => {
     await fleet.succeeds("node", "set", "n1", "roles-=base");
     fleet.repository.commit();
     await fleet.repository.rollcall("reconcile");
@@ -77,13 +77,13 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
     expect(left.stdout).toBe("first\nlevel=debug\n");
   });
 
-  test("stays in format 2", () => {
+  test("keeps its observed state in format 2", () => {
     const stored = fleet.repository.git("grep", "-hoE", '"v": ?[0-9]+', "observed", "observed-live");
     expect(Math.max(...(stored.match(/\d+/g) ?? []).map(Number))).toBe(2);
   });
 });
 
-describe("--json", () => {
+describe("--json output compatibility", () => {
   useRestoredFleet();
 
   test("every command keeps the exit code, fields and types that 0.2.0 printed", async () => {

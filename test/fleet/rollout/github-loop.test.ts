@@ -14,9 +14,8 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import { marksOf } from "../watched-programs.ts";
 
 /**
- * The whole loop (DESIGN §6): a pull request and its comment, the merge in waves on real nodes, the record, a change by hand,
- * the audit's issue, the repair, the issue closed; and what a fork and a comment start. The workflows are those that
- * `rollcall workflows --write` writes, the action is the built one, git is real and over HTTP, GitHub's API is as it is described.
+ * Runs the whole GitHub workflow: a plan comment, a merge applied to real nodes, drift, the audit issue, and a repair
+ * by comment. It uses the generated workflows, the built action, real git over HTTP and a fake of GitHub's API.
  */
 let fleet: Fleet;
 let repository: FleetRepository;
@@ -36,7 +35,7 @@ const role = (version: number, content: string): string =>
   - { type: env, path: /etc/site.env, vars: { API_TOKEN: { secret_ref: "env:API_TOKEN" } } }\n`;
 const SECRET = "Marked-5ecret/of$the fleet";
 
-test("from a pull request to an issue that is closed again", async () => {
+test("the GitHub workflows plan a pull request, apply the merge, and open and close a drift issue", async () => {
   const remote = await httpRemote();
   remote.hook("post-receive", `while read old new ref; do echo "$ref"; done >>${remote.path}/pushes`);
   const world = new World(Date.now());
@@ -47,7 +46,7 @@ test("from a pull request to an issue that is closed again", async () => {
 
   const runs: RunResult[] = [];
 
-  /** What GitHub does when it happens. */
+  /** Runs the workflow as GitHub would for this event. */
   async function happens(name: WorkflowName, event: WorkflowEvent): Promise<RunResult> {
     const run = await runWorkflow(workflowOf(`${name}.yml`, textOf(FLEET_WORKFLOWS, name)), {
       event: {
@@ -71,7 +70,7 @@ test("from a pull request to an issue that is closed again", async () => {
   repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace("APP_KEY", "API_TOKEN") });
   repository.commit();
   git("remote", "add", "origin", remote.url);
-  // A server of this very process: a git that is waited for must not speak with it.
+  // The HTTP server runs in this process, so a synchronous git command must use the path instead.
   git("push", "--quiet", remote.path, "main");
   const first = await happens("reconcile", push());
   expect(first.jobs.reconcile).toMatchObject({ conclusion: "success", log: expect.stringContaining("role:site") });
@@ -86,7 +85,7 @@ test("from a pull request to an issue that is closed again", async () => {
   git("checkout", "--quiet", "--detach", "main");
   git("merge", "--quiet", "--no-ff", "--message", "trial", "topic");
   const trial = git("rev-parse", "HEAD");
-  /** A pull request for the same change, out of that repository. */
+  /** Opens a pull request for the same change from the given repository. */
   async function opened(author: string, repo: string) {
     const { number } = world.pull(author, { headSha: head, baseSha: base, headBranch: "topic", headRepo: repo });
     git("push", "--quiet", remote.path, `${trial}:refs/pull/${number}/merge`, `topic:refs/pull/${number}/head`);
@@ -176,7 +175,7 @@ test("from a pull request to an issue that is closed again", async () => {
   expect(found).toMatchObject({ title: "Audit: 1 node changed", state: "open" });
   expect(found?.body).toContain(node.name);
 
-  // As the issue says, from a telephone.
+  // An operator posts the command that the issue suggests.
   const said = world.comment(found?.number ?? 0, "octocat", `/rollcall apply ${node.name}`);
   const { id, body } = said;
   const payload = {
@@ -205,13 +204,13 @@ test("from a pull request to an issue that is closed again", async () => {
 
   const written = [...world.issues.values(), ...world.comments.values(), ...world.checks];
   const objects = remote.git("cat-file", "--batch-all-objects", "--batch", "--unordered");
-  // Logs, summaries, outputs and what was uploaded.
+  // The secret must not appear in logs, summaries, outputs or artifacts.
   for (const mark of marksOf("Marked-5ecret"))
     for (const text of [JSON.stringify(runs), JSON.stringify(written), objects])
       expect(text.includes(mark), mark).toBe(false);
 }, 300_000);
 
-/** What a job's token may do, as the server names it. */
+/** Converts a job's permissions to the scope names that the server uses. */
 function scopesOf(permissions: Permissions): readonly string[] {
   return [
     "metadata:read",

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { untilIdle, untilUnguarded } from "../ssh-trial.ts";
 
-/** A change that fails leaves the machine as it was, also when nobody comes back to say so (DESIGN §1). */
+/** A failed change must leave the machine as it was, even if the controller never returns. */
 let fleet: ParcelFleet;
 const SHORT = "defaults: { user: ops, connect_timeout: 2s, confirm_wait: 4s }\nrollout: { health_wait: 300ms }\n";
 
@@ -21,7 +21,7 @@ function merge(resources: readonly object[]): void {
   fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
 }
 
-/** Its start is held where /run/held is a pipe and the first version's file is back. */
+/** Blocks the service's start when /run/held is a FIFO and the first version's file has been restored. */
 const HELD =
   "/bin/sh -c '! test -p /run/held || ! grep -qx one /etc/app/conf || { echo x >/run/held; read x </run/go; }'";
 const UNIT = (command: string) =>
@@ -44,7 +44,7 @@ const board = async () => (await fleet.repository.rollcall("board")).stdout.repl
 const n1 = () => fleet.canary;
 const rolledBack = { code: 1, text: expect.stringContaining("n1 rolled-back") };
 
-/** The controller is gone as soon as it says so. */
+/** Kills the controller as soon as its output matches. */
 async function killedAt(words: RegExp): Promise<void> {
   const running = fleet.repository.start("/dev/null", "reconcile");
   await running.says(words);
@@ -52,10 +52,10 @@ async function killedAt(words: RegExp): Promise<void> {
   await running.ended;
 }
 
-describe("an ordinary change that fails", () => {
+describe("a failed role change is rolled back", () => {
   let before = "";
 
-  it("is taken back completely: the same files, modes, enablement and record, and the service runs", async () => {
+  it("with files, modes, users and ownership records restored and the service running", async () => {
     merge(app("/bin/sleep 1000", "one\n"));
     expect(await reconcile()).toMatchObject({ code: 0 });
     expect(await on("ls /var/lib/rollcall/undo")).toEqual("");
@@ -75,7 +75,7 @@ describe("an ordinary change that fails", () => {
     expect(await look()).toEqual(before);
   });
 
-  it("so is a package whose script fails, and one that had another version", async () => {
+  it("including a package whose script failed and a package that was upgraded", async () => {
     const of = (name: string, version = "present") => ({ type: "package", name, version });
     merge([...app("/bin/sleep 1000", "one\n"), of("demo-conf", "1.0")]);
     expect(await reconcile()).toMatchObject({ code: 0 });
@@ -88,7 +88,7 @@ describe("an ordinary change that fails", () => {
     before = await look();
   });
 
-  it("also without its controller, killed at whatever step, and what a power loss left half done", async () => {
+  it("even if the controller is killed at any step or the node loses power", async () => {
     for (const step of [1, 2, 3]) {
       merge(app("/bin/false", `${step}\n`));
       await killedAt(new RegExp(`n1 step ${step} of`));
@@ -100,7 +100,7 @@ describe("an ordinary change that fails", () => {
     }
   });
 
-  it("and alone, where several new roles shared its visit", async () => {
+  it("without affecting the other new roles applied in the same visit", async () => {
     const file = "roster/nodes/n1.yaml";
     const node = fleet.repository.read(file);
     const service = (role: string, command: string) => {
@@ -126,7 +126,7 @@ describe("an ordinary change that fails", () => {
     await reconcile();
   });
 
-  it("also where a full disk has let nothing be changed", async () => {
+  it("even when a full disk prevented the write", async () => {
     const page = (content: string) => merge([{ type: "file", path: "/srv/small/page", content }]);
     await on("mkdir /srv/small; mount -t tmpfs -o size=64k tmpfs /srv/small");
     page("old\n");
@@ -138,7 +138,7 @@ describe("an ordinary change that fails", () => {
   });
 });
 
-describe("a change that cuts the way in", () => {
+describe("a change that can cut off access to the node", () => {
   const PORT = "/etc/ssh/sshd_config.d/port.conf";
   const sshd = (line: string) => [
     { type: "file", path: PORT, content: `${line}\n` },
@@ -149,20 +149,20 @@ describe("a change that cuts the way in", () => {
     return on(`cat ${PORT}; find /var/lib/rollcall/undo/*/[0-9]* /etc/systemd/system -name '*undo*'`);
   };
 
-  it("by another port of sshd is taken back by itself", async () => {
+  it("is rolled back automatically when it moves sshd to another port", async () => {
     merge(sshd("Port 2222"));
     expect(await reconcile()).toMatchObject(rolledBack);
     expect(await left()).toEqual("");
     expect(await n1().ssh("true")).toMatchObject({ code: 0 });
   });
 
-  it("is confirmed where it is good, and leaves nothing behind", async () => {
+  it("is confirmed when SSH still works, and leaves no rollback files behind", async () => {
     merge(sshd("MaxAuthTries 5"));
     expect(await reconcile()).toMatchObject({ code: 0 });
     expect(await left()).toEqual("MaxAuthTries 5\n");
   });
 
-  it("is taken back by the node when nobody comes, also after a power loss, and is not tried again", async () => {
+  it("is rolled back by the node if never confirmed, even after a power cut, and is not retried", async () => {
     merge(sshd("Port 2223"));
     await killedAt(/n1 step 2 of/);
     await n1().kill();
@@ -173,7 +173,7 @@ describe("a change that cuts the way in", () => {
     expect(await left()).toEqual("MaxAuthTries 5\n");
   });
 
-  it("goes on being taken back at the next boot, when the power fails meanwhile", async () => {
+  it("has its rollback finished at the next boot if the power fails during it", async () => {
     const before = await look();
     await n1().exec("mkfifo /run/held /run/go");
     merge([...app("/bin/false", "four\n"), { type: "file", path: PORT, content: "MaxAuthTries 4\n" }]);
@@ -191,13 +191,13 @@ describe("a change that cuts the way in", () => {
   it.each([
     ["cannot be read", "nonsense here"],
     ["lets nobody in", "ops ALL=(ALL) !ALL"],
-  ])("by a sudoers file that %s never lasts", async (_how, content) => {
+  ])("is rolled back when it adds a sudoers file that %s", async (_how, content) => {
     merge([{ type: "file", path: "/etc/sudoers.d/zz", content: `${content}\n`, mode: "0440" }]);
     expect(await reconcile()).toMatchObject(rolledBack);
     expect(await n1().ssh("sudo -n true")).toMatchObject({ code: 0 });
   });
 
-  it("by a firewall that shuts everybody out is taken back by the node alone", async () => {
+  it("is rolled back by the node itself when the firewall drops all traffic", async () => {
     const closed = "table inet closed { chain input { type filter hook input priority 0; policy drop; }\n}";
     merge([
       { type: "file", path: "/etc/nftables.conf", content: `flush ruleset\n${closed}\n` },
@@ -208,7 +208,7 @@ describe("a change that cuts the way in", () => {
     expect(await on(firewall)).toEqual("inactive\n");
   });
 
-  it("by a link that goes down is taken back by the node alone", async () => {
+  it("is rolled back by the node itself when it takes the network interface down", async () => {
     fleet.merge("down", {
       confirm: "true",
       nodes: ["n1"],
