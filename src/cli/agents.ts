@@ -1,37 +1,37 @@
 import type { Command } from "commander";
-import { givenEnvironment } from "../adapters/system/environment.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { AgentCommand } from "../commands/agents/agent-status.ts";
 import type { AgentEditKind } from "../desired/agents/agent-edits.ts";
 import type { FleetContext } from "./fleet.ts";
-import { type SelectionFlags, selecting, selection } from "./nodes.ts";
-import { GENERATION, parseWholeNumber } from "./options.ts";
-import type { Run } from "./output.ts";
-import { doctorRepo } from "./repository.ts";
+import { addNodeSelectingCommand, type SelectionFlags, selectionFromFlags } from "./nodes.ts";
+import { GENERATION_OPTION, parseWholeNumber } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
+import { checkRepositorySettings } from "./repository.ts";
 
-const LOOKS = {
+const STATUS_COMMANDS = {
   status: "show the agents of nodes: running or not, and what differs, read-only",
   doctor: "like status, with an explanation and a fix for each finding",
   verify: "the same as status; exit 1 when anything differs",
 } as const satisfies Record<AgentCommand, string>;
 
 /** Adds the commands that inspect terminal agents. */
-export function addAgentCommands(program: Command, run: Run): void {
+export function addAgentCommands(program: Command, run: ActionWrapper): void {
   addTerminalCommands(program, run);
   for (const verb of ["status", "doctor", "verify"] as const) {
-    const command = selecting(program, verb, LOOKS[verb]);
+    const command = addNodeSelectingCommand(program, verb, STATUS_COMMANDS[verb]);
     if (verb === "doctor") command.option("--repo", "check the repository's settings on GitHub instead", false);
     command.action(
       run(async (fleet, nodes: string[], options: SelectionFlags & { repo?: boolean }) => {
-        if (options.repo === true) return doctorRepo(fleet);
+        if (options.repo === true) return checkRepositorySettings(fleet);
         const { runAgentStatus } = await import("../commands/agents/agent-status.ts");
-        return fleet.overNodes((open) => runAgentStatus({ ...fleet, open }, selection(nodes, options), verb));
+        return fleet.overNodes((open) => runAgentStatus({ ...fleet, open }, selectionFromFlags(nodes, options), verb));
       }),
     );
   }
 }
 
 /** Adds the `agent attach` and `agent logs` commands. */
-function addTerminalCommands(program: Command, run: Run): void {
+function addTerminalCommands(program: Command, run: ActionWrapper): void {
   const agent = program.command("agent").description("attach to a terminal agent, or read its logs");
   agent
     .command("attach")
@@ -59,19 +59,22 @@ function addTerminalCommands(program: Command, run: Run): void {
 
 async function terminalOf({ directory, repository }: FleetContext) {
   const { sshTerminal } = await import("../adapters/ssh/terminal.ts");
-  const terminal = sshTerminal({ knownHostsFile: `${directory}/roster/known_hosts`, environment: givenEnvironment() });
+  const terminal = sshTerminal({
+    knownHostsFile: `${directory}/roster/known_hosts`,
+    environment: originalEnvironment(),
+  });
   return { repository, terminal, isInteractive: process.stdin.isTTY && process.stdout.isTTY };
 }
 
 const WORDS = "key=value, launch.command=…, env.NAME=value, secret.NAME=env:NAME; key= removes it";
 
 /** Adds the `node agent` commands, which edit a node's terminal agents. */
-export function addAgentEdits(node: Command, run: Run): void {
+export function addAgentEdits(node: Command, run: ActionWrapper): void {
   const agent = node.command("agent").description("edit the agents of a node");
   const verb = (name: string, does: AgentEditKind, description: string, word?: string): Command => {
     const command = agent.command(name).description(description).argument("<node>").argument("<agent>");
     if (name === "add" || name === "set") command.argument("[changes...]", WORDS);
-    return command.option(...GENERATION).action(
+    return command.option(...GENERATION_OPTION).action(
       run(async ({ editor }, host: string, which: string, ...rest: unknown[]) => {
         const { runAgentEdit } = await import("../commands/roster/agent-edit.ts");
         const words = Array.isArray(rest[0]) ? (rest[0] as string[]) : word === undefined ? [] : [word];

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import type { Command } from "commander";
-import { givenEnvironment } from "../adapters/system/environment.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import { deprecatedVariable } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
-import { BUDGET, parseDurationOption, parseWholeNumber } from "./options.ts";
-import type { Run } from "./output.ts";
+import { BUDGET_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
 
 const SCHEDULE = [
   "--schedule <duration>",
@@ -28,7 +28,7 @@ interface MergeOptions {
 }
 
 /** Adds the `ci` commands that the GitHub workflows run. */
-export function addCiCommands(program: Command, run: Run): void {
+export function addCiCommands(program: Command, run: ActionWrapper): void {
   const ci = program.command("ci").description("commands for the GitHub workflows");
   const verb = (name: string, description: string) =>
     ci.command(name).description(description).option("--output <dir>", "directory for the full documents");
@@ -43,7 +43,7 @@ export function addCiCommands(program: Command, run: Run): void {
       }),
     );
   verb("reconcile", "the merge run: compare with the reviewed plan, apply, report on GitHub")
-    .option(...BUDGET)
+    .option(...BUDGET_OPTION)
     .option("--accept-escalation <reason>", "allow changes that were not reviewed")
     .option("--take-over-lock <reason>", "take over the fleet lock from its holder")
     .option("--main-rewritten <reason>", "accept that main no longer descends from what was last reconciled")
@@ -61,15 +61,15 @@ export function addCiCommands(program: Command, run: Run): void {
         const { handed = ".", shardSize } = options;
         if (options.shard !== undefined) {
           const { runShard } = await import("../commands/ci/shards/shard.ts");
-          const { handedFile } = await import("../adapters/files/handed-file.ts");
-          const text = await handedFile(handed, options.shard);
+          const { readJobArtifact } = await import("../adapters/files/job-artifacts.ts");
+          const text = await readJobArtifact(handed, options.shard);
           return ports.untilInterrupted((nodes) => runShard({ ...ports, ...nodes }, text));
         }
         if (options.instead !== undefined) {
-          const { runAsked } = await import("../commands/ci/comment/asked-run.ts");
+          const { runRequestedCommand } = await import("../commands/ci/comment/requested-command.ts");
           const { actor } = await fleet.caller();
           const asked = { instead: options.instead, answerTo: options.answerTo ?? null, actor };
-          return runAsked(ports, asked, ports.overNodes);
+          return runRequestedCommand(ports, asked, ports.overNodes);
         }
         const { runCiReconcile } = await import("../commands/ci/merge/reconcile.ts");
         const { budget = null, mainRewritten: rewritten } = options;
@@ -78,7 +78,7 @@ export function addCiCommands(program: Command, run: Run): void {
         const takeOver = options.takeOverLock ?? deprecatedVariable("ROLLCALL_TAKE_OVER_LOCK", "--take-over-lock");
         const reasons = { takeOverLock: takeOver !== undefined, mainRewritten: rewritten !== undefined };
         const lock = { ...reasons, reason: takeOver ?? rewritten ?? null, ...(await fleet.caller()) };
-        const wish = {
+        const request = {
           budgetMs: budget,
           acceptEscalation,
           isScheduled: ports.event.name === "schedule",
@@ -90,7 +90,7 @@ export function addCiCommands(program: Command, run: Run): void {
             cancelled: options.cancelled === true,
           }),
         };
-        return ports.untilInterrupted((nodes) => runCiReconcile({ ...ports, ...nodes }, wish));
+        return ports.untilInterrupted((nodes) => runCiReconcile({ ...ports, ...nodes }, request));
       }),
     );
   verb("audit", "check the whole fleet, read-only, and report in one issue").action(
@@ -119,11 +119,13 @@ export function addCiCommands(program: Command, run: Run): void {
 
 /** Loads the input of a finished wave and the result that each shard job reported. */
 async function endedWave(directory: string, name: string | null) {
-  const { findWaveName, handedFile, smallText } = await import("../adapters/files/handed-file.ts");
-  const { claimIn, claimFile, handedNodes } = await import("../commands/ci/shards/handed-files.ts");
-  const handed = handedNodes(await handedFile(directory, name ?? (await findWaveName(directory))));
+  const { findWaveName, readJobArtifact, readTextUpTo } = await import("../adapters/files/job-artifacts.ts");
+  const { parseShardResult, shardResultFileName, parseWaveFile } = await import("../commands/ci/shards/shard-files.ts");
+  const handed = parseWaveFile(await readJobArtifact(directory, name ?? (await findWaveName(directory))));
   const claims = handed.shards.map(async (nodes, index) =>
-    claimIn(await smallText(join(directory, claimFile(index + 1)), nodes.length * MAX_BYTES_PER_NODE)),
+    parseShardResult(
+      await readTextUpTo(join(directory, shardResultFileName(index + 1)), nodes.length * MAX_BYTES_PER_NODE),
+    ),
   );
   return { handed, claims: await Promise.all(claims) };
 }
@@ -136,20 +138,20 @@ const MAX_BYTES_PER_NODE = 256 * 1024;
  * workflow steps.
  */
 async function inWorkflow(fleet: FleetContext, command: Command) {
-  const { fleetAt } = await import("./fleet.ts");
+  const { createFleetContext } = await import("./fleet.ts");
   const { memorySimulator } = await import("../adapters/memory/simulator.ts");
   const { eventDefaultBranch, workflowEvent, workflowRun } = await import("../adapters/github/workflow-run.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
   const { output = null, json } = command.optsWithGlobals<{ output?: string; json: boolean }>();
-  const setup = forgeFromEnvironment(givenEnvironment());
-  const { prefixOf } = await import("../adapters/git/git-directory.ts");
-  const { rememberDefaultBranch } = await import("../adapters/git/git-lineage.ts");
+  const setup = forgeFromEnvironment(originalEnvironment());
+  const { repositoryPrefixOf } = await import("../adapters/git/git-directory.ts");
+  const { setOriginHead } = await import("../adapters/git/git-lineage.ts");
   const { trustWorkspace } = await import("../adapters/git/trust-workspace.ts");
   trustWorkspace(fleet.directory, process.env);
-  await rememberDefaultBranch(fleet.directory, eventDefaultBranch() ?? "main");
-  const run = workflowRun({ directory: output, quiet: json, prefix: prefixOf(fleet.directory) });
+  await setOriginHead(fleet.directory, eventDefaultBranch() ?? "main");
+  const run = workflowRun({ directory: output, quiet: json, prefix: repositoryPrefixOf(fleet.directory) });
   return {
-    ...fleetAt(fleet.directory, run.mask),
+    ...createFleetContext(fleet.directory, run.mask),
     simulator: memorySimulator,
     event: workflowEvent(),
     run,

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { EXIT, refused } from "../commands/result.ts";
-import type { Run } from "./output.ts";
+import type { ActionWrapper } from "./output.ts";
 
-export function addCompletion(program: Command, run: Run): void {
+export function addCompletion(program: Command, run: ActionWrapper): void {
   program
     .command("completion")
     .description("print the completion script of a shell")
@@ -19,13 +19,13 @@ export function addCompletion(program: Command, run: Run): void {
 
 /** Returns the completion script, or undefined for an unsupported shell. */
 function completionScript(program: Command, shell: string): string | undefined {
-  const verbs = verbsOf(program, []);
-  if (shell === "bash") return bash(verbs);
-  if (shell === "zsh") return `autoload -U +X bashcompinit && bashcompinit\n${bash(verbs)}`;
-  return shell === "fish" ? fish(verbs) : undefined;
+  const commands = listCommands(program, []);
+  if (shell === "bash") return bash(commands);
+  if (shell === "zsh") return `autoload -U +X bashcompinit && bashcompinit\n${bash(commands)}`;
+  return shell === "fish" ? fish(commands) : undefined;
 }
 
-interface Verb {
+interface CompletionCommand {
   /** The command's path, such as `["node", "add"]`. It is empty for the root command. */
   readonly path: readonly string[];
   readonly next: readonly { readonly name: string; readonly description: string }[];
@@ -33,20 +33,20 @@ interface Verb {
   readonly takesNodes: boolean;
 }
 
-function verbsOf(command: Command, path: readonly string[]): readonly Verb[] {
-  const own: Verb = {
+function listCommands(command: Command, path: readonly string[]): readonly CompletionCommand[] {
+  const own: CompletionCommand = {
     path,
     next: command.commands.map((sub) => ({ name: sub.name(), description: sub.description() })),
     options: command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? []))),
     takesNodes: command.registeredArguments.some((argument) => /^(nodes|name)$/.test(argument.name())),
   };
-  return [own, ...command.commands.flatMap((sub) => verbsOf(sub, [...path, sub.name()]))];
+  return [own, ...command.commands.flatMap((sub) => listCommands(sub, [...path, sub.name()]))];
 }
 
 const NODES = "$(cd roster/nodes 2>/dev/null && ls | sed -n 's/\\.ya*ml$//p')";
 
-function bash(verbs: readonly Verb[]): string {
-  const cases = verbs.map(({ path, next, options, takesNodes }) => {
+function bash(commands: readonly CompletionCommand[]): string {
+  const cases = commands.map(({ path, next, options, takesNodes }) => {
     const words = [...next.map(({ name }) => name), ...options, ...(takesNodes ? [NODES] : [])].join(" ");
     // For a command without subcommands, the pattern also matches any arguments that follow.
     const pattern = `"${path.join(" ")}"${path.length > 0 && next.length === 0 ? "*" : ""}`;
@@ -66,9 +66,9 @@ complete -o default -F _rollcall rollcall
 `;
 }
 
-function fish(verbs: readonly Verb[]): string {
+function fish(commands: readonly CompletionCommand[]): string {
   const quoted = (text: string): string => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
-  const lines = verbs.flatMap(({ path, next, options }) => {
+  const lines = commands.flatMap(({ path, next, options }) => {
     const seen = path.map((word) => `__fish_seen_subcommand_from ${word}`);
     const names = next.map(({ name }) => name).join(" ");
     const first = path.length === 0 ? ["__fish_use_subcommand"] : [...seen, `not __fish_seen_subcommand_from ${names}`];

@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import { givenEnvironment } from "../adapters/system/environment.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import { collectOption } from "./options.ts";
 
 /** Adds the hidden, deprecated flags of `node add` and `node set` from the first release. */
@@ -18,7 +18,7 @@ export function addDeprecatedNodeFlags(command: Command): void {
  * input, counts as unset.
  */
 export function deprecatedVariable(name: string, instead: string): string | undefined {
-  const value = givenEnvironment()[name]?.trim() || undefined;
+  const value = originalEnvironment()[name]?.trim() || undefined;
   if (value !== undefined) warn(name, instead);
   return value;
 }

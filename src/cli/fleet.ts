@@ -1,38 +1,38 @@
 import { desiredEditor } from "../adapters/files/desired-editor.ts";
-import { fleetDirectory } from "../adapters/files/fleet-directory.ts";
+import { findFleetDirectory } from "../adapters/files/fleet-directory.ts";
 import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
 import { gitHistory } from "../adapters/git/git-history.ts";
-import { fileOfMain, gitRepository } from "../adapters/git/git-repository.ts";
+import { gitRepository, readFileFromMain } from "../adapters/git/git-repository.ts";
 import { gitObservedStore } from "../adapters/observed/git-store.ts";
 import { remoteCommits } from "../adapters/observed/remote-commits.ts";
-import { lockStands } from "../adapters/observed/remote-refs.ts";
+import { checkLockStatus } from "../adapters/observed/remote-refs.ts";
 import type { SigningRules, StateSigning } from "../adapters/observed/signed-branches.ts";
 import { signStatement } from "../adapters/signatures/sign.ts";
 import { parcelVerifier, verifySignature } from "../adapters/signatures/verify-signature.ts";
 import type { ConnectionOptions } from "../adapters/ssh/connections.ts";
 import { createDownloader } from "../adapters/system/download.ts";
-import { givenEnvironment } from "../adapters/system/environment.ts";
-import { holderText } from "../adapters/system/lock-holder.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
+import { describeThisHolder } from "../adapters/system/lock-holder.ts";
 import { networkRecheck } from "../adapters/system/recheck.ts";
 import { newRunId, systemClock } from "../adapters/system/system-clock.ts";
 import type { OpenRun } from "../commands/ports.ts";
 import type { CommandResult } from "../commands/result.ts";
-import { fleetIdIn } from "../desired/fleet-id.ts";
+import { readFleetIdFromFile } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
 import { withMaskedFailures, withoutSecrets } from "../engine/node/masked.ts";
-import { Refused, Trouble } from "../kit/expected-error.ts";
+import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import { withConvertedCommits, withMigrationGuard } from "../migration/guards.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Repository } from "../ports/repository.ts";
 import type { SecretCipher } from "../ports/secret-cipher.ts";
 import type { Secrets } from "../ports/secrets.ts";
 
-export type FleetContext = ReturnType<typeof fleetAt>;
+export type FleetContext = ReturnType<typeof createFleetContext>;
 
 /** Overrides the SSH keys or known hosts that are used to reach nodes. */
-type WayToNodes = Pick<Partial<ConnectionOptions>, "environment" | "knownHosts">;
+type ConnectionOverrides = Pick<Partial<ConnectionOptions>, "environment" | "knownHosts">;
 
 type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
 
@@ -40,11 +40,11 @@ type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
  * Wires up the real adapters for the fleet repository in `directory`, loading and reading everything lazily. `onSecret`
  * is called with each secret that a run resolves.
  */
-export function fleetAt(directory: string, onSecret: (secret: string) => void = () => {}) {
+export function createFleetContext(directory: string, onSecret: (secret: string) => void = () => {}) {
   const runId = newRunId(systemClock.now());
   const signing = stateSigning(
-    (path) => fileOfMain(directory, path),
-    givenEnvironment,
+    (path) => readFileFromMain(directory, path),
+    originalEnvironment,
     async () => (await repository.workingTree()).read(FLEET_FILE),
   );
 
@@ -54,16 +54,16 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
   let main: Awaited<ReturnType<Repository["main"]>> = null;
 
   /** Opens the SSH transport for `work` and always closes it. Secrets are redacted from the result and from errors. */
-  async function overNodes(work: Work<OpenRun>, more: WayToNodes = {}): Promise<CommandResult> {
+  async function overNodes(work: Work<OpenRun>, more: ConnectionOverrides = {}): Promise<CommandResult> {
     const { sshTransport } = await import("../adapters/ssh/transport.ts");
-    const { runSecrets } = await import("../adapters/secrets/run-secrets.ts");
+    const { createRunSecrets } = await import("../adapters/secrets/run-secrets.ts");
     const { postEvent } = await import("../adapters/system/webhook.ts");
     const { terminalProgress } = await import("../adapters/system/terminal-progress.ts");
     const commits = (): readonly string[] => (main === null ? ["HEAD"] : ["HEAD", main.commit]);
-    const secrets = runSecrets({ root: directory, environment: givenEnvironment(), onSecret }, commits);
+    const secrets = createRunSecrets({ root: directory, environment: originalEnvironment(), onSecret }, commits);
     const progress = await terminalProgress(process.stderr);
     const fetcher = createDownloader();
-    const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: givenEnvironment(), ...more };
+    const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: originalEnvironment(), ...more };
     const transport = withMaskedFailures(await sshTransport(way), secrets);
     try {
       return answerWithoutSecrets(
@@ -98,7 +98,7 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
     history,
     async openCipher(): Promise<SecretCipher> {
       const { ageCipher } = await import("../adapters/secrets/age-cipher.ts");
-      return ageCipher({ root: directory, environment: givenEnvironment() });
+      return ageCipher({ root: directory, environment: originalEnvironment() });
     },
     /** Returns a note if the command read main while local commits are still unpushed, and null otherwise. */
     async unpushedNote(): Promise<string | null> {
@@ -110,13 +110,13 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
     store: (branch: string) =>
       withMigrationGuard(gitObservedStore(directory, { branch, clock: systemClock, signing }), repository, directory),
     signing,
-    lockStands: (branch: string, own: { readonly runId: string; readonly epoch: number }) =>
-      lockStands(directory, branch, own),
+    isLockHeld: (branch: string, own: { readonly runId: string; readonly epoch: number }) =>
+      checkLockStatus(directory, branch, own),
     /** Returns ports that work without the remote. They use the last fetched state and record nothing. */
     async unrecorded() {
-      const { withoutRemote } = await import("../adapters/observed/without-remote.ts");
+      const { offlinePorts } = await import("../adapters/observed/without-remote.ts");
       const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
-      const local = withoutRemote(directory, { repository, simulator, clock: systemClock });
+      const local = offlinePorts(directory, { repository, simulator, clock: systemClock });
       return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, directory) };
     },
     editor: desiredEditor(directory),
@@ -129,7 +129,7 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
     /** Identifies the user for the audit trail and for the fleet lock. */
     async caller() {
       const actor = await actorName(directory, process.env);
-      return { actor, holder: holderText(actor, process.env) };
+      return { actor, holder: describeThisHolder(actor, process.env) };
     },
     overNodes,
     /** Like `overNodes`, but lets `work` stop at a safe point when the process is interrupted. */
@@ -140,16 +140,18 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
   };
 }
 
-/** Like `fleetAt`, but first searches upwards from `directory` for the fleet repository. */
-export function fleetAround(directory: string): FleetContext {
-  return fleetAt(fleetDirectory(directory));
+/** Like `createFleetContext`, but first searches upwards from `directory` for the fleet repository. */
+export function findFleetContext(directory: string): FleetContext {
+  return createFleetContext(findFleetDirectory(directory));
 }
 
 /** Copies an error with secrets redacted from its message. The cause is dropped because it may contain secrets. */
 function withoutCause(error: unknown, secrets: Secrets): Error {
   const message = secrets.redact(error instanceof Error ? error.message : String(error));
-  if (error instanceof Refused) return new Refused({ ...error.refusal, message });
-  return error instanceof Trouble ? new Trouble(message, { code: error.code, hint: error.hint }) : new Error(message);
+  if (error instanceof RefusedError) return new RefusedError({ ...error.refusal, message });
+  return error instanceof ExpectedError
+    ? new ExpectedError(message, { code: error.code, hint: error.hint })
+    : new Error(message);
 }
 
 /** Redacts secrets from a command's result, because a failing program on a node may have printed them. */
@@ -188,7 +190,7 @@ async function rulesOf(
   const listed = await ofMain(ALLOWED_SIGNERS);
   const signers = stateSigners({ read: () => listed });
   if (signers === null && !signsAnyway) return { signers, fleet: "none", signsAnyway };
-  const fleet = fleetIdIn(await ofMain(FLEET_FILE));
+  const fleet = readFleetIdFromFile(await ofMain(FLEET_FILE));
   if (fleet !== null) return { signers, fleet, signsAnyway };
-  return { signers, fleet: "none", nextFleet: fleetIdIn(await localFleetFile()), signsAnyway };
+  return { signers, fleet: "none", nextFleet: readFleetIdFromFile(await localFleetFile()), signsAnyway };
 }

@@ -1,17 +1,17 @@
 import { readFile } from "node:fs/promises";
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
-import { givenEnvironment } from "../adapters/system/environment.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import { EXIT, refused } from "../commands/result.ts";
-import { Refused } from "../kit/expected-error.ts";
+import { RefusedError } from "../kit/expected-error.ts";
 import type { FleetContext } from "./fleet.ts";
-import type { Run } from "./output.ts";
-import { writerInto } from "./repository.ts";
+import type { ActionWrapper } from "./output.ts";
+import { directoryWriter } from "./repository.ts";
 
 /** The reference of this version's released GitHub action, or an empty string. build.mjs defines it. */
 declare const __ROLLCALL_ACTION__: string;
 
-export function addWorkflows(program: Command, run: Run): void {
+export function addWorkflows(program: Command, run: ActionWrapper): void {
   program
     .command("workflows")
     .description("show the fleet repository's four GitHub workflows, for this version of rollcall")
@@ -24,7 +24,7 @@ export function addWorkflows(program: Command, run: Run): void {
       run(async (fleet, options: { write: boolean; action?: string }) => {
         const { runWorkflows } = await import("../commands/repository/workflows.ts");
         const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
-        const { prefixOf, workTreeOf } = await import("../adapters/git/git-directory.ts");
+        const { repositoryPrefixOf, workTreeOf } = await import("../adapters/git/git-directory.ts");
         const { directory, repository } = fleet;
         const version = program.version() ?? "";
         const hasOrigin = (await repository.remote()) !== null;
@@ -35,9 +35,9 @@ export function addWorkflows(program: Command, run: Run): void {
           named: options.action ?? null,
           released: bundled?.action ?? __ROLLCALL_ACTION__,
           branch: await defaultBranch(fleet, options.write && bundled !== null),
-          directory: prefixOf(directory).slice(0, -1),
+          directory: repositoryPrefixOf(directory).slice(0, -1),
           present: await workflowFiles(directory),
-          write: options.write ? writerInto(`${workTreeOf(directory)}/.github/workflows`) : null,
+          write: options.write ? directoryWriter(`${workTreeOf(directory)}/.github/workflows`) : null,
           async publish(observedBranch) {
             const { resolveCommit } = await import("../adapters/git/git-objects.ts");
             const isLocal = async () => (await resolveCommit(directory, `refs/heads/${observedBranch}`)) !== undefined;
@@ -46,7 +46,7 @@ export function addWorkflows(program: Command, run: Run): void {
             // In an empty repository, GitHub would make the observed branch the default one.
             if ((await repository.main()) === null) {
               const hint = "run git push -u origin HEAD, then this command again";
-              throw new Refused({ code: "no-main-branch", message: "origin has no default branch yet", hint });
+              throw new RefusedError({ code: "no-main-branch", message: "origin has no default branch yet", hint });
             }
             // Reading the store has the side effect of moving local-only observed state to the remote.
             await fleet.store(observedBranch).read();
@@ -73,9 +73,9 @@ async function bundledAction(
  * default.
  */
 async function defaultBranch({ directory, repository }: FleetContext, online: boolean): Promise<string> {
-  const { askGit } = await import("../adapters/git/git-process.ts");
+  const { tryGit } = await import("../adapters/git/git-process.ts");
   const known = online ? (await repository.main())?.branch : (await repository.status()).mainBranch;
-  return known?.replace(/^origin\//, "") || (await askGit(directory, "branch", "--show-current")) || "main";
+  return known?.replace(/^origin\//, "") || (await tryGit(directory, "branch", "--show-current")) || "main";
 }
 
 /** Returns the repository's `OWNER/NAME`, even behind an SSH host alias or on GitHub Enterprise. */
@@ -83,7 +83,7 @@ async function repositoryName({ repository }: FleetContext): Promise<string> {
   return ((await repository.remote()) ?? "").split("/").slice(-2).join("/");
 }
 
-export function addGitHubSetup(program: Command, run: Run): void {
+export function addGitHubSetup(program: Command, run: ActionWrapper): void {
   program
     .command("github")
     .description("configure the fleet's repository on GitHub")
@@ -97,7 +97,7 @@ export function addGitHubSetup(program: Command, run: Run): void {
         const { runGitHubSetup } = await import("../commands/repository/github-setup.ts");
         const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
         const { newKeyPair, isUnlockedPrivateKey } = await import("../adapters/ssh/keys/private-keys.ts");
-        const { askGit } = await import("../adapters/git/git-process.ts");
+        const { tryGit } = await import("../adapters/git/git-process.ts");
         const { repository, directory } = fleet;
         const sshKey = options.sshKey === undefined ? null : await readFile(options.sshKey, "utf8").catch(() => "");
         if (sshKey !== null && !isUnlockedPrivateKey(sshKey)) {
@@ -108,12 +108,12 @@ export function addGitHubSetup(program: Command, run: Run): void {
           );
         }
         // The full remote name is used, so that a key never goes to a repository of the same name on another host.
-        const GITHUB_REPOSITORY = givenEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
-        const setup = forgeFromEnvironment({ ...givenEnvironment(), GITHUB_REPOSITORY });
+        const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
+        const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
         if (setup.kind === "problem") return refused(setup, EXIT.failed);
         const main = await repository.main();
         const mergedWorkflow = async (file: string) =>
-          (main && (await askGit(directory, "cat-file", "blob", `${main.commit}:.github/workflows/${file}`))) ?? "";
+          (main && (await tryGit(directory, "cat-file", "blob", `${main.commit}:.github/workflows/${file}`))) ?? "";
         return runGitHubSetup({ repository, forge: setup.forge, newKeyPair, mergedWorkflow }, { ...options, sshKey });
       }),
     );

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
-import { collectOption, GENERATION } from "./options.ts";
-import type { Run } from "./output.ts";
+import { collectOption, GENERATION_OPTION } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
 
 interface ImportFlags {
   readonly inventory?: readonly string[];
@@ -16,7 +16,7 @@ interface ImportFlags {
   readonly generation?: number | null;
 }
 
-export function addImportCommands(program: Command, run: Run): void {
+export function addImportCommands(program: Command, run: ActionWrapper): void {
   program
     .command("import")
     .description("translate the configuration of another tool")
@@ -38,7 +38,7 @@ export function addImportCommands(program: Command, run: Run): void {
       collectOption,
     )
     .option("--class <group>", "a group that is a class (repeatable)", collectOption)
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, named: readonly string[], flags: ImportFlags) => {
         const playbooks = named.map((path) => resolve(path));
@@ -50,7 +50,7 @@ export function addImportCommands(program: Command, run: Run): void {
         if (missing !== undefined) return usage(`${missing} does not exist`);
         if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
         const { ansibleSource } = await import("../adapters/files/ansible-source.ts");
-        const { inventoryFiles } = await import("../adapters/files/inventory-files.ts");
+        const { readInventoryFiles } = await import("../adapters/files/inventory-files.ts");
         const { runImportPlaybooks } = await import("../commands/roster/import-playbooks.ts");
         const { vaultReader } = await import("../adapters/files/ansible-vault.ts");
         const { variableNames } = await import("../importers/ansible/inventory/vault-names.ts");
@@ -61,7 +61,7 @@ export function addImportCommands(program: Command, run: Run): void {
           source: { ...source, readVault: vaultReader(flags.vaultPasswordFile ?? [], variableNames) },
           playbooks,
           roles,
-          inventory: inventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
+          inventory: readInventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
           extraVariables: Object.fromEntries(settings),
           classes: flags.class ?? [],
           generation: flags.generation ?? null,

@@ -1,9 +1,9 @@
 import type { Command } from "commander";
 import { type CommandResult, EXIT } from "../commands/result.ts";
 import type { FleetContext } from "./fleet.ts";
-import type { Run } from "./output.ts";
+import type { ActionWrapper } from "./output.ts";
 
-export function addMigrate(program: Command, run: Run): void {
+export function addMigrate(program: Command, run: ActionWrapper): void {
   program
     .command("migrate")
     .description("convert the files and observed state of the first release; contacts no node")
@@ -17,7 +17,7 @@ export function addMigrate(program: Command, run: Run): void {
 }
 
 /** Points to `migrate` when a command has rejected files that the first release accepted. */
-export async function advisingMigration(
+export async function addMigrationAdvice(
   result: CommandResult,
   command: Command,
   fleet: FleetContext,

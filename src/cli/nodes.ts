@@ -1,24 +1,24 @@
 import type { Command } from "commander";
-import { givenEnvironment } from "../adapters/system/environment.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { Selection } from "../commands/nodes/selectors.ts";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
 import { collectOption, parseDurationOption } from "./options.ts";
-import type { Run } from "./output.ts";
+import type { ActionWrapper } from "./output.ts";
 
 /** Adds the commands that connect to nodes. */
-export function addNodeCommands(program: Command, run: Run): void {
-  selecting(program, "check", "show how nodes differ from the repository, read-only")
+export function addNodeCommands(program: Command, run: ActionWrapper): void {
+  addNodeSelectingCommand(program, "check", "show how nodes differ from the repository, read-only")
     .option("--diff", "also show how file content differs, except secrets", false)
     .action(
       run(async (fleet, nodes: string[], options: CheckFlags) => {
         const { runCheck } = await import("../commands/nodes/check.ts");
-        const wanted = { ...selection(nodes, options), diff: options.diff };
+        const wanted = { ...selectionFromFlags(nodes, options), diff: options.diff };
         return fleet.overNodes((open) => runCheck({ ...fleet, open }, wanted));
       }),
     );
   addAsk(program, run);
   addKey(program, run);
-  selecting(program, "apply", "apply what the repository declares, then verify it on the nodes")
+  addNodeSelectingCommand(program, "apply", "apply what the repository declares, then verify it on the nodes")
     .option("--dry-run", "show what would change, without changing it", false)
     .option("--diff", "with --dry-run: also show how file content would change", false)
     .option("--allow-unmerged", "apply what is not on the main branch; needs --reason", false)
@@ -33,25 +33,33 @@ export function addNodeCommands(program: Command, run: Run): void {
       run(async (fleet, nodes: string[], options: ApplyFlags) => {
         const { runApply } = await import("../commands/nodes/apply.ts");
         const { dryRun, diff, allowUnmerged, allowUnrecorded, reason = null, wait: waitMs } = options;
-        const wanted = { ...selection(nodes, options), dryRun, diff, allowUnmerged, allowUnrecorded, reason, waitMs };
+        const wanted = {
+          ...selectionFromFlags(nodes, options),
+          dryRun,
+          diff,
+          allowUnmerged,
+          allowUnrecorded,
+          reason,
+          waitMs,
+        };
         const { repository, store } = allowUnrecorded ? await fleet.unrecorded() : fleet;
         const record = { store, signatures: fleet.signatures, ...(await fleet.caller()) };
         return fleet.overNodes((open) => runApply(repository, open, wanted, record));
       }),
     );
-  selecting(
+  addNodeSelectingCommand(
     program,
     "audit",
     "check the whole fleet: drift, nodes not responding, nodes marked down; read-only",
   ).action(
     run(async (fleet, nodes: string[], options: SelectionFlags) => {
       const { runAudit } = await import("../commands/nodes/audit.ts");
-      return fleet.overNodes((open) => runAudit({ ...fleet, open }, selection(nodes, options)));
+      return fleet.overNodes((open) => runAudit({ ...fleet, open }, selectionFromFlags(nodes, options)));
     }),
   );
 }
 
-function addKey(program: Command, run: Run): void {
+function addKey(program: Command, run: ActionWrapper): void {
   program
     .command("key")
     .description("manage the controller's SSH key")
@@ -62,10 +70,13 @@ function addKey(program: Command, run: Run): void {
     .argument("<file>", "the new private key, without a passphrase")
     .action(
       run(async (fleet, file: string) => {
-        const { publicKeys } = await import("../adapters/ssh/keys/private-keys.ts");
+        const { controllerPublicKeys } = await import("../adapters/ssh/keys/private-keys.ts");
         const { runRotateKey } = await import("../commands/nodes/rotate-key.ts");
         const environment = { ROLLCALL_SSH_KEY_FILE: file };
-        const [old, renewed] = [await publicKeys(givenEnvironment()), await publicKeys(environment)];
+        const [old, renewed] = [
+          await controllerPublicKeys(originalEnvironment()),
+          await controllerPublicKeys(environment),
+        ];
         if ("message" in old) return unusableKey(old.message);
         if ("message" in renewed) return unusableKey(renewed.message);
         const [added = ""] = renewed;
@@ -77,22 +88,22 @@ function addKey(program: Command, run: Run): void {
         return fleet.overNodes(
           (open) =>
             fleet.overNodes((openNew) => runRotateKey({ ...fleet, open, openNew }, rotation, holder), { environment }),
-          { environment: { ...givenEnvironment(), SSH_AUTH_SOCK: "" } },
+          { environment: { ...originalEnvironment(), SSH_AUTH_SOCK: "" } },
         );
       }),
     );
 }
 
 /** Adds the `node leave` command. */
-export function addLeave(node: Command, run: Run): void {
+export function addNodeLeaveCommand(node: Command, run: ActionWrapper): void {
   node
     .command("leave")
     .description("remove rollcall's own files from a machine that is no longer in the roster; what was applied stays")
     .argument("<node>", "its former name")
     .action(
       run(async (fleet, name: string) => {
-        const { formerNode, runNodeLeave } = await import("../commands/nodes/leave.ts");
-        const former = await formerNode(fleet, name);
+        const { findFormerNode, runNodeLeave } = await import("../commands/nodes/leave.ts");
+        const former = await findFormerNode(fleet, name);
         if ("exitCode" in former) return former;
         const { holder } = await fleet.caller();
         return fleet.overNodes((open) => runNodeLeave({ ...fleet, open }, former, holder), {
@@ -111,13 +122,13 @@ function blobOf(key: string): string {
   return key.slice(key.lastIndexOf(" ") + 1);
 }
 
-function addAsk(program: Command, run: Run): void {
+function addAsk(program: Command, run: ActionWrapper): void {
   const fact = "package:openssl, service:ssh.service or file:/etc/hosts";
   const command = program.command("ask").description("ask many nodes for one fact, read-only").argument("<fact>", fact);
   withSelection(command).action(
     run(async (fleet, written: string, nodes: string[], options: SelectionFlags) => {
       const { runAsk } = await import("../commands/nodes/ask.ts");
-      return fleet.overNodes((open) => runAsk({ ...fleet, open }, written, selection(nodes, options)));
+      return fleet.overNodes((open) => runAsk({ ...fleet, open }, written, selectionFromFlags(nodes, options)));
     }),
   );
 }
@@ -143,7 +154,7 @@ interface ApplyFlags extends CheckFlags {
   readonly wait: number | null;
 }
 
-export function selecting(program: Command, verb: string, description: string): Command {
+export function addNodeSelectingCommand(program: Command, verb: string, description: string): Command {
   return withSelection(program.command(verb).description(description));
 }
 
@@ -158,7 +169,7 @@ function withSelection(command: Command): Command {
     .option("--unit <unit>", "only this unit, role:<name>");
 }
 
-export function selection(nodes: readonly string[], flags: SelectionFlags): Selection {
+export function selectionFromFlags(nodes: readonly string[], flags: SelectionFlags): Selection {
   const { node = [], role = [], class: classes = [], label = [], unit = null } = flags;
   return { nodes, patterns: node, roles: role, classes, labels: label, groups: flags.group ?? [], unit };
 }

@@ -24,9 +24,13 @@ export function parseWholeNumber(text: string): number {
 }
 
 /** The `--generation` option, which makes an edit fail unless the fleet is at the expected generation. */
-export const GENERATION = ["--generation <n>", "fail unless this is the current generation", parseWholeNumber] as const;
+export const GENERATION_OPTION = [
+  "--generation <n>",
+  "fail unless this is the current generation",
+  parseWholeNumber,
+] as const;
 
-export const BUDGET = [
+export const BUDGET_OPTION = [
   "--budget <duration>",
   "time limit, such as 50m; the next run continues",
   parseDurationOption("50m or 1h30m"),
@@ -40,11 +44,11 @@ function moment(text: string): Date {
   throw new InvalidArgumentError("It must be a date such as 2026-10-01 or 2026-10-01T08:30Z.");
 }
 
-export const AT = ["--at <date>", "as it was known then, such as 2026-10-01", moment] as const;
+export const AT_OPTION = ["--at <date>", "as it was known then, such as 2026-10-01", moment] as const;
 
 /** Returns the fleet as it was at the time `at`, or the current fleet if `at` is undefined. */
-export async function asOf(fleet: FleetContext, at: Date | undefined): Promise<BoardPorts | CommandResult> {
+export async function fleetAsOf(fleet: FleetContext, at: Date | undefined): Promise<BoardPorts | CommandResult> {
   if (at === undefined) return fleet;
-  const { fleetThen } = await import("../commands/plan/fleet-then.ts");
-  return fleetThen(fleet, at);
+  const { fleetAtTime } = await import("../commands/plan/fleet-at-time.ts");
+  return fleetAtTime(fleet, at);
 }

@@ -3,15 +3,15 @@ import pc from "picocolors";
 import { writeText } from "../adapters/system/streams.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../commands/result.ts";
 import { DISK_FULL, DISK_FULL_HINT } from "../kit/disk-full.ts";
-import { Refused, Trouble } from "../kit/expected-error.ts";
+import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { PLAIN } from "../render/text/colour.ts";
-import { visibleJson } from "../render/text/printable.ts";
+import { terminalSafeJson } from "../render/text/printable.ts";
 import type { FleetContext } from "./fleet.ts";
 
 /** Wraps a command handler as a Commander action that supplies the fleet context and prints the result. */
-export type Run = <Given extends unknown[]>(
-  verb: (fleet: FleetContext, ...given: Given) => Promise<CommandResult>,
+export type ActionWrapper = <Given extends unknown[]>(
+  handler: (fleet: FleetContext, ...given: Given) => Promise<CommandResult>,
 ) => (...given: Given) => Promise<void>;
 
 /** Prints a command's result as JSON or text, and sets the exit code without exiting. */
@@ -28,9 +28,9 @@ export function printFailure(error: unknown, json: boolean): void {
   const hint = "this is a bug in rollcall or a problem of this machine; set ROLLCALL_DEBUG=1 to see where";
   if (process.env.ROLLCALL_DEBUG !== undefined) writeText(process.stderr, `${inspect(error)}\n`);
   const fault = { code: "internal-error", message: message.split("\n")[0] ?? "", hint };
-  const known = error instanceof Trouble ? { code: error.code, message, hint: error.hint } : refusedFile(error);
+  const known = error instanceof ExpectedError ? { code: error.code, message, hint: error.hint } : refusedFile(error);
   const result =
-    error instanceof Refused ? refused(error.refusal, EXIT.refused) : refused(known ?? fault, EXIT.internal);
+    error instanceof RefusedError ? refused(error.refusal, EXIT.refused) : refused(known ?? fault, EXIT.internal);
   process.exitCode = result.exitCode;
   if (json) process.stdout.write(`${jsonOf(result)}\n`);
   else writeText(process.stderr, result.text(terminalPaint(process.stderr)));
@@ -48,7 +48,7 @@ function refusedFile(error: unknown): Refusal | null {
 }
 
 function jsonOf({ document }: CommandResult): string {
-  return visibleJson(document).replaceAll("##[", "#\\u0023[");
+  return terminalSafeJson(document).replaceAll("##[", "#\\u0023[");
 }
 
 function terminalPaint(stream: NodeJS.WriteStream): Paint {

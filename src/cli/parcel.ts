@@ -1,13 +1,13 @@
 import { text } from "node:stream/consumers";
 import { type Command, Option } from "commander";
-import { givenEnvironment } from "../adapters/system/environment.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { RegisterFlags } from "../commands/parcels/register-flags.ts";
 import { EXIT, refused } from "../commands/result.ts";
 import { STEP_GATES } from "../registration/index.ts";
-import type { AnalysedStep } from "../shell-analysis/proof.ts";
-import { GENERATION } from "./options.ts";
-import type { Run } from "./output.ts";
-import { speaker } from "./roster.ts";
+import type { AnalysedStep } from "../shell-analysis/analyze-shell-step.ts";
+import { GENERATION_OPTION } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
+import { authorAndTime } from "./roster.ts";
 
 interface Guard {
   readonly generation?: number | null;
@@ -21,13 +21,13 @@ interface NewFlags {
 }
 
 /** Adds the commands that create, register and withdraw parcels. */
-export function addParcelCommands(program: Command, run: Run): void {
+export function addParcelCommands(program: Command, run: ActionWrapper): void {
   const parcel = program.command("parcel").description("create and withdraw parcels, which are one-time changes");
   parcel
     .command("new")
     .description("write a draft parcel")
     .argument("[id]", "such as 2026-11-timeout-30; optional with --from")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .addOption(new Option("--kind <kind>", "what it does").choices(["command", "upgrade", "patch"]).default("command"))
     .option("--profile <name>", "for an upgrade: the service's profile")
     .option("--from <file>", "convert an upgrade manifest that has upgrade_id and chain_profile_id")
@@ -67,17 +67,17 @@ export function addParcelCommands(program: Command, run: Run): void {
     .description("stop rolling out a parcel; nodes keep what they have")
     .argument("<id>")
     .requiredOption("--reason <text>", "reason for the withdrawal")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, id: string, { generation = null, reason }: Guard & { readonly reason: string }) => {
         const { runParcelWithdraw } = await import("../commands/parcels/parcel-edit.ts");
-        return runParcelWithdraw(fleet.editor, { id, reason, generation, ...(await speaker(fleet, undefined)) });
+        return runParcelWithdraw(fleet.editor, { id, reason, generation, ...(await authorAndTime(fleet, undefined)) });
       }),
     );
   addRegister(program, run);
 }
 
-function addRegister(program: Command, run: Run): void {
+function addRegister(program: Command, run: ActionWrapper): void {
   const allowances = STEP_GATES.flatMap(({ name, overrideFlag: flag }) =>
     flag?.startsWith("--allow-") ? [new Option(flag, `bypass the gate ${name}; needs --reason`)] : [],
   );
@@ -85,7 +85,7 @@ function addRegister(program: Command, run: Run): void {
     .command("register")
     .description("check a parcel, freeze its targets and payload, and sign it")
     .argument("<parcel>", "its id")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .option("--key <file>", "the SSH key file to sign with (default: ROLLCALL_SIGNING_KEY_FILE, then the SSH agent)")
     .option("--canary <node>", "the node that goes first")
     .option("--concurrent", "two nodes go first, at the same time")
@@ -96,9 +96,12 @@ function addRegister(program: Command, run: Run): void {
         const { runRegister } = await import("../commands/parcels/register.ts");
         const { registrationOptions } = await import("../commands/parcels/register-flags.ts");
         const { parcelSigner } = await import("../adapters/signatures/sign-parcel.ts");
-        const ports = { ...fleet, signer: parcelSigner(givenEnvironment()) };
+        const ports = { ...fleet, signer: parcelSigner(originalEnvironment()) };
         const allowed = allowances.filter((one) => flags[one.attributeName()] === true).map(({ flags: flag }) => flag);
-        return runRegister(ports, registrationOptions(id, { ...flags, allowed }, await speaker(fleet, undefined)));
+        return runRegister(
+          ports,
+          registrationOptions(id, { ...flags, allowed }, await authorAndTime(fleet, undefined)),
+        );
       }),
     );
   for (const option of allowances) register.addOption(option);
@@ -108,7 +111,7 @@ const FIELDS: readonly AnalysedStep["field"][] = ["apply", "verify", "rollback"]
 const SHELLS: readonly AnalysedStep["shell"][] = ["sh", "bash", "powershell"];
 
 /** Adds the `proof` command. It needs no repository, so authors can test a step before they put it in a parcel. */
-export function addProof(program: Command, run: Run): void {
+export function addProofCommand(program: Command, run: ActionWrapper): void {
   program
     .command("proof")
     .description("check whether a step can prove what it claims; reads one from stdin without STEP")

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { AT, asOf } from "./options.ts";
-import type { Run } from "./output.ts";
+import { AT_OPTION, fleetAsOf } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
 
 interface PlanFlags {
   readonly base?: string;
@@ -17,7 +17,7 @@ interface BoardFlags {
 }
 
 /** Adds the `plan` and `board` commands. */
-export function addPlanCommands(program: Command, run: Run): void {
+export function addPlanCommands(program: Command, run: ActionWrapper): void {
   program
     .command("plan")
     .description("show what a merge would do: units, waves and every item; contacts no node")
@@ -30,26 +30,26 @@ export function addPlanCommands(program: Command, run: Run): void {
         const { runPlan, runSimulation } = await import("../commands/plan/plan.ts");
         const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
         const ports = { ...fleet, simulator, open: null };
-        const wish = { base: options.base ?? null, scheduleMs: null };
-        if (options.simulate !== undefined) return runSimulation(ports, wish, options.simulate);
-        if (!options.live) return runPlan(ports, wish, options);
-        return fleet.overNodes((open) => runPlan({ ...ports, open }, wish, options));
+        const request = { base: options.base ?? null, scheduleMs: null };
+        if (options.simulate !== undefined) return runSimulation(ports, request, options.simulate);
+        if (!options.live) return runPlan(ports, request, options);
+        return fleet.overNodes((open) => runPlan({ ...ports, open }, request, options));
       }),
     );
   program
     .command("board")
     .description("show where each unit is applied, claimed, pending or not for me")
     .option("--unit <unit>", "only this unit, role:<name>")
-    .option(...AT)
+    .option(...AT_OPTION)
     .option("--markdown", "print Markdown, for a job summary", false)
     .option("--html <file>", "also write it as one HTML page; - prints the page instead")
     .action(
       run(async (fleet, { unit, markdown, html, at }: BoardFlags) => {
-        const ports = await asOf(fleet, at);
+        const ports = await fleetAsOf(fleet, at);
         if ("exitCode" in ports) return ports;
         const { runBoard } = await import("../commands/plan/board.ts");
-        const { writeWhole } = await import("../adapters/files/atomic-write.ts");
-        const keep = html === undefined ? null : (page: string) => writeWhole(html, page);
+        const { writeFileAtomically } = await import("../adapters/files/atomic-write.ts");
+        const keep = html === undefined ? null : (page: string) => writeFileAtomically(html, page);
         return runBoard(ports, { unit: unit ?? null, markdown, page: html === "-" ? "text" : keep });
       }),
     );

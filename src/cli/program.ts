@@ -1,16 +1,16 @@
 import { resolve } from "node:path";
 import { Command, CommanderError, Help, type Option } from "commander";
-import { takeEnvironment } from "../adapters/system/environment.ts";
+import { isolateEnvironment } from "../adapters/system/environment.ts";
 import { EXIT, refused } from "../commands/result.ts";
 import { addAgentCommands } from "./agents.ts";
 import { addCiCommands } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
 import { addGitHubSetup, addWorkflows } from "./github.ts";
 import { addImportCommands } from "./import.ts";
-import { addMigrate, advisingMigration } from "./migrate.ts";
+import { addMigrate, addMigrationAdvice } from "./migrate.ts";
 import { addNodeCommands } from "./nodes.ts";
-import { printFailure, printResult, type Run } from "./output.ts";
-import { addParcelCommands, addProof } from "./parcel.ts";
+import { type ActionWrapper, printFailure, printResult } from "./output.ts";
+import { addParcelCommands, addProofCommand } from "./parcel.ts";
 import { addPlanCommands } from "./plan.ts";
 import { addExplain, addGeneratedCommands, addInit, addValidate } from "./repository.ts";
 import { addRolloutCommands } from "./rollout.ts";
@@ -28,16 +28,16 @@ interface GlobalOptions {
 
 /** Runs one command and sets the exit code. Each command imports what it needs, because ssh2, zod and yaml are slow to load. */
 export async function runProgram(argv: readonly string[], version: string): Promise<void> {
-  takeEnvironment();
+  isolateEnvironment();
   const json = argv.includes("--json");
-  const run: Run =
+  const run: ActionWrapper =
     (verb) =>
     async (...given) => {
       const command = given.at(-1) as Command;
       const options = command.optsWithGlobals<GlobalOptions>();
-      const { fleetAround } = await import("./fleet.ts");
-      const fleet = fleetAround(resolve(options.C));
-      printResult(await advisingMigration(await verb(fleet, ...given), command, fleet), options.json);
+      const { findFleetContext } = await import("./fleet.ts");
+      const fleet = findFleetContext(resolve(options.C));
+      printResult(await addMigrationAdvice(await verb(fleet, ...given), command, fleet), options.json);
       const note = await fleet.unpushedNote();
       if (note !== null) process.stderr.write(`note: ${note}\n`);
     };
@@ -96,7 +96,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
 const OTHERS = "Other:";
 
 /** Builds the command tree with all arguments and options. `run` wraps each handler as an action. */
-export function commandLine(version: string, run: Run): Command {
+export function commandLine(version: string, run: ActionWrapper): Command {
   const program = new Command("rollcall")
     .description("rollcall applies what a git repository declares for each machine, over SSH, and verifies it.")
     .version(version)
@@ -116,7 +116,7 @@ export function commandLine(version: string, run: Run): Command {
   addSecretCommands(program, run);
   addBootstrap(program, run);
   addImportCommands(program, run);
-  addProof(program, run);
+  addProofCommand(program, run);
   addParcelCommands(program, run);
   addGeneratedCommands(program, run);
   addWorkflows(program, run);

@@ -1,12 +1,12 @@
 import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
-import { givenEnvironment } from "../adapters/system/environment.ts";
+import { originalEnvironment } from "../adapters/system/environment.ts";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
 import type { FleetContext } from "./fleet.ts";
-import type { Run } from "./output.ts";
+import type { ActionWrapper } from "./output.ts";
 import { readPublicKeyFile } from "./roster/public-key-file.ts";
 
-export function addInit(program: Command, run: Run): void {
+export function addInit(program: Command, run: ActionWrapper): void {
   program
     .command("init")
     .description("create a fleet repository")
@@ -23,13 +23,13 @@ export function addInit(program: Command, run: Run): void {
         }
         const [authority = null] = keys;
         const { runInit } = await import("../commands/repository/init.ts");
-        const { newRepository } = await import("../adapters/git/new-repository.ts");
-        const { fleetAround, fleetAt } = await import("./fleet.ts");
+        const { initRepository } = await import("../adapters/git/new-repository.ts");
+        const { findFleetContext, createFleetContext } = await import("./fleet.ts");
         const directory = resolve(program.opts<{ C: string }>().C, dir);
-        const { directory: around } = fleetAround(directory);
-        if (around === directory) await newRepository(directory);
+        const { directory: around } = findFleetContext(directory);
+        if (around === directory) await initRepository(directory);
         return runInit({
-          ...fleetAt(directory),
+          ...createFleetContext(directory),
           directory: dir,
           around: around === directory ? null : around,
           authority,
@@ -39,7 +39,7 @@ export function addInit(program: Command, run: Run): void {
     );
 }
 
-export function addValidate(program: Command, run: Run): void {
+export function addValidate(program: Command, run: ActionWrapper): void {
   program
     .command("validate")
     .description("check the files, their references and the generation")
@@ -74,7 +74,7 @@ export function addValidate(program: Command, run: Run): void {
 }
 
 /** Adds the `schemas` and `docs` commands, which generate files from the code. */
-export function addGeneratedCommands(program: Command, run: Run): void {
+export function addGeneratedCommands(program: Command, run: ActionWrapper): void {
   program
     .command("schemas")
     .description("print the JSON Schemas of the repository's files, for editors")
@@ -82,7 +82,7 @@ export function addGeneratedCommands(program: Command, run: Run): void {
     .action(
       run(async (_fleet, options: { write?: string }) => {
         const { runSchemas } = await import("../commands/repository/schemas.ts");
-        return runSchemas(writerInto(options.write));
+        return runSchemas(directoryWriter(options.write));
       }),
     );
   program
@@ -92,22 +92,22 @@ export function addGeneratedCommands(program: Command, run: Run): void {
     .action(
       run(async (_fleet, options: { write?: string }) => {
         const { runDocs } = await import("../commands/repository/docs.ts");
-        return runDocs(writerInto(options.write));
+        return runDocs(directoryWriter(options.write));
       }),
     );
 }
 
-export function writerInto(directory: string | undefined): ((file: string, text: string) => Promise<void>) | null {
+export function directoryWriter(directory: string | undefined): ((file: string, text: string) => Promise<void>) | null {
   if (directory === undefined) return null;
   return async (file, text) => {
     const { mkdir } = await import("node:fs/promises");
-    const { writeWhole } = await import("../adapters/files/atomic-write.ts");
+    const { writeFileAtomically } = await import("../adapters/files/atomic-write.ts");
     await mkdir(dirname(`${directory}/${file}`), { recursive: true });
-    await writeWhole(`${directory}/${file}`, text);
+    await writeFileAtomically(`${directory}/${file}`, text);
   };
 }
 
-export function addExplain(program: Command, run: Run): void {
+export function addExplain(program: Command, run: ActionWrapper): void {
   program
     .command("explain")
     .description("explain an error or status code, such as locked-out")
@@ -121,12 +121,12 @@ export function addExplain(program: Command, run: Run): void {
 }
 
 /** Runs `doctor --repo` with GITHUB_TOKEN. The repository is GITHUB_REPOSITORY if set, and otherwise `origin`. */
-export async function doctorRepo({ directory, repository }: FleetContext): Promise<CommandResult> {
+export async function checkRepositorySettings({ directory, repository }: FleetContext): Promise<CommandResult> {
   const { runDoctorRepo } = await import("../commands/repository/doctor-repo.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
   const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
-  const GITHUB_REPOSITORY = givenEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
-  const setup = forgeFromEnvironment({ ...givenEnvironment(), GITHUB_REPOSITORY });
+  const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
+  const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
   if (setup.kind === "problem") return refused(setup, EXIT.failed);
   return runDoctorRepo({ repository, forge: setup.forge, workflows: () => workflowFiles(directory) });
 }

@@ -1,11 +1,11 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { OperatorCommand } from "../commands/rollout/rollout-signal.ts";
 import type { MetricsFormat } from "../render/telemetry/metrics.ts";
-import { BUDGET, parseDurationOption, parseWholeNumber } from "./options.ts";
-import type { Run } from "./output.ts";
+import { BUDGET_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
 
 /** Adds the commands that run, inspect and control rollouts. */
-export function addRolloutCommands(program: Command, run: Run): void {
+export function addRolloutCommands(program: Command, run: ActionWrapper): void {
   addReconcile(program, run);
   const rollout = program.command("rollout").description("show and control rollouts");
   rollout
@@ -21,13 +21,13 @@ export function addRolloutCommands(program: Command, run: Run): void {
   addReader(rollout, run, "get", "print the whole state as one document");
   addStatus(rollout, run);
   addReader(rollout, run, "nodes", "list its nodes");
-  for (const [word, description] of Object.entries(WORDS))
-    addWord(rollout, run, word as OperatorCommand["say"], description);
+  for (const [word, description] of Object.entries(SIGNAL_DESCRIPTIONS))
+    addSignalCommand(rollout, run, word as OperatorCommand["say"], description);
   addLog(program, run);
   addCompact(program.command("observed").description("maintain the branch with the observed state"), run);
 }
 
-function addLog(program: Command, run: Run): void {
+function addLog(program: Command, run: ActionWrapper): void {
   program
     .command("log")
     .description("show what happened, newest first: changes, results and operators' commands")
@@ -62,11 +62,11 @@ interface LockFlags {
   readonly reason?: string;
 }
 
-function addReconcile(program: Command, run: Run): void {
+function addReconcile(program: Command, run: ActionWrapper): void {
   program
     .command("reconcile")
     .description("apply all merged changes that are due, in waves; verify and record them")
-    .option(...BUDGET)
+    .option(...BUDGET_OPTION)
     .option("--take-over-lock", "take over the fleet lock from its holder; needs --reason", false)
     .option("--main-rewritten", "main's history was rewritten on purpose; needs --reason", false)
     .option(
@@ -91,7 +91,7 @@ function addReconcile(program: Command, run: Run): void {
             reason = null,
             scheduled: isScheduled,
           } = options;
-          const wish = {
+          const request = {
             budgetMs: budget,
             takeOverLock,
             mainRewritten,
@@ -100,13 +100,13 @@ function addReconcile(program: Command, run: Run): void {
             isScheduled,
             ...(await fleet.caller()),
           };
-          return fleet.untilInterrupted((nodes) => runReconcile({ ...fleet, ...nodes }, wish));
+          return fleet.untilInterrupted((nodes) => runReconcile({ ...fleet, ...nodes }, request));
         },
       ),
     );
 }
 
-const WORDS: Readonly<Record<OperatorCommand["say"], string>> = {
+const SIGNAL_DESCRIPTIONS: Readonly<Record<OperatorCommand["say"], string>> = {
   start: "start a manual parcel, or restart a canceled rollout with all nodes that are due",
   pause: "start no further wave until resume",
   resume: "continue a paused rollout; failed nodes wait for retry",
@@ -121,7 +121,7 @@ const WORDS: Readonly<Record<OperatorCommand["say"], string>> = {
 
 const UNIT = "role:<name>, or one rollout of it, role:<name>@<digest>";
 
-function addStatus(rollout: Command, run: Run): void {
+function addStatus(rollout: Command, run: ActionWrapper): void {
   rollout
     .command("status")
     .description("show status, reason and next command")
@@ -131,13 +131,13 @@ function addStatus(rollout: Command, run: Run): void {
       run(async (fleet, unit: string, { watch }: { watch: boolean }) => {
         const { runRolloutStatus } = await import("../commands/rollout/rollout-read.ts");
         if (!watch) return runRolloutStatus(fleet, unit);
-        const { showChanges } = await import("./watch.ts");
-        return showChanges(() => runRolloutStatus(fleet, unit));
+        const { watchRolloutStatus } = await import("./watch.ts");
+        return watchRolloutStatus(() => runRolloutStatus(fleet, unit));
       }),
     );
 }
 
-function addReader(rollout: Command, run: Run, verb: "get" | "nodes", description: string): void {
+function addReader(rollout: Command, run: ActionWrapper, verb: "get" | "nodes", description: string): void {
   rollout
     .command(verb)
     .description(description)
@@ -151,13 +151,18 @@ function addReader(rollout: Command, run: Run, verb: "get" | "nodes", descriptio
     );
 }
 
-interface WordFlags {
+interface SignalFlags {
   readonly reason?: string;
   readonly by?: string;
   readonly acceptAlreadyTrue?: boolean;
 }
 
-function addWord(rollout: Command, run: Run, say: OperatorCommand["say"], description: string): void {
+function addSignalCommand(
+  rollout: Command,
+  run: ActionWrapper,
+  say: OperatorCommand["say"],
+  description: string,
+): void {
   const command = rollout.command(say).description(description).argument("<unit>", UNIT);
   if (say === "skip" || say === "retry") command.argument(say === "skip" ? "<nodes...>" : "[nodes...]", "node names");
   if (say === "resume")
@@ -168,7 +173,7 @@ function addWord(rollout: Command, run: Run, say: OperatorCommand["say"], descri
     .action(
       run(async (fleet, unit: string) => {
         const { runRolloutSignal } = await import("../commands/rollout/rollout-signal.ts");
-        const { reason = null, by, acceptAlreadyTrue = false } = command.opts<WordFlags>();
+        const { reason = null, by, acceptAlreadyTrue = false } = command.opts<SignalFlags>();
         const who = by ?? (await fleet.caller()).actor;
         const nodes = command.args.slice(1);
         return runRolloutSignal(fleet, { unit, say, nodes, reason, acceptAlreadyTrue, by: who, runId: fleet.runId });
@@ -181,7 +186,7 @@ function oneName(text: string): string {
   throw new InvalidArgumentError("It must be one line of at most 200 characters.");
 }
 
-function addCompact(observed: Command, run: Run): void {
+function addCompact(observed: Command, run: ActionWrapper): void {
   observed
     .command("compact")
     .description("remove old history from the observed branch")

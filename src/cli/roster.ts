@@ -4,30 +4,30 @@ import type { UnitStatementFlags } from "../commands/roster/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
 import { addDeprecatedNodeFlags } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
-import { addLeave } from "./nodes.ts";
-import { AT, asOf, collectOption, GENERATION, parseWholeNumber } from "./options.ts";
-import type { Run } from "./output.ts";
-import { addFacts } from "./roster/facts.ts";
-import { addImport } from "./roster/import.ts";
+import { addNodeLeaveCommand } from "./nodes.ts";
+import { AT_OPTION, collectOption, fleetAsOf, GENERATION_OPTION, parseWholeNumber } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
+import { addNodeFactsCommand } from "./roster/facts.ts";
+import { addNodeImportCommand } from "./roster/import.ts";
 
 interface Guard {
   readonly generation?: number | null;
 }
 
 /** Adds the commands that edit the roster and the generation. */
-export function addRosterCommands(program: Command, run: Run): void {
+export function addRosterCommands(program: Command, run: ActionWrapper): void {
   const node = program.command("node").description("list, show and edit the nodes of the roster");
   addReaders(node, run);
-  addLeave(node, run);
-  addImport(node, run);
-  addFacts(node, run);
+  addNodeLeaveCommand(node, run);
+  addNodeImportCommand(node, run);
+  addNodeFactsCommand(node, run);
   addWriter(node, run, "add", "add a node");
   addWriter(node, run, "set", "change fields of a node: key=value, labels.key=value, list+=item, list-=item");
   node
     .command("remove")
     .description("remove a node from the roster")
     .argument("<name>")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async ({ editor }, name: string, { generation = null }: Guard) => {
         const { runNodeRemove } = await import("../commands/roster/node-edit.ts");
@@ -39,7 +39,7 @@ export function addRosterCommands(program: Command, run: Run): void {
     .description("rename a node; the old name stays as an alias")
     .argument("<name>")
     .argument("<new-name>")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async ({ editor }, from: string, to: string, { generation = null }: Guard) => {
         const { runNodeRename } = await import("../commands/roster/node-edit.ts");
@@ -55,7 +55,7 @@ export function addRosterCommands(program: Command, run: Run): void {
     .command("identity")
     .description("make a copied repository a separate fleet")
     .requiredOption("--new", "generate a new id, and use this repository's remote as home")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, { generation = null }: Guard) => {
         const { runNewIdentity } = await import("../commands/roster/fleet-identity.ts");
@@ -66,7 +66,7 @@ export function addRosterCommands(program: Command, run: Run): void {
     .command("revert")
     .description("prepare a revert in the working tree and increment the generation")
     .argument("<what>", "a commit, or role:<name> for its last completed rollout")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, what: string, { generation = null }: Guard) => {
         const { runRevert } = await import("../commands/roster/revert.ts");
@@ -78,7 +78,7 @@ export function addRosterCommands(program: Command, run: Run): void {
     .description("manage the counter that every change must increment")
     .command("bump")
     .description("increment the generation, and the version of each role that changed")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .option("--above <n>", "set it higher than this number", parseWholeNumber)
     .option("--base <ref>", "also above this commit: its generation, and versions of its roles")
     .action(
@@ -89,15 +89,15 @@ export function addRosterCommands(program: Command, run: Run): void {
     );
 }
 
-function addReaders(node: Command, run: Run): void {
+function addReaders(node: Command, run: ActionWrapper): void {
   node
     .command("list")
     .description("list all nodes: class, address, units, last answer")
-    .option(...AT)
+    .option(...AT_OPTION)
     .action(
       run(async (fleet, { at }: { readonly at?: Date }) => {
         const { runNodeList } = await import("../commands/roster/node-read.ts");
-        const ports = await asOf(fleet, at);
+        const ports = await fleetAsOf(fleet, at);
         return "exitCode" in ports ? ports : runNodeList(ports);
       }),
     );
@@ -105,23 +105,23 @@ function addReaders(node: Command, run: Run): void {
     .command("show")
     .description("show one node: what it has, since when, from which commit, and what differs")
     .argument("<name>", "name or alias")
-    .option(...AT)
+    .option(...AT_OPTION)
     .action(
       run(async (fleet, name: string, { at }: { readonly at?: Date }) => {
         const { runNodeShow } = await import("../commands/roster/node-read.ts");
-        const ports = await asOf(fleet, at);
+        const ports = await fleetAsOf(fleet, at);
         return "exitCode" in ports ? ports : runNodeShow(ports, name);
       }),
     );
 }
 
-function addWriter(node: Command, run: Run, verb: "add" | "set", description: string): void {
+function addWriter(node: Command, run: ActionWrapper, verb: "add" | "set", description: string): void {
   const command = node
     .command(verb)
     .description(description)
     .argument("<name>")
     .argument("[changes...]", "key=value, labels.key=value, roles+=edge, roles-=edge")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .option("--class <class>", "kind of machine, for choosing canaries")
     .option("--os <os>", "linux, windows or macos")
     .option("--address <address>", "host name or IP address")
@@ -136,8 +136,12 @@ function addWriter(node: Command, run: Run, verb: "add" | "set", description: st
     .option("--var <key=value>", "add a variable", collectOption)
     .action(
       run(async ({ editor }, name: string, changes: string[], options: NodeFlags & Guard) => {
-        const { runNodeAdd, runNodeSet, wordsOf } = await import("../commands/roster/node-edit.ts");
-        const edit = { name, words: [...wordsOf(options), ...changes], generation: options.generation ?? null };
+        const { runNodeAdd, runNodeSet, changesFromFlags } = await import("../commands/roster/node-edit.ts");
+        const edit = {
+          name,
+          words: [...changesFromFlags(options), ...changes],
+          generation: options.generation ?? null,
+        };
         return verb === "add" ? runNodeAdd(editor, edit) : runNodeSet(editor, edit);
       }),
     );
@@ -145,7 +149,7 @@ function addWriter(node: Command, run: Run, verb: "add" | "set", description: st
 }
 
 /** Adds the commands that record an operator's statement about a node: `decline`, `claim`, `down` and `up`. */
-function addStatements(node: Command, run: Run): void {
+function addStatements(node: Command, run: ActionWrapper): void {
   addUnitStatement(node, run, "decline", "exclude this node from a unit")
     .option("--reason <text>", "reason, shown on the board")
     .option("--remove", "undo it", false);
@@ -156,7 +160,7 @@ function addStatements(node: Command, run: Run): void {
     .command("down")
     .description("mark a node down: runs skip it until node up, a passing recheck or 30 days")
     .argument("<name>")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .requiredOption("--reason <text>", "why")
     .option("--recheck <probe>", "how audits test whether it is back: reachable, tcp:PORT or a URL", "reachable")
     .option("--by <who>", "name of the operator (default: you)")
@@ -164,14 +168,14 @@ function addStatements(node: Command, run: Run): void {
       run(async (fleet, name: string, options: Guard & { reason: string; recheck: string; by?: string }) => {
         const { runNodeDown } = await import("../commands/roster/node-statements.ts");
         const { generation = null } = options;
-        return runNodeDown(fleet.editor, { name, ...options, generation, ...(await speaker(fleet, options.by)) });
+        return runNodeDown(fleet.editor, { name, ...options, generation, ...(await authorAndTime(fleet, options.by)) });
       }),
     );
   node
     .command("up")
     .description("mark a node up: runs include it again")
     .argument("<name>")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async ({ editor }, name: string, { generation = null }: Guard) => {
         const { runNodeUp } = await import("../commands/roster/node-statements.ts");
@@ -180,12 +184,12 @@ function addStatements(node: Command, run: Run): void {
     );
 }
 
-function addAdopt(node: Command, run: Run): void {
+function addAdopt(node: Command, run: ActionWrapper): void {
   node
     .command("adopt")
     .description("take over a node from another fleet")
     .argument("<name>")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .option("--reason <text>", "reason, shown on the board")
     .option("--remove", "remove the request", false)
     .option("--by <who>", "name of the operator (default: you)")
@@ -193,34 +197,34 @@ function addAdopt(node: Command, run: Run): void {
       run(async (fleet, name: string, options: Guard & { reason?: string; remove: boolean; by?: string }) => {
         const { runNodeAdopt } = await import("../commands/roster/node-statements.ts");
         const { generation = null, reason = "", remove } = options;
-        const said = await speaker(fleet, options.by);
-        return runNodeAdopt(fleet.editor, { name, reason, remove, generation, ...said });
+        const author = await authorAndTime(fleet, options.by);
+        return runNodeAdopt(fleet.editor, { name, reason, remove, generation, ...author });
       }),
     );
 }
 
 type UnitFlags = Omit<UnitStatementFlags, "generation"> & Guard & { readonly by?: string };
 
-function addUnitStatement(node: Command, run: Run, verb: "decline" | "claim", description: string): Command {
+function addUnitStatement(node: Command, run: ActionWrapper, verb: "decline" | "claim", description: string): Command {
   return node
     .command(verb)
     .description(description)
     .argument("<name>")
     .argument("<unit>", "such as role:edge")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .option("--by <who>", "name of the operator (default: you)")
     .action(
       run(async (fleet, name: string, unit: string, options: UnitFlags) => {
         const { runUnitStatement } = await import("../commands/roster/node-statements.ts");
         const { generation = null } = options;
-        const word = { name, unit, ...options, generation, ...(await speaker(fleet, options.by)) };
-        return runUnitStatement(fleet, verb, word);
+        const statement = { name, unit, ...options, generation, ...(await authorAndTime(fleet, options.by)) };
+        return runUnitStatement(fleet, verb, statement);
       }),
     );
 }
 
 /** Returns the author and timestamp to record with an operator's statement. */
-export async function speaker(
+export async function authorAndTime(
   { clock, caller }: FleetContext,
   by: string | undefined,
 ): Promise<{ by: string; at: string }> {

@@ -1,20 +1,20 @@
 import type { Command } from "commander";
-import { GENERATION } from "./options.ts";
-import type { Run } from "./output.ts";
+import { GENERATION_OPTION } from "./options.ts";
+import type { ActionWrapper } from "./output.ts";
 
 interface Flags {
   readonly generation?: number | null;
   readonly output?: string | null;
 }
 
-export function addSecretCommands(program: Command, run: Run): void {
+export function addSecretCommands(program: Command, run: ActionWrapper): void {
   const commands = () => import("../commands/secrets/secret.ts");
   const secret = program.command("secret").description("manage age-encrypted secrets in the repository");
   secret
     .command("keygen")
     .description("create a private key, and add its public key to the recipients")
     .option("--output <file>", "where to write the private key (default: under ~/.config/rollcall/)")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, { output = null, generation = null }: Flags) =>
         (await commands()).runSecretKeygen({ ...fleet, cipher: await fleet.openCipher() }, output, { generation }),
@@ -24,7 +24,7 @@ export function addSecretCommands(program: Command, run: Run): void {
     .command("set")
     .description("store or rotate a secret, read from standard input")
     .argument("<name>", "roles refer to it as age:NAME")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, name: string, { generation = null }: Flags) => {
         const { readSecretInput } = await import("../adapters/secrets/secret-input.ts");
@@ -40,7 +40,7 @@ export function addSecretCommands(program: Command, run: Run): void {
   secret
     .command("rekey")
     .description("encrypt all secrets again for the current recipients")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, { generation = null }: Flags) =>
         (await commands()).runSecretRekey({ ...fleet, cipher: await fleet.openCipher() }, { generation }),

@@ -11,7 +11,10 @@ const MOVING: ReadonlySet<unknown> = new Set(["due", "waiting"]);
  * Polls a rollout's status and prints each change to stderr. Returns the final result once the rollout has ended or
  * stopped.
  */
-export async function showChanges(read: () => Promise<CommandResult>, everyMs = EVERY_MS): Promise<CommandResult> {
+export async function watchRolloutStatus(
+  read: () => Promise<CommandResult>,
+  everyMs = EVERY_MS,
+): Promise<CommandResult> {
   for (let shown = ""; ; await sleep(everyMs)) {
     const result = await read();
     const { status } = result.document as { readonly status?: { readonly standing: string } | null };

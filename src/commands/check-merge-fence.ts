@@ -1,13 +1,18 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { STALE_GENERATION } from "../desired/generation-fence.ts";
-import { parcelFence } from "../desired/parcels/parcel-fence.ts";
-import { roleVersions } from "../desired/roles/role-versions.ts";
+import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
+import { checkRoleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
-import { fenceDamage, type MergeRefusal, mergeFence, sharesGeneration } from "../plan/fleet/merge-fence.ts";
+import {
+  damagedStateRefusal,
+  type MergeRefusal,
+  sharesGeneration,
+  staleMergeRefusal,
+} from "../plan/fleet/merge-fence.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Lineage, Repository } from "../ports/repository.ts";
-import { isIncremented } from "./incremented.ts";
+import { isGenerationIncremented } from "./incremented.ts";
 import type { Refusal } from "./result.ts";
 
 /** Looks for generation increments that a squash or rebase dropped. */
@@ -36,7 +41,7 @@ export async function checkMergeFence(
 ): Promise<FenceResult> {
   const { refusal, lineage } = await checkGenerationFence(repository, merged, observedState, inPullRequests);
   if (refusal !== null || lineage.same) return { refusal, lineage };
-  const [first] = await contentFence(repository, merged.files, observedState);
+  const [first] = await checkImmutableContent(repository, merged.files, observedState);
   return { refusal: first === undefined ? null : refusalOf(first), lineage };
 }
 
@@ -57,11 +62,13 @@ export async function checkGenerationFence(
   const { generation, observedBranch } = state.fleet;
   const lineage = await repository.lineage(commit, observedState.reconciled?.commit ?? null);
   const refusal =
-    fenceDamage(observedState, observedBranch) ?? mergeFence(lineage, { generation, commit }, observedState.reconciled);
+    damagedStateRefusal(observedState, observedBranch) ??
+    staleMergeRefusal(lineage, { generation, commit }, observedState.reconciled);
   const since = observedState.reconciled?.commit;
   if (refusal?.code !== STALE_GENERATION || since === undefined || !sharesGeneration(lineage, generation))
     return { refusal, lineage };
-  const isValid = (await isIncremented(repository, since, commit, generation)) || (await inPullRequests(since));
+  const isValid =
+    (await isGenerationIncremented(repository, since, commit, generation)) || (await inPullRequests(since));
   return { refusal: isValid ? null : refusal, lineage };
 }
 
@@ -70,7 +77,7 @@ export async function checkGenerationFence(
  * (decision 037). The result is merged with `found`, the diagnostics against another base, except for parcels that were
  * restored.
  */
-export async function contentFence(
+export async function checkImmutableContent(
   repository: Pick<Repository, "at">,
   files: DesiredFiles,
   { reconciled }: Pick<ObservedState, "reconciled">,
@@ -79,9 +86,12 @@ export async function contentFence(
   const last = reconciled === null ? undefined : await repository.at(reconciled.commit);
   if (reconciled === null || last === undefined) return found;
   const hint = `Run: rollcall generation bump --base ${reconciled.commit.slice(0, 12)}`;
-  const fence = [...roleVersions(last, files).map((one) => ({ ...one, hint })), ...parcelFence(last, files)];
+  const fence = [
+    ...checkRoleVersions(last, files).map((one) => ({ ...one, hint })),
+    ...checkParcelsImmutable(last, files),
+  ];
   const isRestored = ({ code, file }: Diagnostic) =>
     code === "parcel-immutable" && last.read(file)?.sha256 === files.read(file)?.sha256;
-  const isSaid = ({ code, file }: Diagnostic) => found.some((one) => one.code === code && one.file === file);
-  return [...found.filter((one) => !isRestored(one)), ...fence.filter((one) => !isSaid(one))];
+  const isReported = ({ code, file }: Diagnostic) => found.some((one) => one.code === code && one.file === file);
+  return [...found.filter((one) => !isRestored(one)), ...fence.filter((one) => !isReported(one))];
 }

@@ -1,17 +1,17 @@
 import { readFleet } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
-import { problemOf } from "../desired/problem-at.ts";
+import { fileDiagnostic } from "../desired/problem-at.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository, RepositoryStatus } from "../ports/repository.ts";
+import { commitCommand } from "./next-step-to-main.ts";
 import { EXIT, type Refusal } from "./result.ts";
-import { commitCommand } from "./way-to-main.ts";
 
 /**
  * Returns the files to compare a change with: the requested commit, or else main, or the merge base if HEAD is behind.
  * Returns undefined if there is nothing to merge or no main branch.
  */
-export async function comparedBase(
+export async function findComparisonBase(
   repository: Pick<Repository, "at">,
   asked: string | null,
   readStatus: () => Promise<RepositoryStatus>,
@@ -27,11 +27,11 @@ export async function comparedBase(
 }
 
 /** Reports an unmerged branch that lacks newer changes from main, because the result of its merge is then unknown. */
-export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStatus): readonly Diagnostic[] {
+export function checkBehindMain({ behind, merged, mainBranch, dirty }: RepositoryStatus): readonly Diagnostic[] {
   if (behind === null || (merged && dirty.length === 0)) return [];
   const commit = dirty.length === 0 ? "" : `${commitCommand({ dirty })} && `;
   const message = `${mainBranch} has newer changes of the fleet, which are missing here`;
-  return [problemOf(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
+  return [fileDiagnostic(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
 }
 
 /** On main, returns the files of the last reconciled commit, or undefined if there is nothing to compare. */

@@ -1,5 +1,5 @@
 import type { Fleet } from "../desired/desired-state.ts";
-import { isHome } from "../model/remote-name.ts";
+import { isHomeRemote } from "../model/remote-name.ts";
 import type { Repository } from "../ports/repository.ts";
 import type { Refusal } from "./result.ts";
 
@@ -7,15 +7,15 @@ import type { Refusal } from "./result.ts";
  * Refuses to run if the remote differs from `fleet.home`, because a copy or fork would manage the same machines.
  * Returns null if they match or either is missing.
  */
-export async function copiedFleet(
+export async function refuseCopiedFleet(
   { identity }: Fleet,
   repository: Pick<Repository, "remote" | "origin">,
 ): Promise<Refusal | null> {
   if (identity === null || identity.home === null) return null;
   const remote = await repository.remote();
   const { home } = identity;
-  if (remote === null || isHome(home, remote)) return null;
-  if ((await repository.origin?.())?.names.some((name) => isHome(home, name))) return null;
+  if (remote === null || isHomeRemote(home, remote)) return null;
+  if ((await repository.origin?.())?.names.some((name) => isHomeRemote(home, name))) return null;
   return {
     code: "copied-fleet",
     message: `fleet.home is ${home}, but this repository's remote is ${remote}: no node was contacted`,

@@ -1,4 +1,4 @@
-import { generationIn, generationOf, STALE_GENERATION } from "../desired/generation-fence.ts";
+import { generationOf, readGenerationFromFile, STALE_GENERATION } from "../desired/generation-fence.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
@@ -8,13 +8,13 @@ import type { Repository } from "../ports/repository.ts";
  * Returns true if a commit in `since..head` increments the generation, to at most `generation`. Two branches that both
  * go from 10 to 11 merge cleanly, so only the history shows the second increment.
  */
-export async function isIncremented(
+export async function isGenerationIncremented(
   repository: Pick<Repository, "fleetFileEdits">,
   since: string,
   head: string,
   generation: number,
 ): Promise<boolean> {
-  const numberIn = (file: FileContent | undefined): number => generationIn(file)?.generation ?? 0;
+  const numberIn = (file: FileContent | undefined): number => readGenerationFromFile(file)?.generation ?? 0;
   const edits = (await repository.fleetFileEdits?.(since, head)) ?? [];
   return edits.some(
     ({ after, parents }) =>
@@ -34,5 +34,7 @@ export async function allowingSharedGeneration(
   const generation = generationOf(files)?.generation;
   if (generation === undefined || generation !== generationOf(base)?.generation) return diagnostics;
   const { head } = await repository.status(files);
-  return head !== null && (await isIncremented(repository, base.origin, head, generation)) ? others : diagnostics;
+  return head !== null && (await isGenerationIncremented(repository, base.origin, head, generation))
+    ? others
+    : diagnostics;
 }

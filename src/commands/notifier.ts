@@ -1,12 +1,12 @@
 import type { Fleet } from "../desired/desired-state.ts";
 import type { RunContext } from "../engine/node/run-context.ts";
-import type { Notice } from "../model/document/cloud-event.ts";
+import type { NotificationType } from "../model/document/cloud-event.ts";
 import type { Notification } from "../plan/rollout/notifications.ts";
 import { cloudEvent } from "../render/telemetry/cloud-events.ts";
 import type { CommandResult } from "./result.ts";
 
 /** The time allowed for sending queued notifications at the end of a run, while the fleet lock is still held. */
-const LAST_WORDS_MS = 30_000;
+const FLUSH_TIMEOUT_MS = 30_000;
 
 /** Sends a run's events to the `notify` webhook in the background. A delivery failure never fails the run. */
 export class Notifier {
@@ -26,16 +26,16 @@ export class Notifier {
     const { notify } = this.#fleet;
     for (const one of notifications)
       if (notify !== null && (one.type === "rollcall.audit.completed" || notify.on.some((word) => isAbout(word, one))))
-        this.#sent = this.#sent.then(async (trouble) => trouble ?? (await this.#post(notify.url, one)));
+        this.#sent = this.#sent.then(async (failure) => failure ?? (await this.#post(notify.url, one)));
   }
 
   /** Waits for queued deliveries, and adds a warning to the result if one failed. */
   async withDeliveryResult(answer: CommandResult): Promise<CommandResult> {
-    this.#until = this.#run.clock.now().getTime() + LAST_WORDS_MS;
-    const trouble = await this.#sent;
-    if (trouble === null) return answer;
-    const line = `warn notify-failed: the webhook was not notified: ${trouble}`;
-    const document = { ...(answer.document as object), notify_failed: trouble };
+    this.#until = this.#run.clock.now().getTime() + FLUSH_TIMEOUT_MS;
+    const failure = await this.#sent;
+    if (failure === null) return answer;
+    const line = `warn notify-failed: the webhook was not notified: ${failure}`;
+    const document = { ...(answer.document as object), notify_failed: failure };
     return { ...answer, document, text: (paint) => `${answer.text(paint).trimEnd()}\n${line}\n` };
   }
 
@@ -50,7 +50,7 @@ export class Notifier {
   }
 }
 
-function isAbout(word: Notice, { type }: Notification): boolean {
+function isAbout(word: NotificationType, { type }: Notification): boolean {
   if (word === "phase_changed") return type === "rollcall.node.upgrade_phase_changed";
   return type === (word === "incident" ? "rollcall.incident" : `rollcall.rollout.${word}`);
 }

@@ -25,7 +25,7 @@ export interface Ports {
   /** Opens the observed-state store on the given branch. It requires a git repository with history. */
   readonly store: (branch: string) => ObservedStore;
   /** Checks whether the given run still holds the fleet lock of that observed branch. */
-  readonly lockStands: (branch: string, own: Pick<HeldLock, "runId" | "epoch">) => Promise<LockStatus>;
+  readonly isLockHeld: (branch: string, own: Pick<HeldLock, "runId" | "epoch">) => Promise<LockStatus>;
   readonly simulator: Simulator;
   readonly signatures: SignatureVerifier;
   readonly recheck: Recheck;

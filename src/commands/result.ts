@@ -1,7 +1,7 @@
-import { nearest } from "../desired/schema/nearest.ts";
+import { findClosestName } from "../desired/schema/nearest.ts";
 import type { Paint } from "../render/text/colour.ts";
-import { visible } from "../render/text/printable.ts";
-import { fields } from "./json/fields.ts";
+import { escapeUnprintable } from "../render/text/printable.ts";
+import { pickJsonFields } from "./json/fields.ts";
 
 /** The result of a command: an exit code, a document for `--json`, and human-readable text. */
 export interface CommandResult {
@@ -24,15 +24,15 @@ export const EXIT = { ok: 0, failed: 1, refused: 2, unreported: 3, notObserved: 
 export function refused(refusal: Refusal, exitCode: number): CommandResult {
   return {
     exitCode,
-    document: { ok: false, error: fields(refusal, "code", "message", "hint") },
+    document: { ok: false, error: pickJsonFields(refusal, "code", "message", "hint") },
     text: (paint) =>
       `${paint.red("error")} ${refusal.code}: ${shown(refusal.message)}\n  ${paint.dim(nextWords(refusal.hint))}\n`,
   };
 }
 
 /** Returns a "did you mean" hint for the closest candidate, or `otherwise` if none is close. */
-export function meant(written: string, candidates: readonly string[], otherwise: string): string {
-  const near = nearest(written, candidates);
+export function didYouMeanHint(written: string, candidates: readonly string[], otherwise: string): string {
+  const near = findClosestName(written, candidates);
   return near === undefined ? otherwise : `did you mean ${near}?`;
 }
 
@@ -43,5 +43,5 @@ function nextWords(hint: string): string {
 
 /** Escapes control characters except newlines, because a refusal can quote untrusted text from a remote. */
 function shown(text: string): string {
-  return text.split("\n").map(visible).join("\n");
+  return text.split("\n").map(escapeUnprintable).join("\n");
 }

@@ -7,8 +7,8 @@ import { proofStatus } from "../plan/status/proof-status.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import { inheritedConfigs } from "../units/earlier-upgrades.ts";
-import { isStillRead } from "../units/index.ts";
-import { PARCELS } from "../units/parcel.ts";
+import { isStillRechecked } from "../units/index.ts";
+import { PARCEL_KIND } from "../units/parcel.ts";
 
 interface Trust {
   readonly files: DesiredFiles;
@@ -30,7 +30,7 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
   const { observedState, named, now, ...signed } = trust;
   // Targets are computed from the signed selectors, because the registration file is not signed.
   const targetsOf = new Map(
-    PARCELS.units(state).map(({ id, targets }) => [id, new Set(targets.map(({ node }) => node))]),
+    PARCEL_KIND.units(state).map(({ id, targets }) => [id, new Set(targets.map(({ node }) => node))]),
   );
   const isAsked = ({ id, digest, registration, change }: Parcel): boolean => {
     if (unitId("parcel", id) === named) return true;
@@ -40,12 +40,12 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
       return components.some((one) => one !== undefined && isAsked(one));
     }
     const once = { registeredAt: registration?.at ?? null };
-    if (observedState === null) return isStillRead(once, null, now);
+    if (observedState === null) return isStillRechecked(once, null, now);
     const targets = state.nodes.filter(({ name }) => targetsOf.get(unitId("parcel", id))?.has(name));
     return targets.some((node) => {
       const context = { observedState, ignores: () => undefined };
       const proof = proofStatus({ id: unitId("parcel", id), repeats: false }, digest, node, context);
-      return proof.kind !== "valid" || isStillRead(once, proof.proof.at, now);
+      return proof.kind !== "valid" || isStillRechecked(once, proof.proof.at, now);
     });
   };
   // An upgrade also writes the configs of earlier ones, so their signatures must hold too.

@@ -13,12 +13,12 @@ export interface LockOptions {
 }
 
 /** Runs `work` while holding the fleet lock, and always releases it. It exits with 2 if another run holds the lock. */
-export async function underLock(
+export async function withFleetLock(
   store: Pick<ObservedStore, "lock">,
-  wish: LockOptions,
+  options: LockOptions,
   work: (lock: HeldLock, tookOver: string | null) => Promise<CommandResult>,
 ): Promise<CommandResult> {
-  const answer = await store.lock({ ...wish, leaseMs: LEASE_MS });
+  const answer = await store.lock({ ...options, leaseMs: LEASE_MS });
   if (answer.kind === "refused") {
     const { code, message, hint } = answer;
     return refused({ code, message, hint }, code === "disk-full" ? EXIT.internal : EXIT.refused);

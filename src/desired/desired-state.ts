@@ -1,11 +1,11 @@
-import type { Hours } from "../kit/hours.ts";
-import type { Notice } from "../model/document/cloud-event.ts";
+import type { TimeWindow } from "../kit/hours.ts";
+import type { NotificationType } from "../model/document/cloud-event.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Facts } from "../model/node/declared-facts.ts";
 import type { NodeTarget, NodeTransport } from "../model/node/node.ts";
-import type { SecretReach } from "../model/secret/secret-ref.ts";
-import type { Declared } from "../resources/contract.ts";
-import type { ValueMap } from "../templates/jinja/value.ts";
+import type { AllowedSecretSources } from "../model/secret/secret-ref.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
+import type { TemplateValueMap } from "../templates/jinja/value.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import type { Profile } from "./schema/profile.ts";
 
@@ -34,7 +34,7 @@ export interface Fleet {
   readonly identity: FleetIdentity | null;
   readonly observedBranch: string;
   readonly stages: readonly Stage[];
-  readonly vars: ValueMap;
+  readonly vars: TemplateValueMap;
   readonly defaults: {
     readonly user: string;
     readonly port: number;
@@ -47,7 +47,7 @@ export interface Fleet {
     readonly visitTimeoutMs: number;
   };
   /** The secrets that a `secret_ref` is allowed to refer to. */
-  readonly secrets: SecretReach;
+  readonly secrets: AllowedSecretSources;
   /** The signer that certifies the SSH key of a GitHub run, or null if the key is stored as a GitHub secret. */
   readonly sshSigner: string | null;
   /** The most nodes that one GitHub job handles when a wave is split, or null if one job handles all nodes. */
@@ -61,7 +61,7 @@ export interface Fleet {
     /** Whether a role that fails on a node is rolled back, or the rollback is only printed. */
     readonly onFailure: "print" | "rollback";
     /** The hours in which a scheduled run may start risky changes, or null if there is no restriction. */
-    readonly hours: Hours | null;
+    readonly hours: TimeWindow | null;
   };
   readonly github?: { readonly deployments?: boolean | undefined; readonly statuses?: boolean | undefined };
   readonly drift: {
@@ -78,7 +78,7 @@ export interface Fleet {
   /** Which parcels must be signed: all, those of `risk: risky`, or none. */
   readonly signatures: "required" | "risky" | "off";
   /** Where to send notifications about rollouts and audits (`url` is a secret reference), or null to send none. */
-  readonly notify: { readonly url: string; readonly on: readonly Notice[] } | null;
+  readonly notify: { readonly url: string; readonly on: readonly NotificationType[] } | null;
   /** Withdrawn parcels, which runs no longer apply. */
   readonly withdrawn: readonly { parcel: string; reason: string; by: string; at: string }[];
 }
@@ -117,7 +117,7 @@ export interface Node extends Omit<NodeTarget, "jump" | "connectTimeoutMs" | "st
   readonly profiles: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   /** The variables set in the node's own file, before expansion. */
-  readonly vars: ValueMap;
+  readonly vars: TemplateValueMap;
   /** The node's groups, lowest priority first. Their roles and facts are already merged into the node's. */
   readonly groups: readonly string[];
   readonly facts: Facts;
@@ -199,7 +199,7 @@ export interface Role {
   /** The role's overrides of the fleet's rollout settings. */
   readonly rollout: RoleRollout;
   readonly drain?: { readonly on: readonly string[]; readonly out: string; readonly in: string } | undefined;
-  readonly resources: readonly Declared[];
+  readonly resources: readonly DeclaredResource[];
   /** The SHA-256 of the manifest and the role's files, which identifies the rollout. */
   readonly digest: string;
 }

@@ -6,9 +6,9 @@ import { FLEET_FILE, fileKind, roleManifest } from "./layout.ts";
 import { withGroups } from "./node-groups.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import { readParcel } from "./parcels/read-parcel.ts";
-import { problemAt, problemOf } from "./problem-at.ts";
+import { fileDiagnostic, problemAt } from "./problem-at.ts";
 import { type RoleFile, readManifest, withShippedFiles } from "./roles/read-role.ts";
-import { type Checked, checkAgainst } from "./schema/check.ts";
+import { type ValidationResult, validateAgainstSchema } from "./schema/check.ts";
 import { withFleetDeprecations, withNodeDeprecations } from "./schema/deprecated.ts";
 import { fleetSchema } from "./schema/fleet.ts";
 import type { NodeGroup } from "./schema/group.ts";
@@ -16,7 +16,7 @@ import { nodeGroupSchema } from "./schema/group.ts";
 import { type NodeFile, nodeSchema } from "./schema/node.ts";
 import { type Profile, profileSchema } from "./schema/profile.ts";
 import { withTypedVariables } from "./schema/variables.ts";
-import { LaterSource, readUncached, readYaml, type YamlReading, type YamlSource } from "./yaml/read-yaml.ts";
+import { LazyYamlSource, readYaml, readYamlUncached, type YamlParseResult, type YamlSource } from "./yaml/read-yaml.ts";
 
 /** A parsed fleet file that passed schema validation. */
 export interface DraftEntry<Value> {
@@ -30,7 +30,7 @@ export interface DraftEntry<Value> {
  * All fleet files, parsed individually, before cross-file validation. An invalid file has no entry but is still listed
  * in `names`, so that references to it do not cause further errors.
  */
-export interface Draft {
+export interface FleetDraft {
   readonly files: DesiredFiles;
   readonly fleet: DraftEntry<Fleet> | null;
   /** The valid node files, sorted by file name. */
@@ -49,7 +49,7 @@ export interface Draft {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export function readDraft(files: DesiredFiles): Draft {
+export function readDraft(files: DesiredFiles): FleetDraft {
   const diagnostics: Diagnostic[] = [];
   const keep = <Value>(read: { value: Value; diagnostics: readonly Diagnostic[] }): Value => {
     diagnostics.push(...read.diagnostics);
@@ -66,17 +66,17 @@ export function readDraft(files: DesiredFiles): Draft {
   };
   const fleet = keep(readFleet(files));
   const nodes = entries("node", (path, name) =>
-    readOnce(files, path, name, (source) =>
-      withNodeDeprecations(withTypedVariables(checkAgainst(nodeSchema, source.value, source), source), source),
+    readCached(files, path, name, (source) =>
+      withNodeDeprecations(withTypedVariables(validateAgainstSchema(nodeSchema, source.value, source), source), source),
     ),
   );
   const groups = entries("group", (path, name) =>
-    readOnce(files, path, name, (source) =>
-      withTypedVariables(checkAgainst(nodeGroupSchema, source.value, source), source),
+    readCached(files, path, name, (source) =>
+      withTypedVariables(validateAgainstSchema(nodeGroupSchema, source.value, source), source),
     ),
   );
   const profiles = entries("profile", (path, name) =>
-    readOnce(files, path, name, (source) => checkAgainst(profileSchema, source.value, source)),
+    readCached(files, path, name, (source) => validateAgainstSchema(profileSchema, source.value, source)),
   );
   const roles = entries("role", (_path, name) => readRoleEntry(files, name));
   const parcels = entries("parcel", (path, name) =>
@@ -110,10 +110,13 @@ export function readFleet(files: DesiredFiles): Read<Fleet> {
   return readFile(files, FLEET_FILE, "fleet", checkFleet);
 }
 
-function checkFleet(source: YamlSource): Checked<Fleet> {
+function checkFleet(source: YamlSource): ValidationResult<Fleet> {
   const version = Number(source.value.version);
   if (!Number.isInteger(version) || version <= 2)
-    return withFleetDeprecations(withTypedVariables(checkAgainst(fleetSchema, source.value, source), source), source);
+    return withFleetDeprecations(
+      withTypedVariables(validateAgainstSchema(fleetSchema, source.value, source), source),
+      source,
+    );
   const message = `the file is of version ${version}, and this rollcall reads version 2`;
   const problem = { code: "invalid-value", message, hint: "To read it, update rollcall." };
   return { value: null, diagnostics: [problemAt(source, ["version"], "value", problem)] };
@@ -123,7 +126,7 @@ function checkFleet(source: YamlSource): Checked<Fleet> {
 export function readRoleEntry(files: DesiredFiles, role: string): Read<RoleFile> {
   const path = roleManifest(role);
   if (files.read(path) === undefined) return { value: null, diagnostics: [] };
-  const { value: entry, diagnostics } = readOnce(files, path, role, readManifest);
+  const { value: entry, diagnostics } = readCached(files, path, role, readManifest);
   if (entry === null) return { value: null, diagnostics };
   const whole = withShippedFiles(entry.value, entry.source, role, files);
   return {
@@ -141,19 +144,19 @@ interface Read<Value> {
 const checkedFiles = new WeakMap<FileContent, { readonly path: string; readonly value: object }>();
 
 /** Reads and validates a file whose value depends only on its text. Results without diagnostics are cached. */
-function readOnce<Value extends object>(
+function readCached<Value extends object>(
   files: DesiredFiles,
   path: string,
   stem: string,
-  check: (source: YamlSource) => Checked<Value>,
+  check: (source: YamlSource) => ValidationResult<Value>,
 ): Read<Value> {
   const content = contentOf(files, path);
   const whole = (value: Value): Read<Value> => {
-    return { value: { stem, value, source: new LaterSource(path, content) }, diagnostics: [] };
+    return { value: { stem, value, source: new LazyYamlSource(path, content) }, diagnostics: [] };
   };
   const known = checkedFiles.get(content);
   if (known?.path === path) return whole(known.value as Value);
-  const read = judged(readUncached(path, content), stem, check);
+  const read = validateReading(readYamlUncached(path, content), stem, check);
   if (read.value === null || read.diagnostics.length > 0) return read;
   const { value } = read.value;
   checkedFiles.set(content, { path, value });
@@ -164,9 +167,9 @@ function readFile<Value>(
   files: DesiredFiles,
   path: string,
   stem: string,
-  check: (source: YamlSource) => Checked<Value>,
+  check: (source: YamlSource) => ValidationResult<Value>,
 ): Read<Value> {
-  return judged(readYaml(path, contentOf(files, path)), stem, check);
+  return validateReading(readYaml(path, contentOf(files, path)), stem, check);
 }
 
 function contentOf(files: DesiredFiles, path: string): FileContent {
@@ -175,10 +178,10 @@ function contentOf(files: DesiredFiles, path: string): FileContent {
   return content;
 }
 
-function judged<Value>(
-  { source, diagnostics }: YamlReading,
+function validateReading<Value>(
+  { source, diagnostics }: YamlParseResult,
   stem: string,
-  check: (source: YamlSource) => Checked<Value>,
+  check: (source: YamlSource) => ValidationResult<Value>,
 ): Read<Value> {
   if (source === null) return { value: null, diagnostics };
   const checked = check(source);
@@ -211,15 +214,15 @@ function nearMisses(files: DesiredFiles): readonly Diagnostic[] {
 }
 
 function strayFile(path: string, hint: string): Diagnostic {
-  return problemOf(path, { code: "stray-file", message: "rollcall does not know this file", hint });
+  return fileDiagnostic(path, { code: "stray-file", message: "rollcall does not know this file", hint });
 }
 
 function missingFleet(): Diagnostic {
   const hint = "Create it with `version: 2` and `generation: 1`.";
-  return problemOf(FLEET_FILE, { code: "missing-file", message: `there is no ${FLEET_FILE}`, hint });
+  return fileDiagnostic(FLEET_FILE, { code: "missing-file", message: `there is no ${FLEET_FILE}`, hint });
 }
 
 function refusedFile(path: string, message: string): Diagnostic {
   const hint = "Put a regular file there, or a link to one under roster/, host-roles/ or parcels/.";
-  return problemOf(path, { code: "refused-file", message, hint });
+  return fileDiagnostic(path, { code: "refused-file", message, hint });
 }

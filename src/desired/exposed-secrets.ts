@@ -1,13 +1,13 @@
-import { headOf } from "../model/file-content.ts";
+import { firstBytesOf } from "../model/file-content.ts";
 import { TEXT_LIMIT } from "../model/node/node-query.ts";
 import { withoutPrivateKeys } from "../model/secret/private-keys.ts";
 import { secretReason } from "../model/secret/secret.ts";
 import { hasJinja } from "../templates/jinja/template.ts";
-import type { Value } from "../templates/jinja/value.ts";
+import type { TemplateValue } from "../templates/jinja/value.ts";
 import { isList, isMap } from "../templates/jinja/value.ts";
-import type { Draft, DraftEntry } from "./draft.ts";
-import { problemOf } from "./problem-at.ts";
-import { at, type Rule } from "./rules/rule.ts";
+import type { DraftEntry, FleetDraft } from "./draft.ts";
+import { fileDiagnostic } from "./problem-at.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rules/rule.ts";
 import type { YamlPath } from "./yaml/place.ts";
 
 interface ExposedValue {
@@ -18,8 +18,8 @@ interface ExposedValue {
 }
 
 /** Finds variables that look like secrets and are stored in plaintext. */
-export function exposedValues({ fleet, roles, groups, nodes }: Draft): readonly ExposedValue[] {
-  const search = (entry: DraftEntry<unknown>, value: Value, path: YamlPath): ExposedValue[] => {
+export function findPlaintextSecrets({ fleet, roles, groups, nodes }: FleetDraft): readonly ExposedValue[] {
+  const search = (entry: DraftEntry<unknown>, value: TemplateValue, path: YamlPath): ExposedValue[] => {
     if (isList(value)) return value.flatMap((item, index) => search(entry, item, [...path, index]));
     if (isMap(value))
       return Object.entries(value).flatMap(([key, item]) =>
@@ -40,17 +40,19 @@ const WARNING = {
   hint: 'Store it with rollcall secret set NAME and write { secret_ref: "age:NAME" }. Rotate it if it was pushed.',
 } as const;
 
-export const exposedSecrets: Rule = (draft) => {
+export const checkPlaintextSecrets: ValidationRule = (draft) => {
   const keys = draft.files.paths.filter((path) => {
     const content = path.startsWith("host-roles/") && path.includes("/files/") ? draft.files.read(path) : undefined;
     const text =
-      content === undefined || content.size > TEXT_LIMIT ? "" : new TextDecoder().decode(headOf(content, content.size));
+      content === undefined || content.size > TEXT_LIMIT
+        ? ""
+        : new TextDecoder().decode(firstBytesOf(content, content.size));
     return withoutPrivateKeys(text) !== text;
   });
   return [
-    ...exposedValues(draft).map(({ entry, path, reason }) =>
-      at(entry, path, { ...WARNING, message: `${path.join(".")} looks like a secret: ${reason}` }),
+    ...findPlaintextSecrets(draft).map(({ entry, path, reason }) =>
+      diagnosticAtEntry(entry, path, { ...WARNING, message: `${path.join(".")} looks like a secret: ${reason}` }),
     ),
-    ...keys.map((path) => problemOf(path, { ...WARNING, message: "this file contains a private key" })),
+    ...keys.map((path) => fileDiagnostic(path, { ...WARNING, message: "this file contains a private key" })),
   ];
 };

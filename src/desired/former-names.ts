@@ -14,6 +14,6 @@ export function formerNames(nodes: readonly Named[], isKnown: (name: string) => 
 }
 
 /** Maps each former name (alias) of a node to the node's current name. */
-export function namesOfNow(nodes: Iterable<Named>): ReadonlyMap<string, string> {
+export function currentNamesByAlias(nodes: Iterable<Named>): ReadonlyMap<string, string> {
   return new Map([...nodes].flatMap(({ name, aliases }) => aliases.map((alias) => [alias, name] as const)));
 }

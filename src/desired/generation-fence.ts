@@ -12,7 +12,7 @@ export const STALE_GENERATION = "stale-generation";
  * Reports an error if fleet files differ from the base but the generation was not incremented. Reports nothing if the
  * base has no generation yet, or if the head's generation is unreadable, which is a separate error.
  */
-export function generationFence(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
+export function checkGenerationIncremented(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   const changed = changedPaths(base, head);
   const before = generationOf(base)?.generation ?? null;
   const now = generationOf(head);
@@ -21,13 +21,13 @@ export function generationFence(base: DesiredFiles, head: DesiredFiles): readonl
     problemAt(now.source, ["generation"], "value", {
       code: STALE_GENERATION,
       message: `${describe(changed)} changed, but the generation was not incremented (base: ${before}, now: ${now.generation})`,
-      hint: `Run: ${bumpCommand(now.generation, before)}`,
+      hint: `Run: ${generationBumpCommand(now.generation, before)}`,
     }),
   ];
 }
 
 /** Returns the command line that fixes a stale generation. */
-export function bumpCommand(current: number, above: number): string {
+export function generationBumpCommand(current: number, above: number): string {
   const floor = above > current ? ` --above ${above}` : "";
   return `rollcall generation bump --generation ${current}${floor}`;
 }
@@ -58,11 +58,13 @@ function allChanged(base: DesiredFiles, head: DesiredFiles): readonly string[] {
 
 /** Reads the generation without validating the rest of fleet.yaml. Returns null if it is missing or invalid. */
 export function generationOf(files: DesiredFiles): { generation: number; source: YamlSource } | null {
-  return generationIn(files.read(FLEET_FILE));
+  return readGenerationFromFile(files.read(FLEET_FILE));
 }
 
 /** Reads the generation from the content of a fleet.yaml. Returns null if it is missing or invalid. */
-export function generationIn(content: FileContent | undefined): { generation: number; source: YamlSource } | null {
+export function readGenerationFromFile(
+  content: FileContent | undefined,
+): { generation: number; source: YamlSource } | null {
   const source = content === undefined ? null : readYaml(FLEET_FILE, content).source;
   const parsed = positiveInteger.safeParse(source?.value.generation);
   return source !== null && parsed.success ? { generation: parsed.data, source } : null;

@@ -1,9 +1,9 @@
-import { type FileContent, headOf } from "../model/file-content.ts";
+import { type FileContent, firstBytesOf } from "../model/file-content.ts";
 import { FILE_LIMIT } from "./limits.ts";
 import type { ProblemText } from "./problem-at.ts";
 
 /** The first bytes of the placeholders that Git LFS and git-crypt store in git instead of a file's real content. */
-const STAND_INS: readonly (readonly [begins: string, what: string])[] = [
+const PLACEHOLDERS: readonly (readonly [begins: string, what: string])[] = [
   ["version https://git-lfs.github.com/spec/v1\n", "a pointer of Git LFS"],
   ["\0GITCRYPT\0", "encrypted by git-crypt"],
 ];
@@ -12,8 +12,8 @@ const STAND_INS: readonly (readonly [begins: string, what: string])[] = [
  * Returns a problem if the content is a Git LFS or git-crypt placeholder, because nodes receive exactly what git
  * stores.
  */
-export function standInProblem(path: string, content: FileContent): ProblemText | null {
-  const [, what] = STAND_INS.find(([begins]) => beginsWith(content, begins)) ?? [];
+export function gitPlaceholderProblem(path: string, content: FileContent): ProblemText | null {
+  const [, what] = PLACEHOLDERS.find(([begins]) => beginsWith(content, begins)) ?? [];
   if (what === undefined) return null;
   const message = `${path} is ${what} in git, and nodes would get that instead of the file`;
   const hint = "Commit the file itself; a secret belongs in a secret_ref.";
@@ -22,6 +22,6 @@ export function standInProblem(path: string, content: FileContent): ProblemText 
 
 function beginsWith(content: FileContent, text: string): boolean {
   if (content.size < text.length || content.size > FILE_LIMIT) return false;
-  const bytes = headOf(content, text.length);
+  const bytes = firstBytesOf(content, text.length);
   return Array.from(text).every((character, at) => bytes[at] === character.charCodeAt(0));
 }

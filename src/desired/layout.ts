@@ -23,7 +23,7 @@ export function nodeFile(name: string): string {
 }
 
 /** Returns the names of the nodes whose files appear in `paths`. */
-export function nodesIn(paths: readonly string[]): readonly string[] {
+export function nodeNamesInPaths(paths: readonly string[]): readonly string[] {
   return paths.map(fileKind).flatMap((file) => (file.kind === "node" ? file.name : []));
 }
 
@@ -66,7 +66,7 @@ export function unitOfFile(path: string): UnitId | null {
 }
 
 /** Returns the path of a role's or parcel's manifest, or null for other kinds of unit. */
-export function manifestOf(unit: string): string | null {
+export function manifestPathOfUnit(unit: string): string | null {
   const { kind, name = "" } = parseUnit(unit) ?? {};
   if (kind === "role") return roleManifest(name);
   return kind === "parcel" ? parcelManifest(name) : null;

@@ -2,15 +2,15 @@ import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.t
 import { SECRETS_DIRECTORY } from "../model/secret/managed-secret.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState, Fleet, Node } from "./desired-state.ts";
-import { type Draft, readDraft } from "./draft.ts";
-import type { Expansion } from "./expansion/expand-roles.ts";
+import { type FleetDraft, readDraft } from "./draft.ts";
+import type { RoleExpansion } from "./expansion/expand-roles.ts";
 import { expandRoles } from "./expansion/expand-roles.ts";
-import { exposedValues } from "./exposed-secrets.ts";
+import { findPlaintextSecrets } from "./exposed-secrets.ts";
 import { assembleRole } from "./roles/assemble-role.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { checkRules } from "./rules/index.ts";
-import { limits } from "./rules/limits.ts";
-import { type NodeFile, withDefaults } from "./schema/node.ts";
+import { checkSizeLimits } from "./rules/limits.ts";
+import { type NodeFile, withFleetDefaults } from "./schema/node.ts";
 
 export interface LoadedDesired {
   /** The desired state, or null if any file has an error. */
@@ -26,21 +26,21 @@ export interface LoadedDesired {
  * linear time.
  */
 export function loadDesired(files: DesiredFiles): LoadedDesired {
-  return judgeDraft(readDraft(files));
+  return validateDraft(readDraft(files));
 }
 
-export function judgeDraft(draft: Draft): LoadedDesired {
-  const exceeded = limits(draft);
+export function validateDraft(draft: FleetDraft): LoadedDesired {
+  const exceeded = checkSizeLimits(draft);
   const expansion = expandRoles(exceeded.length > 0 ? { ...draft, roles: [] } : draft);
   const found = exceeded.length > 0 ? exceeded : checkRules(draft, expansion);
   const diagnostics = sortDiagnostics(
     [...draft.diagnostics, ...found].map((one) => ({ ...one, file: draft.files.storedAs?.get(one.file) ?? one.file })),
   );
   const generation = draft.fleet?.value.generation ?? null;
-  return { state: hasErrors(diagnostics) ? null : assemble(draft, expansion), generation, diagnostics };
+  return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion), generation, diagnostics };
 }
 
-export function assemble(draft: Draft, expansion?: Expansion): DesiredState | null {
+export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansion): DesiredState | null {
   const { files, fleet, nodes, profiles, roles, parcels } = draft;
   if (fleet === null) return null;
   const defaults = JSON.stringify(fleet.value.defaults);
@@ -50,11 +50,13 @@ export function assemble(draft: Draft, expansion?: Expansion): DesiredState | nu
       files.paths.filter((path) => path.startsWith(SECRETS_DIRECTORY)).map((path) => [path, files.read(path)]),
     ),
     // Only single words, so that calling a variable a password cannot hide a script from the plan.
-    exposedSecrets: [...new Set(exposedValues(draft).flatMap(({ value }) => (/^\S{4,}$/.test(value) ? value : [])))],
+    exposedSecrets: [
+      ...new Set(findPlaintextSecrets(draft).flatMap(({ value }) => (/^\S{4,}$/.test(value) ? value : []))),
+    ],
     nodes: nodes.map(({ value }) => {
-      const known = nodesMade.get(value);
+      const known = nodeCache.get(value);
       const node = known?.defaults === defaults ? known.node : toNode(value, fleet.value);
-      if (node !== known?.node) nodesMade.set(value, { defaults, node });
+      if (node !== known?.node) nodeCache.set(value, { defaults, node });
       return node;
     }),
     profiles: new Map(profiles.map(({ stem, value }) => [stem, value])),
@@ -64,10 +66,10 @@ export function assemble(draft: Draft, expansion?: Expansion): DesiredState | nu
 }
 
 /** Caches the `Node` built from each file, so that desired states with an unchanged file share one object. */
-const nodesMade = new WeakMap<NodeFile, { readonly defaults: string; readonly node: Node }>();
+const nodeCache = new WeakMap<NodeFile, { readonly defaults: string; readonly node: Node }>();
 
 function toNode(file: NodeFile, { defaults }: Fleet): Node {
-  const node = withDefaults(file, defaults);
+  const node = withFleetDefaults(file, defaults);
   const isBase = (role: string) => role === BASE_ROLE && node.os === "linux";
   return node.roles.some(isBase) ? { ...node, roles: node.roles.filter((role) => !isBase(role)) } : node;
 }

@@ -1,6 +1,6 @@
 import type { NodeGroup } from "./schema/group.ts";
 import type { NodeFile } from "./schema/node.ts";
-import { selects } from "./selectors.ts";
+import { selectorMatchesNode } from "./selectors.ts";
 
 interface Named<File> {
   readonly stem: string;
@@ -13,7 +13,7 @@ export function withGroups<Member extends Named<NodeFile>>(
   groups: readonly Named<NodeGroup>[],
   roles: ReadonlySet<string>,
 ): Member {
-  const fits = (selector: string): boolean => selects(selector, node.value, roles);
+  const fits = (selector: string): boolean => selectorMatchesNode(selector, node.value, roles);
   const own = groups.filter(
     ({ value }) =>
       value.nodes.some((name) => name !== "all" && fits(name)) || (value.match.length > 0 && value.match.every(fits)),

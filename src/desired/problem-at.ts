@@ -21,6 +21,6 @@ export function problemAt(
 }
 
 /** Creates a diagnostic about a whole file. */
-export function problemOf(file: string, { severity = "error", ...text }: ProblemText): Diagnostic {
+export function fileDiagnostic(file: string, { severity = "error", ...text }: ProblemText): Diagnostic {
   return { ...text, severity, file, line: 1, column: 1, key: "" };
 }

@@ -2,13 +2,20 @@ import type { Node } from "./desired-state.ts";
 import { roleNamesOf } from "./roles/roles-of.ts";
 
 /** The fields of a node that selectors can match. */
-export type Selectable = Pick<Node, "name" | "aliases" | "class" | "labels" | "os" | "roles" | "profiles" | "groups">;
+export type SelectableNode = Pick<
+  Node,
+  "name" | "aliases" | "class" | "labels" | "os" | "roles" | "profiles" | "groups"
+>;
 
 /**
  * Returns whether a selector matches a node. A selector is `all`, a name, an alias, or a `class:`, `role:`, `group:`,
  * `profile:` or `label:` term. `roles` holds the roles that exist.
  */
-export function selects(written: string, node: Selectable, roles: { has(name: string): boolean }): boolean {
+export function selectorMatchesNode(
+  written: string,
+  node: SelectableNode,
+  roles: { has(name: string): boolean },
+): boolean {
   if (written === "all") return true;
   const [, kind, value = ""] = /^([a-z]+):(.*)$/.exec(written) ?? [];
   if (kind === undefined) return node.name === written || node.aliases.includes(written);
@@ -22,10 +29,10 @@ export function selects(written: string, node: Selectable, roles: { has(name: st
 }
 
 /** Returns whether a resource applies to a node, according to the resource's `only` selectors. */
-export function isAskedOf(
+export function resourceAppliesToNode(
   { only }: { readonly only?: readonly string[] },
-  node: Selectable,
+  node: SelectableNode,
   roles: { has(name: string): boolean },
 ): boolean {
-  return only === undefined || only.some((selector) => selects(selector, node, roles));
+  return only === undefined || only.some((selector) => selectorMatchesNode(selector, node, roles));
 }

@@ -2,11 +2,11 @@ import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { ResourceSpec } from "../resources/contract.ts";
-import { standInProblem } from "./git-pointer.ts";
+import { gitPlaceholderProblem } from "./git-pointer.ts";
 import { roleFilesDirectory } from "./layout.ts";
 import type { ProblemText } from "./problem-at.ts";
 
-export interface Shipped {
+export interface ResourceContentResult {
   readonly content: FileContent | null;
   /** A problem with the resource's `source` key, or null if there is none. */
   readonly problem: ProblemText | null;
@@ -16,7 +16,7 @@ export interface Shipped {
  * Returns a resource's content: its inline `content`, or the role file that `source` names. The resource type decides
  * whether content is required.
  */
-export function shippedContent(spec: ResourceSpec, role: string, files: DesiredFiles): Shipped {
+export function readResourceContent(spec: ResourceSpec, role: string, files: DesiredFiles): ResourceContentResult {
   const { state, line, content = line, source }: ShippingKeys = spec;
   if (state === "absent") return { content: null, problem: null };
   if (typeof content === "string") return { content: textContent(content), problem: null };
@@ -30,7 +30,7 @@ interface ShippingKeys extends ResourceSpec {
   readonly source?: unknown;
 }
 
-function fromSource(source: string, role: string, files: DesiredFiles): Shipped {
+function fromSource(source: string, role: string, files: DesiredFiles): ResourceContentResult {
   const directory = roleFilesDirectory(role);
   if (source.split("/").some((part) => part === "" || part === "." || part === "..")) {
     const message = `source ${JSON.stringify(source)} is outside ${directory}`;
@@ -38,7 +38,7 @@ function fromSource(source: string, role: string, files: DesiredFiles): Shipped 
     return { content: null, problem: { code: "source-outside", message, hint } };
   }
   const content = files.read(directory + source);
-  if (content !== undefined) return { content, problem: standInProblem(directory + source, content) };
+  if (content !== undefined) return { content, problem: gitPlaceholderProblem(directory + source, content) };
   if (files.paths.some((path) => path.startsWith(`${directory}${source}/`))) {
     const message = `${directory}${source} is a directory, and this resource ships one file`;
     return { content: null, problem: { code: "source-missing", message, hint: "Name a file inside it." } };

@@ -1,16 +1,17 @@
 import type { Stage } from "./desired-state.ts";
-import type { Selectable } from "./selectors.ts";
-import { selects } from "./selectors.ts";
+import type { SelectableNode } from "./selectors.ts";
+import { selectorMatchesNode } from "./selectors.ts";
 
 /**
  * Returns the index of the first stage that matches a node, or of the last stage if none does. Returns 0 if the fleet
  * has no stages.
  */
-export function stageOf(node: Selectable, stages: readonly Stage[], roles: { has(name: string): boolean }): number {
+export function stageOf(node: SelectableNode, stages: readonly Stage[], roles: { has(name: string): boolean }): number {
   return Math.max(
     0,
     stages.findIndex(
-      ({ match }, index) => index === stages.length - 1 || match.every((selector) => selects(selector, node, roles)),
+      ({ match }, index) =>
+        index === stages.length - 1 || match.every((selector) => selectorMatchesNode(selector, node, roles)),
     ),
   );
 }

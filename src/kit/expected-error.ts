@@ -2,7 +2,7 @@
  * An expected problem with the controller's environment, such as a missing git. It is printed with its code and hint
  * instead of as a bug, and the exit code is 70.
  */
-export class Trouble extends Error {
+export class ExpectedError extends Error {
   readonly code: string;
   readonly hint: string;
 
@@ -14,10 +14,10 @@ export class Trouble extends Error {
 }
 
 /** Stops a command before it has changed anything, from a layer that cannot return a refusal. The exit code is 2. */
-export class Refused extends Error {
+export class RefusedError extends Error {
   readonly refusal: { readonly code: string; readonly message: string; readonly hint: string };
 
-  constructor(refusal: Refused["refusal"]) {
+  constructor(refusal: RefusedError["refusal"]) {
     super(refusal.message);
     this.refusal = refusal;
   }

@@ -1,5 +1,5 @@
 /** A weekly time window in a given time zone, during which work may start. */
-export interface Hours {
+export interface TimeWindow {
   /** The original text of the window. */
   readonly text: string;
   /** The days of the week, with Monday as 0. */
@@ -14,7 +14,7 @@ const DAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const DAY = 24 * 60;
 
 /** Parses a window such as `Mon-Fri 08:00-17:00 Europe/Berlin`. Returns undefined if it is invalid. */
-export function parseHours(text: string): Hours | undefined {
+export function parseHours(text: string): TimeWindow | undefined {
   const match = /^([A-Za-z,-]+) (\d\d):(\d\d)-(\d\d):(\d\d) ([A-Za-z][\w/+-]*)$/.exec(text);
   if (match === null) return undefined;
   const [, words = "", fromHour, fromMinute, toHour, toMinute, zone = ""] = match;
@@ -40,7 +40,7 @@ function isZone(timeZone: string): boolean {
 }
 
 /** Returns when the window next opens, such as `Mon 08:00 Europe/Berlin`, or null if it is open now. */
-export function opensAt({ days, from, to, zone }: Hours, now: Date): string | null {
+export function nextWindowOpening({ days, from, to, zone }: TimeWindow, now: Date): string | null {
   const { day, minute } = localTime(now, zone);
   const length = to > from ? to - from : to - from + DAY;
   const isOpen = [0, 1].some((ago) => {

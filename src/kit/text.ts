@@ -10,7 +10,7 @@ export function plural(count: number, word: string): string {
 }
 
 /** Decodes UTF-8, or returns undefined if the bytes are not valid UTF-8. */
-export function utf8(bytes: Uint8Array): string | undefined {
+export function decodeUtf8(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {

@@ -1,17 +1,17 @@
 import { isMap } from "yaml";
-import { setIn } from "../desired/agents/yaml-nested.ts";
+import { setInYamlMap } from "../desired/agents/yaml-nested.ts";
 import { readDraft, readRoleEntry } from "../desired/draft.ts";
 import { NODE_KEY_ORDER } from "../desired/edit/node-change.ts";
-import { overlay } from "../desired/edit/overlay.ts";
+import { overlayWrites } from "../desired/edit/overlay.ts";
 import { putRecord } from "../desired/edit/yaml-records.ts";
-import { rootOf } from "../desired/edit/yaml-text.ts";
+import { parseYamlRoot } from "../desired/edit/yaml-text.ts";
 import { FLEET_FILE, fileKind } from "../desired/layout.ts";
 import { roleDigest } from "../desired/roles/role-digest.ts";
-import { referencesIn } from "../desired/rules/resource-problems.ts";
-import { IGNORED_FLEET_KEYS, itemPaths, valueAt } from "../desired/schema/deprecated.ts";
+import { findSecretReferences } from "../desired/rules/resource-problems.ts";
+import { IGNORED_FLEET_KEYS, itemPaths, yamlValueAtPath } from "../desired/schema/deprecated.ts";
 import { readYaml, type YamlSource } from "../desired/yaml/read-yaml.ts";
 import type { YamlValue } from "../desired/yaml/values.ts";
-import { HOLDER } from "../model/node/terminals.ts";
+import { HOLDER_SESSION } from "../model/node/terminals.ts";
 import { probe } from "../model/scalar.ts";
 import { parseUnit, unitId } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
@@ -61,7 +61,7 @@ export function convertFiles(files: DesiredFiles, { now, secretDirectory }: File
   convertFleet(fleet);
   listSecrets(fleet, [...roles, ...nodes], secretDirectory ?? null);
   for (const role of roles) convertRole(role);
-  const withRoles = overlay(
+  const withRoles = overlayWrites(
     files,
     roles.flatMap((role) => role.writes()),
   );
@@ -72,13 +72,13 @@ export function convertFiles(files: DesiredFiles, { now, secretDirectory }: File
   }
   const editors = [fleet, ...roles, ...nodes];
   const writes = editors.flatMap((editor) => editor.writes());
-  return { files: overlay(files, writes), writes, changes: editors.flatMap(({ changes }) => changes) };
+  return { files: overlayWrites(files, writes), writes, changes: editors.flatMap(({ changes }) => changes) };
 }
 
 /** Adds the `migrated` key to fleet.yaml, or returns null if the file cannot be edited. */
 export function markMigrated(files: DesiredFiles): FileWrite | null {
   const source = yamlSourceOf(files, FLEET_FILE);
-  if (source === null || rootOf(source.text) === null) return null;
+  if (source === null || parseYamlRoot(source.text) === null) return null;
   const removing = readDraft(files).roles.flatMap(({ stem, value }) =>
     value.on_release === "remove" ? JSON.stringify(stem) : [],
   );
@@ -99,7 +99,9 @@ function convertFleet(fleet: FileEditor): void {
 }
 
 function listSecrets(fleet: FileEditor, users: readonly FileEditor[], knownDirectory: string | null): void {
-  const used = users.flatMap((editor) => referencesIn(editor.source.value, []).map((one) => ({ editor, ...one })));
+  const used = users.flatMap((editor) =>
+    findSecretReferences(editor.source.value, []).map((one) => ({ editor, ...one })),
+  );
   const variables = [...new Set(used.flatMap(({ reference }) => /^env:(.*)/.exec(reference)?.[1] ?? []))].sort();
   if (variables.length > 0 && fleet.get(["secrets", "env"]) === undefined)
     fleet.set(["secrets", "env"], variables, "secrets must be listed");
@@ -157,7 +159,7 @@ function convertAgents(node: FileEditor, now: Date): void {
     if (node.get([...agent, "launch", "restart"]) === "no")
       node.set([...agent, "launch", "restart"], "never", "the new name of no");
   const declined = itemPaths(node.source, "declines").map((decline) => node.get([...decline, "unit"]));
-  for (const name of [HOLDER, ...agents.map((agent) => node.get([...agent, "name"]))]) {
+  for (const name of [HOLDER_SESSION, ...agents.map((agent) => node.get([...agent, "name"]))]) {
     const decline = {
       unit: unitId("agent", String(name)),
       reason: "never started before the upgrade",
@@ -183,7 +185,7 @@ class FileEditor {
   }
 
   get(path: Path): unknown {
-    return valueAt(this.source, path);
+    return yamlValueAtPath(this.source, path);
   }
 
   /** Sets the value at `path`, or removes the key if `value` is null. */
@@ -192,8 +194,8 @@ class FileEditor {
     const change = value === null ? `remove ${name}` : `set ${name} to ${JSON.stringify(value)}`;
     const depth = path.findLastIndex((step) => typeof step === "number") + 1;
     this.edit(`${change} (${why})`, (text) => {
-      const map = depth === 0 ? rootOf(text) : rootOf(text)?.getIn(path.slice(0, depth));
-      return isMap(map) ? setIn(text, map, { path: path.slice(depth) as [string, ...string[]], value }) : null;
+      const map = depth === 0 ? parseYamlRoot(text) : parseYamlRoot(text)?.getIn(path.slice(0, depth));
+      return isMap(map) ? setInYamlMap(text, map, { path: path.slice(depth) as [string, ...string[]], value }) : null;
     });
   }
 

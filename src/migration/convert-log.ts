@@ -1,10 +1,10 @@
 import { sha256Hex } from "../kit/digest.ts";
 import { type RolloutEvent, rolloutEventSchema, type Signal, SKIP_REASONS } from "../model/observed/rollout-event.ts";
-import { draftAfter } from "../plan/rollout/fold-rollout.ts";
+import { applyEventToDraft } from "../plan/rollout/fold-rollout.ts";
 import { namesToRetry } from "../plan/rollout/fold-rollout-signal.ts";
 import type { RolloutDraft } from "../plan/rollout/rollout-draft.ts";
 import type { DigestMap } from "./digest-map.ts";
-import { type AnyEvent, type LegacyCreated, legacyCreated } from "./legacy-schemas.ts";
+import { type LegacyCreated, type LooseEvent, legacyCreatedSchema } from "./legacy-schemas.ts";
 
 type Body = { readonly event: string } & Readonly<Record<string, unknown>>;
 
@@ -19,10 +19,10 @@ const MIGRATION_ACTOR = "rollcall migrate";
  * Converts the event log of one rollout from the first release, which stored decisions that are now derived. The log is
  * replayed as it is written, so that only effective signals are kept.
  */
-export class ConvertedLog {
+export class ConvertedRolloutLog {
   readonly events: RolloutEvent[] = [];
   /** Events that match neither the old nor the new format. They are preserved, and they block the unit. */
-  readonly unreadable: AnyEvent[] = [];
+  readonly unreadable: LooseEvent[] = [];
   /** The `created` event of the last round, or null if a later release wrote it. */
   created: LegacyCreated | null = null;
   readonly #context: LogContext;
@@ -41,9 +41,9 @@ export class ConvertedLog {
     return this.#stop ?? (this.#skipped.length === 0 ? null : `an operator skipped ${this.#skipped.join(", ")}`);
   }
 
-  add(old: AnyEvent): void {
+  add(old: LooseEvent): void {
     if (old.event === "created") {
-      this.created = legacyCreated.safeParse(old).data ?? null;
+      this.created = legacyCreatedSchema.safeParse(old).data ?? null;
       this.#stop = null;
       this.#passedOver.clear();
     }
@@ -56,7 +56,7 @@ export class ConvertedLog {
    * Lifts a pause or cancel from a replaced version. It used to end with that version, but would now block every later
    * one.
    */
-  supersede(by: string, stamp: AnyEvent): void {
+  supersede(by: string, stamp: LooseEvent): void {
     if (this.#draft?.hold)
       for (const body of [...this.#liftHold(), { event: "superseded", by, actor: MIGRATION_ACTOR }])
         this.#append(body, stamp);
@@ -70,17 +70,17 @@ export class ConvertedLog {
     });
   }
 
-  #append(body: Body, { at, run_id, actor }: Pick<AnyEvent, "at" | "run_id" | "actor">): boolean {
+  #append(body: Body, { at, run_id, actor }: Pick<LooseEvent, "at" | "run_id" | "actor">): boolean {
     const event = rolloutEventSchema.safeParse({ at, run_id, actor, ...body, seq: this.events.length + 1 }).data as
       | RolloutEvent
       | undefined;
     if (event === undefined) return false;
     this.events.push(event);
-    this.#draft = draftAfter(this.#draft, event);
+    this.#draft = applyEventToDraft(this.#draft, event);
     return true;
   }
 
-  #convert(old: AnyEvent, created: LegacyCreated): readonly Body[] {
+  #convert(old: LooseEvent, created: LegacyCreated): readonly Body[] {
     switch (old.event) {
       case "created":
         return [convertCreated(created, this.#context.digests)];
@@ -141,10 +141,10 @@ export class ConvertedLog {
     }).data;
     if (leftOut.length === 0 || round.targets.length === 0 || event === undefined) return;
     this.events[index] = event as RolloutEvent;
-    this.#draft = this.events.reduce(draftAfter, null);
+    this.#draft = this.events.reduce(applyEventToDraft, null);
   }
 
-  #convertSignal(old: AnyEvent): readonly Body[] {
+  #convertSignal(old: LooseEvent): readonly Body[] {
     if (old.signal === "pause" || old.signal === "cancel") return [old];
     const nodes = Array.isArray(old.nodes) ? old.nodes.map(String) : [];
     const reason = typeof old.reason === "string" ? old.reason : null;

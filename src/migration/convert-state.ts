@@ -1,15 +1,15 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { readDraft } from "../desired/draft.ts";
-import { assemble } from "../desired/load-desired.ts";
+import { assembleDesiredState } from "../desired/load-desired.ts";
 import { addressesOf } from "../desired/node-address.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { parseJson } from "../kit/parse-json.ts";
 import { directoryOf } from "../kit/paths.ts";
 import { type Marker, markerId } from "../model/observed/marker.ts";
 import { type Heartbeat, type NodeState, nodeStateSchema } from "../model/observed/node-record.ts";
-import { HEARTBEATS, rolloutDirectory } from "../model/observed/observed-layout.ts";
+import { HEARTBEATS_FILE, rolloutDirectory } from "../model/observed/observed-layout.ts";
 import { rolloutId, unitId } from "../model/unit.ts";
-import { overlaid } from "../observed/overlaid-files.ts";
+import { filesWithWrites } from "../observed/overlaid-files.ts";
 import { readObservedState } from "../observed/read-observed-state.ts";
 import { rolloutOfSegment } from "../observed/read-segments.ts";
 import { eventLines, heartbeatsText, nodeReportText, nodeStateText } from "../observed/stored-files.ts";
@@ -18,25 +18,25 @@ import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import type { Repository } from "../ports/repository.ts";
 import { declarationOf } from "../units/index.ts";
 import { convertFiles } from "./convert-files.ts";
-import { ConvertedLog, type LogContext } from "./convert-log.ts";
-import { DigestMap, type Sighting } from "./digest-map.ts";
+import { ConvertedRolloutLog, type LogContext } from "./convert-log.ts";
+import { DigestMap, type RecordedDigests } from "./digest-map.ts";
 import { isReportPath, isStatePath } from "./legacy-format.ts";
 import {
-  type AnyEvent,
-  anyEvent,
   type LegacyCreated,
   type LegacyMarker,
-  legacyCreated,
-  legacyReport,
-  legacyState,
+  type LooseEvent,
+  legacyCreatedSchema,
+  legacyReportSchema,
+  legacyStateSchema,
+  looseEventSchema,
 } from "./legacy-schemas.ts";
 
-export interface Branches<Value> {
+export interface ObservedBranches<Value> {
   readonly observed: Value;
   readonly live: Value;
 }
 
-export interface ConvertedState extends Branches<ObservedWrites> {
+export interface ConvertedState extends ObservedBranches<ObservedWrites> {
   readonly nodes: number;
   readonly rollouts: number;
   /** The units that were stopped before the migration and are now paused to keep them stopped. */
@@ -56,12 +56,12 @@ export interface StateConversion {
  * Computes the writes that convert the first release's observed state. Newer or unreadable files are left unchanged.
  */
 export async function convertState(
-  old: Branches<ObservedFiles>,
+  old: ObservedBranches<ObservedFiles>,
   { current, repository, now }: StateConversion,
 ): Promise<ConvertedState> {
-  const oldStates = documents(old.observed, isStatePath, legacyState);
+  const oldStates = documents(old.observed, isStatePath, legacyStateSchema);
   const oldLogs = readLogs(old.observed);
-  const sightings: Sighting[] = [
+  const sightings: RecordedDigests[] = [
     ...oldLogs.flatMap(({ rounds }) => rounds.map((round) => ({ ...round, unitDigest: round.digest }))),
     ...oldStates.flatMap(([, { node, markers }]) =>
       markers.flatMap(({ commit, unit, unit_digest, digest }) =>
@@ -74,7 +74,9 @@ export async function convertState(
     // The commit is not validated, because current rules may reject what was valid at the time.
     return files === undefined
       ? null
-      : assemble(readDraft(convertFiles(files, { now, secretDirectory: current.fleet.secrets.folder }).files));
+      : assembleDesiredState(
+          readDraft(convertFiles(files, { now, secretDirectory: current.fleet.secrets.folder }).files),
+        );
   });
 
   // The first release recorded no addresses, and identified a machine by its ID alone.
@@ -101,7 +103,7 @@ export async function convertState(
   const logs = convertLogs(oldLogs, context);
   const observed = (): ObservedWrites => new Map([...nodeWrites, ...logWrites(logs)]);
 
-  const observedState = readObservedState(overlaid(old.observed, observed()), overlaid(old.live, live));
+  const observedState = readObservedState(filesWithWrites(old.observed, observed()), filesWithWrites(old.live, live));
   const paused = planFleet(current, observedState, now).units.flatMap(({ unit, next }) => {
     const log = logs.get(rolloutDirectory(unit.id, unit.digest))?.log;
     if (log === undefined || log.stoppedBy === null || (next.kind !== "start" && next.kind !== "waiting")) return [];
@@ -166,7 +168,7 @@ function reportWrites(
   states: ReadonlyMap<string, NodeState>,
   { digests, machineOf }: LogContext,
 ): readonly Write[] {
-  return documents(files, isReportPath, legacyReport).map(([path, report]) => {
+  return documents(files, isReportPath, legacyReportSchema).map(([path, report]) => {
     const all = states.get(report.node)?.markers ?? [];
     // An old report applies to a node's last result only if both have the same digest.
     const compared = Object.fromEntries(
@@ -181,19 +183,19 @@ function reportWrites(
 }
 
 function heartbeatWrites(live: ObservedFiles): readonly Write[] {
-  const { v, nodes } = Object(parseJson(live.read(HEARTBEATS))) as { v?: unknown; nodes?: object };
+  const { v, nodes } = Object(parseJson(live.read(HEARTBEATS_FILE))) as { v?: unknown; nodes?: object };
   if (v !== 1) return [];
   const heartbeats = Object.entries(nodes ?? {}).map(([node, one]): [string, Heartbeat] => [
     node,
     { ...one, drift_seen: undefined },
   ]);
-  return [[HEARTBEATS, heartbeatsText(new Map(heartbeats))]];
+  return [[HEARTBEATS_FILE, heartbeatsText(new Map(heartbeats))]];
 }
 
 interface OldLog {
   readonly directory: string;
   readonly paths: readonly string[];
-  readonly events: readonly AnyEvent[];
+  readonly events: readonly LooseEvent[];
   /** The lines that could not be parsed as events. */
   readonly corrupt: readonly string[];
   readonly rounds: readonly LegacyCreated[];
@@ -203,7 +205,7 @@ function readLogs(files: ObservedFiles): readonly OldLog[] {
   const segments = files.paths.filter((path) => rolloutOfSegment(path) !== null);
   return [...groupBy(segments, directoryOf)].map(([directory, paths]) => {
     const lines = paths.flatMap((path) => (files.read(path) ?? "").split("\n").filter(Boolean));
-    const parsed = lines.map((line) => anyEvent.safeParse(parseJson(line)).data);
+    const parsed = lines.map((line) => looseEventSchema.safeParse(parseJson(line)).data);
     const events = parsed.filter((event) => event !== undefined).sort((a, b) => a.seq - b.seq);
     const corrupt = lines.filter((_line, index) => parsed[index] === undefined);
     return {
@@ -211,13 +213,13 @@ function readLogs(files: ObservedFiles): readonly OldLog[] {
       paths,
       events,
       corrupt,
-      rounds: events.flatMap((event) => legacyCreated.safeParse(event).data ?? []),
+      rounds: events.flatMap((event) => legacyCreatedSchema.safeParse(event).data ?? []),
     };
   });
 }
 
 /** The converted rollout logs, keyed by their new directory. */
-type Logs = ReadonlyMap<string, { readonly log: ConvertedLog; readonly sources: readonly OldLog[] }>;
+type Logs = ReadonlyMap<string, { readonly log: ConvertedRolloutLog; readonly sources: readonly OldLog[] }>;
 
 function convertLogs(oldLogs: readonly OldLog[], context: LogContext): Logs {
   const { digests } = context;
@@ -230,7 +232,7 @@ function convertLogs(oldLogs: readonly OldLog[], context: LogContext): Logs {
   const legacy = [...byDirectory].filter(([, sources]) => sources.some((source) => source.rounds.length > 0));
   return new Map(
     legacy.map(([directory, sources]) => {
-      const log = new ConvertedLog(context);
+      const log = new ConvertedRolloutLog(context);
       for (const event of sources.flatMap(({ events }) => events)) log.add(event);
       const { created } = log;
       const next =

@@ -1,18 +1,18 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
-import { digestedSpec } from "../desired/roles/digest-form.ts";
+import { specForDigest } from "../desired/roles/digest-form.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { parseUnit } from "../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../observed/observed-state.ts";
-import type { Declared } from "../resources/contract.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
-import { nodeScope } from "../templates/node-scope.ts";
+import { nodeTemplateScope } from "../templates/node-scope.ts";
 import type { Assignment } from "../units/contract.ts";
 import { assignmentsOf, unitsOf } from "../units/index.ts";
 
 /** The first release's digests for a unit, and the commit that they were recorded with. */
-export interface Sighting {
+export interface RecordedDigests {
   readonly commit: string;
   readonly unit: string;
   readonly unitDigest: string;
@@ -32,11 +32,11 @@ export class DigestMap {
   /** Builds the map by loading each recorded commit and computing its current digests. */
   static async of(
     current: DesiredState,
-    sightings: readonly Sighting[],
+    recordedDigests: readonly RecordedDigests[],
     stateAt: (commit: string) => Promise<DesiredState | null>,
   ): Promise<DigestMap> {
     const map = new DigestMap();
-    for (const [commit, seen] of groupBy(sightings, (one) => one.commit)) {
+    for (const [commit, seen] of groupBy(recordedDigests, (one) => one.commit)) {
       const state = await stateAt(commit);
       if (state === null) map.missing.push(commit);
       else map.#learn(state, seen);
@@ -61,8 +61,8 @@ export class DigestMap {
     return this.#nodes.get(`${unit} ${old}`) ?? old;
   }
 
-  #learn(state: DesiredState, sightings: readonly Sighting[]): void {
-    const byUnit = groupBy(sightings, ({ unit }) => unit);
+  #learn(state: DesiredState, recordedDigests: readonly RecordedDigests[]): void {
+    const byUnit = groupBy(recordedDigests, ({ unit }) => unit);
     for (const { id, digest, spec, targets } of unitsOf(state, EMPTY_OBSERVED_STATE)) {
       const digests = new Map(targets.map((target) => [target.node, target.digest]));
       for (const sighting of byUnit.get(id) ?? []) {
@@ -79,7 +79,7 @@ export class DigestMap {
 /** Computes a role's digest on a node as the first release did. */
 function legacyNodeDigest({ resources }: Assignment, node: Node): string {
   const parts = resources.flatMap((resource) => {
-    const record = { ...digestedSpec(resource.spec), create_only: undefined, reason: undefined };
+    const record = { ...specForDigest(resource.spec), create_only: undefined, reason: undefined };
     if (resource.content === null) return [stableJson(record)];
     return [
       stableJson({ ...record, content: undefined, source: undefined, template: undefined }),
@@ -89,7 +89,7 @@ function legacyNodeDigest({ resources }: Assignment, node: Node): string {
   return sha256Hex(parts.join("\n"));
 }
 
-function renderedDigest(resource: Declared, node: Node): string {
-  const binding = { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeScope(node) };
+function renderedDigest(resource: DeclaredResource, node: Node): string {
+  const binding = { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeTemplateScope(node) };
   return (resourceType(resource.spec.type).bind?.(resource, binding) ?? resource).content?.sha256 ?? "";
 }

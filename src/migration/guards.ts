@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { CommitFiles } from "../adapters/observed/commit-files.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
-import { Refused } from "../kit/expected-error.ts";
+import { RefusedError } from "../kit/expected-error.ts";
 import type { ObservedCompaction } from "../ports/observed-compaction.ts";
 import type { ObservedFiles, ObservedStore, ObservedWrites } from "../ports/observed-store.ts";
 import type { Repository } from "../ports/repository.ts";
@@ -53,7 +53,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
       if (then !== undefined && isLegacyState(answer.observed) && migratedFleetFile(directory) !== null)
         return {
           ...answer,
-          observed: await (await import("./history.ts")).convertedPast(answer.observed, repository, then),
+          observed: await (await import("./history.ts")).convertPastState(answer.observed, repository, then),
         };
       check(answer.observed);
       check(answer.live);
@@ -74,8 +74,8 @@ function refuseLegacy(files: ObservedFiles): void {
     throw needsMigration("the observed state was written by the first release of rollcall", "rollcall migrate");
 }
 
-function needsMigration(message: string, hint: string): Refused {
-  return new Refused({ code: "migration-needed", message, hint });
+function needsMigration(message: string, hint: string): RefusedError {
+  return new RefusedError({ code: "migration-needed", message, hint });
 }
 
 /** Returns the text of the working tree's fleet.yaml if it has the `migrated` key, and null otherwise. */

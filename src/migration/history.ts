@@ -1,13 +1,13 @@
 import { readDraft } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
-import { assemble } from "../desired/load-desired.ts";
-import { valueAt } from "../desired/schema/deprecated.ts";
+import { assembleDesiredState } from "../desired/load-desired.ts";
+import { yamlValueAtPath } from "../desired/schema/deprecated.ts";
 import { readYaml } from "../desired/yaml/read-yaml.ts";
 import { parseJson } from "../kit/parse-json.ts";
 import { reconciledSchema } from "../model/observed/node-record.ts";
 import { FLEET_STATE_FILE } from "../model/observed/observed-layout.ts";
 import { textContent } from "../model/text-content.ts";
-import { overlaid } from "../observed/overlaid-files.ts";
+import { filesWithWrites } from "../observed/overlaid-files.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
@@ -20,23 +20,23 @@ export function convertedCommit(files: DesiredFiles, fleetFile: string): Desired
   const then = yamlSourceOf(files, FLEET_FILE);
   const today = readYaml(FLEET_FILE, textContent(fleetFile)).source;
   if (then === null || today === null || "migrated" in then.value) return files;
-  if (!(Number(then.value.generation) <= Number(valueAt(today, ["migrated", "generation"])))) return files;
-  const directory = valueAt(today, ["secrets", "folder"]);
+  if (!(Number(then.value.generation) <= Number(yamlValueAtPath(today, ["migrated", "generation"])))) return files;
+  const directory = yamlValueAtPath(today, ["secrets", "folder"]);
   return convertFiles(files, { now: new Date(), secretDirectory: typeof directory === "string" ? directory : null })
     .files;
 }
 
 /** Converts observed state from before the migration in memory. The old commits are not changed. */
-export async function convertedPast(
+export async function convertPastState(
   observed: ObservedFiles,
   repository: Repository,
   then: Date,
 ): Promise<ObservedFiles> {
   const reconciled = reconciledSchema.safeParse(parseJson(observed.read(FLEET_STATE_FILE))).data;
   const files = (reconciled && (await repository.at(reconciled.commit))) ?? (await repository.workingTree());
-  const current = assemble(readDraft(files));
+  const current = assembleDesiredState(readDraft(files));
   if (current === null) return observed;
-  return overlaid(
+  return filesWithWrites(
     observed,
     (await convertState({ observed, live: NO_FILES }, { current, repository, now: then })).observed,
   );

@@ -1,5 +1,5 @@
 import { parseJson } from "../kit/parse-json.ts";
-import { HEARTBEATS } from "../model/observed/observed-layout.ts";
+import { HEARTBEATS_FILE } from "../model/observed/observed-layout.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 
 /** The file on the observed branch that marks a migrated fleet and lists the commits of the old refs. */
@@ -25,7 +25,7 @@ export function isLegacyState(files: ObservedFiles): boolean {
   const report = Object(parseJson(files.read(paths.find(isReportPath) ?? ""))) as Record<string, unknown>;
   return (
     has(paths.find(isStatePath), "verify_exit") ||
-    has(HEARTBEATS, "drift_seen") ||
+    has(HEARTBEATS_FILE, "drift_seen") ||
     (report.v === 1 && "digests" in report && !("against" in report || "address" in report)) ||
     paths.some((path) => path.startsWith("rollouts/") && has(path, "second_look"))
   );

@@ -1,5 +1,5 @@
 import type { GitRefusal } from "../adapters/git/git-remote.ts";
-import { readerOf } from "../adapters/git/open-reader.ts";
+import { objectReaderFor } from "../adapters/git/object-reader.ts";
 import { buildCommits, type NewCommit } from "../adapters/observed/build-commits.ts";
 import { CommitFiles } from "../adapters/observed/commit-files.ts";
 import { isKnownDead } from "../adapters/observed/holder-process.ts";
@@ -8,16 +8,16 @@ import {
   OBSERVED_REFS,
   type ObservedRefs,
   type RefNames,
+  type RefTips,
   refNames,
-  type Tips,
 } from "../adapters/observed/observed-refs.ts";
 import { observedRefs } from "../adapters/observed/remote-refs.ts";
 import type { SignedBranches } from "../adapters/observed/signed-branches.ts";
-import { Refused, Trouble } from "../kit/expected-error.ts";
+import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { withBranchFormat } from "../model/observed/format-guard.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
-import type { Branches } from "./convert-state.ts";
+import type { ObservedBranches } from "./convert-state.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
 
 /** The state format version that migration produces. Both 0.1.0 builds refuse to read it. */
@@ -34,18 +34,18 @@ const LEGACY_LOCK = "refs/rollcall/lock";
 /** The observed, live and lock refs, with their tips at the time of the fetch. */
 interface RefSet {
   readonly refs: ObservedRefs;
-  readonly tips: Tips;
+  readonly tips: RefTips;
   readonly lock: SeenLock;
 }
 
-export interface StoredState extends Branches<ObservedFiles> {
+export interface StoredState extends ObservedBranches<ObservedFiles> {
   readonly directory: string;
   readonly current: RefSet;
   /** The same branches, combined with the first release's lock ref. */
   readonly legacy: RefSet;
 }
 
-export async function fetchState(directory: string, branch: string): Promise<StoredState> {
+export async function fetchStoredState(directory: string, branch: string): Promise<StoredState> {
   const legacy = await fetchSet(directory, { ...refNames(branch), lock: LEGACY_LOCK });
   const current = await fetchSet(directory, refNames(branch));
   const observed = await new CommitFiles(directory).at(current.tips.observed);
@@ -59,7 +59,7 @@ export function requireIdle({ current, legacy }: StoredState, now: Date): void {
     if (lock.kind !== "record" || lock.record.holder === null || isKnownDead(lock.record.process)) continue;
     if (Date.parse(lock.record.expires_at) <= now.getTime()) continue;
     const message = `${describeLockHolder(lock)} holds the fleet lock until ${lock.record.expires_at}`;
-    throw new Refused({ code: "locked", message, hint: "wait for that run to end, then run: rollcall migrate" });
+    throw new RefusedError({ code: "locked", message, hint: "wait for that run to end, then run: rollcall migrate" });
   }
 }
 
@@ -69,7 +69,7 @@ export function requireIdle({ current, legacy }: StoredState, now: Date): void {
  */
 export async function storeConverted(
   stored: StoredState,
-  writes: Branches<ObservedWrites>,
+  writes: ObservedBranches<ObservedWrites>,
   signed: SignedBranches,
   now: Date,
 ): Promise<void> {
@@ -83,7 +83,9 @@ export async function storeConverted(
     new Map([...writes.observed, [MIGRATION_RECORD, earlier ?? `${stableJson(record, 1)}\n`]]),
   );
   const liveTree =
-    current.tips.live === null ? undefined : await readerOf(directory).ask("info", `${current.tips.live}^{tree}`);
+    current.tips.live === null
+      ? undefined
+      : await objectReaderFor(directory).ask("info", `${current.tips.live}^{tree}`);
   const built = await buildCommits(directory, [
     { message, at: now, parent: current.tips.observed, tree: "parent", writes: observedWrites },
     { message, at: now, parent: null, tree: liveTree?.id ?? "empty", writes: writes.live },
@@ -122,19 +124,19 @@ async function fetchSet(directory: string, names: RefNames): Promise<RefSet> {
 }
 
 /** Atomically moves each ref for which `to` has a commit, and fails if any has changed since the fetch. */
-async function move({ refs, tips }: RefSet, to: Tips): Promise<void> {
+async function move({ refs, tips }: RefSet, to: RefTips): Promise<void> {
   const answer = await refs.swap(
     OBSERVED_REFS.flatMap((ref) => (to[ref] === null ? [] : { ref, from: tips[ref], to: to[ref] })),
   );
   if (answer.kind === "failed") throw trouble(answer);
   if (answer.kind === "raced")
-    throw new Refused({
+    throw new RefusedError({
       code: "race-lost",
       message: "another run wrote observed state during the migration",
       hint: "rollcall migrate",
     });
 }
 
-function trouble({ code, message, hint }: GitRefusal): Trouble {
-  return new Trouble(message, { code, hint: `${hint}; then run: rollcall migrate` });
+function trouble({ code, message, hint }: GitRefusal): ExpectedError {
+  return new ExpectedError(message, { code, hint: `${hint}; then run: rollcall migrate` });
 }

@@ -28,14 +28,14 @@ const legacyMarker = proof
   });
 export type LegacyMarker = z.output<typeof legacyMarker>;
 
-export const legacyState = z.strictObject({
+export const legacyStateSchema = z.strictObject({
   v: z.literal(1),
   node: name,
   machine_id: digest.nullable(),
   markers: z.array(legacyMarker),
 });
 
-export const legacyReport = nodeReportSchema.pick({
+export const legacyReportSchema = nodeReportSchema.pick({
   v: true,
   node: true,
   machine_id: true,
@@ -47,16 +47,16 @@ export const legacyReport = nodeReportSchema.pick({
  * A loose schema for old events. Converted events are checked against the current schema, and kept unchanged if they
  * fail.
  */
-export const anyEvent = z.looseObject({
+export const looseEventSchema = z.looseObject({
   event: z.string(),
   seq: z.int(),
   at: z.string(),
   run_id: z.string(),
   actor: z.string(),
 });
-export type AnyEvent = z.output<typeof anyEvent>;
+export type LooseEvent = z.output<typeof looseEventSchema>;
 
-export const legacyCreated = anyEvent.extend({
+export const legacyCreatedSchema = looseEventSchema.extend({
   event: z.literal("created"),
   unit: unitIdSchema,
   digest,
@@ -67,4 +67,4 @@ export const legacyCreated = anyEvent.extend({
   reasons: z.looseObject({ second_look: waveReasonsSchema.shape.second_canary }),
   left_out: z.array(z.looseObject({ node: z.string(), reason: z.string(), detail: z.string() })),
 });
-export type LegacyCreated = z.output<typeof legacyCreated>;
+export type LegacyCreated = z.output<typeof legacyCreatedSchema>;

@@ -1,16 +1,16 @@
 import { randomBytes } from "node:crypto";
-import { askGit } from "../adapters/git/git-process.ts";
+import { tryGit } from "../adapters/git/git-process.ts";
 import type { StateSigning } from "../adapters/observed/signed-branches.ts";
 import { loadState } from "../commands/load-state.ts";
 import type { Ports } from "../commands/ports.ts";
-import { validity } from "../commands/repository/validate.ts";
+import { validationResult } from "../commands/repository/validate.ts";
 import type { CommandResult } from "../commands/result.ts";
 import type { DesiredState } from "../desired/desired-state.ts";
 import { readFleet } from "../desired/draft.ts";
 import { guardedEdit } from "../desired/edit/guarded-edit.ts";
-import { overlay } from "../desired/edit/overlay.ts";
+import { overlayWrites } from "../desired/edit/overlay.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
-import { Refused } from "../kit/expected-error.ts";
+import { RefusedError } from "../kit/expected-error.ts";
 import { newerFileAmong } from "../model/observed/format-guard.ts";
 import { UPDATE_HINT } from "../model/observed/stored-format.ts";
 import type { DesiredEditor, FileWrite } from "../ports/desired-editor.ts";
@@ -18,7 +18,7 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import { type ConvertedFiles, convertFiles, markMigrated, yamlSourceOf } from "./convert-files.ts";
 import { type ConvertedState, convertState } from "./convert-state.ts";
 import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
-import { fetchState, requireIdle, type StoredState, storeConverted } from "./legacy-refs.ts";
+import { fetchStoredState, requireIdle, type StoredState, storeConverted } from "./legacy-refs.ts";
 import { migrationResult } from "./migration-result.ts";
 import { migrationSigner, signedFleetId } from "./migration-signing.ts";
 import { mayBeLegacy } from "./unconverted-files.ts";
@@ -38,11 +38,11 @@ export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<
   const now = ports.clock.now();
   const tree = await repository.workingTree();
   const fleet = readFleet(tree);
-  if (fleet.value === null) return validity(null, fleet.diagnostics);
+  if (fleet.value === null) return validationResult(null, fleet.diagnostics);
   const hasHistory = (await repository.status(tree)).head !== null;
-  const stored = hasHistory ? await fetchState(directory, fleet.value.value.observedBranch) : null;
+  const stored = hasHistory ? await fetchStoredState(directory, fleet.value.value.observedBranch) : null;
   const newer = stored && newerFileAmong(stored.observed, []);
-  if (newer !== null) throw new Refused({ code: "record-newer", message: newer, hint: UPDATE_HINT });
+  if (newer !== null) throw new RefusedError({ code: "record-newer", message: newer, hint: UPDATE_HINT });
   const legacy = stored !== null && (isLegacyState(stored.observed) || isLegacyState(stored.live)) ? stored : null;
   const files = needsConversion(tree, stored, legacy !== null) ? convertFiles(tree, { now }) : null;
   if (legacy === null && files === null) return migrationResult({ dryRun, changes: null, state: null });
@@ -76,7 +76,7 @@ async function prepareWrites(
   const tip = stored?.current.tips.observed ?? null;
   const fleetId = (await signedFleetId(directory, signing, tree, tip)) ?? randomBytes(16).toString("hex");
   const edit = (files: DesiredFiles): readonly FileWrite[] => checkedWrites(files, writes, current, fleetId);
-  const migrated = overlay(tree, edit(tree));
+  const migrated = overlayWrites(tree, edit(tree));
   const signer = state && (await migrationSigner(directory, signing, migrated));
   return async () => {
     if (writes.length > 0) await writeFiles(editor, edit);
@@ -98,7 +98,7 @@ function needsConversion(tree: DesiredFiles, stored: StoredState | null, isLegac
 async function requireUpToDate({ repository }: MigratePorts): Promise<void> {
   await repository.main();
   if ((await repository.status()).behind === null) return;
-  throw new Refused({
+  throw new RefusedError({
     code: "behind-main",
     message: "main has changes that this working tree lacks",
     hint: "git pull && rollcall migrate",
@@ -111,9 +111,9 @@ async function convertHistory(
   { repository, directory, clock }: MigratePorts,
 ): Promise<ConvertedState> {
   const state = await convertState(stored, { current, repository, now: clock.now() });
-  if (state.missingCommits.length === 0 || (await askGit(directory, "rev-parse", "--is-shallow-repository")) !== "true")
+  if (state.missingCommits.length === 0 || (await tryGit(directory, "rev-parse", "--is-shallow-repository")) !== "true")
     return state;
-  throw new Refused({
+  throw new RefusedError({
     code: "shallow-clone",
     message: "this clone lacks commits that were rolled out",
     hint: "git fetch --unshallow && rollcall migrate",
@@ -130,7 +130,7 @@ function writesOf({ files, writes, changes }: ConvertedFiles): readonly FileWrit
     ...manual,
     ...(fleet === null ? [FLEET_FILE] : []),
   ].join("\n  ");
-  throw new Refused({
+  throw new RefusedError({
     code: "edit-not-possible",
     message,
     hint: "write them with one key on each line, then run: rollcall migrate",
@@ -148,12 +148,12 @@ function checkedWrites(
   const outcome = guardedEdit(files, { generation }, () => ({ writes: writes.toReversed() }), fleetId);
   const [problem] = outcome.diagnostics;
   if (problem !== undefined)
-    throw new Refused({ code: problem.code, message: `${problem.file}: ${problem.message}`, hint: problem.hint });
+    throw new RefusedError({ code: problem.code, message: `${problem.file}: ${problem.message}`, hint: problem.hint });
   const [fleet] = outcome.writes;
   return fleet === undefined ? [] : [...writes.slice(0, -1), fleet];
 }
 
 async function writeFiles(editor: DesiredEditor, edit: (files: DesiredFiles) => readonly FileWrite[]): Promise<void> {
   const answer = await editor.exclusively((files) => ({ writes: edit(files), result: null }));
-  if (answer.kind === "busy") throw new Refused({ code: "busy", message: answer.message, hint: answer.hint });
+  if (answer.kind === "busy") throw new RefusedError({ code: "busy", message: answer.message, hint: answer.hint });
 }

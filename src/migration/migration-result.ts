@@ -3,7 +3,7 @@ import { FLEET_FILE } from "../desired/layout.ts";
 import { plural } from "../kit/text.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { nextSteps } from "../render/text/next-steps.ts";
-import { visible } from "../render/text/printable.ts";
+import { escapeUnprintable } from "../render/text/printable.ts";
 import type { FileChange } from "./convert-files.ts";
 import type { ConvertedState } from "./convert-state.ts";
 import { BACKUP_PREFIX } from "./legacy-refs.ts";
@@ -49,7 +49,7 @@ export function migrationResult({ dryRun, changes, state }: Migration): CommandR
         dryRun
           ? "Dry run, nothing was written. The migration would make these changes:"
           : "Migrated. No node was contacted.",
-        ...files.map(({ file, change }) => visible(`  ${file}: ${change}`)),
+        ...files.map(({ file, change }) => escapeUnprintable(`  ${file}: ${change}`)),
         ...(state === null ? [] : stateLines(state, paint)),
         ...nextSteps(dryRun ? ["rollcall migrate"] : next, paint),
         "",

@@ -1,9 +1,9 @@
 import { commitText } from "../adapters/git/git-objects.ts";
 import { SignedBranches, type SigningRules, type StateSigning } from "../adapters/observed/signed-branches.ts";
-import { fleetIdIn } from "../desired/fleet-id.ts";
+import { readFleetIdFromFile } from "../desired/fleet-id.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
-import { Refused } from "../kit/expected-error.ts";
+import { RefusedError } from "../kit/expected-error.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 
 /**
@@ -19,11 +19,11 @@ export async function migrationSigner(
   const merged = {
     ...current,
     signers: stateSigners(files) ?? current.signers,
-    nextFleet: fleetIdIn(files.read(FLEET_FILE)),
+    nextFleet: readFleetIdFromFile(files.read(FLEET_FILE)),
   };
   for (const rules of [current, merged]) {
     const objection = await signerWith(directory, signing, rules).objection();
-    if (objection !== null) throw new Refused(objection);
+    if (objection !== null) throw new RefusedError(objection);
   }
   return signerWith(directory, signing, merged);
 }

@@ -1,7 +1,7 @@
 import { gitDirectoryOf } from "../adapters/git/git-directory.ts";
-import { readerOf } from "../adapters/git/open-reader.ts";
+import { objectReaderFor } from "../adapters/git/object-reader.ts";
 import type { Ports } from "../commands/ports.ts";
-import { validity } from "../commands/repository/validate.ts";
+import { validationResult } from "../commands/repository/validate.ts";
 import type { CommandResult } from "../commands/result.ts";
 import { readFleet } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
@@ -56,7 +56,7 @@ export async function withMigrationAdvice(
     generation: number | null;
     diagnostics: readonly Diagnostic[];
   };
-  return validity(
+  return validationResult(
     generation,
     diagnostics.map((one) =>
       isFixed(one) ? { ...one, severity: "warning", hint: `${one.hint.replace(/\.?$/, ".")} ${ADVICE}` } : one,
@@ -78,7 +78,7 @@ async function isLegacyFleet(tree: DesiredFiles, directory: string): Promise<boo
   const fleet = readFleet(tree).value;
   if (fleet === null || "migrated" in fleet.source.value) return false;
   if (gitDirectoryOf(directory) === null) return mayBeLegacy(tree);
-  const reader = readerOf(directory);
+  const reader = objectReaderFor(directory);
   const exists = async (suffix: string): Promise<boolean> => {
     const name = `${fleet.value.observedBranch}${suffix}`;
     return (

@@ -1,4 +1,4 @@
-import type { Artifact, Watched } from "./upgrade-operation.ts";
+import type { Artifact, ServiceWatchSettings } from "./upgrade-operation.ts";
 
 /**
  * The container to replace and its backup directory, which stores the container's settings in `container/`. An
@@ -46,7 +46,7 @@ export type ContainerOperation =
       /** A shell command that prints the version. */
       readonly says: string;
     } & ContainerReplacement &
-      Watched)
+      ServiceWatchSettings)
   | ({ readonly do: "drop-container"; readonly from: string | null } & ContainerReplacement)
   /**
    * Each `undo-` operation reverses one part of an upgrade. They wait for the daemon, and do nothing if the upgrade

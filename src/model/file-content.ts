@@ -24,7 +24,7 @@ export function isFileContent(value: unknown): value is FileContent {
 }
 
 /** Returns up to `length` bytes from the start of the content. */
-export function headOf(content: FileContent, length: number): Uint8Array {
+export function firstBytesOf(content: FileContent, length: number): Uint8Array {
   return content.range?.(0, length) ?? content.bytes().subarray(0, length);
 }
 
@@ -37,9 +37,9 @@ export function* chunksOf(content: Omit<FileContent, "sha256">): Generator<Uint8
 }
 
 /** Collects every `FileContent` in a tree of objects, arrays and maps. */
-export function contentsIn(value: unknown, found: FileContent[] = []): FileContent[] {
+export function collectFileContents(value: unknown, found: FileContent[] = []): FileContent[] {
   if (isFileContent(value)) found.push(value);
   else if (typeof value === "object" && value !== null && !ArrayBuffer.isView(value))
-    for (const inner of value instanceof Map ? value.values() : Object.values(value)) contentsIn(inner, found);
+    for (const inner of value instanceof Map ? value.values() : Object.values(value)) collectFileContents(inner, found);
   return found;
 }

@@ -76,6 +76,6 @@ function isRouteTo(host: string, realHost: string): boolean {
 }
 
 /** Returns whether a remote is the `home` declared in fleet.yaml. GitHub names are compared case-insensitively. */
-export function isHome(home: string, remote: string): boolean {
+export function isHomeRemote(home: string, remote: string): boolean {
   return home === remote || (/^[^/]+\/[^/]+$/.test(home) && home.toLowerCase() === remote);
 }

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { parseDuration } from "../kit/duration.ts";
-import { type KindName, UNIT_KINDS } from "./unit.ts";
+import { UNIT_KINDS, type UnitKindName } from "./unit.ts";
 
 // Disable zod's compiled validators. They slow down short commands and are no faster even for 10,000 files.
 z.config({ jitless: true });
@@ -97,7 +97,7 @@ export const moment = z
   .refine(isMoment, "must be a date such as 2026-05-06, or a moment such as 2026-05-06T10:00:00Z")
   .meta({ pattern: "^\\d{4}-\\d{2}-\\d{2}(T\\d{2}:\\d{2}:\\d{2}(\\.\\d+)?(Z|[+-]\\d{2}:\\d{2}))?$" });
 
-const UNIT_NAMES: Readonly<Record<KindName, string>> = {
+const UNIT_NAMES: Readonly<Record<UnitKindName, string>> = {
   role: "[a-z0-9][a-z0-9._-]{0,62}",
   parcel: "[A-Za-z0-9][A-Za-z0-9._-]{1,63}",
   agent: "[A-Za-z0-9_-]+",

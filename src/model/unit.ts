@@ -1,11 +1,11 @@
 /** The three kinds of unit, in the order in which a run applies them. */
 export const UNIT_KINDS = ["role", "parcel", "agent"] as const;
-export type KindName = (typeof UNIT_KINDS)[number];
+export type UnitKindName = (typeof UNIT_KINDS)[number];
 
 /** The id of a unit, such as `role:edge` or `parcel:2026-11-timeout-30`. Only this file builds and parses ids. */
-export type UnitId = `${KindName}:${string}`;
+export type UnitId = `${UnitKindName}:${string}`;
 
-export function unitId(kind: KindName, name: string): UnitId {
+export function unitId(kind: UnitKindName, name: string): UnitId {
   return `${kind}:${name}`;
 }
 
@@ -25,7 +25,7 @@ export function unitOfOwner(owner: string): UnitId {
 }
 
 /** Splits a unit id such as `role:edge` into its kind and name, or returns undefined if it is invalid. */
-export function parseUnit(unit: string): { readonly kind: KindName; readonly name: string } | undefined {
+export function parseUnit(unit: string): { readonly kind: UnitKindName; readonly name: string } | undefined {
   const [, word, name] = /^([a-z]+):(.+)$/s.exec(unit) ?? [];
   const kind = UNIT_KINDS.find((known) => known === word);
   return kind === undefined || name === undefined ? undefined : { kind, name };

@@ -17,7 +17,7 @@ export interface Artifact {
  * The name of a flag file in a backup directory. It exists from when the service is stopped until it is seen healthy,
  * so that later runs can tell that its health was never confirmed.
  */
-export const UNWATCHED = "unwatched";
+export const HEALTH_UNCONFIRMED_FILE = "unwatched";
 
 /** Returns the file in the state directory that holds the checksum of the binary unpacked from this archive. */
 export function unpackedSumFile({ sha256, member = "" }: InstalledFile): string {
@@ -32,7 +32,7 @@ export interface VersionQuery {
 }
 
 /** The settings for watching a service that was just started. */
-export interface Watched {
+export interface ServiceWatchSettings {
   readonly waitMs: number;
   /** The number of restarts during the wait that counts as a crash loop. */
   readonly restarts: number;
@@ -61,7 +61,7 @@ export type UpgradeOperation =
       readonly profile: string;
       readonly keep: number;
       /** Health checks to run against the old version, so that a check that stops passing counts as a failure. */
-      readonly baseline?: Pick<Watched, "application" | "sync">;
+      readonly baseline?: Pick<ServiceWatchSettings, "application" | "sync">;
     }
   | {
       readonly do: "fetch-program";
@@ -98,7 +98,7 @@ export type UpgradeOperation =
   | { readonly do: "place-staged"; readonly paths: readonly string[] }
   | { readonly do: "drop-staged"; readonly paths: readonly string[] }
   /** Polls a service that was just started, and fails if it is not healthy at the end. */
-  | ({ readonly do: "watch-service"; readonly unit: UnitName; readonly backup: string } & Watched)
+  | ({ readonly do: "watch-service"; readonly unit: UnitName; readonly backup: string } & ServiceWatchSettings)
   /**
    * Each `undo-` operation reverses one part of an upgrade. They do nothing if the upgrade never stopped the service.
    */

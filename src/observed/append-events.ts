@@ -16,7 +16,7 @@ export function appendEvents(
 ): ObservedWrites {
   if (events.length === 0) return new Map();
   const path = segmentPath(unit, digest, runId);
-  const first = lastPlace(files, unit, digest) + 1;
+  const first = lastSequenceNumber(files, unit, digest) + 1;
   const placed = events.map((event, index): RolloutEvent => ({ ...event, seq: first + index }));
   const before = files.paths.includes(path) ? (files.read(path) ?? "") : "";
   const ended = before === "" || before.endsWith("\n") ? before : `${before}\n`;
@@ -27,12 +27,12 @@ export function appendEvents(
  * Returns the highest sequence number in use. It scans the raw text, so that lines that this build cannot parse still
  * reserve a number.
  */
-function lastPlace(files: ObservedFiles, unit: string, digest: string): number {
+function lastSequenceNumber(files: ObservedFiles, unit: string, digest: string): number {
   let highest = 0;
   let lines = 0;
   for (const path of segmentsOf(files, unit, digest)) {
     const text = files.read(path) ?? "";
-    for (const [, place] of text.matchAll(PLACE)) highest = Math.max(highest, Number(place));
+    for (const [, place] of text.matchAll(SEQUENCE_NUMBER)) highest = Math.max(highest, Number(place));
     for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) lines += 1;
   }
   return Math.max(highest, lines);
@@ -42,7 +42,7 @@ function lastPlace(files: ObservedFiles, unit: string, digest: string): number {
  * Matches a sequence number. It cannot match inside a JSON string, where quotes are escaped. Twelve digits are enough
  * for any log.
  */
-const PLACE = /"seq":([0-9]{1,12})(?![0-9])/g;
+const SEQUENCE_NUMBER = /"seq":([0-9]{1,12})(?![0-9])/g;
 
 function segmentsOf(files: ObservedFiles, unit: string, digest: string): readonly string[] {
   const directory = `${rolloutDirectory(unit, digest)}/`;

@@ -38,9 +38,9 @@ export function isStateDamaged(node: string, { states, damaged }: ObservedState)
 
 /** Returns the consequence of a damaged file, or how to fix it. `branch` is the observed branch. */
 export function damageHint(path: string, branch: string): string {
-  const mend = `restore it with a commit on ${branch} (history: git log -p ${quote(branch)} -- ${quote(path)})`;
-  if (path === FLEET_STATE_FILE) return `no run starts until this file is restored: ${mend}`;
-  if (rolloutOfSegment(path) !== null) return `update rollcall if a newer one wrote it, or ${mend}`;
+  const fix = `restore it with a commit on ${branch} (history: git log -p ${quote(branch)} -- ${quote(path)})`;
+  if (path === FLEET_STATE_FILE) return `no run starts until this file is restored: ${fix}`;
+  if (rolloutOfSegment(path) !== null) return `update rollcall if a newer one wrote it, or ${fix}`;
   if (/\/state\.json$/.test(path)) return "the next run verifies everything on this node again";
   return "it is ignored; the next run writes a new one";
 }

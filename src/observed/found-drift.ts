@@ -6,7 +6,7 @@ import { segmentPath } from "../model/observed/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { appendEvents } from "./append-events.ts";
-import { isOvertaken } from "./next-heartbeat.ts";
+import { hasNewerTimestamp } from "./next-heartbeat.ts";
 import { isDrift, isSecretChange, isStaleSecret, itemKey, type RecordedItem, unitOfItem } from "./recorded-items.ts";
 
 /** A change in the drift of one applied unit on a node. */
@@ -21,7 +21,7 @@ export interface FoundDrift {
 }
 
 /** Returns the units whose drift differs between two reports. `markers` are the node's current markers. */
-export function foundDrift(
+export function findDriftChanges(
   before: NodeReport | undefined,
   after: NodeReport,
   markers: readonly Marker[],
@@ -30,14 +30,19 @@ export function foundDrift(
   return markers.flatMap((marker) => {
     const { unit, proved: proof } = marker;
     const items = changedSince(marker, after);
-    if (items === null || proof === null || keysOf(items) === keysOf(changedSince(marker, before) ?? [])) return [];
+    if (
+      items === null ||
+      proof === null ||
+      joinedItemKeys(items) === joinedItemKeys(changedSince(marker, before) ?? [])
+    )
+      return [];
     return [{ at, node: after.node, unit, proof, items }];
   });
 }
 
 /** Returns the drift from what a marker applied, or null if the report was not compared with that marker. */
 function changedSince(marker: Marker, report: NodeReport | undefined): readonly RecordedItem[] | null {
-  if (report === undefined || !isHeldAgainst(report, marker)) return null;
+  if (report === undefined || !wasComparedWithMarker(report, marker)) return null;
   // A pending restart only follows from another item, and does not mean that the service itself drifted.
   const items = report.items.filter(
     (item) => unitOfItem(item) === marker.unit && isDrift(item) && !isStaleSecret(item),
@@ -48,12 +53,12 @@ function changedSince(marker: Marker, report: NodeReport | undefined): readonly 
 }
 
 /** Returns whether a report was compared with exactly the version that this marker applied. */
-export function isHeldAgainst({ against, digests }: NodeReport, marker: Marker): boolean {
+export function wasComparedWithMarker({ against, digests }: NodeReport, marker: Marker): boolean {
   const { unit, result, digest } = marker;
   return result === "converged" && against[unit] === markerId(marker) && digests[unit] === digest;
 }
 
-export function keysOf(items: readonly RecordedItem[]): string {
+export function joinedItemKeys(items: readonly RecordedItem[]): string {
   return items.map(itemKey).join();
 }
 
@@ -64,16 +69,16 @@ type Finder = Pick<RolloutEvent, "run_id" | "actor">;
  * Returns the writes that append drift events to the logs of the affected rollouts. Call it inside
  * `ObservedStore.record`. The oldest events of a node are dropped, so that constant drift cannot fill a log.
  */
-export function driftEvents(
+export function driftEventWrites(
   files: ObservedFiles,
   found: readonly FoundDrift[],
   finder: Finder,
   now: Date,
 ): ObservedWrites {
-  const isKnown = knownIn(files, now);
-  const news = found.filter((one) => !isKnown(one));
+  const isKnown = alreadyLoggedIn(files, now);
+  const unlogged = found.filter((one) => !isKnown(one));
   const writes = new Map<string, string | null>();
-  for (const own of groupBy(news, ({ unit, proof }) => segmentPath(unit, proof.unit_digest, SEGMENT)).values()) {
+  for (const own of groupBy(unlogged, ({ unit, proof }) => segmentPath(unit, proof.unit_digest, SEGMENT)).values()) {
     const [{ unit, proof }] = own as [FoundDrift];
     const events = own.map((one) => eventOf(one, finder));
     for (const [path, text] of appendEvents(files, unit, proof.unit_digest, SEGMENT, events))
@@ -85,14 +90,14 @@ export function driftEvents(
 /**
  * Returns a predicate that tells whether the log already has this finding, or a later one for the same node and unit.
  */
-export function knownIn(files: ObservedFiles, now: Date): (found: FoundDrift) => boolean {
+export function alreadyLoggedIn(files: ObservedFiles, now: Date): (found: FoundDrift) => boolean {
   const newest = new Map<string, ReadonlyMap<string, string>>();
   return ({ at, node, unit, proof }) => {
     const path = segmentPath(unit, proof.unit_digest, SEGMENT);
     const known = newest.get(path) ?? newestIn(files.paths.includes(path) ? (files.read(path) ?? "") : "");
     newest.set(path, known);
     const there = known.get(node) ?? "";
-    return there === at || isOvertaken(at, there, now);
+    return there === at || hasNewerTimestamp(at, there, now);
   };
 }
 

@@ -1,12 +1,12 @@
 import type { NodeOutcome } from "../model/node/node-outcome.ts";
 import { type Heartbeat, type NodeReport, nodeReportSchema } from "../model/observed/node-record.ts";
-import { HEARTBEATS, liveReportPath } from "../model/observed/observed-layout.ts";
+import { HEARTBEATS_FILE, liveReportPath } from "../model/observed/observed-layout.ts";
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
-import { isOvertaken, nextHeartbeat } from "./next-heartbeat.ts";
+import { hasNewerTimestamp, nextHeartbeat } from "./next-heartbeat.ts";
 import { readObservedState } from "./read-observed-state.ts";
-import { forgotten, heartbeatsText, nodeReportText } from "./stored-files.ts";
+import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "./stored-files.ts";
 
 interface LiveReport {
   readonly node: string;
@@ -14,7 +14,7 @@ interface LiveReport {
 }
 
 /** Collects a run's heartbeats and reports, and merges them with what others wrote to the `observed-live` branch. */
-export class LiveNotes {
+export class LiveBranchUpdates {
   readonly #nodes: Pick<ReadonlySet<string>, "has">;
   readonly #heartbeats = new Map<string, Heartbeat>();
   readonly #reports: LiveReport[] = [];
@@ -46,7 +46,7 @@ export class LiveNotes {
   }
 
   writes(files: ObservedFiles, now: Date): ObservedWrites {
-    const writes = new Map<string, string | null>(forgotten(files, this.#nodes).map((path) => [path, null]));
+    const writes = new Map<string, string | null>(pathsOfRemovedNodes(files, this.#nodes).map((path) => [path, null]));
     const reports = new Map<string, NodeReport>();
     for (const { node, newReport } of this.#reports) {
       const before = reports.get(node) ?? nodeReportSchema.safeParse(parsed(files, liveReportPath(node))).data;
@@ -56,7 +56,7 @@ export class LiveNotes {
     const heartbeats = heartbeatsIn(files);
     for (const [node, own] of this.#heartbeats) heartbeats.set(node, newerOf(heartbeats.get(node), own, now));
     for (const node of heartbeats.keys()) if (!this.#nodes.has(node)) heartbeats.delete(node);
-    if (heartbeats.size > 0) writes.set(HEARTBEATS, heartbeatsText(heartbeats));
+    if (heartbeats.size > 0) writes.set(HEARTBEATS_FILE, heartbeatsText(heartbeats));
     return writes;
   }
 }
@@ -67,14 +67,14 @@ export class LiveNotes {
  */
 function newerOf(there: Heartbeat | undefined, own: Heartbeat, now: Date): Heartbeat {
   if (there === undefined) return own;
-  return isOvertaken(own.attempted_at, there.attempted_at, now)
+  return hasNewerTimestamp(own.attempted_at, there.attempted_at, now)
     ? there
     : { ...own, recheck: there.recheck ?? own.recheck };
 }
 
 /** Reads the stored heartbeats, skipping any that are damaged. */
 function heartbeatsIn(live: ObservedFiles): Map<string, Heartbeat> {
-  const paths = live.paths.filter((path) => path === HEARTBEATS);
+  const paths = live.paths.filter((path) => path === HEARTBEATS_FILE);
   return new Map(
     readObservedState(NO_FILES, { commit: live.commit, paths, read: (path) => live.read(path) }).heartbeats,
   );

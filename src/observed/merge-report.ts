@@ -19,7 +19,7 @@ export function mergedReport(previous: NodeReport | undefined, { report: next, i
   const known = new Map(before.map((item) => [itemKey(item), item]));
   const seen = items.map((item) => withFirstSight(item, known.get(itemKey(item))));
   const kept = before.filter((item) => !isCompared(unitOfItem(item)));
-  const news = seen.filter((item) => isCompared(unitOfItem(item)));
+  const fresh = seen.filter((item) => isCompared(unitOfItem(item)));
   const merged = (old: Readonly<Record<string, string>>, own: Readonly<Record<string, string>>) =>
     Object.fromEntries([
       ...Object.entries(old).filter(([unit]) => !isCompared(unit)),
@@ -29,7 +29,7 @@ export function mergedReport(previous: NodeReport | undefined, { report: next, i
     ...next,
     digests: merged(previous.digests, next.digests),
     against: merged(previous.against, next.against),
-    items: recordedItems([...kept, ...news]),
+    items: recordedItems([...kept, ...fresh]),
   };
 }
 

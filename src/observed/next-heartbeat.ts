@@ -19,14 +19,14 @@ export function nextHeartbeat(before: Heartbeat | undefined, attempt: ContactAtt
     observed_at: answered ? at : (before?.observed_at ?? null),
     attempted_at: at,
     outcome: outcome.outcome,
-    message: outcome.message.slice(0, MAX_WORDS),
+    message: outcome.message.slice(0, MAX_MESSAGE_LENGTH),
     failing_since: answered ? null : (before?.failing_since ?? at),
     recheck: attempt.recheck,
     ...(Object.keys(driftAudits).length > 0 && { drift_audits: driftAudits }),
   };
 }
 
-const MAX_WORDS = 4000;
+const MAX_MESSAGE_LENGTH = 4000;
 
 /** The tolerated difference between two clocks, in milliseconds. */
 const CLOCK_TOLERANCE = 5 * 60_000;
@@ -35,7 +35,7 @@ const CLOCK_TOLERANCE = 5 * 60_000;
  * Returns whether another run's timestamp is later than ours, so that its data wins. Timestamps in the future are
  * ignored, because one wrong clock would otherwise block all later updates.
  */
-export function isOvertaken(own: string, there: string, now: Date): boolean {
+export function hasNewerTimestamp(own: string, there: string, now: Date): boolean {
   const at = Date.parse(there);
   return at > Date.parse(own) && at <= now.getTime() + CLOCK_TOLERANCE;
 }

@@ -1,12 +1,12 @@
 import { laterOf } from "../kit/compare-text.ts";
-import type { Heartbeat, NodeReport, NodeState, Reconciled } from "../model/observed/node-record.ts";
+import type { Heartbeat, NodeReport, NodeState, ReconciledRevision } from "../model/observed/node-record.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 
 /** The parsed and validated content of the observed branches. */
 export interface ObservedState {
   /** The commit of the observed branch, or null if the branch does not exist yet. */
   readonly commit: string | null;
-  readonly reconciled: Reconciled | null;
+  readonly reconciled: ReconciledRevision | null;
   readonly states: ReadonlyMap<string, NodeState>;
   /** The newest report of each node, from `observed-live` if present and otherwise from `observed`. */
   readonly reports: ReadonlyMap<string, NodeReport>;
@@ -32,7 +32,7 @@ interface Named {
 }
 
 /** The former names under which a renamed node's data is still stored. */
-export interface Renamed {
+export interface RenamedNode {
   readonly node: string;
   /** The name that has the node's state, or null if it needs no move. */
   readonly state: string | null;
@@ -46,7 +46,7 @@ export interface Renamed {
 export function renamedNodes(
   { states, reports, heartbeats }: Pick<ObservedState, "states" | "reports" | "heartbeats">,
   nodes: readonly Named[],
-): readonly Renamed[] {
+): readonly RenamedNode[] {
   // Heartbeats have no history, so for a past state the discovery times of drift items are used instead.
   const foundAt = ({ items }: NodeReport) => items.reduce((last, one) => laterOf(last, one.discovered_at ?? "0"), "0");
   const seenAt = (name: string) => {
@@ -77,15 +77,15 @@ export function withCurrentNodeNames(observedState: ObservedState, nodes: readon
   const now = { ...observedState, states: new Map(observedState.states), reports: new Map(observedState.reports) };
   const heartbeats = new Map(observedState.heartbeats);
   for (const one of renamed) {
-    rename(now, one);
+    moveRenamedNodeData(now, one);
     move(heartbeats, one.node, one.report, (heartbeat) => heartbeat);
   }
   return { ...now, heartbeats };
 }
 
-export function rename(
+export function moveRenamedNodeData(
   { states, reports }: { readonly states: Map<string, NodeState>; readonly reports: Map<string, NodeReport> },
-  { node, state: was, report: seen }: Renamed,
+  { node, state: was, report: seen }: RenamedNode,
 ): void {
   move(states, node, was, (state) => {
     return {

@@ -1,7 +1,7 @@
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 
 /** Returns a view of the files with the given writes applied. */
-export function overlaid(files: ObservedFiles, writes: ObservedWrites): ObservedFiles {
+export function filesWithWrites(files: ObservedFiles, writes: ObservedWrites): ObservedFiles {
   const paths = new Set(files.paths);
   for (const [path, text] of writes) {
     if (text === null) paths.delete(path);

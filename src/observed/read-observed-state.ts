@@ -10,23 +10,23 @@ import {
   type NodeState,
   nodeReportSchema,
   nodeStateSchema,
-  type Reconciled,
+  type ReconciledRevision,
   reconciledSchema,
 } from "../model/observed/node-record.ts";
 import {
   FLEET_STATE_FILE,
-  HEARTBEATS,
+  HEARTBEATS_FILE,
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
 } from "../model/observed/observed-layout.ts";
-import { newerBecause } from "../model/observed/stored-format.ts";
+import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { name as nodeName } from "../model/scalar.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import type { ObservedState } from "./observed-state.ts";
-import { madeOf, type ReadBefore } from "./read-cache.ts";
+import { type ParseCache, parseCached } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";
-import { faultOf, type Schema } from "./schema-fault.ts";
+import { describeSchemaError, type Schema } from "./schema-fault.ts";
 
 type Damage = ObservedState["damaged"][number];
 
@@ -37,9 +37,12 @@ type Damage = ObservedState["damaged"][number];
 export function readObservedState(
   observed: ObservedFiles,
   live: ObservedFiles,
-  before: ReadBefore | null = null,
+  before: ParseCache | null = null,
 ): ObservedState {
-  const damaged: Damage[] = [...foreignCommits("the observed state", observed), ...foreignCommits(HEARTBEATS, live)];
+  const damaged: Damage[] = [
+    ...foreignCommits("the observed state", observed),
+    ...foreignCommits(HEARTBEATS_FILE, live),
+  ];
   const reading = { damaged, before, shared: new Map<string, Resources>() };
   const states = readEach(observed, STATE, reading);
   const newest = readEach(live, LIVE_REPORT, reading);
@@ -94,7 +97,7 @@ function matches({ against, digests }: NodeReport, state: NodeState | undefined)
 /** The damage found so far, and the caches used while reading. */
 interface Reading {
   readonly damaged: Damage[];
-  readonly before: ReadBefore | null;
+  readonly before: ParseCache | null;
   /** Resource lists keyed by their JSON, so that the many nodes with identical lists share one value. */
   readonly shared: Map<string, Resources>;
 }
@@ -156,7 +159,7 @@ function readEach<Value extends { readonly node: string }>(
   for (const path of files.paths) {
     const [, node] = kind.path.exec(path) ?? [];
     if (node === undefined || known.has(node)) continue;
-    const read = madeOf(reading.before, path, files.read(path), (text) => {
+    const read = parseCached(reading.before, path, files.read(path), (text) => {
       const own = ofNode(node, path, kind, readBy(text, kind.schema));
       return "value" in own && kind.shared !== undefined ? { value: kind.shared(own.value, reading.shared) } : own;
     });
@@ -181,8 +184,8 @@ function ofNode<Value extends { readonly node: string }>(
 
 /** Reads the heartbeats of all nodes from one file. An invalid entry does not affect the others. */
 function readHeartbeats(live: ObservedFiles, { damaged, before }: Reading): ReadonlyMap<string, Heartbeat> {
-  if (!live.paths.includes(HEARTBEATS)) return new Map();
-  const read = madeOf(before, HEARTBEATS, live.read(HEARTBEATS), heartbeatsOf);
+  if (!live.paths.includes(HEARTBEATS_FILE)) return new Map();
+  const read = parseCached(before, HEARTBEATS_FILE, live.read(HEARTBEATS_FILE), heartbeatsOf);
   damaged.push(...read.damaged);
   return read.heartbeats;
 }
@@ -193,20 +196,21 @@ function heartbeatsOf(text: string | undefined): {
 } {
   const heartbeats = new Map<string, Heartbeat>();
   const file = readBy(text, heartbeatsEnvelopeSchema);
-  if ("message" in file) return { heartbeats, damaged: [{ path: HEARTBEATS, ...file }] };
+  if ("message" in file) return { heartbeats, damaged: [{ path: HEARTBEATS_FILE, ...file }] };
   const damaged: Damage[] = [];
   for (const [node, written] of Object.entries(file.value.nodes)) {
     const heartbeat = checked(written, heartbeatSchema);
-    if (!nodeName.safeParse(node).success) damaged.push({ path: HEARTBEATS, message: `${node} is not a node name` });
+    if (!nodeName.safeParse(node).success)
+      damaged.push({ path: HEARTBEATS_FILE, message: `${node} is not a node name` });
     else if ("value" in heartbeat) heartbeats.set(node, heartbeat.value);
-    else damaged.push({ path: HEARTBEATS, ...heartbeat, message: `${node}: ${heartbeat.message}` });
+    else damaged.push({ path: HEARTBEATS_FILE, ...heartbeat, message: `${node}: ${heartbeat.message}` });
   }
   return { heartbeats, damaged };
 }
 
-function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): Reconciled | null {
+function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): ReconciledRevision | null {
   if (!observed.paths.includes(FLEET_STATE_FILE)) return null;
-  const read = madeOf(before, FLEET_STATE_FILE, observed.read(FLEET_STATE_FILE), (text) =>
+  const read = parseCached(before, FLEET_STATE_FILE, observed.read(FLEET_STATE_FILE), (text) =>
     readBy(text, reconciledSchema),
   );
   if ("value" in read) return read.value;
@@ -226,6 +230,6 @@ function readBy<Value>(text: string | undefined, schema: Schema<Value>): Read<Va
 function checked<Value>(written: unknown, schema: Schema<Value>): Read<Value> {
   const parsed = schema.safeParse(written);
   if (parsed.success) return { value: parsed.data };
-  const newer = newerBecause(written, parsed.error.issues);
-  return newer === null ? { message: faultOf(parsed.error) } : { message: newer, newer: true };
+  const newer = newerFormatReason(written, parsed.error.issues);
+  return newer === null ? { message: describeSchemaError(parsed.error) } : { message: newer, newer: true };
 }

@@ -1,12 +1,12 @@
 import { parseJson } from "../kit/parse-json.ts";
 import { type RolloutEvent, rolloutEventSchema } from "../model/observed/rollout-event.ts";
-import { newerBecause } from "../model/observed/stored-format.ts";
+import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { unitIdSchema } from "../model/scalar.ts";
 import { rolloutId } from "../model/unit.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import type { ObservedState } from "./observed-state.ts";
-import { madeOf, type ReadBefore } from "./read-cache.ts";
-import { faultOf } from "./schema-fault.ts";
+import { type ParseCache, parseCached } from "./read-cache.ts";
+import { describeSchemaError } from "./schema-fault.ts";
 
 const SEGMENT = /^rollouts\/([a-z]+)\/([^/]+)\/([0-9a-f]{12})\/[^/]+\.jsonl$/;
 
@@ -17,7 +17,7 @@ const SEGMENT = /^rollouts\/([a-z]+)\/([^/]+)\/([0-9a-f]{12})\/[^/]+\.jsonl$/;
 export function readSegments(
   observed: ObservedFiles,
   damaged: ObservedState["damaged"][number][],
-  before: ReadBefore | null = null,
+  before: ParseCache | null = null,
 ): Map<string, readonly RolloutEvent[]> {
   const logs = new Map<string, RolloutEvent[]>();
   // Sort the paths, so that events with the same sequence number always end up in the same order.
@@ -26,7 +26,7 @@ export function readSegments(
     if (id === null) continue;
     const log = logs.get(id) ?? [];
     logs.set(id, log);
-    const segment = madeOf(before, path, observed.read(path), (text) => segmentOf(text, id));
+    const segment = parseCached(before, path, observed.read(path), (text) => segmentOf(text, id));
     for (const event of segment.events) log.push(event);
     for (const fault of segment.faults) damaged.push({ path, ...fault });
   }
@@ -67,10 +67,10 @@ function segmentOf(text: string | undefined, id: string): Segment {
 function readEvent(line: string, id: string): RolloutEvent | Fault {
   const written = parseJson(line);
   if (written === undefined) return { message: "it is not JSON" };
-  const newer = newerBecause(written);
+  const newer = newerFormatReason(written);
   if (newer !== null) return { message: newer, newer: true };
   const parsed = rolloutEventSchema.safeParse(written);
-  if (!parsed.success) return { message: faultOf(parsed.error) };
+  if (!parsed.success) return { message: describeSchemaError(parsed.error) };
   // The schema adds the shared event fields at run time, but its static type does not include them.
   const event = parsed.data as RolloutEvent & { v?: number };
   if ("v" in event) delete event.v;

@@ -5,13 +5,13 @@ import {
   type NodeState,
   nodeReportSchema,
   nodeStateSchema,
-  type Reconciled,
+  type ReconciledRevision,
 } from "../model/observed/node-record.ts";
 import { FLEET_STATE_FILE, nodeReportPath, nodeStatePath } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
-import { type ObservedState, type Renamed, rename } from "./observed-state.ts";
+import { moveRenamedNodeData, type ObservedState, type RenamedNode } from "./observed-state.ts";
 import { nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
 
 /** A pending change to observed state, other than a rollout event. It is replayed on top of concurrent writes. */
@@ -20,14 +20,14 @@ export type RecordedChange =
   | { readonly kind: "marker"; readonly node: string; readonly machineId?: string | null; readonly marker: Marker }
   | { readonly kind: "looked"; readonly node: string; readonly newReport: NewReport }
   /** Moves a renamed node's data to its new name. */
-  | (Renamed & { readonly kind: "renamed" })
-  | { readonly kind: "reconciled"; readonly reconciled: Reconciled };
+  | (RenamedNode & { readonly kind: "renamed" })
+  | { readonly kind: "reconciled"; readonly reconciled: ReconciledRevision };
 
 /** The mutable parts of observed state that a `RecordedChange` affects. */
-export interface ChangingState {
+export interface MutableObservedParts {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
-  reconciled: Reconciled | null;
+  reconciled: ReconciledRevision | null;
   /** An optional index of the nodes that have a marker for each address. */
   readonly visitedAt?: Map<string, Set<string>>;
 }
@@ -38,7 +38,7 @@ export interface WorkingState extends ObservedState {
   readonly reports: Map<string, NodeReport>;
   readonly heartbeats: Map<string, Heartbeat>;
   readonly rollouts: Map<string, RolloutEvent[]>;
-  reconciled: Reconciled | null;
+  reconciled: ReconciledRevision | null;
   readonly visitedAt: Map<string, Set<string>>;
 }
 
@@ -61,7 +61,7 @@ function addVisit(visitedAt: Map<string, Set<string>>, node: string, { address }
 }
 
 /** Applies one change to observed state in place. */
-export function applyChange(observedState: ChangingState, change: RecordedChange): void {
+export function applyChange(observedState: MutableObservedParts, change: RecordedChange): void {
   switch (change.kind) {
     case "marker": {
       observedState.states.set(change.node, stateAfter(observedState.states.get(change.node), change));
@@ -74,7 +74,7 @@ export function applyChange(observedState: ChangingState, change: RecordedChange
       return;
     }
     case "renamed":
-      rename(observedState, change);
+      moveRenamedNodeData(observedState, change);
       if (observedState.visitedAt === undefined) return;
       for (const marker of observedState.states.get(change.node)?.markers ?? [])
         addVisit(observedState.visitedAt, change.node, marker);
@@ -85,8 +85,8 @@ export function applyChange(observedState: ChangingState, change: RecordedChange
 }
 
 /** Loads the node states and reports that these changes affect. Unreadable files count as absent. */
-export function affectedIn(files: ObservedFiles, changes: readonly RecordedChange[]): ChangingState {
-  const observedState: ChangingState = { states: new Map(), reports: new Map(), reconciled: null };
+export function loadAffectedState(files: ObservedFiles, changes: readonly RecordedChange[]): MutableObservedParts {
+  const observedState: MutableObservedParts = { states: new Map(), reports: new Map(), reconciled: null };
   for (const change of changes) {
     if (change.kind === "reconciled") continue;
     const { node, kind } = change;
@@ -97,27 +97,27 @@ export function affectedIn(files: ObservedFiles, changes: readonly RecordedChang
 }
 
 function readInto(
-  observedState: ChangingState,
+  observedState: MutableObservedParts,
   files: ObservedFiles,
   node: string,
   kind: RecordedChange["kind"],
 ): void {
-  const report = kind === "marker" ? undefined : reportIn(files, node);
+  const report = kind === "marker" ? undefined : readStoredReport(files, node);
   if (report !== undefined) observedState.reports.set(node, report);
-  const state = kind === "looked" ? undefined : stateIn(files, node);
+  const state = kind === "looked" ? undefined : readStoredNodeState(files, node);
   if (state !== undefined) observedState.states.set(node, state);
 }
 
-export function reportIn(files: ObservedFiles, node: string): NodeReport | undefined {
+export function readStoredReport(files: ObservedFiles, node: string): NodeReport | undefined {
   return nodeReportSchema.safeParse(jsonIn(files, nodeReportPath(node))).data;
 }
 
-export function stateIn(files: ObservedFiles, node: string): NodeState | undefined {
+export function readStoredNodeState(files: ObservedFiles, node: string): NodeState | undefined {
   return nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
 }
 
 /** Serializes the changed state to file contents, keyed by path. */
-export function changedFiles({ states, reports, reconciled }: ChangingState): Map<string, string> {
+export function changedFiles({ states, reports, reconciled }: MutableObservedParts): Map<string, string> {
   return new Map([
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
@@ -138,7 +138,7 @@ function stateAfter(before: NodeState | undefined, change: Extract<RecordedChang
 }
 
 /** A change that flags a marker as unreliable by setting its `visited_as`. */
-export type Doubt = Extract<RecordedChange, { kind: "marker" }>;
+export type MarkerDoubt = Extract<RecordedChange, { kind: "marker" }>;
 
 /**
  * Flags the markers of nodes that used to have the address at which `visited` just answered, since that may be the same
@@ -149,8 +149,8 @@ export function doubtfulMarkers(
   { states, visitedAt }: Pick<WorkingState, "states" | "visitedAt">,
   { visited, unit, address }: Pick<Marker, "unit" | "address"> & { readonly visited: string },
   addresses: ReadonlyMap<string, string>,
-): readonly Doubt[] {
-  return [...(visitedAt.get(address) ?? [])].flatMap((node): Doubt[] => {
+): readonly MarkerDoubt[] {
+  return [...(visitedAt.get(address) ?? [])].flatMap((node): MarkerDoubt[] => {
     if (node === visited || addresses.get(node) === address) return [];
     const marker = states.get(node)?.markers.find((one) => one.unit === unit);
     if (marker?.address !== address || marker.visited_as === visited) return [];
@@ -159,13 +159,13 @@ export function doubtfulMarkers(
 }
 
 /** Returns the file writes for these doubts, skipping markers that a later visit has replaced. */
-export function doubtWrites(files: ObservedFiles, doubts: readonly Doubt[]): ReadonlyMap<string, string> {
-  const standing = doubts.filter(({ node, marker }) => {
-    const now = stateIn(files, node)?.markers.find(({ unit }) => unit === marker.unit);
+export function markerDoubtWrites(files: ObservedFiles, doubts: readonly MarkerDoubt[]): ReadonlyMap<string, string> {
+  const stillCurrent = doubts.filter(({ node, marker }) => {
+    const now = readStoredNodeState(files, node)?.markers.find(({ unit }) => unit === marker.unit);
     return now !== undefined && markerId(now) === markerId(marker) && now.visited_as !== marker.visited_as;
   });
-  const affected = affectedIn(files, standing);
-  for (const doubt of standing) applyChange(affected, doubt);
+  const affected = loadAffectedState(files, stillCurrent);
+  for (const doubt of stillCurrent) applyChange(affected, doubt);
   return changedFiles(affected);
 }
 

@@ -53,11 +53,11 @@ export function isStaleSecret({ action_to_apply: { params } }: RecordedItem): bo
  * Describes a changed secret. The text also appears in `drift-found` events, where it cannot be confused with a
  * resource name.
  */
-export function secretChange(reference: string): string {
-  return `${SECRET_CHANGE}${reference}`;
+export function describeSecretChange(reference: string): string {
+  return `${SECRET_CHANGE_PREFIX}${reference}`;
 }
 
-export const SECRET_CHANGE = "new value of the secret ";
+export const SECRET_CHANGE_PREFIX = "new value of the secret ";
 
 function withoutHashes(item: DriftItem | RecordedItem): RecordedItem {
   if (!isRecord(item.observed) || !isRecord(item.observed.vars)) return { ...item };

@@ -10,7 +10,7 @@ export interface SchemaError {
 }
 
 /** Formats the first validation error as one line, such as `markers.0.digest: Invalid string`. */
-export function faultOf({ issues }: SchemaError): string {
+export function describeSchemaError({ issues }: SchemaError): string {
   const [first] = issues;
   if (first === undefined) return "it does not match its schema";
   const where = first.path.map(String).join(".");

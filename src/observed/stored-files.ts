@@ -1,5 +1,5 @@
 import { stableJson } from "../kit/stable-json.ts";
-import type { Heartbeat, NodeReport, NodeState, Reconciled } from "../model/observed/node-record.ts";
+import type { Heartbeat, NodeReport, NodeState, ReconciledRevision } from "../model/observed/node-record.ts";
 import { nodeOfFile } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import { formatNeededBy } from "../model/observed/stored-format.ts";
@@ -27,7 +27,7 @@ export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): stri
   return `{"nodes":{\n${lines.join(",\n")}\n},"v":${format}}\n`;
 }
 
-export function reconciledText(reconciled: Reconciled): string {
+export function reconciledText(reconciled: ReconciledRevision): string {
   return `${stableJson({ ...reconciled, v: formatNeededBy("fleet", reconciled) }, 1)}\n`;
 }
 
@@ -42,7 +42,7 @@ function eventLine(event: RolloutEvent): string {
 }
 
 /** Returns the paths of stored files that belong to nodes that are no longer in the roster. */
-export function forgotten(files: ObservedFiles, nodes: Pick<ReadonlySet<string>, "has">): readonly string[] {
+export function pathsOfRemovedNodes(files: ObservedFiles, nodes: Pick<ReadonlySet<string>, "has">): readonly string[] {
   return files.paths.filter((path) => {
     const node = nodeOfFile(path);
     return node !== undefined && !nodes.has(node);

@@ -15,46 +15,46 @@ interface ReportedState<State> {
  * issue counts as rollcall's only if it starts with the marker and this run's identity wrote it.
  */
 export interface Forge extends RepositoryAdmin {
-  setCommitStatus(commit: string, status: ReportedState<CommitState>): forge.Answered<unknown>;
+  setCommitStatus(commit: string, status: ReportedState<CommitState>): forge.ForgeResponse<unknown>;
   /** Updates the deployment of this commit and task, and creates it if needed. */
-  setDeployment(commit: string, task: string, status: ReportedState<DeploymentState>): forge.Answered<unknown>;
+  setDeployment(commit: string, task: string, status: ReportedState<DeploymentState>): forge.ForgeResponse<unknown>;
   /** Finds rollcall's oldest comment with this marker on an issue or pull request, or returns null. */
-  findComment(number: number, mark: string): forge.Answered<forge.ForgeComment | null>;
-  createComment(number: number, body: string): forge.Answered<forge.ForgeComment>;
+  findComment(number: number, mark: string): forge.ForgeResponse<forge.ForgeComment | null>;
+  createComment(number: number, body: string): forge.ForgeResponse<forge.ForgeComment>;
   /** Edits a comment. It fails with `gone` or `not-found` if the comment was deleted. */
-  updateComment(id: number, body: string): forge.Answered<forge.ForgeComment>;
-  react(commentId: number, reaction: forge.ForgeReaction): forge.Answered<null>;
+  updateComment(id: number, body: string): forge.ForgeResponse<forge.ForgeComment>;
+  react(commentId: number, reaction: forge.ForgeReaction): forge.ForgeResponse<null>;
 
   /** Creates a completed check run with a neutral conclusion. */
-  createCheck(check: forge.NewCheck): forge.Answered<null>;
+  createCheck(check: forge.NewCheck): forge.ForgeResponse<null>;
   /** Lists this app's check runs of the given name on a commit, newest first. */
-  findChecks(commit: string, name: string): forge.Answered<readonly forge.ForgeCheck[]>;
+  findChecks(commit: string, name: string): forge.ForgeResponse<readonly forge.ForgeCheck[]>;
 
   /** Lists rollcall's own issues, oldest first, excluding pull requests. */
-  findIssues(search: forge.IssueSearch): forge.Answered<readonly forge.ForgeIssue[]>;
-  createIssue(issue: forge.NewIssue): forge.Answered<forge.ForgeIssue>;
-  updateIssue(number: number, change: forge.IssueChange): forge.Answered<forge.ForgeIssue>;
+  findIssues(search: forge.IssueSearch): forge.ForgeResponse<readonly forge.ForgeIssue[]>;
+  createIssue(issue: forge.NewIssue): forge.ForgeResponse<forge.ForgeIssue>;
+  updateIssue(number: number, change: forge.IssueChange): forge.ForgeResponse<forge.ForgeIssue>;
   /** Creates the label if it does not exist. `color` is six hex digits. */
-  ensureLabel(label: forge.NewLabel): forge.Answered<null>;
+  ensureLabel(label: forge.NewLabel): forge.ForgeResponse<null>;
 
-  permission(login: string): forge.Answered<forge.ForgePermission>;
-  pullRequest(number: number): forge.Answered<forge.PullRequest>;
+  permission(login: string): forge.ForgeResponse<forge.ForgePermission>;
+  pullRequest(number: number): forge.ForgeResponse<forge.PullRequest>;
   /** Lists the current approvals from users with write access, since any reader can submit an approval. */
-  approvals(number: number): forge.Answered<readonly forge.Approval[]>;
+  approvals(number: number): forge.ForgeResponse<readonly forge.Approval[]>;
   /** Lists the pull requests that introduced a commit to the base branch. */
-  pullRequestsOf(commit: string): forge.Answered<readonly forge.PullRequest[]>;
+  pullRequestsOf(commit: string): forge.ForgeResponse<readonly forge.PullRequest[]>;
   /**
    * Lists open pull requests from a branch of this repository or a fork. GitHub cannot find those of a fork by commit.
    */
-  pullRequestsFrom(repository: string, branch: string): forge.Answered<readonly forge.PullRequest[]>;
+  pullRequestsFrom(repository: string, branch: string): forge.ForgeResponse<readonly forge.PullRequest[]>;
   /** Lists up to `limit` open pull requests into `base` with their changed files, newest first. */
-  openPullRequests(base: string, limit: number): forge.Answered<readonly forge.OpenPullRequest[]>;
+  openPullRequests(base: string, limit: number): forge.ForgeResponse<readonly forge.OpenPullRequest[]>;
 
   settings(): Promise<forge.RepositorySettings>;
   /** Lists the names of an environment's secrets in sorted order. */
-  environmentSecrets(environment: string): forge.Answered<readonly string[]>;
+  environmentSecrets(environment: string): forge.ForgeResponse<readonly string[]>;
   guard(branch: string): Promise<forge.BranchGuard>;
 
   /** Starts a workflow by its file name. The request is never retried. */
-  dispatch(workflow: string, ref: string, inputs: forge.WorkflowInputs): forge.Answered<forge.StartedRun>;
+  dispatch(workflow: string, ref: string, inputs: forge.WorkflowInputs): forge.ForgeResponse<forge.StartedRun>;
 }

@@ -42,7 +42,7 @@ export interface ObservedStore {
    * Replaces `observed-live` with a single commit. If the lock `ending` is given, it may be released in the same push.
    */
   publish(edit: (files: ObservedFiles) => ObservedWrites, ending?: HeldLock | null): Promise<WriteResult>;
-  lock(request: LockRequest): Promise<LockAnswer>;
+  lock(request: LockRequest): Promise<LockResult>;
   /**
    * Returns the reason why this process cannot write observed state, or null. Callers check it before changing any
    * node.
@@ -78,7 +78,7 @@ export interface LockRequest {
   readonly takeOver: string | null;
 }
 
-export type LockAnswer =
+export type LockResult =
   /** The lock was acquired. `tookOver` names the previous holder and the reason, or is null if the lock was free. */
   | { readonly kind: "held"; readonly lock: HeldLock; readonly tookOver: string | null }
   /**

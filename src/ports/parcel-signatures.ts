@@ -19,10 +19,10 @@ export interface SignatureProblem {
 
 export interface ParcelSigner {
   /** Signs a statement. `keyFile` is a private key, the public half of an agent key, or null to use the default key. */
-  sign(statement: string, keyFile: string | null, signers: Uint8Array): Promise<Signed | SignatureProblem>;
+  sign(statement: string, keyFile: string | null, signers: Uint8Array): Promise<SignedResult | SignatureProblem>;
 }
 
-export interface Signed {
+export interface SignedResult {
   readonly kind: "signed";
   readonly signature: string;
 }

@@ -1,4 +1,4 @@
-import type { SecretReach } from "../model/secret/secret-ref.ts";
+import type { AllowedSecretSources } from "../model/secret/secret-ref.ts";
 
 /** Resolves secret references such as `env:API_TOKEN`, and redacts their values from output. */
 export interface Secrets {
@@ -6,7 +6,7 @@ export interface Secrets {
    * Resolves a reference once per run. `reach` limits what it may refer to, and `committed` is its encrypted file in
    * the commit being applied.
    */
-  resolve(reference: string, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution>;
+  resolve(reference: string, reach: AllowedSecretSources, committed?: Uint8Array): Promise<SecretResolution>;
   /** Finds the earlier values of `age:` secrets in git, and redacts them from now on. */
   recallEarlier?(): Promise<readonly string[]>;
   /** Returns true if the operator has allowed this secret to return to an earlier value. */

@@ -3,7 +3,7 @@ import type { NodeFacts, NodeFence, StepResult } from "../model/node/node-facts.
 import type { ChangeRequest } from "../model/node/node-operation.ts";
 import type { OutcomeCode } from "../model/node/node-outcome.ts";
 import type { NodeQueries } from "../model/node/node-query.ts";
-import type { ConfirmedVisit, Undone } from "../model/node/undone.ts";
+import type { ConfirmedVisit, RollbackOutcome } from "../model/node/rollback-state.ts";
 
 /** A failure to communicate with a node: an outcome code and a one-line message with the next step. */
 export interface NodeFailure {
@@ -22,7 +22,7 @@ export type ChangeResult =
       readonly kind: "changed";
       readonly steps: readonly StepResult[];
       /** The result of the rollback, or null if there was none. */
-      readonly undo: Undone | null;
+      readonly undo: RollbackOutcome | null;
       readonly facts: NodeFacts;
     }
   /**
@@ -32,12 +32,12 @@ export type ChangeResult =
   | { readonly kind: "stale"; readonly by: NodeFence | null; readonly facts: NodeFacts }
   | NodeFailure;
 
-export type HostPlace = Pick<NodeTarget, "name" | "address" | "port">;
+export type HostAddress = Pick<NodeTarget, "name" | "address" | "port">;
 
 /** Sends queries and operations to nodes. Each call is one round trip, and connections stay open until `close`. */
 export interface Transport {
   /** Reads facts from a node. With `patience`, it polls until the node has rebooted or responds. */
-  observe(target: NodeTarget, queries: NodeQueries, patience?: Patience): Promise<Observation>;
+  observe(target: NodeTarget, queries: NodeQueries, waitCondition?: WaitCondition): Promise<Observation>;
   /** Runs steps on a node. `onStep` is called as steps begin, may miss some, and is never called after the result. */
   change(target: NodeTarget, request: ChangeRequest, onStep: (index: number) => void): Promise<ChangeResult>;
   /** Confirms a change so that the node keeps it. `late` means that the node had already rolled back automatically. */
@@ -45,11 +45,11 @@ export interface Transport {
   /**
    * Returns true if both nodes share a known host key. Other identifiers are not trusted, because they can be copied.
    */
-  isSameHost(one: HostPlace, other: HostPlace): boolean;
+  isSameHost(one: HostAddress, other: HostAddress): boolean;
   close(): Promise<void>;
 }
 
-export type Patience =
+export type WaitCondition =
   /** Waits up to ten minutes for the node to report a boot ID other than `bootId`. */
   { readonly until: "booted"; readonly bootId: string } | { readonly until: "answered"; readonly withinMs: number };
 

@@ -1,6 +1,6 @@
-import type { Gate, TargetFacts } from "./contract.ts";
+import type { RegistrationGate, TargetFacts } from "./contract.ts";
 
-export const canaryNotATarget: Gate<TargetFacts> = {
+export const canaryNotATarget: RegistrationGate<TargetFacts> = {
   name: "canary-not-a-target",
   blocks: "A canary that is not one of the targets.",
   overrideFlag: null,

@@ -34,7 +34,7 @@ export interface StepFacts {
   readonly field: "apply" | "verify" | "rollback" | "backup";
   readonly text: string;
   readonly shell: "sh" | "bash" | "powershell";
-  /** The verdict from `judgeStep` in src/shell-analysis. Checks that rollcall performs itself are always provable. */
+  /** The verdict from `analyzeShellStep` in src/shell-analysis. Checks that rollcall performs itself are always provable. */
   readonly verdict: string;
   readonly provable: boolean;
   /** The reason for the verdict and what to write instead. Both are empty if there is no problem. */
@@ -60,7 +60,7 @@ export interface GateFinding {
 }
 
 /** A check that a parcel must pass before it is registered. Each gate has its own file and is listed in `index.ts`. */
-export interface Gate<Facts = GateFacts> {
+export interface RegistrationGate<Facts = GateFacts> {
   /** The gate's name in `registration.yaml`, which is also the code of its findings. */
   readonly name: string;
   /** A one-line description for the docs of what the gate blocks. */

@@ -1,5 +1,5 @@
 import { canaryNotATarget } from "./canary-not-a-target.ts";
-import type { Gate, TargetFacts } from "./contract.ts";
+import type { RegistrationGate, TargetFacts } from "./contract.ts";
 import { nodeLocalPath } from "./node-local-path.ts";
 import { portability } from "./portability.ts";
 import { promisedDelivery } from "./promised-delivery.ts";
@@ -9,7 +9,13 @@ import { unresolvableFile } from "./unresolvable-file.ts";
 import { zeroTargets } from "./zero-targets.ts";
 
 /** The gates that check a parcel's targets. `validate` runs them on drafts too. */
-export const TARGET_GATES: readonly Gate<TargetFacts>[] = [unknownTarget, zeroTargets, canaryNotATarget];
+export const TARGET_GATES: readonly RegistrationGate<TargetFacts>[] = [unknownTarget, zeroTargets, canaryNotATarget];
 
 /** The gates that check a parcel's steps and payload. `register` runs them. */
-export const STEP_GATES: readonly Gate[] = [promisedDelivery, unresolvableFile, nodeLocalPath, portability, rollback];
+export const STEP_GATES: readonly RegistrationGate[] = [
+  promisedDelivery,
+  unresolvableFile,
+  nodeLocalPath,
+  portability,
+  rollback,
+];

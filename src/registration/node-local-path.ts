@@ -1,6 +1,6 @@
-import type { Gate } from "./contract.ts";
+import type { RegistrationGate } from "./contract.ts";
 
-export const nodeLocalPath: Gate = {
+export const nodeLocalPath: RegistrationGate = {
   name: "node-local-path",
   blocks: "A path in one person's home (`/home/bob/…`, `/Users/bob/…`, `C:\\Users\\bob\\…`) with more than one target.",
   overrideFlag: "--allow-local-paths",

@@ -1,5 +1,5 @@
 import type { NodeOs } from "../model/node/node.ts";
-import type { Gate, StepFacts } from "./contract.ts";
+import type { RegistrationGate, StepFacts } from "./contract.ts";
 
 /** Matches PowerShell cmdlets such as `Set-Content`, and the PowerShell executables. */
 const POWERSHELL = /^(?:[A-Z][a-z]+-[A-Z]\w+|powershell(?:\.exe)?|pwsh)$/;
@@ -14,7 +14,7 @@ const ONLY_ON: Readonly<Record<"linux" | "macos", ReadonlySet<string>>> = {
   macos: new Set("launchctl defaults dscl scutil softwareupdate networksetup systemsetup sw_vers plutil".split(" ")),
 };
 
-export const portability: Gate = {
+export const portability: RegistrationGate = {
   name: "portability",
   blocks: "A step that some target's operating system cannot run: PowerShell on Linux, `chmod` on Windows.",
   overrideFlag: "--allow-nonportable",

@@ -1,4 +1,4 @@
-import type { Gate } from "./contract.ts";
+import type { RegistrationGate } from "./contract.ts";
 
 /** Matches the names of tools that deliver files to machines automatically. */
 const CARRIER =
@@ -29,7 +29,7 @@ function promiseIn(text: string): string | undefined {
   return sentences.find((sentence) => PROMISES.some((promise) => promise.test(sentence.slice(0, 1000))))?.trim();
 }
 
-export const promisedDelivery: Gate = {
+export const promisedDelivery: RegistrationGate = {
   name: "promised-delivery",
   blocks: "A title or a step that says that something arrives by itself, while the parcel ships no file.",
   overrideFlag: "--allow-no-payload",

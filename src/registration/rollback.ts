@@ -1,10 +1,10 @@
-import type { Gate } from "./contract.ts";
+import type { RegistrationGate } from "./contract.ts";
 
 /**
  * Requires a rollback step. It ignores the parcel's risk, because `--risk safe` is recorded as an override of this
  * gate.
  */
-export const rollback: Gate = {
+export const rollback: RegistrationGate = {
   name: "rollback",
   blocks: "A risky parcel without a `rollback` command. If `apply` is a manual instruction, `rollback` may be one too.",
   overrideFlag: "--risk safe",

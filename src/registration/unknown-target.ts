@@ -1,6 +1,6 @@
-import type { Gate, TargetFacts } from "./contract.ts";
+import type { RegistrationGate, TargetFacts } from "./contract.ts";
 
-export const unknownTarget: Gate<TargetFacts> = {
+export const unknownTarget: RegistrationGate<TargetFacts> = {
   name: "unknown-target",
   blocks: "A target that the roster does not know. Correct the name, or give the node an alias.",
   overrideFlag: null,

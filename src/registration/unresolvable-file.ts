@@ -1,6 +1,6 @@
-import type { Gate } from "./contract.ts";
+import type { RegistrationGate } from "./contract.ts";
 
-export const unresolvableFile: Gate = {
+export const unresolvableFile: RegistrationGate = {
   name: "unresolvable-file",
   blocks: "A step that uses `$PAYLOAD/x` or a relative path, while the parcel ships no such file.",
   overrideFlag: "--allow-missing-files",

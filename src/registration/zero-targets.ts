@@ -1,6 +1,6 @@
-import type { Gate, TargetFacts } from "./contract.ts";
+import type { RegistrationGate, TargetFacts } from "./contract.ts";
 
-export const zeroTargets: Gate<TargetFacts> = {
+export const zeroTargets: RegistrationGate<TargetFacts> = {
   name: "zero-targets",
   blocks: "Targets that exist and have no node.",
   overrideFlag: null,

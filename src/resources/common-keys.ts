@@ -12,7 +12,7 @@ const resourceId = z
   .describe("Name of the resource within its role. Default: type and name or path, such as `file:/etc/motd`.");
 
 /** The schema of `only`, which limits a resource to some nodes. The loader strips this key from the resource. */
-export const onlyFor = z
+export const onlySelectorsSchema = z
   .array(z.string().min(1))
   .min(1, "must name a node or a selector")
   .optional()
@@ -20,7 +20,7 @@ export const onlyFor = z
     "Only for these of the role's nodes: names, class:NAME, role:NAME or label:KEY=VALUE, such as label:debian=12. Default: all.",
   );
 
-export const presence = z
+export const presenceSchema = z
   .enum(["present", "absent"], { error: "must be present or absent" })
   .default("present")
   .describe("Whether it exists.");
@@ -39,7 +39,7 @@ const unitNames = z
 export const commonKeys = {
   id: resourceId,
   confirm,
-  only: onlyFor,
+  only: onlySelectorsSchema,
   restarts: unitNames.describe(
     "Units to restart when it changes. Each must be declared started, below or in another role of the node.",
   ),
@@ -56,7 +56,7 @@ export function withDefaultId<W extends { readonly type: ResourceTypeName; reado
   return { ...written, id: written.id ?? resourceName({ type: written.type, id: written.type }, written) };
 }
 
-export const singleLine = z
+export const singleLineSchema = z
   .string()
   .max(4000)
   .regex(/^[^\p{Cc}]+$/u, "must be one line of text");

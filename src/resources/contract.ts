@@ -1,11 +1,11 @@
 import type { z } from "zod";
 import type { FileContent } from "../model/file-content.ts";
-import type { ResourceTypeName, Severity, Verb } from "../model/node/drift-item.ts";
+import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drift-item.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeOperation } from "../model/node/node-operation.ts";
 import type { NodeQueries, SecretTextQuery, UnitName } from "../model/node/node-query.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
-import type { Reported } from "../simulation/from-report.ts";
+import type { ReportedFields } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
@@ -27,7 +27,7 @@ export interface WrittenResource {
 }
 
 /** A resource declaration together with its role and its file content. */
-export interface Declared<R extends ResourceSpec = ResourceSpec> {
+export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly role: string;
   readonly spec: R;
   /** The content to write, or null if the type has no content or the resource is absent. */
@@ -39,7 +39,7 @@ export interface Declared<R extends ResourceSpec = ResourceSpec> {
   /** The references of the secrets that templates inserted into the declaration or content as placeholders. */
   readonly marked?: readonly string[];
   /** A copy of the bound resource with `<secret NAME>` in place of each secret value, for display and storage. */
-  readonly shown?: Declared;
+  readonly shown?: DeclaredResource;
   /** True if a deferred template filter failed on the value of one of the resource's secrets. */
   readonly hasUnfitSecret?: true;
   /** True if the resource was rendered for a single node, so it may contain that node's name or address. */
@@ -47,7 +47,7 @@ export interface Declared<R extends ResourceSpec = ResourceSpec> {
   /** How long a health check is retried after a change, in milliseconds. */
   readonly retryMs?: number;
   /** Returns the drift code for a finding, if this kind of unit has its own codes. */
-  readonly codeOf?: (finding: Finding) => string;
+  readonly codeOf?: (finding: ResourceFinding) => string;
 }
 
 /** Access to the secret values that are available in one run. */
@@ -65,25 +65,25 @@ export interface SecretValues {
 }
 
 /** The run-time values that a resource may use before it is compared with a node. */
-export interface Binding {
+export interface ResourceBinding {
   readonly secrets: SecretValues;
   /** The variables that templates can read. */
   readonly scope: TemplateScope;
 }
 
 /** The state of a resource as read from a node, in the form that reports show. */
-export type Observed = Readonly<Record<string, unknown>>;
+export type ObservedResourceState = Readonly<Record<string, unknown>>;
 
 /** A difference between a resource and a node. `verb` is the primary action, and `params` holds the details. */
-export interface Finding {
-  readonly verb: Verb;
+export interface ResourceFinding {
+  readonly verb: DriftAction;
   readonly severity: Severity;
   /** Stable reason codes, most important first. Reports show them as `params.reasons`. */
   readonly reasons: readonly string[];
   readonly params: Readonly<Record<string, unknown>>;
 }
 
-export interface VisitKind {
+export interface VisitOptions {
   /**
    * True if the visit is a rollback. Types without {@link ResourceType.forVisit} roll back by applying an earlier
    * commit.
@@ -106,7 +106,7 @@ export interface CompareContext {
   /** Returns whether any role of the node has a resource that creates this path. */
   readonly isDeclared: (path: string) => boolean;
   /** The resources of all roles of the node. */
-  readonly everyResource?: readonly Declared[];
+  readonly everyResource?: readonly DeclaredResource[];
   /** Returns every path that any resource of the node declares or writes. */
   readonly declaredPaths?: () => readonly string[];
   /**
@@ -115,23 +115,23 @@ export interface CompareContext {
    */
   readonly isApplied?: boolean | undefined;
   /** Returns the paths, accounts and groups that the node's present resources depend on. */
-  readonly needs?: () => readonly Need[];
+  readonly needs?: () => readonly ResourceDependency[];
   /** The resources of the same role, in order. */
-  readonly siblings: readonly Declared[];
+  readonly siblings: readonly DeclaredResource[];
 }
 
 /** A path, account or group that a resource declares or depends on, and that therefore must not be removed. */
-export interface Need {
+export interface ResourceDependency {
   readonly kind: "path" | "account" | "group";
   readonly name: string;
-  readonly by: Declared;
+  readonly by: DeclaredResource;
 }
 
 /** How a change interrupts a running service: briefly for a restart or reload, or indefinitely for a stop. */
 export type Interruption = "restart" | "reload" | "stop";
 
 /** A validation problem that a resource's schema cannot express. `key` is relative to the resource. */
-export interface Problem {
+export interface ResourceProblem {
   readonly code: string;
   readonly severity: "error" | "warning";
   readonly key: string;
@@ -140,13 +140,13 @@ export interface Problem {
 }
 
 /** A restart or reload of a systemd unit that is caused by a change to another resource. */
-export interface Trigger {
+export interface RestartTrigger {
   readonly unit: { readonly name: string; readonly user: string | null };
   readonly how: "restart" | "reload";
 }
 
 /** A shell script that a resource runs on a node. `as` is the account that runs it. */
-export interface RunText {
+export interface ReviewableScript {
   readonly step: "apply" | "verify" | "rollback" | "health" | "validate";
   readonly text: string;
   readonly as: string;
@@ -197,7 +197,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   /** The kind of object that this type creates and that other resources can depend on. */
   readonly provides?: "file" | "directory" | "package" | "account" | "group";
   /** Returns the detail that a plan shows beside the action, such as a link's target, or an empty string. */
-  describe?(spec: R, finding: Finding): string;
+  describe?(spec: R, finding: ResourceFinding): string;
   /**
    * Prepares a plan's simulated node with the resource's preconditions. If `isLeaving`, the resource is newly absent
    * and must be created here so that the plan shows its removal.
@@ -207,7 +207,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * Sets a simulated node to the state that an audit observed. Without this hook, the plan repeats the audit's drift
    * item.
    */
-  replay?(node: MemoryNode, declared: Reported, observed: Reported | null): void;
+  replay?(node: MemoryNode, declared: ReportedFields, observed: ReportedFields | null): void;
   /** A one-line description for the documentation. */
   readonly summary: string;
   /** A description of what the type reads from a node, for the documentation. */
@@ -217,13 +217,13 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   /** The strict schema of a declaration. It parses string scalars and fills in defaults, including the id. */
   readonly schema: z.ZodType<R>;
   /** Validates one resource in the context of the other resources of its role. */
-  problems(resource: Declared<R>, siblings: readonly Declared[]): readonly Problem[];
+  problems(resource: DeclaredResource<R>, siblings: readonly DeclaredResource[]): readonly ResourceProblem[];
   /** Fills in values that are known only at run time, such as secrets, before the resource is compared. */
-  bind?(resource: Declared<R>, binding: Binding): Declared<R>;
+  bind?(resource: DeclaredResource<R>, binding: ResourceBinding): DeclaredResource<R>;
   /** Returns the secret references in the declaration. */
   secretRefs?(spec: R): readonly string[];
   /** Returns a query that reads the resource's file without transferring its secrets, or null if it has no secrets. */
-  secretText?(resource: Declared<R>): SecretTextQuery | null;
+  secretText?(resource: DeclaredResource<R>): SecretTextQuery | null;
   /** Returns one line for each access right that the resource grants. Plans show changes to these in full. */
   grants?(spec: R): readonly string[];
   /** Returns whether applying the declaration revokes a grant that it does not list. */
@@ -236,7 +236,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   /** Returns the path of the file whose diff the plan shows. Secrets appear in the diff as references. */
   shownPath?(spec: R): string;
   /** Returns every shell script that the resource may run on a node, so that reviewers can see them. */
-  runs?(spec: R): readonly RunText[];
+  runs?(spec: R): readonly ReviewableScript[];
   /**
    * Returns keys for what the resource owns on a node, such as `path:/etc/x` or `package:caddy`. Two roles must not
    * declare the same key differently.
@@ -264,7 +264,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * Returns the lines that the resource keeps in its file, and a predicate for other lines that it would replace or
    * delete.
    */
-  editedLines?(resource: Declared<R>): {
+  editedLines?(resource: DeclaredResource<R>): {
     readonly wanted: readonly string[];
     readonly displaces: ((line: string) => boolean) | null;
   };
@@ -276,21 +276,21 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   /** Returns whether a change could break SSH access, so that a new connection must confirm it. */
   mayLockOut?(spec: R): boolean;
   /** Returns the future content of `shownPath`, for types where that differs from the resource's own content. */
-  shownContent?(resource: Declared<R>, facts: NodeFacts): FileContent | null;
+  shownContent?(resource: DeclaredResource<R>, facts: NodeFacts): FileContent | null;
   /** Returns the user-written shell commands that every check runs, by manifest key. */
   auditChecks?(spec: R): Readonly<Record<string, string>>;
   queries(spec: R, secrets?: SecretValues): NodeQueries;
   /**
    * Extracts the resource's observed state from the node's facts, or returns null if the resource does not exist there.
    */
-  observe(resource: Declared<R>, facts: NodeFacts): Observed | null;
+  observe(resource: DeclaredResource<R>, facts: NodeFacts): ObservedResourceState | null;
   /** Compares the resource with the node's facts. Returns null if the node matches the declaration. */
-  compare(resource: Declared<R>, facts: NodeFacts, context: CompareContext): Finding | null;
+  compare(resource: DeclaredResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
   /**
    * Returns whether the resource already exists on the node in any form. rollcall does not own such a resource, and
    * never removes it on release.
    */
-  stands(resource: Declared<R>, facts: NodeFacts): boolean;
+  stands(resource: DeclaredResource<R>, facts: NodeFacts): boolean;
   /**
    * Returns the manifest keys that remove the resource once it is no longer declared. Returns `"stays"` if it cannot be
    * removed, and null if it was declared absent.
@@ -300,28 +300,33 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * Returns the ordered actions that resolve a finding. It is never called for `noop`, and a failed action skips the
    * rest.
    */
-  actions(resource: Declared<R>, finding: Finding, facts: NodeFacts): readonly Action[];
+  actions(resource: DeclaredResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
   /** Returns the systemd units and files that a node must already have before it can get this resource. */
   presupposes?(spec: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
   /** Returns the systemd unit that the resource manages, for types that manage one. */
   unit?(spec: R): UnitName;
   /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */
-  interrupts?(change: Pick<Finding, "verb" | "reasons" | "params">): Interruption | null;
+  interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
   /** Returns those changed files that configure the service but do not trigger its restart or reload. */
   unread?(spec: R, changed: Iterable<string>): readonly string[];
   /**
    * Adapts the declaration to one visit, such as a rollback or a canary. Without this hook, all visits use the same
    * declaration.
    */
-  forVisit?(spec: R, visit: VisitKind): R;
+  forVisit?(spec: R, visit: VisitOptions): R;
   /**
    * Returns the evidence to store in the marker after a successful check. By default the marker only notes that the
    * state was read back.
    */
-  evidence?(resource: Declared<R>, facts: NodeFacts): string;
+  evidence?(resource: DeclaredResource<R>, facts: NodeFacts): string;
   /**
    * Returns the restart or reload that a change to `other` causes for this resource's unit, or null. `other` may belong
    * to any role, and `siblings` are the resources of this role.
    */
-  trigger?(resource: Declared<R>, other: Declared, facts: NodeFacts, siblings: readonly Declared[]): Trigger | null;
+  trigger?(
+    resource: DeclaredResource<R>,
+    other: DeclaredResource,
+    facts: NodeFacts,
+    siblings: readonly DeclaredResource[],
+  ): RestartTrigger | null;
 }

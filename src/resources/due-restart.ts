@@ -1,7 +1,7 @@
-import type { Finding } from "./contract.ts";
+import type { ResourceFinding } from "./contract.ts";
 
 /** The reason codes for a resource that matches its declaration, but must react to a change in another resource. */
-export const DUE_REASONS: ReadonlySet<string> = new Set([
+export const TRIGGERED_REASONS: ReadonlySet<string> = new Set([
   "restart-due",
   "reload-due",
   "run-due",
@@ -15,7 +15,7 @@ const DOWN: ReadonlySet<string> = new Set(["not-found", "inactive", "failed", "c
  * Returns whether a change restarts or reloads a running service, or null. Starting a stopped service interrupts
  * nothing.
  */
-export function dueRestart({ verb, params, reasons }: Pick<Finding, "verb" | "reasons" | "params">) {
+export function serviceInterruptionOf({ verb, params, reasons }: Pick<ResourceFinding, "verb" | "reasons" | "params">) {
   if (verb !== "start" || reasons.some((reason) => DOWN.has(reason))) return null;
   if (params.restart === true) return "restart";
   return params.reload === true ? "reload" : null;

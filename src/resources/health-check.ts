@@ -1,6 +1,6 @@
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { type VerifyReader, verificationOf } from "./procedure/verify.ts";
+import { type BuiltinCheck, verificationOf } from "./procedure/verify.ts";
 
 /**
  * One entry of a role's `health` list. It is checked like a resource, after the role's resources, but has no actions.
@@ -9,7 +9,7 @@ export interface HealthSpec {
   readonly type: "health";
   /** An id derived from the check's text, so that the role's last result shows which checks are new. */
   readonly id: string;
-  readonly check: string | VerifyReader;
+  readonly check: string | BuiltinCheck;
 }
 
 const ID_LENGTH = 80;

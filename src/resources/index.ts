@@ -31,6 +31,6 @@ export function resourceType(name: ResourceTypeName): ResourceType {
 
 export const TYPE_NAMES: readonly string[] = [...BY_NAME.keys()];
 
-export function provides(spec: Pick<ResourceSpec, "type">, what: ResourceType["provides"]): boolean {
+export function resourceProvides(spec: Pick<ResourceSpec, "type">, what: ResourceType["provides"]): boolean {
   return resourceType(spec.type).provides === what;
 }

@@ -1,31 +1,41 @@
 import { secretPlaceholder } from "../model/secret/secret-placeholder.ts";
 import { textContent } from "../model/text-content.ts";
 import { insertSecrets } from "../templates/jinja/functions/index.ts";
-import { shownSecrets } from "../templates/jinja/secret-marks.ts";
-import type { Value } from "../templates/jinja/value.ts";
-import type { Binding, Declared, Finding, Observed, SecretValues } from "./contract.ts";
+import { displaySecretMarks } from "../templates/jinja/secret-marks.ts";
+import type { TemplateValue } from "../templates/jinja/value.ts";
+import type {
+  DeclaredResource,
+  ObservedResourceState,
+  ResourceBinding,
+  ResourceFinding,
+  SecretValues,
+} from "./contract.ts";
 import { resourceType } from "./index.ts";
-import { unsatisfiable } from "./unsatisfiable.ts";
+import { unsatisfiableFinding } from "./unsatisfiable.ts";
 
 /** Returns the references of all secrets that a resource needs, whether declared directly or inserted by a template. */
-export function secretRefsOf({ spec, marked = [] }: Declared): readonly string[] {
+export function secretRefsOf({ spec, marked = [] }: DeclaredResource): readonly string[] {
   return [...(resourceType(spec.type).secretRefs?.(spec) ?? []), ...marked];
 }
 
 /** Fills in a resource's secrets and other run-time values before it is compared. */
-export function bindResource(resource: Declared, binding: Binding): Declared {
+export function bindResource(resource: DeclaredResource, binding: ResourceBinding): DeclaredResource {
   const filled = resource.marked === undefined ? resource : withSecretValues(resource, binding.secrets);
   return resourceType(resource.spec.type).bind?.(filled, binding) ?? filled;
 }
 
-function withSecretValues(resource: Declared, secrets: SecretValues): Declared {
-  const shown = mapTexts(resource, shownSecrets);
+function withSecretValues(resource: DeclaredResource, secrets: SecretValues): DeclaredResource {
+  const shown = mapResourceStrings(resource, displaySecretMarks);
   const isKnown = (reference: string): boolean =>
     ![null, secretPlaceholder(reference)].includes(secrets.valueOf(reference));
   if (!resource.marked?.every(isKnown)) return { ...shown, secrets, shown };
   const valueFor = (reference: string): string => secrets.valueOf(reference) ?? "";
   try {
-    return { ...mapTexts(resource, (text) => insertSecrets(text, valueFor, secrets.maskAlso)), secrets, shown };
+    return {
+      ...mapResourceStrings(resource, (text) => insertSecrets(text, valueFor, secrets.maskAlso)),
+      secrets,
+      shown,
+    };
   } catch {
     // The filter's error is discarded, because it might contain the secret.
     return { ...shown, secrets, shown, hasUnfitSecret: true };
@@ -33,9 +43,12 @@ function withSecretValues(resource: Declared, secrets: SecretValues): Declared {
 }
 
 /** Applies a conversion to every string in a resource's declaration, and to its content. */
-export function mapTexts(resource: Declared, convert: (text: string, key?: string) => string): Declared {
+export function mapResourceStrings(
+  resource: DeclaredResource,
+  convert: (text: string, key?: string) => string,
+): DeclaredResource {
   const { spec, content } = resource;
-  const converted = JSON.parse(JSON.stringify(spec), (key, value: Value) =>
+  const converted = JSON.parse(JSON.stringify(spec), (key, value: TemplateValue) =>
     typeof value === "string" ? convert(value, key) : value,
   );
   return {
@@ -49,8 +62,12 @@ export function mapTexts(resource: Declared, convert: (text: string, key?: strin
  * Returns a finding if a resource cannot be compared because one of its secrets is missing or unusable, and otherwise
  * null.
  */
-export function absentSecrets({ marked = [], secrets, hasUnfitSecret }: Declared): Finding | null {
-  if (hasUnfitSecret) return unsatisfiable("secret-unfit");
+export function missingSecretFinding({
+  marked = [],
+  secrets,
+  hasUnfitSecret,
+}: DeclaredResource): ResourceFinding | null {
+  if (hasUnfitSecret) return unsatisfiableFinding("secret-unfit");
   const absent = marked.filter((reference) => secrets?.valueOf(reference) === null);
   return absent.length === 0
     ? null
@@ -61,7 +78,10 @@ export function absentSecrets({ marked = [], secrets, hasUnfitSecret }: Declared
 const HARMLESS = new Set(["exists", "type", "mode", "owner", "group", "secrets", "rotated", "run"]);
 
 /** Removes the fields that could leak a secret, if templates inserted any secrets into the resource. */
-export function reportable<Fields extends Observed | null>({ marked }: Declared, fields: Fields): Fields {
+export function omitSecretRevealingFields<Fields extends ObservedResourceState | null>(
+  { marked }: DeclaredResource,
+  fields: Fields,
+): Fields {
   return marked === undefined || fields === null
     ? fields
     : (Object.fromEntries(Object.entries(fields).filter(([key]) => HARMLESS.has(key))) as Fields);

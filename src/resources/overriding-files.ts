@@ -8,7 +8,10 @@ const SYSTEMS_OWN = /^(\/usr)?\/lib\/|\/(service|socket|timer|path|target|mount|
  * Returns the undeclared drop-ins that override a declared unit file. They may be needed, so they are reported but not
  * removed.
  */
-export function overridingFiles(fact: UnitFact, { isDeclared }: Pick<CompareContext, "isDeclared">): readonly string[] {
+export function findUndeclaredDropIns(
+  fact: UnitFact,
+  { isDeclared }: Pick<CompareContext, "isDeclared">,
+): readonly string[] {
   const { dropIns = [], fragmentPath } = fact;
   if (dropIns.length === 0 || !isDeclared(fragmentPath)) return [];
   return dropIns.filter((path) => !SYSTEMS_OWN.test(path) && !isDeclared(path));

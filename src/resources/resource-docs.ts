@@ -1,16 +1,16 @@
-import type { Severity, Verb } from "../model/node/drift-item.ts";
+import type { DriftAction, Severity } from "../model/node/drift-item.ts";
 
 /** The documentation of a resource type. The pages in docs/resources/ are generated from this and the type's schema. */
 export interface ResourceDocs {
   /** An example entry for a manifest's `resources` list, as YAML. */
   readonly example: string;
-  readonly verbs: readonly VerbDoc[];
+  readonly verbs: readonly ResourceVerbDoc[];
   /** The reasons why a resource can differ, most important first. */
   readonly reasons: readonly ReasonDoc[];
 }
 
-export interface VerbDoc {
-  readonly verb: Verb;
+export interface ResourceVerbDoc {
+  readonly verb: DriftAction;
   readonly does: string;
   /** The meaning of each field of `action_to_apply.params`, except `reasons`. */
   readonly params: Readonly<Record<string, string>>;

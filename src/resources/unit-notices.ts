@@ -1,7 +1,7 @@
-import type { ResourceSpec, Trigger } from "./contract.ts";
+import type { ResourceSpec, RestartTrigger } from "./contract.ts";
 
 /** Returns whether a resource lists a unit under `restarts` or `reloads`, or null if it does neither. */
-export function noticeFor(unit: string, { restarts, reloads }: ResourceSpec): Trigger["how"] | null {
+export function declaredTriggerFor(unit: string, { restarts, reloads }: ResourceSpec): RestartTrigger["how"] | null {
   if (restarts?.includes(unit)) return "restart";
   return reloads?.includes(unit) ? "reload" : null;
 }
@@ -10,14 +10,14 @@ export function noticeFor(unit: string, { restarts, reloads }: ResourceSpec): Tr
  * Encodes a resource's `restarts` and `reloads` as entries for `CompareContext.changing`, where units of other roles
  * can find them.
  */
-export function noticeClaims({ id, restarts = [], reloads = [] }: ResourceSpec): readonly string[] {
+export function triggerClaims({ id, restarts = [], reloads = [] }: ResourceSpec): readonly string[] {
   return [...restarts.map((unit) => `restart:${unit} ${id}`), ...reloads.map((unit) => `reload:${unit} ${id}`)];
 }
 
-export function noticesAmong(
+export function findTriggerClaims(
   changing: ReadonlySet<string>,
   unit: string,
-): readonly { readonly how: Trigger["how"]; readonly id: string }[] {
+): readonly { readonly how: RestartTrigger["how"]; readonly id: string }[] {
   return (["restart", "reload"] as const).flatMap((how) => {
     const prefix = `${how}:${unit} `;
     return [...changing].flatMap((claim) => (claim.startsWith(prefix) ? { how, id: claim.slice(prefix.length) } : []));

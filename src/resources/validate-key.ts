@@ -1,19 +1,19 @@
 import * as z from "zod";
-import type { RunText } from "./contract.ts";
+import type { ReviewableScript } from "./contract.ts";
 
-export const validateCommand = z
+export const shellCommandSchema = z
   .string()
   .max(65_536)
   .regex(/^[^\0]*\S[^\0]*$/, "must be a command");
 
 /** The schema of `validate` for resource types that write a file. */
-export const validateCandidate = validateCommand
+export const validateKeySchema = shellCommandSchema
   .regex(/%s/, "must contain %s, which stands for the new file")
   .optional()
   .describe(
     "A command that must accept the new file before it replaces the old one. `%s` is its path, and `%%` is a percent sign.",
   );
 
-export function validationRuns({ validate }: { readonly validate?: string | undefined }): readonly RunText[] {
+export function validationRuns({ validate }: { readonly validate?: string | undefined }): readonly ReviewableScript[] {
   return validate === undefined ? [] : [{ step: "validate", text: validate, as: "root" }];
 }

@@ -1,42 +1,46 @@
-import { type Judgement, judgement } from "./verdict.ts";
+import { type StepJudgement, stepJudgement } from "./verdict.ts";
 import type { Advice } from "./world/advice.ts";
-import type { Question } from "./world/evaluation.ts";
-import { succeeded, type World } from "./world/world.ts";
+import type { NodeCondition } from "./world/evaluation.ts";
+import { type ShellExecution, succeeded } from "./world/world.ts";
 
-type Questions = ReadonlyMap<string, Question>;
+type Questions = ReadonlyMap<string, NodeCondition>;
 
 /** Derives a step's verdict from all its possible executions. If several verdicts apply, the first is returned. */
-export function conclude(ends: readonly World[], questions: Questions, field: "apply" | "verify"): Judgement {
+export function deriveVerdict(
+  ends: readonly ShellExecution[],
+  questions: Questions,
+  field: "apply" | "verify",
+): StepJudgement {
   const endless = ends.find((end) => end.ending === "hangs");
-  if (endless !== undefined) return judgement("hangs", endless.advice ?? NO_END);
-  if (!ends.some(succeeded)) return judgement("constant-fail", adviceOf(ends) ?? NEVER_GREEN);
+  if (endless !== undefined) return stepJudgement("hangs", endless.advice ?? NO_END);
+  if (!ends.some(succeeded)) return stepJudgement("constant-fail", adviceOf(ends) ?? NEVER_GREEN);
   const deciding = [...questions].filter(([key]) => decides(key, ends));
   return field === "verify" ? onVerify(ends, questions, deciding) : onApply(ends, questions, deciding);
 }
 
-type Deciding = readonly (readonly [string, Question])[];
+type Deciding = readonly (readonly [string, NodeCondition])[];
 
 const NO_END: Advice = { reason: "it does not end", hint: "put timeout before it" };
 const NEVER_GREEN: Advice = { reason: "it never exits 0", hint: "look at its last command" };
 
-const adviceOf = (ends: readonly World[]): Advice | undefined => ends.find((end) => end.advice)?.advice;
+const adviceOf = (ends: readonly ShellExecution[]): Advice | undefined => ends.find((end) => end.advice)?.advice;
 
-function onVerify(ends: readonly World[], questions: Questions, deciding: Deciding): Judgement {
+function onVerify(ends: readonly ShellExecution[], questions: Questions, deciding: Deciding): StepJudgement {
   const changed = ends.flatMap((end) => end.changes)[0];
   if (changed !== undefined)
-    return judgement("mutates", {
+    return stepJudgement("mutates", {
       reason: `it changes the node (${brief(changed)}), and a verify runs again and again`,
       hint: "move the change to apply, and only read here",
     });
   if (ends.every(succeeded)) {
     const read = ends.find((end) => end.read)?.read;
     if (read === undefined && !ends.some((end) => end.ranUnknown))
-      return judgement("noop", adviceOf(ends) ?? ALWAYS_GREEN);
-    return judgement("masked", adviceOf(ends) ?? lost(read));
+      return stepJudgement("noop", adviceOf(ends) ?? ALWAYS_GREEN);
+    return stepJudgement("masked", adviceOf(ends) ?? lost(read));
   }
   const facts = deciding.filter(([, { kind }]) => kind === "fact" || kind === "download");
-  if (facts.length === 0) return judgement("weak", weakness(deciding) ?? OWN_VALUE);
-  return silentPass(ends, questions, deciding) ? judgement("weak", SILENCE) : judgement("provable", READS_FACT);
+  if (facts.length === 0) return stepJudgement("weak", weakness(deciding) ?? OWN_VALUE);
+  return silentPass(ends, questions, deciding) ? stepJudgement("weak", SILENCE) : stepJudgement("provable", READS_FACT);
 }
 
 const ALWAYS_GREEN: Advice = {
@@ -58,17 +62,19 @@ const lost = (read: string | undefined): Advice => ({
   hint: "let the command that asks come last, or end with || exit 1",
 });
 
-function onApply(ends: readonly World[], questions: Questions, deciding: Deciding): Judgement {
+function onApply(ends: readonly ShellExecution[], questions: Questions, deciding: Deciding): StepJudgement {
   const changes = ends.some((end) => end.changes.length > 0);
   if (!changes && !ends.some((end) => end.ranUnknown))
-    return ends.some((end) => end.read) ? judgement("reads-only", ONLY_READS) : judgement("noop", CHANGES_NOTHING);
-  if (ends.every(succeeded)) return judgement("masked", FAILURE_LOST);
-  if (ends.some((end) => end.lostFailure === "used")) return judgement("masked", EMPTY_PIPE);
-  if (ends.some((end) => isHollow(end, questions))) return judgement("masked", EMPTY_DOWNLOAD);
+    return ends.some((end) => end.read)
+      ? stepJudgement("reads-only", ONLY_READS)
+      : stepJudgement("noop", CHANGES_NOTHING);
+  if (ends.every(succeeded)) return stepJudgement("masked", FAILURE_LOST);
+  if (ends.some((end) => end.lostFailure === "used")) return stepJudgement("masked", EMPTY_PIPE);
+  if (ends.some((end) => isHollow(end, questions))) return stepJudgement("masked", EMPTY_DOWNLOAD);
   const handedOn = deciding.some(
     ([, { kind }]) => kind !== "weak" && kind !== "environment" && kind !== "count" && kind !== "constant",
   );
-  return handedOn ? judgement("provable", CHANGES_NODE) : judgement("weak", NOT_HANDED_ON);
+  return handedOn ? stepJudgement("provable", CHANGES_NODE) : stepJudgement("weak", NOT_HANDED_ON);
 }
 
 const ONLY_READS: Advice = { reason: "it only reads", hint: "write the command that changes the node" };
@@ -92,7 +98,7 @@ const NOT_HANDED_ON: Advice = {
 };
 
 /** Returns whether an execution succeeded without changing anything, although a download failed. */
-function isHollow(end: World, questions: Questions): boolean {
+function isHollow(end: ShellExecution, questions: Questions): boolean {
   if (!succeeded(end) || end.changes.length > 0) return false;
   return [...end.answers].some(([key, answer]) => !answer && questions.get(key)?.kind === "download");
 }
@@ -101,20 +107,20 @@ function isHollow(end: World, questions: Questions): boolean {
  * Returns whether a condition decides the exit status: two executions that differ only in this condition end
  * differently.
  */
-function decides(key: string, ends: readonly World[]): boolean {
+function decides(key: string, ends: readonly ShellExecution[]): boolean {
   const yes = ends.filter((end) => end.answers.get(key) === true);
   const no = ends.filter((end) => end.answers.get(key) === false);
   return yes.some((one) => no.some((other) => succeeded(one) !== succeeded(other) && agree(one, other, key)));
 }
 
-const agree = (one: World, other: World, except: string): boolean =>
+const agree = (one: ShellExecution, other: ShellExecution, except: string): boolean =>
   [...one.answers].every(([key, answer]) => key === except || (other.answers.get(key) ?? answer) === answer);
 
 /**
  * Returns whether every successful execution relies on a negative result that could also mean that a daemon did not
  * respond.
  */
-function silentPass(ends: readonly World[], questions: Questions, deciding: Deciding): boolean {
+function silentPass(ends: readonly ShellExecution[], questions: Questions, deciding: Deciding): boolean {
   const keys = new Set(deciding.map(([key]) => key));
   return ends
     .filter(succeeded)

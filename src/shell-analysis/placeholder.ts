@@ -1,16 +1,16 @@
-import { type Judgement, judgement } from "./verdict.ts";
+import { type StepJudgement, stepJudgement } from "./verdict.ts";
 
 const TAG = /\{\{-?[ \t]*(\.?[A-Za-z_][\w.[\]'-]*)[ \t]*(?:\|[^{}\n]*)?\}\}/g;
 const GO_TEMPLATE = /^(\.|(end|else|println|break|continue)$)/;
 const TAKES_GO_TEMPLATES = /\b(docker|podman|nerdctl|buildah|skopeo|go)\b|format|template/;
 
 /** Finds a tag that a template engine should have filled in. Steps are not templates, so the node would get the braces as they are. */
-export function unfilledPlaceholder(text: string): Judgement | undefined {
+export function unfilledPlaceholder(text: string): StepJudgement | undefined {
   if (!text.includes("{{")) return undefined;
   for (const line of commandLines(text)) {
     for (const { 0: tag, 1: name = "", index } of line.matchAll(TAG)) {
       if ((GO_TEMPLATE.test(name) && TAKES_GO_TEMPLATES.test(text)) || isSearchedFor(line.slice(0, index))) continue;
-      return judgement("prose", {
+      return stepJudgement("prose", {
         reason: `${tag} is a placeholder that nothing fills in`,
         hint: "write the value, or ship the text as a payload file",
       });

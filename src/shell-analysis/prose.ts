@@ -1,6 +1,6 @@
-import { programNamed } from "./programs/catalogue.ts";
+import { findKnownProgram } from "./programs/catalogue.ts";
 import { isBuiltin, missingInSh } from "./shell/builtins.ts";
-import { type Judgement, judgement } from "./verdict.ts";
+import { type StepJudgement, stepJudgement } from "./verdict.ts";
 
 /** Matches English words that are common in sentences and rare in commands. */
 const SENTENCE =
@@ -8,10 +8,10 @@ const SENTENCE =
 const LINKING =
   /^(to|of|on|in|into|with|from|for|and|or|at|by|all|if|when|after|before|until|then|as|sure|new|old|same|via|per|every|each|back|out|below|above|under|over|than|between|during|while)$/i;
 /** Matches verbs that follow a sentence's subject, as in "curl returns 200". */
-const TELLS =
+const PREDICATE_WORDS =
   /^(is|are|was|has|should|must|can|will|does|returns|shows|works|runs|responds|answers|says|reports|listens|exists|fails|starts|passes|loads|needs|looks|seems|still|not)$/;
 /** Matches words that start a written instruction, such as "restart" or "ask". */
-const TOLD =
+const INSTRUCTION_WORDS =
   /^(restart|reboot|check|verify|ensure|confirm|ask|call|contact|see|remove|delete|copy|open|edit|add|enable|disable|update|upgrade|deploy|run|use|create|change|move|replace|look|tell|remember|follow|log|login|reload|configure|start|stop|put|get|do|wait|set|apply|review|test|make|let|done|manual|nothing|none|same|already|as|install|rotate|notify|inform|talk|fix|clean|switch|turn|click|press|read|raise|lower|increase|decrease|email|expect|close|execute|go|order|join|login|reinstall)$/i;
 const TO_DO = /^(todo|tbd|tba|fixme|xxx)\b(?![.=/])/i;
 const PLACEHOLDER =
@@ -24,7 +24,7 @@ const SPOKEN = /^(returns|shows|works|responds|should|please|needed|and|then|if)
 /** Matches status words that people write instead of a check, such as "works" or "green". */
 const REPORTS =
   /^(works|working|fine|good|green|healthy|idem|ditto|passed|success|successful|monitoring|visual|email)$/i;
-const STANDS =
+const STATUS_WORDS =
   /^(\w{2,}(ed|ly)|open|ready|green|red|healthy|ok|fine|good|correct|active|running|present|missing|empty|low|high|normal|inspection|review|alerts|errors|issues|problems)$/i;
 const SEARCHES = /^([a-z]*grep|rg|ag|find|locate|tcpdump|tshark|ngrep|expr|xargs|sudo|env)$/;
 /** Matches programs whose operands are paths or numbers, never plain words. */
@@ -42,7 +42,7 @@ const HAS_LINKING =
  */
 const QUOTED = /\\.|(?<!(?:^|\s)\p{L}+)'[^']*'|"(?:\\.|[^"\\])*"/gsu;
 
-const SAYS = {
+const SENTENCE_ADVICE = {
   reason: "it is a sentence, not a command",
   hint: "write the command, or record the work by hand with node claim",
 };
@@ -51,23 +51,23 @@ const SAYS = {
  * Returns a verdict if a step is natural language rather than a command. It uses word lists, because the shell parser
  * accepts both.
  */
-export function prose(step: string): Judgement | undefined {
+export function detectProse(step: string): StepJudgement | undefined {
   const text = step.trim();
   // Quoted text and comments may contain anything, so they are removed first.
   const bare = text.replace(QUOTED, (part) => (part.startsWith("\\") ? part : ' "" ')).replace(/(^|\s)#.*$/gm, "");
   const odd = INVISIBLE.exec(text) ?? TYPESET.exec(bare);
   if (odd !== null) {
     const code = odd[0].codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
-    return judgement("prose", {
+    return stepJudgement("prose", {
       reason: `it contains U+${code}, which looks like another character`,
       hint: "type the character again",
     });
   }
-  const advice = pastedText(text) ?? (isSentence(bare) ? SAYS : undefined);
-  return advice && judgement("prose", advice);
+  const advice = pastedText(text) ?? (isSentence(bare) ? SENTENCE_ADVICE : undefined);
+  return advice && stepJudgement("prose", advice);
 }
 
-function pastedText(text: string): typeof SAYS | undefined {
+function pastedText(text: string): typeof SENTENCE_ADVICE | undefined {
   if (TO_DO.test(text) || PLACEHOLDER.test(text)) return { reason: "it is a placeholder", hint: "write a command" };
   if (/^https?:\/\/\S+$/.test(text))
     return { reason: "it is an address", hint: "write what is to be done on the node" };
@@ -102,12 +102,12 @@ function isSentence(bare: string): boolean {
   const technical = rest.some((word) => /^--?\w|[=$"<>]/.test(word));
   const words: Words = { head, rest, plain, technical };
   if (isForeign(words, first)) return true;
-  if (speaks(words, bare)) return false;
-  return isProgram(head) ? tellsAboutProgram(words) : tells(words);
+  if (takesFreeText(words, bare)) return false;
+  return isProgram(head) ? isSentenceAboutProgram(words) : isPlainSentence(words);
 }
 
 const isProgram = (head: string): boolean =>
-  programNamed(head.replace(/^.*\//, "")) !== undefined ||
+  findKnownProgram(head.replace(/^.*\//, "")) !== undefined ||
   isBuiltin(head) ||
   missingInSh(head) ||
   /^[A-Z][a-z]+-[A-Z]/.test(head); // This matches a PowerShell cmdlet.
@@ -118,7 +118,7 @@ function isForeign({ head, plain, technical }: Words, first: string): boolean {
   return !isAscii(head) || (!isProgram(head) && !technical && !isAscii(first) && plain.length > 0);
 }
 
-function speaks({ head, rest }: Words, bare: string): boolean {
+function takesFreeText({ head, rest }: Words, bare: string): boolean {
   if (!SPEAKS.test(head)) return false;
   if (head === "if") return /;|\n/.test(bare);
   return head !== "test" || !/^(that|the|if|whether)$/.test(rest[0] ?? "");
@@ -141,11 +141,11 @@ const hasLinking = ({ rest }: Words): boolean => rest.slice(0, -1).some((word) =
  * Returns whether words that start with a program's name are really a sentence, such as "curl returns 200" or "reboot
  * if needed".
  */
-function tellsAboutProgram(words: Words): boolean {
+function isSentenceAboutProgram(words: Words): boolean {
   const { head, rest, plain, technical } = words;
   const sentence = sentenceWords(words);
   if (technical && sentence < 2) return false;
-  if (TELLS.test(rest[0] ?? "")) return true;
+  if (PREDICATE_WORDS.test(rest[0] ?? "")) return true;
   if (rest.some((word) => SPOKEN.test(word)) && !HAS_LINKING.test(head) && !SEARCHES.test(head)) return true;
   if (WANTS_PATHS.test(head) && rest.length > 0 && allPlain(words)) return true;
   if (sentence > 0 && mostlyPlain(words)) return true;
@@ -153,18 +153,18 @@ function tellsAboutProgram(words: Words): boolean {
 }
 
 /** Returns whether words that do not start with a known program are a sentence. */
-function tells(words: Words): boolean {
+function isPlainSentence(words: Words): boolean {
   const { head, rest, technical } = words;
   const capital = /^[A-Z][a-z]+$/.test(head);
-  if (rest.length === 0) return capital || TOLD.test(head) || REPORTS.test(head);
+  if (rest.length === 0) return capital || INSTRUCTION_WORDS.test(head) || REPORTS.test(head);
   if (rest.every((word) => word === '""')) return capital || /^(run|execute|type|enter|use|call|do)$/i.test(head);
   const sentence = sentenceWords(words);
   if (capital && rest.some((word) => SPOKEN.test(word))) return true;
   if (technical && sentence < 2) return false;
-  if (capital || TOLD.test(head) || TELLS.test(rest[0] ?? "")) return true;
+  if (capital || INSTRUCTION_WORDS.test(head) || PREDICATE_WORDS.test(rest[0] ?? "")) return true;
   if ((sentence > 0 || hasLinking(words)) && mostlyPlain(words)) return true;
   if (allPlain(words) && (SENTENCE.test(head) || LINKING.test(head))) return true;
   // Plain words and numbers that end in a status, as in "backup finished" or "port 443 open", are a sentence.
   const spoken = rest.every((word) => isPlain(word) || /^\d+%?$/.test(word));
-  return spoken && STANDS.test(rest.at(-1) ?? "");
+  return spoken && STATUS_WORDS.test(rest.at(-1) ?? "");
 }

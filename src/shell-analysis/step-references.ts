@@ -1,5 +1,5 @@
-import type { AnalysedStep } from "./proof.ts";
-import { noReferences, type References } from "./references/found.ts";
+import type { AnalysedStep } from "./analyze-shell-step.ts";
+import { type CollectedReferences, noReferences } from "./references/found.ts";
 import { powerShellReferences } from "./references/powershell-references.ts";
 import { shellReferences } from "./references/shell-references.ts";
 
@@ -30,4 +30,4 @@ export function referencesOf({ text, shell }: AnalysedStep): StepReferences {
   };
 }
 
-const sorted = (names: References[keyof References]): string[] => [...names].sort();
+const sorted = (names: CollectedReferences[keyof CollectedReferences]): string[] => [...names].sort();

@@ -1,6 +1,6 @@
 import type { Advice } from "./world/advice.ts";
 
-export type Verdict =
+export type StepVerdict =
   | "provable"
   | "weak"
   | "empty"
@@ -13,12 +13,12 @@ export type Verdict =
   | "syntax-error"
   | "hangs";
 
-export interface Judgement extends Advice {
-  readonly verdict: Verdict;
+export interface StepJudgement extends Advice {
+  readonly verdict: StepVerdict;
   /** True if the step is accepted: its verdict is `provable`, or `weak`, which gives a warning. */
   readonly provable: boolean;
 }
 
-export function judgement(verdict: Verdict, { reason, hint }: Advice): Judgement {
+export function stepJudgement(verdict: StepVerdict, { reason, hint }: Advice): StepJudgement {
   return { verdict, provable: verdict === "provable" || verdict === "weak", reason, hint };
 }

@@ -1,4 +1,4 @@
-import { type ScriptSetting, wholeScript } from "./script.ts";
+import { type ScriptSetting, wrapNodeScript } from "./script.ts";
 
 /** How long a node may take to finish booting once sshd answers. */
 export const BOOT_SECONDS = 300;
@@ -10,5 +10,5 @@ export const IS_BOOTING = "systemctl is-system-running 2>/dev/null | grep -qE '^
 export const BOOTING = "booting";
 
 export function bootScript(setting: ScriptSetting): string {
-  return wholeScript(`if ${IS_BOOTING}; then rc_section ${BOOTING}; fi`, setting);
+  return wrapNodeScript(`if ${IS_BOOTING}; then rc_section ${BOOTING}; fi`, setting);
 }

@@ -3,7 +3,7 @@ import timedScript from "./library-timed.sh";
 export const KILL_AFTER_SECONDS = 10;
 
 /** The number of bytes of a failed step's log that are kept and shown. */
-export const WORDS_KEPT = 2000;
+export const MAX_LOG_BYTES = 2000;
 
 /**
  * Defines `rc_store FILE TEXT`, which atomically writes a line to a file under `$rc_state`. Callers that need the new

@@ -1,4 +1,4 @@
-import { addTo } from "../kit/group-by.ts";
+import { addToGroup } from "../kit/group-by.ts";
 import {
   type NodeFence,
   OPERATION_FAILURES,
@@ -6,11 +6,11 @@ import {
   type RunRecord,
   type StepResult,
 } from "../model/node/node-facts.ts";
+import { type RollbackOutcome, UNDO_RESULTS } from "../model/node/rollback-state.ts";
 import type { SavedCopy } from "../model/node/saved-copy.ts";
 import { RUN_ID, STATE_DIRECTORY } from "../model/node/state-directory.ts";
-import { UNDO_RESULTS, type Undone } from "../model/node/undone.ts";
 import { parseFence } from "./fence.ts";
-import { textOf } from "./text.ts";
+import { latin1ToText } from "./text.ts";
 
 /**
  * The outcome of a run on a node, parsed from the lines that the runner stores and prints:
@@ -35,7 +35,7 @@ export interface RunOutcome {
   readonly fenced: boolean;
   readonly fencedBy: NodeFence | null;
   /** The result of the rollback, or null if nothing was rolled back. */
-  readonly undo: Undone | null;
+  readonly undo: RollbackOutcome | null;
   /** The results of the steps that were started or skipped, ordered by index. */
   readonly steps: readonly StepResult[];
   readonly saved?: readonly SavedCopy[];
@@ -62,17 +62,17 @@ export function parseOutcome(latin1: string): RunOutcome {
     else if (kind === "end" && index !== null) {
       steps.set(index, stepResult(index, state, status, code));
       last = index;
-    } else if (kind === "log" && last !== null) addTo(words, last, line.slice(4));
+    } else if (kind === "log" && last !== null) addToGroup(words, last, line.slice(4));
   }
 
-  const complete = [...steps.values()].map((step) => withWords(step, words.get(step.index) ?? []));
+  const complete = [...steps.values()].map((step) => withLogLines(step, words.get(step.index) ?? []));
   const saved = run === null ? [] : savedCopies(latin1, run.runId);
   return {
     run,
     ended,
     fenced,
     fencedBy,
-    undo: undoneOf(latin1),
+    undo: parseRollbackResult(latin1),
     steps: complete.sort((a, b) => a.index - b.index),
     ...(saved.length === 0 ? {} : { saved }),
   };
@@ -82,7 +82,7 @@ function savedCopies(latin1: string, runId: string): readonly SavedCopy[] {
   if (!RUN_ID.test(runId)) return [];
   const lines = latin1.matchAll(/^saved (edit|unknown) (\d{1,4}|too-large|run-limit) (\/.{1,4096})\n/gm);
   return [...lines].map(([, origin, result, name = ""]): SavedCopy => {
-    const path = printable(textOf(name));
+    const path = printable(latin1ToText(name));
     const isEdit = origin === "edit";
     if (result === "too-large" || result === "run-limit") return { path, isEdit, copy: null, skipped: result };
     const copy = `${STATE_DIRECTORY}/saved/${runId}${path}${result === "0" ? "" : `.${result}`}`;
@@ -90,10 +90,10 @@ function savedCopies(latin1: string, runId: string): readonly SavedCopy[] {
   });
 }
 
-function undoneOf(latin1: string): Undone | null {
+function parseRollbackResult(latin1: string): RollbackOutcome | null {
   const [, word, why = ""] = /^undo (\S+) (.*)$/m.exec(latin1) ?? [];
   const result = UNDO_RESULTS.find((known) => known === word);
-  return result === undefined ? null : { result, why: printable(textOf(why)).trim().slice(0, 300) };
+  return result === undefined ? null : { result, why: printable(latin1ToText(why)).trim().slice(0, 300) };
 }
 
 /** Converts an outcome to the record of a node's last run, or returns null if it has no valid `run` line. */
@@ -147,14 +147,14 @@ function ending(status: number): string {
   return status > 128 && status <= 192 ? `ended by signal ${status - 128}` : `exit status ${status}`;
 }
 
-function withWords(step: StepResult, lines: readonly string[]): StepResult {
+function withLogLines(step: StepResult, lines: readonly string[]): StepResult {
   if (step.state !== "failed") return step;
-  const said = printable(textOf(lines.join("\n")))
+  const logText = printable(latin1ToText(lines.join("\n")))
     .trim()
     .slice(-2000);
-  if (said === "") return step;
+  if (logText === "") return step;
   const signalled = step.code === "command-failed" && step.detail.startsWith("ended by signal");
-  return { ...step, detail: signalled ? `${said}\n${step.detail}` : said };
+  return { ...step, detail: signalled ? `${logText}\n${step.detail}` : logText };
 }
 
 /** Replaces control characters, with which a node could manipulate the user's terminal. */

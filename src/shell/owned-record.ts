@@ -6,7 +6,7 @@ import {
   type OwnedResource,
   ownedResourceSchema,
 } from "../model/node/owned-resource.ts";
-import { newerBecause } from "../model/observed/stored-format.ts";
+import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { declareFormat } from "./node-format.ts";
 import { quote } from "./text.ts";
 
@@ -47,10 +47,10 @@ export function parseOwned(lines: readonly string[], fleet?: string): OwnedFact 
 }
 
 /** Describes the first entry that a newer build wrote. Rewriting the file would drop it. */
-export function newerOwned(lines: readonly string[]): string | undefined {
+export function describeNewerOwnedEntry(lines: readonly string[]): string | undefined {
   for (const line of lines.filter((one) => one.startsWith(WORD) && one.length <= LINE_LIMIT).slice(0, OWNED_LIMIT)) {
     const entry = parseJson(line.slice(WORD.length));
-    const reason = newerBecause(entry, ownedResourceSchema.safeParse(entry).error?.issues);
+    const reason = newerFormatReason(entry, ownedResourceSchema.safeParse(entry).error?.issues);
     if (reason !== null) return `owned: ${reason}`;
   }
   return undefined;

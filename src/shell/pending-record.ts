@@ -39,7 +39,7 @@ export function parsePending(lines: readonly string[]): ReadonlyMap<string, Pend
 }
 
 /** Describes a pending action with a field or a kind that this build does not know, and would overwrite. */
-export function newerPending(lines: readonly string[]): string | undefined {
+export function describeNewerPendingEntry(lines: readonly string[]): string | undefined {
   const isNewer = lines.slice(0, PENDING_LIMIT).some((line) => {
     const {
       unit,

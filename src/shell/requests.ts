@@ -1,37 +1,37 @@
 import { type NodeFacts, OUTPUT_LIMIT } from "../model/node/node-facts.ts";
 import type { ChangeRequest } from "../model/node/node-operation.ts";
 import { type NodeQueries, TEXT_LIMIT } from "../model/node/node-query.ts";
-import type { ConfirmedVisit } from "../model/node/undone.ts";
+import type { ConfirmedVisit } from "../model/node/rollback-state.ts";
 import { renderChange } from "./change-script.ts";
-import { WORDS_KEPT } from "./library.ts";
+import { MAX_LOG_BYTES } from "./library.ts";
 import { operationFunctions } from "./operations/index.ts";
 import { parseIdentity, renderIdentity } from "./queries/identity.ts";
 import { parseQueries, renderQueries } from "./queries/index.ts";
-import { type ScriptSetting, wholeScript } from "./script.ts";
-import { parseRunning, withRestartedServices } from "./services/health-wait.ts";
+import { type ScriptSetting, wrapNodeScript } from "./script.ts";
+import { parseRunningInvocations, withRestartedServices } from "./services/health-wait.ts";
 import { renderConfirm } from "./undo/guard-script.ts";
 
 /** Returns the read-only script that runs all queries of a node in one round trip. */
 export function observeScript(queries: NodeQueries, setting: ScriptSetting): string {
-  return wholeScript(observation(queries), setting);
+  return wrapNodeScript(observation(queries), setting);
 }
 
 /** Returns the script that claims a node, runs the steps and repeats the queries, in one round trip. */
 export function changeScript(request: ChangeRequest, setting: ScriptSetting): string {
   const functions = operationFunctions(request.steps.flatMap((step) => step.operations));
   const change = renderChange(request, observation(request.queries));
-  return wholeScript(`${functions}\n${change}`, setting);
+  return wrapNodeScript(`${functions}\n${change}`, setting);
 }
 
 /** Returns the script that confirms a visit's changes, so that the node does not roll them back. */
 export function confirmScript(visit: ConfirmedVisit, setting: ScriptSetting): string {
-  return wholeScript(renderConfirm(visit), setting);
+  return wrapNodeScript(renderConfirm(visit), setting);
 }
 
 /** Parses the node's facts from the complete output of an observe or change script. */
-export function factsFrom(sections: ReadonlyMap<string, string>, queries: NodeQueries): NodeFacts {
+export function parseNodeFacts(sections: ReadonlyMap<string, string>, queries: NodeQueries): NodeFacts {
   const answered = parseQueries(sections, queries);
-  const running = parseRunning(sections);
+  const running = parseRunningInvocations(sections);
   const units = running === null ? answered.units : withRestartedServices(answered.units, running);
   return { ...parseIdentity(sections), ...answered, units };
 }
@@ -41,22 +41,22 @@ function observation(queries: NodeQueries): string {
 }
 
 /** The output allowance in bytes for login messages, stored state and the list of providing packages. */
-const ALWAYS = 2 * 1024 * 1024;
-/** The output allowance in bytes for each queried name. `OF_UNIT` adds room for the log of a failed unit. */
-const OF_ONE = 1024;
-const OF_UNIT = 32 * 1024;
+const BASE_BYTES = 2 * 1024 * 1024;
+/** The output allowance in bytes for each queried name. `BYTES_PER_UNIT` adds room for the log of a failed unit. */
+const BYTES_PER_ENTRY = 1024;
+const BYTES_PER_UNIT = 32 * 1024;
 /** The output allowance for each character of a name, which may be printed four times and escaped to several bytes. */
-const OF_NAME = 4 * 4 * 4;
+const BYTES_PER_NAME_CHARACTER = 4 * 4 * 4;
 
 /** Returns the largest legitimate output in bytes for these queries and this number of steps. */
-export function longestAnswer({ packages, paths, units, texts, checks, probes = [] }: NodeQueries, steps = 0): number {
+export function maxReplyBytes({ packages, paths, units, texts, checks, probes = [] }: NodeQueries, steps = 0): number {
   const names = [...packages, ...paths.map(({ path }) => path), ...units.map(({ name }) => name), ...texts];
   return (
-    ALWAYS +
-    names.reduce((sum, name) => sum + name.length * OF_NAME + OF_ONE, 0) +
-    units.length * OF_UNIT +
+    BASE_BYTES +
+    names.reduce((sum, name) => sum + name.length * BYTES_PER_NAME_CHARACTER + BYTES_PER_ENTRY, 0) +
+    units.length * BYTES_PER_UNIT +
     (texts.length + probes.length) * TEXT_LIMIT +
-    checks.length * (2 * OUTPUT_LIMIT + OF_ONE) +
-    steps * (WORDS_KEPT * 2 + OF_ONE)
+    checks.length * (2 * OUTPUT_LIMIT + BYTES_PER_ENTRY) +
+    steps * (MAX_LOG_BYTES * 2 + BYTES_PER_ENTRY)
   );
 }

@@ -1,14 +1,14 @@
 import { NO_HEALTH_DATA } from "../model/node/node-facts.ts";
 import type { ChangeRequest, NodeOperation, Step } from "../model/node/node-operation.ts";
-import { SWEEP } from "./functions/directories.ts";
+import { renderSteps } from "./batch-steps.ts";
+import { SWEEP_STAGING_FUNCTION } from "./functions/directories.ts";
 import { overwriteFunctions } from "./functions/saved-copies.ts";
-import { KILL_AFTER_SECONDS, WORDS_KEPT } from "./library.ts";
+import { KILL_AFTER_SECONDS, MAX_LOG_BYTES } from "./library.ts";
 import { overwritesOf, renderOperation } from "./operations/index.ts";
 import { ownedFunctions } from "./owned-record.ts";
 import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
 import { quote } from "./text.ts";
-import { renderSteps } from "./together.ts";
 import { undoFunctions } from "./undo/prepare-undo.ts";
 
 /** The most progress lines in one run, few enough to fit in a socket buffer so that they never block the runner. */
@@ -35,7 +35,7 @@ export function renderRunner(request: ChangeRequest): string {
 ${words(request.confidential === true)}
 ${STEP}
 ${runDirectoryScript}
-${SWEEP}
+${SWEEP_STAGING_FUNCTION}
 ${ownedFunctions(request.owned, request.fence.authority?.fleet)}
 ${undoFunctions(request)}
 ${overwriteFunctions(request.overwrites ?? overwritesOf(request.steps))}
@@ -104,7 +104,7 @@ function words(confidential: boolean): string {
  * `yes`, it prints a progress mark first.
  */
 const STEP = `rc_no_health_data=${NO_HEALTH_DATA}
-rc_words_kept=${WORDS_KEPT}
+rc_words_kept=${MAX_LOG_BYTES}
 ${stepScript}`;
 
 function stepFunctions(step: Step, index: number): string {

@@ -17,7 +17,7 @@ const CHUNK = 3 * 16_384;
 const LINE = 1024;
 
 /** Encodes bytes as lines of base64 for `base64 -d` on a node, in linear time and memory. */
-export function base64(bytes: Uint8Array): string {
+export function encodeBase64Lines(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += CHUNK) {
     // Chunks keep the argument count within limits. Their size is a multiple of three, so the encoded pieces can be
@@ -39,12 +39,12 @@ export function latin1Bytes(text: string): Uint8Array {
 }
 
 /** Decodes a Latin-1 string of node output as UTF-8. Invalid bytes become U+FFFD. */
-export function textOf(latin1: string): string {
+export function latin1ToText(latin1: string): string {
   return new TextDecoder("utf-8", { ignoreBOM: true }).decode(latin1Bytes(latin1));
 }
 
 /** Encodes text as UTF-8 in a Latin-1 string, so that it can be compared with raw node output. */
-export function latin1Of(text: string): string {
+export function textToLatin1(text: string): string {
   return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
 }
 
@@ -52,6 +52,6 @@ export function latin1Of(text: string): string {
  * Formats milliseconds as fractional seconds for `sleep`. POSIX requires only whole seconds, but Debian's accepts
  * fractions.
  */
-export function seconds(ms: number): string {
+export function formatSleepSeconds(ms: number): string {
   return (ms / 1000).toFixed(2);
 }

@@ -1,7 +1,7 @@
-import { contentsIn, type FileContent, INLINE_LIMIT } from "../model/file-content.ts";
+import { collectFileContents, type FileContent, INLINE_LIMIT } from "../model/file-content.ts";
 import DISK_SPACE from "./disk-space.sh";
-import { type ScriptSetting, wholeScript } from "./script.ts";
-import { base64 } from "./text.ts";
+import { type ScriptSetting, wrapNodeScript } from "./script.ts";
+import { encodeBase64Lines } from "./text.ts";
 import RECEIVE from "./upload.sh";
 
 export const UPLOAD_SECTION = "upload";
@@ -12,12 +12,12 @@ export const UPLOAD_SECTION = "upload";
  */
 export function printContent(content: FileContent): string {
   if (content.size > INLINE_LIMIT) return `cat ${uploadPath(content)}`;
-  return `base64 -d <<'RC_CONTENT'\n${base64(content.bytes())}\nRC_CONTENT`;
+  return `base64 -d <<'RC_CONTENT'\n${encodeBase64Lines(content.bytes())}\nRC_CONTENT`;
 }
 
 /** Returns the distinct contents in `request` that must be uploaded before its script runs. */
 export function uploadsOf(request: object, script: string): readonly FileContent[] {
-  const needed = contentsIn(request).filter(
+  const needed = collectFileContents(request).filter(
     (content) => content.size > INLINE_LIMIT && script.includes(uploadPath(content)),
   );
   return [...new Map(needed.map((content) => [content.sha256, content])).values()];
@@ -29,11 +29,11 @@ export function uploadsOf(request: object, script: string): readonly FileContent
  */
 export function uploadScript({ sha256, size }: FileContent, setting: ScriptSetting): string {
   const body = `${DISK_SPACE}\n${RECEIVE}\nrc_section ${UPLOAD_SECTION}\nrc_receive ${sha256} ${size}`;
-  return `{ exec 7<&0\n${wholeScript(body, setting)}exit; }\n`;
+  return `{ exec 7<&0\n${wrapNodeScript(body, setting)}exit; }\n`;
 }
 
 export function removeUploadsScript(contents: readonly FileContent[], setting: ScriptSetting): string {
-  return wholeScript(`rm -f -- ${contents.map(uploadPath).join(" ")}\nrmdir -- "$rc_state/uploads"`, setting);
+  return wrapNodeScript(`rm -f -- ${contents.map(uploadPath).join(" ")}\nrmdir -- "$rc_state/uploads"`, setting);
 }
 
 function uploadPath({ sha256 }: FileContent): string {

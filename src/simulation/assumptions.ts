@@ -12,7 +12,7 @@ export function defineProbe(probe: SimulatedProbe): Probe {
 }
 
 /** Simulates an operation whose only effect is one value that a probe reads back. An undefined value is deleted. */
-export function setValue(node: MemoryNode, key: string, value: string | undefined): null {
+export function setSimulatedValue(node: MemoryNode, key: string, value: string | undefined): null {
   if (value === undefined) node.values.delete(key);
   else node.values.set(key, value);
   return null;

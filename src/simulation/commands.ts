@@ -11,7 +11,7 @@ export function runStep(node: MemoryNode, { step, check, passes }: OperationOf<"
   return null;
 }
 
-export function validate(node: MemoryNode, run: string | undefined): OperationResult {
+export function simulateValidation(node: MemoryNode, run: string | undefined): OperationResult {
   const result = run === undefined ? undefined : node.commands.get(run);
   return result === undefined || result.exitCode === 0 ? null : { code: "config-refused", detail: result.output };
 }

@@ -4,13 +4,13 @@ import type { FileEntry } from "./files/file-tree.ts";
 import type { MemoryNode } from "./memory-node.ts";
 
 /** The fields of a stored drift item, which are untrusted input. */
-export type Reported = Readonly<Record<string, unknown>>;
+export type ReportedFields = Readonly<Record<string, unknown>>;
 
 /**
  * Sets a simulated path to the state in a drift report. A file with unknown content gets the reported digest, so it
  * differs in the same way.
  */
-export function replayPath(node: MemoryNode, { path }: Reported, observed: Reported | null): void {
+export function replayPath(node: MemoryNode, { path }: ReportedFields, observed: ReportedFields | null): void {
   if (typeof path !== "string") return;
   if (observed !== null) putDirectories(node, directoryOf(path));
   const place = node.files.place(path);
@@ -20,15 +20,16 @@ export function replayPath(node: MemoryNode, { path }: Reported, observed: Repor
 }
 
 /** Sets a simulated service's program and version to those in a drift report. */
-export function replayService(node: MemoryNode, declared: Reported, observed: Reported | null): void {
-  const { program, profile } = valuesOf(declared);
-  const { differs, version } = valuesOf(observed);
-  if (typeof program === "string" && Array.isArray(differs) && differs.includes("program")) putUnread(node, program);
+export function replayService(node: MemoryNode, declared: ReportedFields, observed: ReportedFields | null): void {
+  const { program, profile } = asReportedFields(declared);
+  const { differs, version } = asReportedFields(observed);
+  if (typeof program === "string" && Array.isArray(differs) && differs.includes("program"))
+    putFileWithUnknownContent(node, program);
   if (typeof version === "string") node.saying.set(`version:${profile}`, version);
 }
 
 /** Creates a simulated regular file with unknown content and an optional known digest. */
-export function putUnread(node: MemoryNode, path: string, sha256?: string): void {
+export function putFileWithUnknownContent(node: MemoryNode, path: string, sha256?: string): void {
   putDirectories(node, directoryOf(path));
   const place = node.files.place(path);
   if (place.kind === "place") node.files.put(place.path, entryOf({ sha256 }, undefined, node.nowMs));
@@ -64,11 +65,11 @@ function entryOf(observed: Readonly<Record<string, unknown>>, before: FileEntry 
 /** The placeholder bytes for unknown file content, which match no declared text. */
 const UNKNOWN = new Uint8Array([0]);
 
-export function valuesOf(record: unknown): Readonly<Record<string, unknown>> {
+export function asReportedFields(record: unknown): Readonly<Record<string, unknown>> {
   return typeof record === "object" && record !== null ? (record as Readonly<Record<string, unknown>>) : {};
 }
 
-export function replayPackage(node: MemoryNode, declared: Reported, observed: Reported | null): void {
+export function replayPackage(node: MemoryNode, declared: ReportedFields, observed: ReportedFields | null): void {
   const name = String(declared.name).split(":")[0];
   const offered = node.repository.filter((one) => one.name === name).at(-1);
   if (offered === undefined) return;

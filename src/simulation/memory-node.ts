@@ -9,8 +9,8 @@ import type {
 } from "../model/node/node-facts.ts";
 import type { NodeOperation, UnitRollback } from "../model/node/node-operation.ts";
 import type { OwnedResource } from "../model/node/owned-resource.ts";
+import type { UndoRecord } from "../model/node/rollback-state.ts";
 import type { TerminalSession } from "../model/node/terminals.ts";
-import type { UndoRecord } from "../model/node/undone.ts";
 import { type FileEntry, FileTree } from "./files/file-tree.ts";
 import type { RepositoryPackage } from "./packages/package-repository.ts";
 import type { UnitDefinition } from "./units/unit-file.ts";
@@ -109,7 +109,7 @@ export class MemoryNode {
   }
 
   /** The services that crash after they start, keyed by `unitKey`. */
-  readonly crashing = new Map<string, Crash>();
+  readonly crashing = new Map<string, SimulatedCrash>();
   /** The number of unit starts so far, from which invocation ids are generated. */
   starts = 0;
 
@@ -131,7 +131,7 @@ export class MemoryNode {
   /** When the last run ended or the node booted. Rollback guards count from this time. */
   lastEndMs = 0;
   /** The run that holds the node's lock, or null if there is none. */
-  atWork: RunAtWork | null = null;
+  atWork: OrphanedRun | null = null;
 
   /** Creates a node with a copy of the given file tree. */
   constructor(files: FileTree) {
@@ -173,7 +173,7 @@ export interface SimulatedCommandResult {
 }
 
 /** A run that continues on the node after its controller has gone. */
-export interface RunAtWork {
+export interface OrphanedRun {
   /** Advances the run by what it would do between two contacts. */
   goOn(): void;
   /** Stops the run after its current step because of a newer fence. Returns false if it is stuck in that step. */
@@ -186,7 +186,7 @@ export interface InstalledPackage extends Omit<PackageInstance, "native"> {
   readonly package: RepositoryPackage;
 }
 
-export interface Crash {
+export interface SimulatedCrash {
   /** The condition under which the service crashes. If omitted, it always does. */
   readonly where?: (node: MemoryNode) => boolean;
   /** How long after its start the service crashes, in simulated milliseconds. */
@@ -204,7 +204,7 @@ export interface UnitRuntime {
   readonly loaded: LoadedUnit;
   readonly invocation: string;
   /** How the unit crashes after each start, or null if it keeps running. */
-  readonly crash: Crash | null;
+  readonly crash: SimulatedCrash | null;
   /** When the unit next crashes or restarts, or null if its state will not change. */
   readonly turnsAtMs: number | null;
   readonly hasRun: boolean;

@@ -1,17 +1,17 @@
 import { sha256Hex } from "../kit/digest.ts";
-import type { BatchPolicy, Candidate, HoldReason, Kin, WavePolicy } from "./contract.ts";
+import type { BatchPolicy, HoldReason, NodeTraits, WaveCandidate, WavePolicy } from "./contract.ts";
 import { unreachableRank } from "./reachability.ts";
 
 /** The default batch settings of the `rolling`, `canary` and `all_at_once` strategies: one node at a time. */
-export const ONE_BY_ONE: BatchPolicy = { size: 1, canaries: 1, seed: "", force: false, approval: false };
+export const DEFAULT_BATCH_POLICY: BatchPolicy = { size: 1, canaries: 1, seed: "", force: false, approval: false };
 
 /**
  * Orders the available candidates: nodes with an unfinished change first, then those likely to answer, and those that
  * failed before last. Ties are broken by a seeded hash, or by name.
  */
-export function inOrder(candidates: readonly Candidate[], seed?: string): readonly Candidate[] {
+export function orderCandidates(candidates: readonly WaveCandidate[], seed?: string): readonly WaveCandidate[] {
   const lots = new Map(candidates.map(({ node }) => [node, seed === undefined ? node : sha256Hex(`${seed} ${node}`)]));
-  const lot = ({ node }: Candidate) => lots.get(node) ?? "";
+  const lot = ({ node }: WaveCandidate) => lots.get(node) ?? "";
   return candidates
     .filter(({ unavailable }) => !unavailable)
     .sort(
@@ -23,7 +23,7 @@ export function inOrder(candidates: readonly Candidate[], seed?: string): readon
     );
 }
 
-export function batchesOf(candidates: readonly Candidate[], size: number): readonly (readonly string[])[] {
+export function batchesOf(candidates: readonly WaveCandidate[], size: number): readonly (readonly string[])[] {
   const names = candidates.map(({ node }) => node);
   return Array.from({ length: Math.ceil(names.length / size) }, (_, index) =>
     names.slice(index * size, (index + 1) * size),
@@ -31,6 +31,10 @@ export function batchesOf(candidates: readonly Candidate[], size: number): reado
 }
 
 /** Returns `threshold` if the share of attempted nodes that failed exceeds the failure threshold, or else null. */
-export function overThreshold(failed: readonly Kin[], proved: readonly Kin[], policy: WavePolicy): HoldReason | null {
+export function holdIfOverThreshold(
+  failed: readonly NodeTraits[],
+  proved: readonly NodeTraits[],
+  policy: WavePolicy,
+): HoldReason | null {
   return failed.length > policy.failureThreshold * (failed.length + proved.length) ? "threshold" : null;
 }

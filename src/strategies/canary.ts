@@ -1,9 +1,15 @@
 import { groupBy } from "../kit/group-by.ts";
-import type { Candidate, Kin, WaveInput } from "./contract.ts";
-import { byName, describeClass, isAlike, lastAnswered, unreachableRank } from "./reachability.ts";
+import type { NodeTraits, WaveCandidate, WaveInput } from "./contract.ts";
+import {
+  compareByNodeName,
+  describeClass,
+  describeLastAnswer,
+  hasSameClassAndOs,
+  unreachableRank,
+} from "./reachability.ts";
 
 export interface CanaryChoice {
-  readonly node: Candidate;
+  readonly node: WaveCandidate;
   readonly why: string;
   readonly warnings: readonly string[];
 }
@@ -12,21 +18,21 @@ export interface CanaryChoice {
  * Chooses the canary: a node with an unfinished change, else the node that the author named, else one of the majority
  * class.
  */
-export function canaryOf(pool: readonly Candidate[], { policy, candidates, others }: WaveInput): CanaryChoice {
+export function chooseCanary(pool: readonly WaveCandidate[], { policy, candidates, others }: WaveInput): CanaryChoice {
   const { canary: wanted } = policy;
   const all = [...candidates, ...others];
   const halfway = pool.filter((one) => one.halfway);
   if (halfway.length > 0) {
     const node = firstOf(halfway);
-    const why = `${node.node}: the last change did not succeed there, ${lastAnswered(node)}`;
+    const why = `${node.node}: the last change did not succeed there, ${describeLastAnswer(node)}`;
     return { node, why, warnings: unreachableWarning(node) };
   }
   const fit = pool.filter(({ unfit }) => !unfit);
   const able = fit.length > 0 ? fit : pool;
   const named = able.find(({ node }) => node === wanted);
   if (named !== undefined) {
-    const kin = all.filter((one) => isAlike(one, named)).length;
-    const why = `${named.node}: declared in canary:; ${describeClass(named)} (${kin} of ${all.length}), ${lastAnswered(named)}`;
+    const kin = all.filter((one) => hasSameClassAndOs(one, named)).length;
+    const why = `${named.node}: declared in canary:; ${describeClass(named)} (${kin} of ${all.length}), ${describeLastAnswer(named)}`;
     return { node: named, why, warnings: unreachableWarning(named) };
   }
   const { alike, why } = majorityOf(able, all);
@@ -34,12 +40,12 @@ export function canaryOf(pool: readonly Candidate[], { policy, candidates, other
   const warnings = wanted === null ? [] : [passedOver(wanted, node.node, candidates)];
   return {
     node,
-    why: `${node.node}: ${why}, ${lastAnswered(node)}`,
+    why: `${node.node}: ${why}, ${describeLastAnswer(node)}`,
     warnings: [...warnings, ...unreachableWarning(node)],
   };
 }
 
-function passedOver(wanted: string, instead: string, all: readonly Candidate[]): string {
+function passedOver(wanted: string, instead: string, all: readonly WaveCandidate[]): string {
   const candidate = all.find(({ node }) => node === wanted);
   const reason =
     candidate === undefined
@@ -51,9 +57,9 @@ function passedOver(wanted: string, instead: string, all: readonly Candidate[]):
 }
 
 /** Warns in advance about a canary that will probably not answer. */
-function unreachableWarning(canary: Candidate): readonly string[] {
+function unreachableWarning(canary: WaveCandidate): readonly string[] {
   if (unreachableRank(canary) === 0) return [];
-  return [`the canary ${canary.node} ${lastAnswered(canary).replace("never", "has never")}`];
+  return [`the canary ${canary.node} ${describeLastAnswer(canary).replace("never", "has never")}`];
 }
 
 /**
@@ -61,9 +67,9 @@ function unreachableWarning(canary: Candidate): readonly string[] {
  * including unavailable ones.
  */
 function majorityOf(
-  pool: readonly Candidate[],
-  all: readonly Kin[],
-): { readonly alike: readonly Candidate[]; readonly why: string } {
+  pool: readonly WaveCandidate[],
+  all: readonly NodeTraits[],
+): { readonly alike: readonly WaveCandidate[]; readonly why: string } {
   const classes = ranked(pool, all, (one) => one.class);
   const [most] = classes;
   if (most === undefined) throw new Error("there are no candidates");
@@ -76,14 +82,18 @@ function majorityOf(
 
 interface Group {
   readonly key: string;
-  readonly members: readonly Candidate[];
+  readonly members: readonly WaveCandidate[];
   /** The group's size among all targets, not only the candidates. */
   readonly size: number;
   readonly fresh: number;
 }
 
 /** Groups candidates by key and sorts the groups by size, then by how many answered recently, then by name. */
-function ranked(pool: readonly Candidate[], all: readonly Kin[], keyOf: (one: Kin) => string): readonly Group[] {
+function ranked(
+  pool: readonly WaveCandidate[],
+  all: readonly NodeTraits[],
+  keyOf: (one: NodeTraits) => string,
+): readonly Group[] {
   const sizes = groupBy(all, keyOf);
   return [...groupBy(pool, keyOf)]
     .map(([key, members]) => {
@@ -100,7 +110,7 @@ function tieOf([first, second]: readonly Group[]): string {
 }
 
 export interface SecondCanary {
-  readonly node: Candidate | null;
+  readonly node: WaveCandidate | null;
   readonly why?: string;
   readonly warning?: string;
 }
@@ -109,20 +119,20 @@ export interface SecondCanary {
  * Chooses the second node of a concurrent first wave. It should resemble the canary, since different nodes may not run
  * the same code.
  */
-export function secondCanaryOf(canary: Candidate, pool: readonly Candidate[]): SecondCanary {
+export function chooseConcurrentCanary(canary: WaveCandidate, pool: readonly WaveCandidate[]): SecondCanary {
   const others = pool.filter((candidate) => candidate !== canary);
   if (others.length === 0)
     return { node: null, warning: `concurrent: true needs two nodes; only ${canary.node} is available` };
-  const alike = others.filter((candidate) => isAlike(candidate, canary));
+  const alike = others.filter((candidate) => hasSameClassAndOs(candidate, canary));
   const node = firstOf(alike.length > 0 ? alike : others);
-  const why = `and ${node.node} at the same time, ${lastAnswered(node)}`;
+  const why = `and ${node.node} at the same time, ${describeLastAnswer(node)}`;
   if (alike.length > 0) return { node, why };
   const warning = `${node.node} goes first together with ${canary.node}, as there is no second ${describeClass(canary)}`;
   return { node, why, warning };
 }
 
-function firstOf(candidates: readonly Candidate[]): Candidate {
-  const [first] = [...candidates].sort((a, b) => unreachableRank(a) - unreachableRank(b) || byName(a, b));
+function firstOf(candidates: readonly WaveCandidate[]): WaveCandidate {
+  const [first] = [...candidates].sort((a, b) => unreachableRank(a) - unreachableRank(b) || compareByNodeName(a, b));
   if (first === undefined) throw new Error("there are no candidates");
   return first;
 }

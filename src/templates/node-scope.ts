@@ -1,4 +1,4 @@
-import type { ValueMap } from "./jinja/value.ts";
+import type { TemplateValueMap } from "./jinja/value.ts";
 import type { TemplateScope } from "./render-template.ts";
 
 /** The properties of a node that simple (non-Jinja) templates can read. */
@@ -8,7 +8,7 @@ export interface TemplateNode {
   readonly class: string;
   readonly os: string;
   readonly labels: Readonly<Record<string, string>>;
-  readonly vars: ValueMap;
+  readonly vars: TemplateValueMap;
 }
 
 /** Returns a node's scalar variables as strings, because simple templates do not support lists or maps. */
@@ -22,7 +22,7 @@ export function scalarVariables({ vars }: TemplateNode): Readonly<Record<string,
  * Returns the variables of a simple template for a node: `node.name`, `node.address`, `node.class`, `node.os`,
  * `node.labels.<label>` and `node.vars.<var>`.
  */
-export function nodeScope(node: TemplateNode): TemplateScope {
+export function nodeTemplateScope(node: TemplateNode): TemplateScope {
   return new Map([
     ["node.name", node.name],
     ["node.address", node.address],

@@ -1,4 +1,4 @@
-import { utf8 } from "../kit/text.ts";
+import { decodeUtf8 } from "../kit/text.ts";
 import { parseTemplate, type TemplateProblem, type TemplateVariable } from "./parse-template.ts";
 
 /**
@@ -7,7 +7,7 @@ import { parseTemplate, type TemplateProblem, type TemplateVariable } from "./pa
  */
 export type TemplateScope = ReadonlyMap<string, string>;
 
-export type Rendered =
+export type SimpleRenderResult =
   | { readonly kind: "rendered"; readonly text: string }
   /** All problems of the template, in order of position. */
   | { readonly kind: "problems"; readonly problems: readonly TemplateProblem[] };
@@ -16,8 +16,8 @@ export type Rendered =
  * Renders a simple UTF-8 template by substituting its variables. Values are neither escaped nor expanded further, and
  * line endings and a byte order mark are preserved.
  */
-export function renderTemplate(content: string | Uint8Array, scope: TemplateScope): Rendered {
-  const text = typeof content === "string" ? content : utf8(content);
+export function renderTemplate(content: string | Uint8Array, scope: TemplateScope): SimpleRenderResult {
+  const text = typeof content === "string" ? content : decodeUtf8(content);
   if (text === undefined) return { kind: "problems", problems: [notText(content as Uint8Array)] };
   const { parts, problems } = parseTemplate(text);
   const undefinedOnes = parts.flatMap((part) =>

@@ -1,16 +1,21 @@
 import { filesOfAgent, restoredAgents } from "../desired/agents/restored-agents.ts";
 import type { Agent, DesiredState, Fleet, Node } from "../desired/desired-state.ts";
-import { nodesIn } from "../desired/layout.ts";
+import { nodeNamesInPaths } from "../desired/layout.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { HOLDER } from "../model/node/terminals.ts";
+import { HOLDER_SESSION } from "../model/node/terminals.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import { agentResources, declaredFor, holderResources, type Written } from "./agents/agent-resources.ts";
-import { CONTINUOUS_CONDUCT } from "./continuous-conduct.ts";
-import type { Assignment, Conduct, Declaration, Unit, UnitKind, UnitTarget } from "./contract.ts";
+import {
+  agentResources,
+  declareAgentResources,
+  type RawResource,
+  tmuxServerResources,
+} from "./agents/agent-resources.ts";
+import { CONTINUOUS_UNIT_DEFAULTS } from "./continuous-unit-defaults.ts";
+import type { ApplicableUnit, Assignment, Declaration, Unit, UnitKind, UnitTarget } from "./contract.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /**
@@ -18,15 +23,15 @@ import { unitTarget } from "./unit-target.ts";
  * a canary first (docs/decisions/028). The tmux server and other shared parts are a separate unit that each agent
  * requires.
  */
-export const AGENTS: UnitKind = {
+export const AGENT_KIND: UnitKind = {
   name: "agent",
   releases: true,
-  base: HOLDER,
+  base: HOLDER_SESSION,
   earlier: {
     files: filesOfAgent,
     digest: digestIn,
     content: digestIn,
-    nodes: (name, files) => nodesIn(filesOfAgent(name, files)),
+    nodes: (name, files) => nodeNamesInPaths(filesOfAgent(name, files)),
     restored(name, then, now) {
       const writes = restoredAgents(name, then, now);
       if (writes !== null) return { kind: "writes", writes, alsoDue: [] };
@@ -60,20 +65,23 @@ interface Group {
   readonly digest: string;
 }
 
-const remembered = new WeakMap<DesiredState, ReadonlyMap<string, Group>>();
+const groupCache = new WeakMap<DesiredState, ReadonlyMap<string, Group>>();
 
 /** Groups a fleet's agents by name, with the tmux server first. */
 function groupsOf(state: DesiredState): ReadonlyMap<string, Group> {
-  const known = remembered.get(state);
+  const known = groupCache.get(state);
   if (known !== undefined) return known;
   const having = state.nodes.filter(({ agents }) => agents.length > 0);
   const placed = having.flatMap((node) => [null, ...node.agents].map((agent) => ({ node, agent })));
   const byName = groupBy(placed, ({ agent }) => nameOf(agent));
-  const names = [...byName.keys()].filter((name) => name !== HOLDER).sort();
+  const names = [...byName.keys()].filter((name) => name !== HOLDER_SESSION).sort();
   const groups = new Map(
-    (having.length === 0 ? [] : [HOLDER, ...names]).map((name) => [name, groupOf(byName.get(name) ?? [], state.fleet)]),
+    (having.length === 0 ? [] : [HOLDER_SESSION, ...names]).map((name) => [
+      name,
+      groupOf(byName.get(name) ?? [], state.fleet),
+    ]),
   );
-  remembered.set(state, groups);
+  groupCache.set(state, groups);
   return groups;
 }
 
@@ -84,11 +92,11 @@ function groupOf(placed: readonly { readonly node: Node; readonly agent: Agent |
 }
 
 function nameOf(agent: Agent | null): string {
-  return agent?.name ?? HOLDER;
+  return agent?.name ?? HOLDER_SESSION;
 }
 
-function writtenOf(agent: Agent | null, fleet: Fleet): readonly Written[] {
-  return agent === null ? holderResources(fleet) : agentResources(agent, fleet);
+function writtenOf(agent: Agent | null, fleet: Fleet): readonly RawResource[] {
+  return agent === null ? tmuxServerResources(fleet) : agentResources(agent, fleet);
 }
 
 function digestOf(agent: Agent | null, fleet: Fleet): string {
@@ -110,11 +118,11 @@ function unitOf({ agents, targets, digest }: Group, { rollout, defaults }: Fleet
     strategy: "waves",
     policy: { canary: null, concurrent: false, failureThreshold: rollout.failureThreshold },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
-    ...CONTINUOUS_CONDUCT,
+    ...CONTINUOUS_UNIT_DEFAULTS,
     confirmWaitMs: defaults.confirmWaitMs,
     ...(agent === null ? { rollback: "it leaves a node with its last agent" } : { independent: true }),
     targets,
-    requires: agent === null ? [] : [unitId("agent", HOLDER)],
+    requires: agent === null ? [] : [unitId("agent", HOLDER_SESSION)],
   };
 }
 
@@ -132,7 +140,7 @@ function secretsOf(agents: Group["agents"]): readonly string[] {
 /** Builds an agent's declaration with the resources of all its variants, since each node may use different secrets. */
 function declaration({ agents, digest }: Group, fleet: Fleet): Declaration {
   const variants = new Map(agents.map((agent) => [digestOf(agent, fleet), agent]));
-  const resources = [...variants.values()].flatMap((agent) => declaredFor(agent, writtenOf(agent, fleet)));
+  const resources = [...variants.values()].flatMap((agent) => declareAgentResources(agent, writtenOf(agent, fleet)));
   return { ...conduct(agents[0] ?? null, fleet), resources, version: null, digest };
 }
 
@@ -159,13 +167,13 @@ function newAssignment(agent: Agent | null, group: Group, fleet: Fleet): Assignm
   };
 }
 
-function conduct(agent: Agent | null, fleet: Fleet): Conduct {
+function conduct(agent: Agent | null, fleet: Fleet): ApplicableUnit {
   return {
     name: ownerOf(unitId("agent", nameOf(agent))),
     mode: "enforce",
-    requires: agent === null ? [] : [ownerOf(unitId("agent", HOLDER))],
+    requires: agent === null ? [] : [ownerOf(unitId("agent", HOLDER_SESSION))],
     onRelease: "remove",
     ...(agent === null ? {} : { independent: true }),
-    resources: declaredFor(agent, writtenOf(agent, fleet)),
+    resources: declareAgentResources(agent, writtenOf(agent, fleet)),
   };
 }

@@ -1,15 +1,15 @@
 import type { Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, ParcelSteps } from "../desired/parcels/parcel.ts";
 import { payloadOf } from "../model/node/step.ts";
-import type { Declared } from "../resources/contract.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
 import type { ProcedureSpec } from "../resources/procedure/procedure-spec.ts";
 import { verificationOf } from "../resources/procedure/verify.ts";
 import { quote } from "../shell/text.ts";
-import { judgeStep, type Verdict } from "../shell-analysis/proof.ts";
+import { analyzeShellStep, type StepVerdict } from "../shell-analysis/analyze-shell-step.ts";
 import type { Unit } from "./contract.ts";
 
 /** The fields of a unit that depend on its kind of parcel. */
-export type KindOfParcel = Pick<
+export type ParcelKindSettings = Pick<
   Unit,
   | "provable"
   | "byHand"
@@ -26,7 +26,7 @@ export type KindOfParcel = Pick<
   | "portable"
 >;
 
-export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fleet): KindOfParcel {
+export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fleet): ParcelKindSettings {
   const { risk, canary, concurrent } = parcel;
   const { provable, byHand } = proofOf(steps);
   return {
@@ -45,7 +45,11 @@ export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fle
   };
 }
 
-export function commandConduct(parcel: Parcel, steps: ParcelSteps, node: Node | null): Pick<Declared, "spec">[] {
+export function commandParcelResources(
+  parcel: Parcel,
+  steps: ParcelSteps,
+  node: Node | null,
+): Pick<DeclaredResource, "spec">[] {
   const spec = procedureOf(parcel, steps, node?.name ?? "$NODE");
   return [{ spec: node?.os === "macos" ? { ...spec, verify: portableVerify(spec.verify) } : spec }];
 }
@@ -60,7 +64,7 @@ function portableVerify(verify: ProcedureSpec["verify"]): ProcedureSpec["verify"
 }
 
 /** Returns whether a parcel must be applied manually. */
-export function isByHand({ change }: Parcel): boolean {
+export function isManualParcel({ change }: Parcel): boolean {
   return change.kind === "command" && proofOf(change).byHand !== null;
 }
 
@@ -91,7 +95,7 @@ interface ParcelProof {
 }
 
 /** The verdicts of steps that are not valid commands or never finish. Such steps are never sent to a node. */
-const NEVER_RUN = new Set<Verdict>(["empty", "prose", "syntax-error", "hangs"]);
+const NEVER_RUN = new Set<StepVerdict>(["empty", "prose", "syntax-error", "hangs"]);
 
 const judged = new WeakMap<ParcelSteps, ParcelProof>();
 
@@ -104,10 +108,12 @@ function proofOf(steps: ParcelSteps): ParcelProof {
 }
 
 function judge({ shell, apply, verify }: ParcelSteps): ParcelProof {
-  const delivers = judgeStep({ text: apply, field: "apply", shell });
+  const delivers = analyzeShellStep({ text: apply, field: "apply", shell });
   const verification = verificationOf(verify);
   const reads =
-    verification.kind === "step" ? judgeStep({ text: verification.run, field: "verify", shell }) : { provable: true };
+    verification.kind === "step"
+      ? analyzeShellStep({ text: verification.run, field: "verify", shell })
+      : { provable: true };
   const wrong = "verdict" in reads && NEVER_RUN.has(reads.verdict) ? reads : delivers;
   const byHand = NEVER_RUN.has(wrong.verdict) ? wrong.reason : null;
   return { provable: delivers.provable && reads.provable, verifies: reads.provable, byHand };

@@ -1,16 +1,16 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
-import type { Hours } from "../kit/hours.ts";
+import type { TimeWindow } from "../kit/hours.ts";
 import type { OnRelease } from "../model/node/owned-resource.ts";
 import type { RolloutTarget, StrategyName } from "../model/observed/rollout-event.ts";
-import type { KindName, UnitId } from "../model/unit.ts";
+import type { UnitId, UnitKindName } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import type { Declared } from "../resources/contract.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
 
 /** A kind of unit: role, parcel or agent. Code outside its own file and its loader treats all kinds alike. */
 export interface UnitKind {
-  readonly name: KindName;
+  readonly name: UnitKindName;
   /** Whether an undeclared unit is released from its nodes. False for one-time changes, which stay done. */
   readonly releases: boolean;
   /** The name of the unit that all others of this kind depend on, or null if there is none. */
@@ -22,11 +22,11 @@ export interface UnitKind {
   /** Returns what these units require of one node, in apply order. */
   assignments(node: Node, state: DesiredState): readonly Assignment[];
   /** How to revert a unit of this kind in the repository, or null for one-time changes. */
-  readonly earlier: EarlierState | null;
+  readonly earlier: UnitReverter | null;
 }
 
 /** Reads and restores one unit, by name, in the files of a fleet repository. `revert` uses it. */
-export interface EarlierState {
+export interface UnitReverter {
   /** Returns the paths that declare the unit or used to declare it. */
   files(name: string, files: DesiredFiles): readonly string[];
   /** Returns the unit's digest, or null if it is undeclared or invalid. */
@@ -39,16 +39,16 @@ export interface EarlierState {
    * Returns the edits that restore the unit to its state in `then`. If it did not exist there, it is removed from all
    * nodes.
    */
-  restored(name: string, then: DesiredFiles, now: DesiredFiles): Restored;
+  restored(name: string, then: DesiredFiles, now: DesiredFiles): UnitRestoreResult;
 }
 
-export type Restored =
+export type UnitRestoreResult =
   /** The file edits to make. `alsoDue` lists further commands that an operator must decide on. */
   | { readonly kind: "writes"; readonly writes: readonly FileWrite[]; readonly alsoDue: readonly string[] }
   | { readonly kind: "by-hand"; readonly path: string; readonly why: string };
 
 /** The part of a unit that is needed to compare and apply it on a node. */
-export interface Conduct {
+export interface ApplicableUnit {
   /** The unit's name in drift items and node state, which is `ownerOf` its id. */
   readonly name: string;
   /** Whether the unit is applied (`enforce`) or only compared (`observe`). */
@@ -59,17 +59,17 @@ export interface Conduct {
   readonly onRelease: OnRelease;
   /** Set if the unit's steps may be interleaved with those of other independent units on a node. */
   readonly independent?: true;
-  readonly resources: readonly Declared[];
+  readonly resources: readonly DeclaredResource[];
 }
 
-export interface Declaration extends Conduct {
+export interface Declaration extends ApplicableUnit {
   readonly version: number | null;
   /** The unit's digest, which identifies its rollout. */
   readonly digest: string;
 }
 
 /** A unit as it applies to one node. */
-export interface Assignment extends Conduct {
+export interface Assignment extends ApplicableUnit {
   readonly unit: UnitId;
   readonly unitDigest: string;
   /** The digest of everything that the unit requires of this node. */
@@ -91,7 +91,7 @@ export interface Assignment extends Conduct {
 export interface Unit {
   /** The unit's id, such as `role:edge`. */
   readonly id: string;
-  readonly kind: KindName;
+  readonly kind: UnitKindName;
   /** A one-line title: a role's description or a parcel's title. */
   readonly title: string;
   /** A role's version, or null for other units. */
@@ -110,7 +110,7 @@ export interface Unit {
   readonly risk: "risky" | "safe";
   readonly strategy: StrategyName;
   readonly policy: WavePolicy;
-  readonly pace: Pace;
+  readonly pace: RolloutPace;
   /** Set if the unit may be applied in one visit together with other new independent units. */
   readonly independent?: true;
   /** Whether rollcall can verify the unit on a node. Roles always can be, but some parcels cannot. */
@@ -160,14 +160,14 @@ export interface Unit {
   /** The units that must be applied on a node before this one. */
   readonly requires: readonly string[];
   /** The unit's position in an upgrade group, if it belongs to one. */
-  readonly group?: GroupPlace;
+  readonly group?: UpgradeGroupPosition;
 }
 
 /**
  * A unit's position in an upgrade group. It starts after earlier components finish everywhere, and is rolled back after
  * later ones.
  */
-export interface GroupPlace {
+export interface UpgradeGroupPosition {
   readonly id: UnitId;
   readonly policy: "partial_ok" | "rollback_all" | "manual";
   /** The zero-based position in `components`. */
@@ -185,12 +185,12 @@ export interface GateOverride {
 }
 
 /** The limits on how fast a unit is rolled out. */
-export interface Pace {
+export interface RolloutPace {
   readonly parallel: number;
   /** Whether the change may interrupt services, in which case only a quarter of each class changes at a time. */
   readonly interrupts: boolean;
   /** The hours in which a scheduled run may start more nodes, or null for any time. */
-  readonly hours: Hours | null;
+  readonly hours: TimeWindow | null;
 }
 
 export interface UnitTarget extends RolloutTarget {

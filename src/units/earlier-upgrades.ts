@@ -2,7 +2,7 @@ import type { DesiredState } from "../desired/desired-state.ts";
 import type { ConfigChange, Parcel, Upgrade } from "../desired/parcels/parcel.ts";
 import { compareText } from "../kit/compare-text.ts";
 import type { Artifact } from "../model/upgrade-operation.ts";
-import { namesVersion } from "../resources/upgrade/version-text.ts";
+import { outputHasVersion } from "../resources/upgrade/version-text.ts";
 
 type UpgradeParcel = Parcel & { readonly change: Upgrade };
 
@@ -58,6 +58,6 @@ export function baseArtifactsOf(
 ): readonly Artifact[] | undefined {
   if (artifacts.length > 0) return undefined;
   return upgradesBefore(parcel, state).findLast(
-    ({ change }) => change.artifacts.length > 0 && namesVersion(change.version, version),
+    ({ change }) => change.artifacts.length > 0 && outputHasVersion(change.version, version),
   )?.change.artifacts;
 }

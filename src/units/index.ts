@@ -1,13 +1,13 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { ownerOf } from "../model/unit.ts";
 import type { Assignment, Declaration, Unit } from "./contract.ts";
-import { KINDS } from "./kinds.ts";
-import { type KnownNodes, withLeaving } from "./leaving.ts";
+import { UNIT_KIND_CATALOGUE } from "./kinds.ts";
+import { type KnownNodes, withReleaseTargets } from "./leaving.ts";
 
 /** Returns all units of a fleet in run order, ending with undeclared units that some node must still release. */
 export function unitsOf(state: DesiredState, observedState: KnownNodes): readonly Unit[] {
-  const declared = KINDS.flatMap((kind) => kind.units(state));
-  const units = withLeaving(declared, state, observedState);
+  const declared = UNIT_KIND_CATALOGUE.flatMap((kind) => kind.units(state));
+  const units = withReleaseTargets(declared, state, observedState);
   const retired = new Set(state.nodes.flatMap(({ name, inactive }) => (inactive === "retired" ? name : [])));
   if (retired.size === 0) return units;
   return units.map((unit) => ({ ...unit, targets: unit.targets.filter(({ node }) => !retired.has(node)) }));
@@ -15,7 +15,7 @@ export function unitsOf(state: DesiredState, observedState: KnownNodes): readonl
 
 /** Returns all units assigned to one node, in apply order. */
 export function assignmentsOf(node: Node, state: DesiredState): readonly Assignment[] {
-  return KINDS.flatMap((kind) => kind.assignments(node, state));
+  return UNIT_KIND_CATALOGUE.flatMap((kind) => kind.assignments(node, state));
 }
 
 const READ_FOR_MS = 30 * 24 * 3_600_000;
@@ -24,7 +24,7 @@ const READ_FOR_MS = 30 * 24 * 3_600_000;
  * Returns whether an assignment is still checked on a node. Parcels are rechecked for 30 days after `provedAt`, or
  * after their registration if that is null.
  */
-export function isStillRead(
+export function isStillRechecked(
   { registeredAt }: Pick<Assignment, "registeredAt">,
   provedAt: string | null,
   now: Date,
@@ -32,15 +32,15 @@ export function isStillRead(
   return registeredAt === null || now.getTime() - Date.parse(provedAt ?? registeredAt) <= READ_FOR_MS;
 }
 
-const remembered = new WeakMap<DesiredState, ReadonlyMap<string, Declaration>>();
+const declarationCache = new WeakMap<DesiredState, ReadonlyMap<string, Declaration>>();
 
 /** Returns the declarations of all units, keyed by {@link Declaration} name. */
 export function declarationsOf(state: DesiredState): ReadonlyMap<string, Declaration> {
-  const known = remembered.get(state);
+  const known = declarationCache.get(state);
   if (known !== undefined) return known;
-  const all = KINDS.flatMap((kind) => kind.declarations(state));
+  const all = UNIT_KIND_CATALOGUE.flatMap((kind) => kind.declarations(state));
   const byName = new Map(all.map((one) => [one.name, one]));
-  remembered.set(state, byName);
+  declarationCache.set(state, byName);
   return byName;
 }
 

@@ -8,9 +8,9 @@ import type { NodeReport } from "../model/observed/node-record.ts";
 import { parseUnit, unitId } from "../model/unit.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import { unitOfItem } from "../observed/recorded-items.ts";
-import { CONTINUOUS_CONDUCT } from "./continuous-conduct.ts";
+import { CONTINUOUS_UNIT_DEFAULTS } from "./continuous-unit-defaults.ts";
 import type { Unit, UnitTarget } from "./contract.ts";
-import { KINDS, kindOf } from "./kinds.ts";
+import { UNIT_KIND_CATALOGUE, unitKindOf } from "./kinds.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /** The markers and latest reports of all nodes. */
@@ -20,7 +20,11 @@ export type KnownNodes = Pick<ObservedState, "states" | "reports">;
  * Adds release targets for nodes that no longer should have a unit, and appends the undeclared units that some node
  * still has.
  */
-export function withLeaving(units: readonly Unit[], state: DesiredState, observedState: KnownNodes): readonly Unit[] {
+export function withReleaseTargets(
+  units: readonly Unit[],
+  state: DesiredState,
+  observedState: KnownNodes,
+): readonly Unit[] {
   const leaving = leavingByUnit(units, state, observedState);
   const present = units.map((unit) => ({
     ...unit,
@@ -28,13 +32,13 @@ export function withLeaving(units: readonly Unit[], state: DesiredState, observe
   }));
   const known = new Set(units.map(({ id }) => id));
   const gone = [...leaving].filter(([id]) => !known.has(id)).sort(([a], [b]) => compareText(placeOf(a), placeOf(b)));
-  return [...present, ...gone.flatMap(([id, targets]) => goneUnit(id, targets.sort(byNode), state.fleet))];
+  return [...present, ...gone.flatMap(([id, targets]) => deletedUnit(id, targets.sort(byNode), state.fleet))];
 }
 
 /** Returns a sort key that approximates the run order of an undeclared unit. */
 function placeOf(unit: string): string {
-  const [kind, name] = [kindOf(unit), parseUnit(unit)?.name];
-  return [kind === undefined ? -1 : KINDS.indexOf(kind), kind?.base === name ? 0 : 1, unit].join(" ");
+  const [kind, name] = [unitKindOf(unit), parseUnit(unit)?.name];
+  return [kind === undefined ? -1 : UNIT_KIND_CATALOGUE.indexOf(kind), kind?.base === name ? 0 : 1, unit].join(" ");
 }
 
 /** Returns, for each unit, the nodes that have it but are no longer assigned it. */
@@ -55,7 +59,7 @@ function leavingByUnit(
     const others = markers.filter((one) => !asked.includes(one.unit) && !isReleased(one, node));
     const found = leftovers(observedState.reports.get(node.name)).filter((unit) => !asked.includes(unit));
     for (const unit of new Set([...others.map((one) => one.unit), ...found])) {
-      if (kindOf(unit)?.releases !== true) continue;
+      if (unitKindOf(unit)?.releases !== true) continue;
       const proved = markers.find((one) => one.unit === unit)?.proved;
       const target = unitTarget(node, "release", sha256Hex(`release ${unit} ${proved?.digest ?? ""}`));
       const others = leaving.get(unit);
@@ -102,8 +106,8 @@ function leftovers(report: NodeReport | undefined): readonly string[] {
  * Builds the unit that releases a deleted role or agent. Without a manifest its risk is unknown, so it is rolled out in
  * waves.
  */
-function goneUnit(id: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit[] {
-  const kind = kindOf(id)?.name;
+function deletedUnit(id: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit[] {
+  const kind = unitKindOf(id)?.name;
   // Leave alone a kind of unit that only a newer rollcall knows.
   if (kind === undefined) return [];
   const digest = sha256Hex(`${id} released`);
@@ -116,7 +120,7 @@ function goneUnit(id: string, targets: readonly UnitTarget[], { rollout, default
       targets,
       title: "manifest deleted",
       version: null,
-      ...CONTINUOUS_CONDUCT,
+      ...CONTINUOUS_UNIT_DEFAULTS,
       secrets: [],
       requires: [],
       enforced: true,

@@ -1,14 +1,14 @@
 import type { Node, Role } from "../desired/desired-state.ts";
-import { digestedSpec } from "../desired/roles/digest-form.ts";
+import { specForDigest } from "../desired/roles/digest-form.ts";
 import { anonymize } from "../kit/anonymize.ts";
 import { cached } from "../kit/cached.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { TEXT_LIMIT } from "../model/node/node-query.ts";
-import type { Declared, SecretValues } from "../resources/contract.ts";
+import type { DeclaredResource, SecretValues } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
 import { bindResource } from "../resources/marked-secrets.ts";
-import { nodeScope } from "../templates/node-scope.ts";
+import { nodeTemplateScope } from "../templates/node-scope.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 
 /**
@@ -17,7 +17,7 @@ import type { TemplateScope } from "../templates/render-template.ts";
  * stores this digest, so its computation must never change.
  */
 export function roleNodeDigest(role: Role, node: Node): string {
-  return digestOf(role, () => nodeScope(node));
+  return digestOf(role, () => nodeTemplateScope(node));
 }
 
 /**
@@ -25,7 +25,7 @@ export function roleNodeDigest(role: Role, node: Node): string {
  * value.
  */
 export function anonymousDigest(role: Role, node: Node): string {
-  if (role.rendering === undefined) return digestOf(role, () => nodeScope({ ...node, name: "", address: "" }));
+  if (role.rendering === undefined) return digestOf(role, () => nodeTemplateScope({ ...node, name: "", address: "" }));
   if (!role.resources.some(({ isOwn }) => isOwn)) return roleNodeDigest(role, node);
   return sha256Hex(
     role.resources
@@ -38,7 +38,7 @@ export function anonymousDigest(role: Role, node: Node): string {
  * Serializes a resource without the node's name and address. Ids and commands are left intact, because plans show each
  * one.
  */
-function anonymousPart({ spec, content }: Declared, node: Node): string {
+function anonymousPart({ spec, content }: DeclaredResource, node: Node): string {
   const text =
     content === null || content.size > TEXT_LIMIT ? (content?.sha256 ?? "") : new TextDecoder().decode(content.bytes());
   const type = resourceType(spec.type);
@@ -53,14 +53,14 @@ function anonymousPart({ spec, content }: Declared, node: Node): string {
 }
 
 /** A part of a digest: text that is the same on every node, or a simple-syntax template that is rendered per node. */
-type Part = string | Declared;
+type Part = string | DeclaredResource;
 
-const partsCache = new WeakMap<Declared, readonly Part[]>();
+const partsCache = new WeakMap<DeclaredResource, readonly Part[]>();
 
-function partsOf(resource: Declared): readonly Part[] {
+function partsOf(resource: DeclaredResource): readonly Part[] {
   return cached(partsCache, resource, () => {
     const { spec, content } = resource;
-    const fields = { ...digestedSpec(spec), reason: undefined };
+    const fields = { ...specForDigest(spec), reason: undefined };
     if (content === null) return [stableJson(fields)];
     const isTemplate = "template" in spec && spec.template === true;
     return [
@@ -113,7 +113,7 @@ class ReadScope extends Map<string, string> {
   }
 }
 
-function renderedDigest(resource: Declared, scope: TemplateScope): string {
+function renderedDigest(resource: DeclaredResource, scope: TemplateScope): string {
   const { content } = bindResource(resource, { secrets: NO_SECRETS, scope });
   if (content === null) throw new Error(`${resource.spec.id} of role ${resource.role} lost its content`);
   return content.sha256;

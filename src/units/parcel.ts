@@ -1,38 +1,38 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
-import { namesOfNow } from "../desired/former-names.ts";
-import type { Group, Parcel, Registration, Upgrade } from "../desired/parcels/parcel.ts";
+import { currentNamesByAlias } from "../desired/former-names.ts";
+import type { Parcel, Registration, Upgrade, UpgradeGroupChange } from "../desired/parcels/parcel.ts";
 import { type UnitId, unitId } from "../model/unit.ts";
-import type { Declared } from "../resources/contract.ts";
-import type { KindOfParcel } from "./command-parcel.ts";
-import { commandConduct, commandUnit, isByHand } from "./command-parcel.ts";
-import type { Assignment, Conduct, GroupPlace, Unit, UnitKind } from "./contract.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
+import type { ParcelKindSettings } from "./command-parcel.ts";
+import { commandParcelResources, commandUnit, isManualParcel } from "./command-parcel.ts";
+import type { ApplicableUnit, Assignment, Unit, UnitKind, UpgradeGroupPosition } from "./contract.ts";
 import { patchSpec, patchUnit } from "./patch-parcel.ts";
 import { unitTarget } from "./unit-target.ts";
-import { upgradeConduct, upgradeUnit } from "./upgrade-parcel.ts";
+import { upgradeResources, upgradeUnit } from "./upgrade-parcel.ts";
 
 /** The unit kind for parcels, which are changes that happen once. */
-export const PARCELS: UnitKind = {
+export const PARCEL_KIND: UnitKind = {
   name: "parcel",
   releases: false,
   base: null,
   earlier: null,
-  units: (state) => inForce(state).flatMap((parcel) => parcelUnit(parcel, state)),
+  units: (state) => activeParcels(state).flatMap((parcel) => parcelUnit(parcel, state)),
   declarations: (state) =>
-    inForce(state).map((parcel) => ({ ...conduct(parcel, null, state), version: null, digest: parcel.digest })),
+    activeParcels(state).map((parcel) => ({ ...conduct(parcel, null, state), version: null, digest: parcel.digest })),
   assignments: (node, state) =>
-    inForce(state)
-      .filter((parcel) => targetsOf(parcel, state).includes(node.name) && !isByHand(parcel))
+    activeParcels(state)
+      .filter((parcel) => targetsOf(parcel, state).includes(node.name) && !isManualParcel(parcel))
       .map((parcel) => assignment(parcel, node, state)),
 };
 
-type Enlisted = Parcel & { readonly registration: Registration; readonly group?: GroupPlace };
-export type Registered = Enlisted & { readonly change: Exclude<Parcel["change"], Group> };
+type Enlisted = Parcel & { readonly registration: Registration; readonly group?: UpgradeGroupPosition };
+export type ActiveParcel = Enlisted & { readonly change: Exclude<Parcel["change"], UpgradeGroupChange> };
 
-const remembered = new WeakMap<DesiredState, readonly Registered[]>();
+const activeParcelCache = new WeakMap<DesiredState, readonly ActiveParcel[]>();
 
 /** Returns the parcels that are registered and not withdrawn, in run order. */
-function inForce(state: DesiredState): readonly Registered[] {
-  const known = remembered.get(state);
+function activeParcels(state: DesiredState): readonly ActiveParcel[] {
+  const known = activeParcelCache.get(state);
   if (known !== undefined) return known;
   const withdrawn = new Set(state.fleet.withdrawn.map(({ parcel }) => parcel));
   const all = [...state.parcels.values()].filter(
@@ -41,9 +41,9 @@ function inForce(state: DesiredState): readonly Registered[] {
   all.sort((a, b) => a.registration.generation - b.registration.generation || (a.id < b.id ? -1 : 1));
   // A group is not a unit itself; only its components run.
   const grouped = inOrder(all.reduce(withGroup, all)).filter(
-    (parcel): parcel is Registered => parcel.change.kind !== "group",
+    (parcel): parcel is ActiveParcel => parcel.change.kind !== "group",
   );
-  remembered.set(state, grouped);
+  activeParcelCache.set(state, grouped);
   return grouped;
 }
 
@@ -93,9 +93,9 @@ function withGroup(
 }
 
 /** Returns the names of a parcel's targets, excluding those for which a newer parcel supersedes it. */
-function targetsOf(parcel: Registered, state: DesiredState): readonly string[] {
+function targetsOf(parcel: ActiveParcel, state: DesiredState): readonly string[] {
   const { id, change } = parcel;
-  const all = inForce(state);
+  const all = activeParcels(state);
   if (change.kind === "upgrade") {
     // Only the newest upgrade of a profile applies, and it targets all nodes with that profile, including later ones.
     const newest = all.findLast((one) => one.change.kind === "upgrade" && one.change.profile === change.profile);
@@ -103,13 +103,13 @@ function targetsOf(parcel: Registered, state: DesiredState): readonly string[] {
     return newest === parcel ? state.nodes.filter((one) => one.profiles.includes(profile)).map(({ name }) => name) : [];
   }
   // A registration lists renamed nodes under their former names.
-  const now = namesOfNow(state.nodes);
-  const targets = (one: Registered) => one.registration.targets.map((name) => now.get(name) ?? name);
+  const now = currentNamesByAlias(state.nodes);
+  const targets = (one: ActiveParcel) => one.registration.targets.map((name) => now.get(name) ?? name);
   const gone = new Set(all.filter(({ supersedes }) => supersedes.includes(id)).flatMap(targets));
   return targets(parcel).filter((name) => !gone.has(name));
 }
 
-function parcelUnit(parcel: Registered, state: DesiredState): Unit[] {
+function parcelUnit(parcel: ActiveParcel, state: DesiredState): Unit[] {
   const names = new Set(targetsOf(parcel, state));
   const targets = state.nodes.filter(({ name }) => names.has(name));
   if (targets.length === 0) return [];
@@ -139,28 +139,34 @@ function parcelUnit(parcel: Registered, state: DesiredState): Unit[] {
   ];
 }
 
-function particularsOf(parcel: Registered, state: DesiredState): KindOfParcel {
+function particularsOf(parcel: ActiveParcel, state: DesiredState): ParcelKindSettings {
   const { change } = parcel;
   if (change.kind === "patch") return patchUnit(parcel, state.fleet);
   return change.kind === "upgrade" ? upgradeUnit(parcel, change, state) : commandUnit(parcel, change, state.fleet);
 }
 
-function resourcesOf(parcel: Registered, node: Node | null, state: DesiredState): readonly Pick<Declared, "spec">[] {
+function resourcesOf(
+  parcel: ActiveParcel,
+  node: Node | null,
+  state: DesiredState,
+): readonly Pick<DeclaredResource, "spec">[] {
   const { change } = parcel;
   if (change.kind === "patch") return [{ spec: patchSpec(parcel, change, node, state) }];
-  return change.kind === "upgrade" ? upgradeConduct(parcel, change, node, state) : commandConduct(parcel, change, node);
+  return change.kind === "upgrade"
+    ? upgradeResources(parcel, change, node, state)
+    : commandParcelResources(parcel, change, node);
 }
 
 /**
  * Reports an upgrade's `skip_validation` as a gate override, so that it is as visible as overrides made at
  * registration.
  */
-function bypassed({ change, registration }: Registered): Registered["registration"]["escapes"] {
+function bypassed({ change, registration }: ActiveParcel): ActiveParcel["registration"]["escapes"] {
   if (change.kind !== "upgrade" || change.strategy.skip_validation !== true) return [];
   return [{ gate: "health", reason: "skip_validation: its health is not checked", by: registration.by }];
 }
 
-function assignment(parcel: Registered, node: Node, state: DesiredState): Assignment {
+function assignment(parcel: ActiveParcel, node: Node, state: DesiredState): Assignment {
   return {
     ...conduct(parcel, node, state),
     unit: idOf(parcel),
@@ -173,7 +179,7 @@ function assignment(parcel: Registered, node: Node, state: DesiredState): Assign
 }
 
 /** Returns a parcel's resources for a node, or for no particular node if `node` is null. */
-function conduct(parcel: Registered, node: Node | null, state: DesiredState): Conduct {
+function conduct(parcel: ActiveParcel, node: Node | null, state: DesiredState): ApplicableUnit {
   const name = idOf(parcel);
   const declared = resourcesOf(parcel, node, state).map((one) => ({ role: name, content: null, ...one }));
   return { name, mode: "enforce", requires: [], onRelease: "keep", resources: declared };

@@ -1,11 +1,11 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
-import { provides } from "../resources/index.ts";
+import { resourceProvides } from "../resources/index.ts";
 import type { PatchSpec } from "../resources/patch/patch-spec.ts";
-import type { KindOfParcel } from "./command-parcel.ts";
-import { ROLES } from "./role.ts";
+import type { ParcelKindSettings } from "./command-parcel.ts";
+import { ROLE_KIND } from "./role.ts";
 
-export function patchUnit({ risk, canary, concurrent }: Parcel, { rollout }: Fleet): KindOfParcel {
+export function patchUnit({ risk, canary, concurrent }: Parcel, { rollout }: Fleet): ParcelKindSettings {
   return {
     provable: true,
     byHand: null,
@@ -40,9 +40,9 @@ export function patchSpec(
 
 /** Returns the packages whose version a role pins, since updating them would only create drift. */
 function pinnedPackages(node: Node, state: DesiredState): readonly string[] {
-  const specs = ROLES.assignments(node, state).flatMap(({ resources }) => resources.map(({ spec }) => spec));
+  const specs = ROLE_KIND.assignments(node, state).flatMap(({ resources }) => resources.map(({ spec }) => spec));
   return specs.flatMap((spec) =>
-    provides(spec, "package") && "name" in spec && "version" in spec && spec.version !== "present"
+    resourceProvides(spec, "package") && "name" in spec && "version" in spec && spec.version !== "present"
       ? [String(spec.name).replace(/:.*/, "")]
       : [],
   );

@@ -1,26 +1,26 @@
 import type { DesiredState, Fleet, Node, Role } from "../desired/desired-state.ts";
 import { readDraft, readRoleEntry } from "../desired/draft.ts";
-import { restoredRole, retiredWith, withoutRole } from "../desired/edit/revert-role.ts";
+import { findDeletedRoles, restoredRole, withoutRole } from "../desired/edit/revert-role.ts";
 import { roleFilesDirectory, roleManifest } from "../desired/layout.ts";
 import { roleContentDigest, roleDigest } from "../desired/roles/role-digest.ts";
 import { BASE_ROLE, roleNamesOf, rolesOf } from "../desired/roles/roles-of.ts";
-import { isAskedOf } from "../desired/selectors.ts";
+import { resourceAppliesToNode } from "../desired/selectors.ts";
 import { sha256Hex } from "../kit/digest.ts";
-import { addTo } from "../kit/group-by.ts";
+import { addToGroup } from "../kit/group-by.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
-import type { Declared } from "../resources/contract.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
 import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
-import { CONTINUOUS_CONDUCT } from "./continuous-conduct.ts";
-import type { Assignment, EarlierState, Unit, UnitKind, UnitTarget } from "./contract.ts";
+import { CONTINUOUS_UNIT_DEFAULTS } from "./continuous-unit-defaults.ts";
+import type { Assignment, Unit, UnitKind, UnitReverter, UnitTarget } from "./contract.ts";
 import { anonymousDigest, roleNodeDigest } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /**
  * Reverts a role's manifest and files. A deleted role is restored without nodes; an operator decides which get it back.
  */
-const EARLIER_ROLE: EarlierState = {
+const EARLIER_ROLE: UnitReverter = {
   files: (name) => [roleManifest(name), roleFilesDirectory(name)],
   digest(name, files) {
     const role = readRoleEntry(files, name).value?.value;
@@ -35,7 +35,7 @@ const EARLIER_ROLE: EarlierState = {
     if (then.read(roleManifest(name)) === undefined) return withoutRole(name, now);
     const { names } = readDraft(now);
     const had = readDraft(then).nodes.filter(({ stem, value }) => value.roles.includes(name) && names.nodes.has(stem));
-    const retired = retiredWith(name, then, now);
+    const retired = findDeletedRoles(name, then, now);
     const alsoDue = had.flatMap(({ stem, value }) => {
       const roles = retired.filter((one) => value.roles.includes(one)).map((one) => `roles+=${one}`);
       return roles.length === 0 ? [] : [`rollcall node set ${stem} ${roles.join(" ")}`];
@@ -45,7 +45,7 @@ const EARLIER_ROLE: EarlierState = {
   },
 };
 
-export const ROLES: UnitKind = {
+export const ROLE_KIND: UnitKind = {
   name: "role",
   releases: true,
   base: BASE_ROLE,
@@ -121,7 +121,7 @@ function targetOf(role: Role, node: Node): UnitTarget {
 }
 
 /** Returns a resource that verifies on the node the facts that the role was rendered with. */
-function factsGuard({ name, rendering }: Role): readonly Declared[] {
+function factsGuard({ name, rendering }: Role): readonly DeclaredResource[] {
   const spec = { type: "facts", id: "facts:roster", stated: rendering?.facts ?? {} } as const;
   return Object.keys(spec.stated).length === 0 ? [] : [{ role: name, spec, content: null }];
 }
@@ -145,8 +145,12 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
       concurrent,
       failureThreshold: failureThreshold ?? rollout.failureThreshold,
     },
-    pace: { parallel: parallel ?? rollout.parallel, hours: hours ?? rollout.hours, interrupts: isAway(role) },
-    ...CONTINUOUS_CONDUCT,
+    pace: {
+      parallel: parallel ?? rollout.parallel,
+      hours: hours ?? rollout.hours,
+      interrupts: mayInterruptServices(role),
+    },
+    ...CONTINUOUS_UNIT_DEFAULTS,
     reboot: role.reboot,
     onFailure: role.rollout.onFailure ?? rollout.onFailure,
     confirmWaitMs: defaults.confirmWaitMs,
@@ -160,14 +164,14 @@ function secretsOf({ resources }: Role): readonly string[] {
 }
 
 /** Returns whether applying a role may briefly interrupt a node's services. */
-function isAway({ resources, reboot }: Role): boolean {
+function mayInterruptServices({ resources, reboot }: Role): boolean {
   return reboot !== "never" || resources.some(({ spec }) => resourceType(spec.type).unit !== undefined);
 }
 
 function nodesByRole(state: DesiredState): ReadonlyMap<string, readonly Node[]> {
   const having = new Map<string, Node[]>();
   for (const node of state.nodes) {
-    for (const role of roleNamesOf(node, state.roles)) addTo(having, role, node);
+    for (const role of roleNamesOf(node, state.roles)) addToGroup(having, role, node);
   }
   return having;
 }
@@ -188,7 +192,7 @@ function inOrder(roles: ReadonlyMap<string, Role>): Role[] {
 }
 
 /** Caches filtered roles by which resources they keep, since even a large fleet has few variants. */
-const remembered = new WeakMap<Role, Map<string, Role>>();
+const filteredRoleCache = new WeakMap<Role, Map<string, Role>>();
 
 /**
  * Returns a role with only the resources that apply to this node (`only:`). Nodes with the same resources share one
@@ -197,15 +201,15 @@ const remembered = new WeakMap<Role, Map<string, Role>>();
 export function roleOnNode(role: Role, node: Node, { roles }: Pick<DesiredState, "roles">): Role {
   const expanded = role.byNode?.get(node.name);
   if (expanded !== undefined) return expanded;
-  const known = remembered.get(role) ?? new Map<string, Role>();
-  remembered.set(role, known);
+  const known = filteredRoleCache.get(role) ?? new Map<string, Role>();
+  filteredRoleCache.set(role, known);
   // Most roles have no `only:` conditions, so remember that and skip the filtering.
   const whole = known.get("") ?? (role.resources.some(({ only }) => only !== undefined) ? undefined : role);
   if (whole !== undefined) {
     known.set("", whole);
     return whole;
   }
-  const asked = role.resources.map((resource) => isAskedOf(resource, node, roles));
+  const asked = role.resources.map((resource) => resourceAppliesToNode(resource, node, roles));
   const key = asked.map(Number).join("");
   const kept = known.get(key) ?? { ...role, resources: role.resources.filter((_, index) => asked[index]) };
   known.set(key, kept);

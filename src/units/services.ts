@@ -1,12 +1,17 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
-import { type Profile, programOf } from "../desired/schema/profile.ts";
+import { type Profile, upgradeTargetOf } from "../desired/schema/profile.ts";
 import type { CheckQuery } from "../model/node/node-query.ts";
 import { runtimeOf } from "../resources/upgrade/runtimes/index.ts";
 import type { ServiceSpec } from "../resources/upgrade/upgrade-spec.ts";
 
 export function serviceOf(profile: Profile): ServiceSpec {
   const { runtime, version } = profile;
-  return { profile: profile.profile, runtime, program: programOf(profile), versionCommand: version?.command ?? null };
+  return {
+    profile: profile.profile,
+    runtime,
+    program: upgradeTargetOf(profile),
+    versionCommand: version?.command ?? null,
+  };
 }
 
 /**

@@ -1,19 +1,23 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
-import { configScope } from "../desired/parcels/config-scope.ts";
+import { upgradeTemplateScope } from "../desired/parcels/config-scope.ts";
 import type { Parcel, Upgrade } from "../desired/parcels/parcel.ts";
 import type { Profile } from "../desired/schema/profile.ts";
 import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
 import { unitId } from "../model/unit.ts";
-import type { Declared } from "../resources/contract.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
-import { GLANCE_MS, type UpgradeConfigSpec, type UpgradeSpec } from "../resources/upgrade/upgrade-spec.ts";
+import {
+  ROLLBACK_HEALTH_WAIT_MS,
+  type UpgradeConfigSpec,
+  type UpgradeSpec,
+} from "../resources/upgrade/upgrade-spec.ts";
 import { renderTemplate } from "../templates/render-template.ts";
-import type { KindOfParcel } from "./command-parcel.ts";
+import type { ParcelKindSettings } from "./command-parcel.ts";
 import type { Unit } from "./contract.ts";
 import type { DeclaredConfig } from "./earlier-upgrades.ts";
 import { baseArtifactsOf, inheritedConfigs } from "./earlier-upgrades.ts";
-import { ROLES } from "./role.ts";
+import { ROLE_KIND } from "./role.ts";
 import { serviceOf } from "./services.ts";
 
 /** The default time for which a service is watched after an upgrade starts it. */
@@ -32,7 +36,7 @@ export function upgradeUnit(
   parcel: Parcel,
   upgrade: Upgrade,
   state: DesiredState,
-): KindOfParcel & Pick<Unit, "refusal"> {
+): ParcelKindSettings & Pick<Unit, "refusal"> {
   const {
     fleet: { rollout },
     profiles,
@@ -92,12 +96,12 @@ function recoveryOf({ migration, recoveryPlan }: Upgrade, profile: Profile | und
  * Returns an upgrade's resources: the service with its program, plus one for each changed config file so that plans
  * show it separately.
  */
-export function upgradeConduct(
+export function upgradeResources(
   parcel: Parcel,
   upgrade: Upgrade,
   node: Node | null,
   state: DesiredState,
-): (Pick<Declared, "spec"> & { readonly content?: FileContent })[] {
+): (Pick<DeclaredResource, "spec"> & { readonly content?: FileContent })[] {
   const profile = state.profiles.get(upgrade.profile);
   if (profile === undefined) return [];
   const configs = node === null ? [] : renderedConfigs(parcel, upgrade, profile, node, state);
@@ -133,7 +137,8 @@ export function upgradeConduct(
 
 function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeSpec["health"] {
   const { restarts, application, sync } = health;
-  if (strategy.skip_validation === true) return { waitMs: GLANCE_MS, restarts, application: null, sync: null };
+  if (strategy.skip_validation === true)
+    return { waitMs: ROLLBACK_HEALTH_WAIT_MS, restarts, application: null, sync: null };
   return {
     waitMs: strategy.health_wait ?? HEALTH_WAIT_MS,
     restarts,
@@ -172,13 +177,13 @@ function renderedConfigs(
 function rendered({ parcel, template, overrides }: DeclaredConfig, profile: Profile, node: Node): FileContent | null {
   const file = parcel.files.find(({ name }) => name === template);
   if (file === undefined) return null;
-  const result = renderTemplate(file.content.bytes(), configScope(node, profile, overrides));
+  const result = renderTemplate(file.content.bytes(), upgradeTemplateScope(node, profile, overrides));
   return result.kind === "problems" ? null : textContent(result.text);
 }
 
 /** Returns whether a role manages this path, which it may have taken over since an earlier upgrade wrote it. */
 function isManagedByRole(path: string, node: Node, state: DesiredState): boolean {
-  return ROLES.assignments(node, state).some(({ resources }) =>
+  return ROLE_KIND.assignments(node, state).some(({ resources }) =>
     resources.some(
       ({ spec }) =>
         !("create_only" in spec && spec.create_only === true) &&

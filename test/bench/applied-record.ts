@@ -3,7 +3,7 @@ import { gitObservedStore } from "../../src/adapters/observed/git-store.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import {
   FLEET_STATE_FILE,
-  HEARTBEATS,
+  HEARTBEATS_FILE,
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
@@ -28,7 +28,7 @@ export async function recordAsApplied(directory: string): Promise<void> {
     ...reports.map(([node, text]) => [nodeReportPath(node), text] as const),
   ]);
   const live = new Map([
-    [HEARTBEATS, heartbeatsText(observedState.heartbeats)],
+    [HEARTBEATS_FILE, heartbeatsText(observedState.heartbeats)],
     ...reports.map(([node, text]) => [liveReportPath(node), text] as const),
   ]);
   const answers = [

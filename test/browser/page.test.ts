@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { page as pageOf } from "../../src/render/page/page.ts";
+import { renderBoardPage as pageOf } from "../../src/render/page/page.ts";
 import { largeView, troubledFleet, viewOf } from "../support/render/page/page-fleet.ts";
 
 let browser: Browser;

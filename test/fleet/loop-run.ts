@@ -4,7 +4,7 @@ import { newRunId, systemClock } from "../../src/adapters/system/system-clock.ts
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import { type NodeWork, nodeWork } from "../../src/engine/node/node-work.ts";
 import type { RunContext } from "../../src/engine/node/run-context.ts";
-import { type CheckResult, check } from "../../src/engine/run/check.ts";
+import { type CheckResult, checkNodes } from "../../src/engine/run/check.ts";
 import type { DriftItem } from "../../src/model/node/drift-item.ts";
 import type { Transport } from "../../src/ports/transport.ts";
 import type { SecretValues } from "../../src/resources/contract.ts";
@@ -61,7 +61,7 @@ function runContext(transport: Transport): RunContext {
 }
 
 export function checkFleet(works: readonly NodeWork[], transport: Transport): Promise<CheckResult> {
-  return check(works, runContext(transport));
+  return checkNodes(works, runContext(transport));
 }
 
 export function applyFleet(works: readonly NodeWork[], transport: Transport): Promise<CheckResult> {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import portableTools from "../../src/shell/portable-tools.sh";
-import { wholeScript } from "../../src/shell/script.ts";
+import { wrapNodeScript } from "../../src/shell/script.ts";
 import { quote } from "../../src/shell/text.ts";
 import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "../support/shell/real-shells.ts";
 
@@ -9,7 +9,7 @@ const BOUNDARY = "00112233445566778899aabbccddeeff";
 
 describe("wholeScript", () => {
   it("wraps the body in one function with a fixed environment and output markers", () => {
-    expect(wholeScript("rc_section hello\necho world", { boundary: BOUNDARY })).toBe(
+    expect(wrapNodeScript("rc_section hello\necho world", { boundary: BOUNDARY })).toBe(
       `{ main() {
 exec </dev/null
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
@@ -66,7 +66,7 @@ describe.each(SHELLS)("a remote script run by %s %s", (...shell) => {
     inDirectory(async (directory) => {
       const touched = `${directory}/touched`;
       // Every line, and every prefix of a line, would leave a trace if it ran.
-      const script = wholeScript(`echo first >>${touched}\ncat <<'END' >>${touched}\ndata\nEND\necho >>${touched}`, {
+      const script = wrapNodeScript(`echo first >>${touched}\ncat <<'END' >>${touched}\ndata\nEND\necho >>${touched}`, {
         boundary: BOUNDARY,
         stateDirectory: directory,
       });
@@ -115,7 +115,7 @@ describe.each(SHELLS)("a remote script run by %s %s", (...shell) => {
   it("does nothing when a 70 kB script is truncated near its start or end", () =>
     inDirectory(async (directory) => {
       const filler = `: '${"x".repeat(70_000)}'`;
-      const script = wholeScript(`echo ran >"$rc_state/touched"\n${filler}`, {
+      const script = wrapNodeScript(`echo ran >"$rc_state/touched"\n${filler}`, {
         boundary: newBoundary(),
         stateDirectory: directory,
       });

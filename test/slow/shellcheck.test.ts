@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
-import { DEFINITION_FUNCTIONS } from "../../src/shell/functions/container-definition.ts";
+import { CONTAINER_DEFINITION_FUNCTIONS } from "../../src/shell/functions/container-definition.ts";
 import { renderConfirm } from "../../src/shell/undo/guard-script.ts";
 import { undoScript } from "../../src/shell/undo/undo-script.ts";
 import { SESSION_SCRIPT } from "../../src/units/agents/session-script.ts";
@@ -21,7 +21,7 @@ function generatedScripts() {
     change: changeBody({ runId: "run", epoch: 1, seen: null, steps: [commandStep("true")], rollbacks: [rollback] }),
     rollback: undoScript(rollback, { runId: "run", stepTimeoutMs: 1000, fence: {} }),
     confirmation: renderConfirm({ units: ["role:a", "role:b"], runId: "run", forget: true }),
-    container: DEFINITION_FUNCTIONS,
+    container: CONTAINER_DEFINITION_FUNCTIONS,
     agent: SESSION_SCRIPT,
   };
 }

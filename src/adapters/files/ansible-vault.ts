@@ -1,6 +1,6 @@
 import { createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import type { VaultReader } from "../../ports/ansible-source.ts";
 
 const ENVELOPE = /^\s*\$ANSIBLE_VAULT;1\.[12];AES256\b[^\n]*\n([\da-f\s]+)$/;
@@ -20,7 +20,7 @@ function readPassword(path: string): Buffer {
   try {
     return Buffer.from(readFileSync(path, "latin1").replace(/^[\t-\r ]+|[\t-\r ]+$/g, ""), "latin1");
   } catch (error) {
-    throw new Trouble(`cannot read the vault password from ${path} (${(error as NodeJS.ErrnoException).code})`, {
+    throw new ExpectedError(`cannot read the vault password from ${path} (${(error as NodeJS.ErrnoException).code})`, {
       code: "inventory-unread",
       hint: "give --vault-password-file a file that contains the password",
       cause: error,
@@ -32,7 +32,7 @@ function decrypt(path: string, text: string, passwords: readonly Buffer[]): stri
   const payload = Buffer.from(ENVELOPE.exec(text)?.[1]?.replace(/\s/g, "") ?? "", "hex").toString();
   const [salt, signature, data] = (PAYLOAD.exec(payload) ?? []).slice(1).map((part) => Buffer.from(part, "hex"));
   if (salt === undefined || signature === undefined || data === undefined)
-    throw new Trouble(`${path} is damaged, or is not in vault format 1.1 or 1.2`, {
+    throw new ExpectedError(`${path} is damaged, or is not in vault format 1.1 or 1.2`, {
       code: "inventory-unread",
       hint: "check the file with ansible-vault view",
     });
@@ -42,7 +42,7 @@ function decrypt(path: string, text: string, passwords: readonly Buffer[]): stri
     const padded = createDecipheriv("aes-256-ctr", keys.subarray(0, 32), keys.subarray(64)).update(data);
     return new TextDecoder().decode(padded.subarray(0, padded.length - (padded.at(-1) ?? 0)));
   }
-  throw new Trouble(`the vault password is wrong for ${path}`, {
+  throw new ExpectedError(`the vault password is wrong for ${path}`, {
     code: "inventory-unread",
     hint: "give --vault-password-file once for each password; the file is read and never run, so pass the output of a script",
   });

@@ -4,13 +4,13 @@ import { dirname, join, resolve } from "node:path";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
 import { branchPointFleetFile } from "../git/git-repository.ts";
-import { isStaged, stagedName } from "./atomic-write.ts";
-import { storedWrites } from "./desired-entries.ts";
+import { isStagingFile, stagingPathFor } from "./atomic-write.ts";
+import { withStoredPaths } from "./desired-entries.ts";
 import { workingTreeFiles } from "./desired-files.ts";
 import { takeEditLock } from "./edit-lock.ts";
 
 /** The default lock timeout in milliseconds. Validating an edit of 10,000 nodes takes a few seconds. */
-const PATIENCE = 30_000;
+const LOCK_TIMEOUT_MS = 30_000;
 
 export interface EditorOptions {
   /** How long to wait for another process to release the edit lock, in milliseconds. */
@@ -25,13 +25,13 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
   return {
     branchPoint: () => branchPointFleetFile(root),
     async exclusively(edit) {
-      const lock = await takeEditLock(root, options.patience ?? PATIENCE);
+      const lock = await takeEditLock(root, options.patience ?? LOCK_TIMEOUT_MS);
       if ("kind" in lock) return lock;
       try {
         await removeLeftovers(root);
         const files = await workingTreeFiles(root);
         const { writes, result } = edit(files, randomBytes(16).toString("hex"));
-        await writeAll(root, storedWrites(writes, files), options.beforeOperation ?? (() => {}));
+        await writeAll(root, withStoredPaths(writes, files), options.beforeOperation ?? (() => {}));
         return { kind: "done", result };
       } finally {
         await lock.release();
@@ -86,10 +86,10 @@ async function stage(root: string, { path, text }: FileWrite): Promise<Staged> {
   await mkdir(dirname(named), { recursive: true });
   const existing = await existingFile(named);
   const target = existing?.target ?? named;
-  const old = existing === null ? null : stagedName(target);
+  const old = existing === null ? null : stagingPathFor(target);
   if (old !== null) await writeSynced(old, existing?.bytes ?? new Uint8Array(), existing?.mode ?? 0o644);
   if (text === null) return { target: named, fresh: null, old: existing?.target === named ? old : null };
-  const fresh = stagedName(target);
+  const fresh = stagingPathFor(target);
   const bytes = typeof text === "string" ? new TextEncoder().encode(text) : text;
   await writeSynced(fresh, bytes, existing?.mode ?? 0o644);
   return { target, fresh, old };
@@ -140,7 +140,7 @@ async function removeLeftovers(root: string): Promise<void> {
   for (const directory of DESIRED_DIRECTORIES) {
     const names = await readdir(join(root, directory), { recursive: true }).catch(() => []);
     for (const name of names) {
-      if (isStaged(name.slice(name.lastIndexOf("/") + 1))) await rm(join(root, directory, name), { force: true });
+      if (isStagingFile(name.slice(name.lastIndexOf("/") + 1))) await rm(join(root, directory, name), { force: true });
     }
   }
 }

@@ -23,7 +23,7 @@ function isYmlManifest(name: string): boolean {
 }
 
 /** Maps the path of each write to the name that the file really has, such as `.yml` instead of `.yaml`. */
-export function storedWrites(writes: readonly FileWrite[], { storedAs }: DesiredFiles): readonly FileWrite[] {
+export function withStoredPaths(writes: readonly FileWrite[], { storedAs }: DesiredFiles): readonly FileWrite[] {
   return writes.map((write) => ({ ...write, path: storedAs?.get(write.path) ?? write.path }));
 }
 

@@ -5,8 +5,8 @@ import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gitDirectoryOf } from "../git/git-directory.ts";
-import { askGit, demandGit } from "../git/git-process.ts";
-import { isStaged } from "./atomic-write.ts";
+import { runGitOrThrow, tryGit } from "../git/git-process.ts";
+import { isStagingFile } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries } from "./desired-entries.ts";
 import { LazyFile } from "./lazy-file.ts";
 import { lineEndConversion } from "./line-endings.ts";
@@ -52,7 +52,7 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
 
 async function ignoredPaths(root: string): Promise<readonly string[]> {
   if (gitDirectoryOf(root) === null || !existsSync(root)) return [];
-  const listed = await askGit(
+  const listed = await tryGit(
     root,
     "-c",
     "core.fsmonitor=false",
@@ -80,7 +80,8 @@ async function list(root: string, directory: string, entries: Map<string, Desire
   for (const child of inside) {
     const path = `${directory}/${child.name}`;
     if (child.isDirectory()) await list(root, path, entries);
-    else if (!isStaged(child.name)) entries.set(path, child.isFile() ? FILE : await entryOf(`${root}/${path}`, child));
+    else if (!isStagingFile(child.name))
+      entries.set(path, child.isFile() ? FILE : await entryOf(`${root}/${path}`, child));
   }
 }
 
@@ -105,7 +106,7 @@ async function entryOf(path: string, child: Dirent): Promise<DesiredEntry> {
 async function filteredPaths(root: string, paths: readonly string[]): Promise<readonly (readonly [string, string])[]> {
   if (!hasFilters(root, paths)) return [];
   const input = paths.map((path) => `${path}\0`).join("");
-  const answer = await demandGit(root, ["check-attr", "-z", "--stdin", "filter"], { input });
+  const answer = await runGitOrThrow(root, ["check-attr", "-z", "--stdin", "filter"], { input });
   // The output has three NUL-terminated fields for each file: the path, `filter` and the attribute's value.
   const words = answer.toString().split("\0");
   return paths.flatMap((path, index) => {

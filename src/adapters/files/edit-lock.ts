@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { EditorBusy } from "../../ports/desired-editor.ts";
 import { gitDirectoryOf } from "../git/git-directory.ts";
-import { bootId, isGone, processBegin } from "./process-start.ts";
+import { bootId, isProcessGone, processStartTime } from "./process-start.ts";
 
 interface Holder {
   readonly pid: number;
@@ -26,7 +26,10 @@ const TAKEOVER_LIMIT = 60_000;
  * link. A dead holder on this machine is replaced. A holder on another machine cannot be checked, so the user must
  * decide.
  */
-export async function takeEditLock(root: string, patience: number): Promise<{ release(): Promise<void> } | EditorBusy> {
+export async function takeEditLock(
+  root: string,
+  timeoutMs: number,
+): Promise<{ release(): Promise<void> } | EditorBusy> {
   const path = lockPath(root);
   await mkdir(dirname(path), { recursive: true });
   const own: Holder = {
@@ -38,7 +41,7 @@ export async function takeEditLock(root: string, patience: number): Promise<{ re
   const ticket = `${path}.${own.token}`;
   try {
     await writeFile(ticket, JSON.stringify(own), { flag: "wx" });
-    for (const end = performance.now() + patience; ; ) {
+    for (const end = performance.now() + timeoutMs; ; ) {
       if (await linked(ticket, path)) return { release: () => release(path, own) };
       const holder = await holderOf(path);
       if (holder !== null && isDead(holder)) await takeOver(ticket, path, holder);
@@ -103,12 +106,12 @@ async function holderOf(path: string): Promise<Holder | null> {
 
 function isDead({ pid, host, began }: Holder): boolean {
   if (host !== hostname()) return false;
-  return isGone(pid) || (began !== null && beginOf(pid) !== began);
+  return isProcessGone(pid) || (began !== null && beginOf(pid) !== began);
 }
 
 /** Returns the boot ID and start time of a process, or null on systems without /proc. */
 function beginOf(pid: number): string | null {
-  const [boot, begin] = [bootId(), processBegin(pid)];
+  const [boot, begin] = [bootId(), processStartTime(pid)];
   return boot === null || begin === null ? null : `${boot}/${begin}`;
 }
 

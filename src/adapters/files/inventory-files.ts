@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 
 interface InventoryFile {
   readonly path: string;
@@ -24,7 +24,7 @@ const IGNORED = /(~|\.(orig|bak|swp|rpm|cfg|retry|pyc|pyo|rst|md|txt))$/;
 const EXTENSIONS = ["", ".yml", ".yaml", ".json"];
 
 /** Reads inventories, each a file or a directory, and their `group_vars` and `host_vars`, in Ansible's order. */
-export function inventoryFiles(paths: readonly string[], playbookDirectories: readonly string[]): InventoryFiles {
+export function readInventoryFiles(paths: readonly string[], playbookDirectories: readonly string[]): InventoryFiles {
   try {
     const ignored: string[] = [];
     const directories = paths.map((path) => (isDirectory(path) ? path : dirname(path)));
@@ -49,7 +49,7 @@ export function inventoryFiles(paths: readonly string[], playbookDirectories: re
     };
   } catch (error) {
     const hint = "give the inventory's file or directory, as ansible -i has it";
-    throw new Trouble((error as Error).message, { code: "inventory-unread", hint, cause: error });
+    throw new ExpectedError((error as Error).message, { code: "inventory-unread", hint, cause: error });
   }
 }
 

@@ -4,7 +4,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import { hexDigest, readRange } from "./read-range.ts";
 
 /** The maximum size in bytes of a cached file. Larger files are read from disk each time. */
-const KEEP_LIMIT = 1024 * 1024;
+const CACHE_LIMIT = 1024 * 1024;
 
 /** The maximum size in bytes for converting line endings, because the conversion happens in memory. */
 const CONVERSION_LIMIT = 256 * 1024 * 1024;
@@ -46,13 +46,13 @@ export class LazyFile implements FileContent {
     this.#kept = readSmall(this.path);
     const size = this.#kept?.length ?? statSync(this.path).size;
     // `readSmall` has left the start of the file in the shared read buffer.
-    if (size <= CONVERSION_LIMIT && ROOM.subarray(0, size).includes("\r\n") && this.#isConverted())
+    if (size <= CONVERSION_LIMIT && READ_BUFFER.subarray(0, size).includes("\r\n") && this.#isConverted())
       this.#kept = Buffer.from(readFileSync(this.path, "latin1").replaceAll("\r\n", "\n"), "latin1");
     return size;
   }
 
   range(offset: number, length: number): Uint8Array {
-    if (this.size <= KEEP_LIMIT || this.isKept) return this.bytes().subarray(offset, offset + length);
+    if (this.size <= CACHE_LIMIT || this.isKept) return this.bytes().subarray(offset, offset + length);
     const file = openSync(this.path, "r");
     try {
       return readRange(file, offset, length);
@@ -65,20 +65,20 @@ export class LazyFile implements FileContent {
     this.#size ??= this.#measure();
     if (this.#kept !== undefined) return this.#kept;
     const read = readFileSync(this.path);
-    if (read.length <= KEEP_LIMIT) this.#kept = read;
+    if (read.length <= CACHE_LIMIT) this.#kept = read;
     return read;
   }
 }
 
-const ROOM = Buffer.allocUnsafeSlow(16 * 1024);
+const READ_BUFFER = Buffer.allocUnsafeSlow(16 * 1024);
 
 /** Reads a small file without a `stat` call. Returns undefined if the file does not fit into the shared buffer. */
 function readSmall(path: string): Uint8Array | undefined {
   const file = openSync(path, "r");
   try {
-    for (let length = 0; length < ROOM.length; ) {
-      const read = readSync(file, ROOM, length, ROOM.length - length, null);
-      if (read === 0) return Buffer.from(ROOM.subarray(0, length));
+    for (let length = 0; length < READ_BUFFER.length; ) {
+      const read = readSync(file, READ_BUFFER, length, READ_BUFFER.length - length, null);
+      if (read === 0) return Buffer.from(READ_BUFFER.subarray(0, length));
       length += read;
     }
     return undefined;

@@ -12,12 +12,12 @@ export function bootId(): string | null {
 /**
  * Returns the start time of a process in clock ticks since boot (field 22 in proc(5)), or null if it cannot be read.
  */
-export function processBegin(pid: number): string | null {
+export function processStartTime(pid: number): string | null {
   return statusOf(pid)?.[19] ?? null;
 }
 
 /** Returns true if no process has this PID. */
-export function isGone(pid: number): boolean {
+export function isProcessGone(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return false;

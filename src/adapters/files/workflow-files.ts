@@ -1,6 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { workTreeOf } from "../git/git-directory.ts";
 
 /** Reads the files in .github/workflows in sorted order. Returns an empty list if the directory does not exist. */
@@ -16,6 +16,6 @@ export async function workflowFiles(
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return [];
-    throw new Trouble(message, { code: "workflows-unread", hint: "make the directory readable", cause: error });
+    throw new ExpectedError(message, { code: "workflows-unread", hint: "make the directory readable", cause: error });
   }
 }

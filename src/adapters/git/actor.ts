@@ -1,5 +1,5 @@
 import { userInfo } from "node:os";
-import { settingOf } from "./git-settings.ts";
+import { readGitSetting } from "./git-settings.ts";
 
 /**
  * Returns the user's name for the audit trail: the GitHub actor, else git's `user.name`, else the login name. The
@@ -19,7 +19,7 @@ function oneLine(name: string): string {
 
 /** Returns git's `user.name`, or an empty string if it is unset or git is missing. */
 async function gitName(directory: string): Promise<string> {
-  return (await settingOf(directory, "user.name").catch(() => undefined)) ?? "";
+  return (await readGitSetting(directory, "user.name").catch(() => undefined)) ?? "";
 }
 
 function login(environment: NodeJS.ProcessEnv): string {

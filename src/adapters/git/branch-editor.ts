@@ -1,14 +1,14 @@
 import { randomBytes } from "node:crypto";
-import { Trouble } from "../../kit/expected-error.ts";
-import { utf8 } from "../../kit/text.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { decodeUtf8 } from "../../kit/text.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { BranchEditor, FileWrite } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { storedWrites } from "../files/desired-entries.ts";
+import { withStoredPaths } from "../files/desired-entries.ts";
 import { buildCommits } from "../observed/build-commits.ts";
-import { prefixOf } from "./git-directory.ts";
+import { repositoryPrefixOf } from "./git-directory.ts";
 import { gitHistory } from "./git-history.ts";
-import { REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
+import { classifyGitFailure, REMOTE, runRemoteGit } from "./git-remote.ts";
 
 /**
  * Returns an editor that commits to a remote branch, and fails if the branch has moved meanwhile. The branch is never
@@ -24,18 +24,18 @@ export function branchEditor(
   async function filesAt(commit: string) {
     const files = await repository.at(commit);
     if (files === undefined)
-      throw new Trouble(`commit ${commit} is not here`, { code: "git-failed", hint: "fetch it" });
+      throw new ExpectedError(`commit ${commit} is not here`, { code: "git-failed", hint: "fetch it" });
     return files;
   }
 
   async function committed(parent: string, writes: readonly FileWrite[], message: string): Promise<string> {
-    const fromRoot = storedWrites(writes, await filesAt(parent)).map(({ path, text }) => ({
-      path: prefixOf(directory) + path,
+    const fromRoot = withStoredPaths(writes, await filesAt(parent)).map(({ path, text }) => ({
+      path: repositoryPrefixOf(directory) + path,
       text,
     }));
     const commit = { message, at: clock.now(), parent, tree: "parent" as const, writes: textsOf(fromRoot) };
     const built = await buildCommits(directory, [commit]);
-    if (built.kind === "failed") throw new Trouble(built.message, built);
+    if (built.kind === "failed") throw new ExpectedError(built.message, built);
     return built.ids[0] as string;
   }
 
@@ -49,7 +49,7 @@ export function branchEditor(
       const again = await merged(evened, main.commit);
       if (again !== null) return again;
       const hint = `merge ${main.branch} into ${name} and resolve the conflicts`;
-      throw new Trouble(`${name} conflicts with ${main.branch}`, { code: "merge-conflict", hint });
+      throw new ExpectedError(`${name} conflicts with ${main.branch}`, { code: "merge-conflict", hint });
     }
 
     return {
@@ -60,8 +60,8 @@ export function branchEditor(
         const commit = await committed(start, writes, message);
         const pushed = await runRemoteGit(directory, ["push", "--quiet", REMOTE, `${commit}:refs/heads/${name}`]);
         if (pushed.code === 0) return { kind: "done", result };
-        const refusal = refusalOf(pushed);
-        throw new Trouble(`${name} could not be pushed: ${refusal.message}`, refusal);
+        const refusal = classifyGitFailure(pushed);
+        throw new ExpectedError(`${name} could not be pushed: ${refusal.message}`, refusal);
       },
     };
   };
@@ -69,5 +69,8 @@ export function branchEditor(
 
 const textsOf = (writes: readonly FileWrite[]): ReadonlyMap<string, string | null> =>
   new Map(
-    writes.map(({ path, text }) => [path, typeof text === "object" && text !== null ? (utf8(text) ?? null) : text]),
+    writes.map(({ path, text }) => [
+      path,
+      typeof text === "object" && text !== null ? (decodeUtf8(text) ?? null) : text,
+    ]),
   );

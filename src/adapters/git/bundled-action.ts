@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { buildCommits } from "../observed/build-commits.ts";
-import { REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
+import { classifyGitFailure, REMOTE, runRemoteGit } from "./git-remote.ts";
 
 /** Maps each file of the GitHub action to its name in the installed package. */
 const FILES = {
@@ -21,7 +21,7 @@ export async function commitBundledAction(directory: string, installation: strin
   const built = await buildCommits(directory, [
     { message, at: new Date("2000-01-01T00:00:00Z"), parent: null, tree: "empty", writes },
   ]);
-  if (built.kind === "failed") throw new Trouble(built.message, built);
+  if (built.kind === "failed") throw new ExpectedError(built.message, built);
   return built.ids[0] as string;
 }
 
@@ -36,6 +36,6 @@ export async function pushBundledAction(directory: string, commit: string): Prom
     `${commit}:refs/tags/${tag}`,
   ]);
   if (pushed.code === 0) return tag;
-  const refusal = refusalOf(pushed);
-  throw new Trouble(`the action could not be pushed, so no workflow was written: ${refusal.message}`, refusal);
+  const refusal = classifyGitFailure(pushed);
+  throw new ExpectedError(`the action could not be pushed, so no workflow was written: ${refusal.message}`, refusal);
 }

@@ -3,7 +3,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
-import { contentBlobId, readBlobs, treeOf } from "./git-objects.ts";
+import { contentBlobId, listTree, readBlobs } from "./git-objects.ts";
 
 /** The desired-state files of a commit. `ids` maps each path to its blob ID, with symlinks resolved. */
 type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> & {
@@ -64,7 +64,7 @@ export class DesiredCommits {
 }
 
 async function list(root: string, commit: string): Promise<Listed> {
-  const entries = await treeOf(root, commit, DESIRED_DIRECTORIES);
+  const entries = await listTree(root, commit, DESIRED_DIRECTORIES);
   const links = await readBlobs(
     root,
     entries.flatMap(({ mode, id }) => (mode === "120000" ? id : [])),

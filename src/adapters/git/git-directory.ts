@@ -26,7 +26,7 @@ export function workTreeOf(directory: string): string {
  * Returns the path of `directory` within its repository with a trailing slash, such as `infra/`. It is empty at the
  * root.
  */
-export function prefixOf(directory: string): string {
+export function repositoryPrefixOf(directory: string): string {
   const path = relative(workTreeOf(directory), directory).split(sep).join("/");
   return path === "" ? "" : `${path}/`;
 }

@@ -19,14 +19,14 @@ export function gitEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEn
  * Matches the variables that configure git's connection to a remote. `RUNNER_TEMP` is included because
  * actions/checkout's `core.sshCommand` uses it to find the deploy key.
  */
-const WAY_TO_REMOTES = /^(GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)|RUNNER_TEMP$)/;
+const TRANSPORT_VARIABLES = /^(GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)|RUNNER_TEMP$)/;
 
 /** Returns the environment for git processes. It disables prompts and forces English, because the output is parsed. */
 export function gitProcessEnvironment(): NodeJS.ProcessEnv {
-  const signals = Object.entries(process.env).filter(([name]) => WAY_TO_REMOTES.test(name));
+  const transportVariables = Object.entries(process.env).filter(([name]) => TRANSPORT_VARIABLES.test(name));
   return {
     ...gitEnvironment(process.env),
-    ...Object.fromEntries(signals),
+    ...Object.fromEntries(transportVariables),
     LC_ALL: "C",
     GIT_TERMINAL_PROMPT: "0",
     // By default glibc releases memory after each object that git packs, which doubles the time for a large observed

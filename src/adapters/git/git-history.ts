@@ -5,7 +5,7 @@ import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { ChangedFile, History, MergeTexts } from "../../ports/history.ts";
 import { workTreeOf } from "./git-directory.ts";
 import { parentsOf, resolveCommit } from "./git-objects.ts";
-import { askGit, demandGit, gitLine, runGit } from "./git-process.ts";
+import { gitLine, runGit, runGitOrThrow, tryGit } from "./git-process.ts";
 
 /** Gives access to the git history of a fleet, which may be a subdirectory of a larger repository. */
 export function gitHistory(directory: string): History {
@@ -16,14 +16,14 @@ export function gitHistory(directory: string): History {
       if (id === undefined) return undefined;
       return { id, firstParent: (await parentsOf(root, id))[0] ?? null };
     },
-    before: (head, moment) => newestBefore(root, head, moment),
+    before: (head, moment) => newestCommitBefore(root, head, moment),
     async newestChange(paths, head = "HEAD") {
       const stored = paths.flatMap((path) => [path, path.replace(/\.yaml$/, ".yml")]);
-      return (await askGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored)) || null;
+      return (await tryGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored)) || null;
     },
     async changes(since, head, max) {
       const range = ["--first-parent", `--max-count=${max}`, `${since}..${head}`, "--", ...DESIRED_DIRECTORIES];
-      return (await demandGit(root, ["rev-list", ...range])).toString().split("\n").filter(Boolean);
+      return (await runGitOrThrow(root, ["rev-list", ...range])).toString().split("\n").filter(Boolean);
     },
     changedFiles: (since, head, path) => changedFiles(root, since, head, path),
     merged: (base, head) => merged(root, base, head),
@@ -37,37 +37,37 @@ async function changedFiles(
   head: string,
   directory: string,
 ): Promise<readonly ChangedFile[] | null> {
-  const base = await askGit(root, "merge-base", since, head);
+  const base = await tryGit(root, "merge-base", since, head);
   if (base === undefined) return null;
-  const names = await askGit(workTreeOf(root), "diff-tree", "-r", "-z", "--name-only", base, head, "--", directory);
+  const names = await tryGit(workTreeOf(root), "diff-tree", "-r", "-z", "--name-only", base, head, "--", directory);
   if (names === undefined) return null;
   const files: ChangedFile[] = [];
   for (const path of names.split("\0").filter(Boolean)) {
-    const textAt = async (commit: string) => (await askGit(root, "cat-file", "blob", `${commit}:${path}`)) ?? null;
+    const textAt = async (commit: string) => (await tryGit(root, "cat-file", "blob", `${commit}:${path}`)) ?? null;
     files.push({ path, before: await textAt(base), after: await textAt(head) });
   }
   return files;
 }
 
 async function merged(root: string, base: string, head: string): Promise<string | null> {
-  const tree = await askGit(root, "merge-tree", "--write-tree", base, head);
+  const tree = await tryGit(root, "merge-tree", "--write-tree", base, head);
   if (tree === undefined) return null;
   const author = ["-c", "user.name=rollcall", "-c", "user.email=rollcall@users.noreply.invalid"];
   return gitLine(root, ...author, "commit-tree", "-p", base, "-p", head, "-m", `Merge ${head} into ${base}`, tree);
 }
 
-export async function newestBefore(directory: string, head: string, moment: Date): Promise<string | null> {
+export async function newestCommitBefore(directory: string, head: string, moment: Date): Promise<string | null> {
   const words = ["--first-parent", "--max-count=1", `--before=${moment.toISOString()}`, head];
-  return (await askGit(directory, "rev-list", ...words)) || null;
+  return (await tryGit(directory, "rev-list", ...words)) || null;
 }
 
 /**
  * Returns the oldest available commit and its RFC 3339 date. Shallow clones and compacted branches have no earlier
  * history.
  */
-export async function beginningOf(directory: string, head: string): Promise<{ commit: string; at: string }> {
+export async function oldestCommitOf(directory: string, head: string): Promise<{ commit: string; at: string }> {
   const words = ["--first-parent", "--max-parents=0", "--no-commit-header", "--format=%H %cI", head];
-  const [commit = head, at = ""] = ((await askGit(directory, "rev-list", ...words)) ?? "").split(" ");
+  const [commit = head, at = ""] = ((await tryGit(directory, "rev-list", ...words)) ?? "").split(" ");
   return { commit, at };
 }
 

@@ -1,11 +1,11 @@
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetFileEdit, Lineage } from "../../ports/repository.ts";
-import { isHere, parentsOf, readBlobs, resolveCommit, treeOf } from "./git-objects.ts";
-import { askGit, demandGit } from "./git-process.ts";
-import { fetchRefs, hasRemote, REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
+import { hasCommit, listTree, parentsOf, readBlobs, resolveCommit } from "./git-objects.ts";
+import { runGitOrThrow, tryGit } from "./git-process.ts";
+import { classifyGitFailure, fetchRefs, hasRemote, REMOTE, runRemoteGit } from "./git-remote.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
 const STORED_NAMES = [FLEET_FILE, "roster/fleet.yml"];
@@ -17,7 +17,7 @@ type FilesAt = (commit: string) => Promise<DesiredFiles | undefined>;
  * Fetches the default branch and returns its tip. The remote is asked for the name, which may have changed since
  * cloning.
  */
-export async function fetchedMain(
+export async function fetchMainBranch(
   directory: string,
   localMain: () => Promise<{ readonly ref: string; readonly commit: string } | null>,
 ): Promise<{ branch: string; commit: string } | null> {
@@ -30,23 +30,23 @@ export async function fetchedMain(
   const tracking = `refs/remotes/${REMOTE}/${main.branch}`;
   if ((await resolveCommit(directory, tracking)) !== main.commit) {
     const answer = await fetchRefs(directory, [`+refs/heads/${main.branch}:${tracking}`]);
-    if (answer.code !== 0) throw trouble(refusalOf(answer));
+    if (answer.code !== 0) throw trouble(classifyGitFailure(answer));
   }
   const commit = await resolveCommit(directory, tracking);
   if (commit === undefined) throw new Error(`git fetched ${tracking} and does not have it`);
-  await rememberDefaultBranch(directory, main.branch);
+  await setOriginHead(directory, main.branch);
   return { branch: `${REMOTE}/${main.branch}`, commit };
 }
 
-function trouble({ code, message, hint }: { code: string; message: string; hint: string }): Trouble {
-  return new Trouble(message, { code, hint });
+function trouble({ code, message, hint }: { code: string; message: string; hint: string }): ExpectedError {
+  return new ExpectedError(message, { code, hint });
 }
 
 /** Returns the remote's default branch. If the remote's HEAD is unborn, it falls back to `main` or `master`. */
 async function remoteMain(directory: string): Promise<{ readonly branch: string; readonly commit: string } | null> {
   const names = ["HEAD", "refs/heads/main", "refs/heads/master"];
   const answer = await runRemoteGit(directory, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
-  if (answer.code !== 0) throw trouble(refusalOf(answer));
+  if (answer.code !== 0) throw trouble(classifyGitFailure(answer));
   const lines = answer.out.toString("utf8").split("\n");
   const head = lines.flatMap((line) => /^ref: refs\/heads\/(\S+)\tHEAD$/.exec(line)?.[1] ?? [])[0];
   const tips = new Map(lines.map((line) => line.split("\t", 2).reverse() as [string, string]));
@@ -73,12 +73,12 @@ export async function lineageOf(
 ): Promise<Lineage> {
   if (recorded === head)
     return { shallow: false, descends: true, same: true, newest: null, recordedFleetFile: undefined };
-  const known = recorded === null || (await isHere(directory, recorded));
+  const known = recorded === null || (await hasCommit(directory, recorded));
   const descends = recorded === null || (known && (await isAncestor(directory, recorded, head)));
   const same =
     recorded !== null &&
     known &&
-    (await askGit(directory, "diff-tree", "-r", "--quiet", recorded, head, "--", ...DESIRED_DIRECTORIES)) !== undefined;
+    (await tryGit(directory, "diff-tree", "-r", "--quiet", recorded, head, "--", ...DESIRED_DIRECTORIES)) !== undefined;
   const newest = await newestChange(directory, head, filesAt);
   const shallow = (!descends && (await lacksHistory(directory, head))) || (!same && newest === "cut");
   const recordedFleetFile =
@@ -87,17 +87,17 @@ export async function lineageOf(
 }
 
 async function isAncestor(directory: string, older: string, newer: string): Promise<boolean> {
-  return (await askGit(directory, "merge-base", "--is-ancestor", older, newer)) !== undefined;
+  return (await tryGit(directory, "merge-base", "--is-ancestor", older, newer)) !== undefined;
 }
 
 /** Returns the newest commit that changed the desired state, or "cut" if a shallow clone ends before that commit. */
 async function newestChange(directory: string, head: string, filesAt: FilesAt): Promise<Lineage["newest"] | "cut"> {
   const words = ["rev-list", "--first-parent", "--max-count=1", head, "--", ...DESIRED_DIRECTORIES];
-  const commit = (await demandGit(directory, words)).toString().trim();
+  const commit = (await runGitOrThrow(directory, words)).toString().trim();
   if (commit === "") return (await lacksHistory(directory, head)) ? "cut" : null;
   const [parent] = await parentsOf(directory, commit);
   // The oldest commit of a shallow clone appears to add every file, so it cannot be trusted as the newest change.
-  if (parent !== undefined && !(await isHere(directory, parent))) return "cut";
+  if (parent !== undefined && !(await hasCommit(directory, parent))) return "cut";
   return {
     commit,
     fleetFile: await fleetFileAt(directory, commit, filesAt),
@@ -110,7 +110,7 @@ async function newestChange(directory: string, head: string, filesAt: FilesAt): 
  * when only another branch is shallow.
  */
 async function lacksHistory(directory: string, head: string): Promise<boolean> {
-  const ends = (await demandGit(directory, ["rev-list", "--max-parents=0", head]))
+  const ends = (await runGitOrThrow(directory, ["rev-list", "--max-parents=0", head]))
     .toString()
     .split("\n")
     .filter(Boolean);
@@ -119,7 +119,7 @@ async function lacksHistory(directory: string, head: string): Promise<boolean> {
 }
 
 async function fleetFileAt(directory: string, commit: string, filesAt: FilesAt): Promise<FileContent | undefined> {
-  const [entry] = await treeOf(directory, commit, STORED_NAMES);
+  const [entry] = await listTree(directory, commit, STORED_NAMES);
   if (entry === undefined || !STORED_NAMES.includes(entry.path)) return undefined;
   // Resolving a symlink requires the listing of all desired-state files.
   if (entry.mode === "120000") return (await filesAt(commit))?.read(FLEET_FILE);
@@ -136,7 +136,7 @@ export async function fleetFileEdits(
 ): Promise<readonly FleetFileEdit[]> {
   // Without --full-history, git skips a merged branch whose fleet.yaml equals that of main.
   const options = ["--full-history", `--max-count=${MAX_EDITS}`, "--end-of-options"];
-  const listed = await askGit(directory, "rev-list", ...options, `${since}..${head}`, "--", ...STORED_NAMES);
+  const listed = await tryGit(directory, "rev-list", ...options, `${since}..${head}`, "--", ...STORED_NAMES);
   const edits: FleetFileEdit[] = [];
   for (const commit of (listed ?? "").split("\n").filter(Boolean)) {
     const commits = [commit, ...(await parentsOf(directory, commit))];
@@ -147,8 +147,8 @@ export async function fleetFileEdits(
 }
 
 /** Sets `origin/HEAD`, which a runner's checkout and `git remote add` leave unset. Without it, only `main` is found offline. */
-export async function rememberDefaultBranch(directory: string, branch: string): Promise<void> {
+export async function setOriginHead(directory: string, branch: string): Promise<void> {
   const tracking = `refs/remotes/${REMOTE}/${branch}`;
   if (branch !== "main" && (await resolveCommit(directory, tracking)) !== undefined)
-    await askGit(directory, "symbolic-ref", `refs/remotes/${REMOTE}/HEAD`, tracking);
+    await tryGit(directory, "symbolic-ref", `refs/remotes/${REMOTE}/HEAD`, tracking);
 }

@@ -1,9 +1,9 @@
 import { createHash, type Hash } from "node:crypto";
 import type { FileContent } from "../../model/file-content.ts";
 import { hexDigest } from "../files/read-range.ts";
-import { gitTrouble } from "./git-process.ts";
+import { gitError } from "./git-process.ts";
 import { largeBlob } from "./large-blob.ts";
-import { firstAnswer, readerOf } from "./open-reader.ts";
+import { objectReaderFor, parseCatFileResponse } from "./object-reader.ts";
 import { runGitSync } from "./start-git.ts";
 
 /** A file, link or submodule of a commit. */
@@ -17,16 +17,16 @@ export interface TreeEntry {
 
 /** Resolves a ref to a full commit ID, or returns undefined if it does not exist. */
 export async function resolveCommit(directory: string, name: string): Promise<string | undefined> {
-  return name === "" ? undefined : (await readerOf(directory).ask("info", `${name}^{commit}`))?.id;
+  return name === "" ? undefined : (await objectReaderFor(directory).ask("info", `${name}^{commit}`))?.id;
 }
 
-export async function isHere(directory: string, commit: string): Promise<boolean> {
+export async function hasCommit(directory: string, commit: string): Promise<boolean> {
   return (await resolveCommit(directory, commit)) !== undefined;
 }
 
 /** Returns the raw commit object, which is what its ID and signature cover. */
 export async function commitText(directory: string, commit: string): Promise<Buffer> {
-  const found = await readerOf(directory).ask("contents", `${commit}^{commit}`);
+  const found = await objectReaderFor(directory).ask("contents", `${commit}^{commit}`);
   if (found === undefined) throw new Error(`git has no commit ${commit}`);
   return found.bytes;
 }
@@ -41,13 +41,13 @@ export async function parentsOf(directory: string, commit: string): Promise<stri
  * Lists the files of a commit in path order, limited to those at or below `names` if given. `from` selects whether
  * paths are relative to `directory` or to the repository root.
  */
-export async function treeOf(
+export async function listTree(
   directory: string,
   commit: string,
   names?: readonly string[],
   from: "folder" | "top" = names === undefined ? "top" : "folder",
 ): Promise<TreeEntry[]> {
-  const reader = readerOf(directory);
+  const reader = objectReaderFor(directory);
   const below = async (tree: string, prefix: string, only?: readonly string[]): Promise<TreeEntry[]> => {
     const bytes = (await reader.ask("contents", tree))?.bytes;
     if (bytes === undefined) return [];
@@ -90,7 +90,7 @@ export async function readBlobs(
   ids: readonly string[],
   budget = BUDGET,
 ): Promise<ReadonlyMap<string, FileContent>> {
-  const reader = readerOf(directory);
+  const reader = objectReaderFor(directory);
   const sizes = new Map(
     await Promise.all([...new Set(ids)].map(async (id) => [id, (await reader.ask("info", id))?.size ?? 0] as const)),
   );
@@ -103,17 +103,17 @@ export async function readBlobs(
   const read = new Map(
     await Promise.all(eager.map(async (id) => [id, (await reader.ask("contents", id))?.bytes] as const)),
   );
-  const later = laterBlobs(directory, new Map([...sizes].filter(([id]) => read.get(id) === undefined)));
+  const later = lazyBlobReader(directory, new Map([...sizes].filter(([id]) => read.get(id) === undefined)));
   return new Map(
     [...sizes].map(([id, size]) => {
       if (size > GROUP) return [id, largeBlob(directory, id, size)];
       const bytes = read.get(id);
-      return [id, contentOf(size, bytes === undefined ? () => later(id) : () => bytes)];
+      return [id, lazyFileContent(size, bytes === undefined ? () => later(id) : () => bytes)];
     }),
   );
 }
 
-export function contentOf(size: number, bytes: () => Uint8Array): FileContent {
+export function lazyFileContent(size: number, bytes: () => Uint8Array): FileContent {
   let digest: string | undefined;
   return {
     get sha256() {
@@ -150,7 +150,7 @@ const GROUP = 16 * 1024 * 1024;
  * Returns a lazy blob reader. It reads adjacent blobs in one batch, since callers usually need them next, and caches
  * the last batch.
  */
-function laterBlobs(directory: string, sizes: ReadonlyMap<string, number>): (id: string) => Uint8Array {
+function lazyBlobReader(directory: string, sizes: ReadonlyMap<string, number>): (id: string) => Uint8Array {
   const groups = new Map<string, string[]>();
   let [group, bytes]: [string[], number] = [[], 0];
   for (const [id, size] of sizes) {
@@ -161,20 +161,20 @@ function laterBlobs(directory: string, sizes: ReadonlyMap<string, number>): (id:
   }
   let last: ReadonlyMap<string, Uint8Array> = new Map();
   return (id) => {
-    if (!last.has(id)) last = new Map(together(directory, groups.get(id) ?? []));
+    if (!last.has(id)) last = new Map(readBlobBatch(directory, groups.get(id) ?? []));
     const found = last.get(id);
     if (found === undefined) throw new Error(`git has no blob ${id}`);
     return found;
   };
 }
 
-function together(directory: string, ids: readonly string[]): [string, Uint8Array][] {
+function readBlobBatch(directory: string, ids: readonly string[]): [string, Uint8Array][] {
   const input = `${ids.join("\n")}\n`;
   const { code, out, err } = runGitSync(directory, ["--no-replace-objects", "cat-file", "--batch"], { input });
-  if (code !== 0) throw gitTrouble(directory, err);
+  if (code !== 0) throw gitError(directory, err);
   let rest = out;
   return ids.flatMap((id) => {
-    const answer = firstAnswer(rest, true);
+    const answer = parseCatFileResponse(rest, true);
     if (typeof answer === "number") return [];
     rest = rest.subarray(answer.length);
     return answer.object === undefined ? [] : [[id, answer.object.bytes]];

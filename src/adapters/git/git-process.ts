@@ -1,8 +1,8 @@
 import type { Readable } from "node:stream";
 import { DISK_FULL, DISK_FULL_HINT } from "../../kit/disk-full.ts";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { quote } from "../../shell/text.ts";
-import { type GitAnswer, startGit } from "./start-git.ts";
+import { type GitResult, startGit } from "./start-git.ts";
 
 export interface GitProcessOptions {
   readonly input?: string | Buffer;
@@ -15,7 +15,7 @@ export async function runGit(
   directory: string,
   words: readonly string[],
   { input }: GitProcessOptions = {},
-): Promise<GitAnswer> {
+): Promise<GitResult> {
   const child = startGit(directory, words);
   const exit = new Promise<number | null>((resolve, reject) => {
     child.on("error", reject);
@@ -30,7 +30,7 @@ export async function runGit(
     return { code, out: Buffer.concat(out), err: Buffer.concat(err).toString("utf8"), timedOut: false };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    throw new Trouble("git is not installed", { code: "git-missing", hint: "install git", cause: error });
+    throw new ExpectedError("git is not installed", { code: "git-missing", hint: "install git", cause: error });
   }
 }
 
@@ -45,34 +45,34 @@ function chunksOf(stream: Readable): Buffer[] {
 }
 
 /** Runs git and returns its output without the final newline, or undefined if git fails. */
-export async function askGit(directory: string, ...words: readonly string[]): Promise<string | undefined> {
+export async function tryGit(directory: string, ...words: readonly string[]): Promise<string | undefined> {
   const { code, out } = await runGit(directory, words);
   return code === 0 ? out.toString("utf8").replace(/\n$/, "") : undefined;
 }
 
 /** Runs a git command that must succeed, and returns its trimmed output. */
 export async function gitLine(directory: string, ...words: readonly string[]): Promise<string> {
-  return (await demandGit(directory, words)).toString().trim();
+  return (await runGitOrThrow(directory, words)).toString().trim();
 }
 
 /**
  * Runs a git command that must succeed, and returns its raw output. Exit code 1 with an empty stderr counts as success;
  * any other failure throws with git's message.
  */
-export async function demandGit(
+export async function runGitOrThrow(
   directory: string,
   words: readonly string[],
   options: GitProcessOptions = {},
 ): Promise<Buffer> {
   const { code, out, err } = await runGit(directory, words, options);
   if (code === 0 || (code === 1 && err === "")) return out;
-  throw gitTrouble(directory, err.trim() || `git ${words[0]} ended with ${code}`);
+  throw gitError(directory, err.trim() || `git ${words[0]} ended with ${code}`);
 }
 
-export function gitTrouble(directory: string, complaint: string): Trouble {
-  const message = gitWords(complaint);
-  if (DISK_FULL.test(complaint)) return new Trouble(message, { code: "disk-full", hint: DISK_FULL_HINT });
-  return new Trouble(message, {
+export function gitError(directory: string, stderr: string): ExpectedError {
+  const message = summarizeGitError(stderr);
+  if (DISK_FULL.test(stderr)) return new ExpectedError(message, { code: "disk-full", hint: DISK_FULL_HINT });
+  return new ExpectedError(message, {
     code: "git-failed",
     hint: `run git -C ${quote(directory)} status and fix what it reports`,
   });
@@ -81,8 +81,8 @@ export function gitTrouble(directory: string, complaint: string): Trouble {
 /**
  * Extracts the most informative line of git's stderr, with credentials masked. A message from the server is preferred.
  */
-export function gitWords(complaint: string): string {
-  const lines = masked(complaint)
+export function summarizeGitError(stderr: string): string {
+  const lines = masked(stderr)
     .split(/[\r\n]+/)
     .map((line) => line.trim())
     .filter((line) => line !== "" && line !== "remote:");

@@ -1,17 +1,17 @@
 import { DISK_FULL } from "../../kit/disk-full.ts";
-import { isHere } from "./git-objects.ts";
-import { askGit, gitWords } from "./git-process.ts";
-import { settingOf } from "./git-settings.ts";
-import { retryOutage } from "./remote-outage.ts";
-import type { GitAnswer } from "./start-git.ts";
+import { hasCommit } from "./git-objects.ts";
+import { summarizeGitError, tryGit } from "./git-process.ts";
+import { readGitSetting } from "./git-settings.ts";
+import { retryDuringOutage } from "./remote-outage.ts";
+import type { GitResult } from "./start-git.ts";
 import { runGitWithTimeout } from "./start-git.ts";
 
 /** The only remote that rollcall uses. If it is not configured, refs are stored in the local repository. */
 export const REMOTE = "origin";
 
 /** Timeouts in milliseconds for a remote git command. The long one allows for fetching years of observed state. */
-const CONVERSATION_LIMIT = 180_000;
-const LONG_CONVERSATION_LIMIT = 1_800_000;
+const REMOTE_TIMEOUT_MS = 180_000;
+const LONG_REMOTE_TIMEOUT_MS = 1_800_000;
 
 /** A failed git operation. `code` is stable, and `message` is git's own error with credentials masked. */
 export interface GitRefusal {
@@ -22,10 +22,10 @@ export interface GitRefusal {
 }
 
 export async function hasRemote(directory: string): Promise<boolean> {
-  return (await settingOf(directory, `remote.${REMOTE}.url`)) !== undefined;
+  return (await readGitSetting(directory, `remote.${REMOTE}.url`)) !== undefined;
 }
 
-interface ConversationOptions {
+interface RemoteGitOptions {
   /** The timeout of the command, in milliseconds. */
   readonly limit?: number;
   /** git settings in the form `name=value` that apply only to this command. */
@@ -39,25 +39,25 @@ interface ConversationOptions {
 export function runRemoteGit(
   directory: string,
   words: readonly string[],
-  options: ConversationOptions = {},
-): Promise<GitAnswer> {
-  return retryOutage(directory, () => converseOnce(directory, words, options), outageIn);
+  options: RemoteGitOptions = {},
+): Promise<GitResult> {
+  return retryDuringOutage(directory, () => runRemoteOnce(directory, words, options), outageIn);
 }
 
 /** Matches connection errors that retrying cannot fix. */
 const PERMANENT = /certificate|host key verification|returned error: 4(?!08|29)/i;
 
-function outageIn(answer: GitAnswer): string | null {
+function outageIn(answer: GitResult): string | null {
   if (answer.code === 0 || PERMANENT.test(answer.err)) return null;
-  const { code, message } = refusalOf(answer);
+  const { code, message } = classifyGitFailure(answer);
   return code === "remote-unreachable" ? message : null;
 }
 
-function converseOnce(
+function runRemoteOnce(
   directory: string,
   words: readonly string[],
-  { limit = CONVERSATION_LIMIT, settings = [] }: ConversationOptions,
-): Promise<GitAnswer> {
+  { limit = REMOTE_TIMEOUT_MS, settings = [] }: RemoteGitOptions,
+): Promise<GitResult> {
   return runGitWithTimeout(directory, words, ["http.lowSpeedLimit=1", "http.lowSpeedTime=60", ...settings], limit);
 }
 
@@ -66,7 +66,7 @@ export async function fetchRefs(
   directory: string,
   refspecs: readonly string[],
   options: readonly string[] = [],
-  limit = CONVERSATION_LIMIT,
+  limit = REMOTE_TIMEOUT_MS,
 ) {
   const quiet = ["--quiet", "--no-tags", "--no-write-fetch-head", "--no-auto-maintenance", "--no-recurse-submodules"];
   const words = ["fetch", ...quiet, "--no-filter", "--refmap=", ...options, REMOTE, ...refspecs];
@@ -77,13 +77,13 @@ export async function fetchRefs(
  * Fetches refs whose history before `tip` is not needed. A shallow clone, as on a runner, skips that history. A full
  * clone fetches it, because `--depth` would make the user's whole repository shallow.
  */
-export async function fetchTip(directory: string, refspecs: readonly string[], tip: string): Promise<GitAnswer> {
-  const shallow = (await askGit(directory, "rev-parse", "--is-shallow-repository")) === "true";
+export async function fetchTip(directory: string, refspecs: readonly string[], tip: string): Promise<GitResult> {
+  const shallow = (await tryGit(directory, "rev-parse", "--is-shallow-repository")) === "true";
   return fetchRefs(
     directory,
     refspecs,
-    shallow && !(await isHere(directory, tip)) ? ["--depth=1"] : [],
-    LONG_CONVERSATION_LIMIT,
+    shallow && !(await hasCommit(directory, tip)) ? ["--depth=1"] : [],
+    LONG_REMOTE_TIMEOUT_MS,
   );
 }
 
@@ -137,16 +137,16 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
 ];
 
 /** Classifies a failed remote git command into an error code, a message and a hint. */
-export function refusalOf({ code, err, timedOut }: GitAnswer, alsoSaid = ""): GitRefusal {
-  const said = `${alsoSaid}\n${err}`;
+export function classifyGitFailure({ code, err, timedOut }: GitResult, extraOutput = ""): GitRefusal {
+  const output = `${extraOutput}\n${err}`;
   const kind = timedOut
     ? KINDS.findLast((each) => each.code === "remote-unreachable")
-    : KINDS.find(({ says }) => says.test(said));
+    : KINDS.find(({ says }) => says.test(output));
   const silence = timedOut ? "the remote did not answer in time" : `git ended with ${code}`;
   return {
     kind: "failed",
     code: kind?.code ?? "git-failed",
-    message: gitWords(err) || gitWords(alsoSaid) || silence,
+    message: summarizeGitError(err) || summarizeGitError(extraOutput) || silence,
     hint: kind?.hint ?? "run git fetch and fix what it reports",
   };
 }

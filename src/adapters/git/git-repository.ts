@@ -8,11 +8,11 @@ import type { Lineage, Repository, RepositoryStatus } from "../../ports/reposito
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
 import { gitDirectoryOf } from "./git-directory.ts";
-import { fetchedMain, fleetFileEdits, lineageOf } from "./git-lineage.ts";
-import { readBlobs, resolveCommit, treeOf } from "./git-objects.ts";
-import { askGit, gitLine, runGit } from "./git-process.ts";
+import { fetchMainBranch, fleetFileEdits, lineageOf } from "./git-lineage.ts";
+import { listTree, readBlobs, resolveCommit } from "./git-objects.ts";
+import { gitLine, runGit, tryGit } from "./git-process.ts";
 import { hasRemote, REMOTE } from "./git-remote.ts";
-import { settingOf } from "./git-settings.ts";
+import { readGitSetting } from "./git-settings.ts";
 import { readOrigin } from "./remote-origin.ts";
 
 /**
@@ -41,7 +41,7 @@ export function gitRepository(directory: string): Repository {
       const here = files ?? (await workingTree());
       return readStatus(root, here, (head) => commits.differing(head, here));
     },
-    main: async () => (inGit(root) ? fetchedMain(root, () => mainBranchOf(root)) : null),
+    main: async () => (inGit(root) ? fetchMainBranch(root, () => mainBranchOf(root)) : null),
     remote: async () => (await origin())?.names[0] ?? null,
     origin,
     fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
@@ -85,7 +85,7 @@ async function readStatus(
   // HEAD is behind if the main branch has desired-state changes that it lacks.
   const isBehind = apart && !(await none(main.ref, "--not", head, "--", ...DESIRED_DIRECTORIES));
   // Unrelated histories have no merge base, so the tip of main is used instead.
-  const behind = isBehind ? ((await askGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;
+  const behind = isBehind ? ((await tryGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;
   // `unpushed` requires a fast-forward, because git rejects a push from a branch that lacks remote commits.
   const isLocalMain = async () =>
     main?.ref === `refs/remotes/origin/${await gitLine(root, "branch", "--show-current")}`;
@@ -127,7 +127,7 @@ async function mainBranchOf(root: string): Promise<{ readonly ref: string; reado
 }
 
 /** Reads a file from the main branch as it was last fetched. */
-export async function fileOfMain(directory: string, path: string): Promise<FileContent | undefined> {
+export async function readFileFromMain(directory: string, path: string): Promise<FileContent | undefined> {
   const main = gitDirectoryOf(directory) === null ? null : await mainBranchOf(directory);
   return main === null ? undefined : fileAt(directory, main.commit, path);
 }
@@ -141,7 +141,7 @@ async function targetOf(root: string, ref: string): Promise<string> {
 /** Reads fleet.yaml at the merge base of HEAD and the default branch. */
 export async function branchPointFleetFile(directory: string): Promise<FileContent | undefined> {
   const main = inGit(directory) ? await mainBranchOf(directory) : null;
-  const base = main === null ? undefined : await askGit(directory, "merge-base", "HEAD", main.commit);
+  const base = main === null ? undefined : await tryGit(directory, "merge-base", "HEAD", main.commit);
   return base === undefined ? undefined : fileAt(directory, base, "roster/fleet.yaml");
 }
 
@@ -151,7 +151,7 @@ async function fileAt(
   path: string,
   from: "folder" | "top" = "folder",
 ): Promise<FileContent | undefined> {
-  const [entry] = await treeOf(directory, commit, [path, path.replace(/\.yaml$/, ".yml")], from);
+  const [entry] = await listTree(directory, commit, [path, path.replace(/\.yaml$/, ".yml")], from);
   return entry?.mode.startsWith("100") ? (await readBlobs(directory, [entry.id])).get(entry.id) : undefined;
 }
 
@@ -166,8 +166,8 @@ async function lastReconciled(root: string, branch: string): Promise<string | nu
 
 /** Finds a default branch that is called neither main nor master. The remote is asked once, and its answer is stored in `origin/HEAD`. */
 async function otherDefaultBranch(root: string, isRemote: boolean): Promise<string | null> {
-  if (!isRemote) return `refs/heads/${(await settingOf(root, "init.defaultbranch")) ?? "main"}`;
+  if (!isRemote) return `refs/heads/${(await readGitSetting(root, "init.defaultbranch")) ?? "main"}`;
   if ((await gitLine(root, "for-each-ref", "--count=1", `refs/remotes/${REMOTE}`)) === "") return null;
   await runGit(root, ["remote", "set-head", REMOTE, "--auto"]);
-  return (await askGit(root, "symbolic-ref", "--quiet", `refs/remotes/${REMOTE}/HEAD`)) ?? null;
+  return (await tryGit(root, "symbolic-ref", "--quiet", `refs/remotes/${REMOTE}/HEAD`)) ?? null;
 }

@@ -15,7 +15,7 @@ const known = new Map<string, Known>();
  * Returns a git setting; `name` must have a lowercase section and key. Settings are cached until the config file
  * changes.
  */
-export async function settingOf(directory: string, name: string): Promise<string | undefined> {
+export async function readGitSetting(directory: string, name: string): Promise<string | undefined> {
   const version = versionOf(directory);
   const before = known.get(directory);
   if (before !== undefined && version !== null && before.version === version) return (await before.settings).get(name);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { FileContent } from "../../model/file-content.ts";
 import { hexDigest, readRange } from "../files/read-range.ts";
-import { gitTrouble } from "./git-process.ts";
+import { gitError } from "./git-process.ts";
 import { runGitSync } from "./start-git.ts";
 
 /** Without these settings, git loads a whole packed blob into memory before it prints it. */
@@ -47,5 +47,5 @@ function extract(directory: string, id: string): number {
   const { code, err } = runGitSync(directory, words, { output: descriptor });
   if (code === 0) return descriptor;
   closeSync(descriptor);
-  throw gitTrouble(directory, `cannot extract a large file to ${tmpdir()}: ${err}`);
+  throw gitError(directory, `cannot extract a large file to ${tmpdir()}: ${err}`);
 }

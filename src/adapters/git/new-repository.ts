@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { askGit, demandGit } from "./git-process.ts";
+import { runGitOrThrow, tryGit } from "./git-process.ts";
 
 const ATTRIBUTES = `# Manifests have LF line ends on every system. Files for nodes are stored byte for byte.
 /roster/** text=auto eol=lf
@@ -13,10 +13,10 @@ const ATTRIBUTES = `# Manifests have LF line ends on every system. Files for nod
 `;
 
 /** Creates the directory and initializes a git repository there, unless it is already inside one. */
-export async function newRepository(directory: string): Promise<void> {
+export async function initRepository(directory: string): Promise<void> {
   await mkdir(directory, { recursive: true });
   if (![".gitattributes", "roster"].some((name) => existsSync(join(directory, name))))
     writeFileSync(join(directory, ".gitattributes"), ATTRIBUTES);
-  if ((await askGit(directory, "rev-parse", "--show-toplevel")) === undefined)
-    await demandGit(directory, ["init", "--quiet", "--initial-branch=main"]);
+  if ((await tryGit(directory, "rev-parse", "--show-toplevel")) === undefined)
+    await runGitOrThrow(directory, ["init", "--quiet", "--initial-branch=main"]);
 }

@@ -2,15 +2,15 @@ import { execFile } from "node:child_process";
 import { remoteNames, type SshTarget, sshTargetOf } from "../../model/remote-name.ts";
 import type { Origin } from "../../ports/repository.ts";
 import { gitProcessEnvironment } from "./git-environment.ts";
-import { askGit } from "./git-process.ts";
+import { tryGit } from "./git-process.ts";
 import { REMOTE } from "./git-remote.ts";
-import { settingOf } from "./git-settings.ts";
+import { readGitSetting } from "./git-settings.ts";
 
 const LOOKUP_LIMIT_MS = 10_000;
 
 /** Describes the remote as git reaches it, through `insteadOf` and SSH host aliases. Returns null if there is none. */
 export async function readOrigin(directory: string): Promise<Origin | null> {
-  const url = await askGit(directory, "remote", "get-url", REMOTE);
+  const url = await tryGit(directory, "remote", "get-url", REMOTE);
   if (url === undefined) return null;
   const target = sshTargetOf(url);
   const realHost = target === null ? null : await resolveHost(directory, target);
@@ -24,7 +24,7 @@ async function resolveHost(directory: string, { destination, port }: SshTarget):
   // ssh would parse a destination that starts with a dash as an option.
   if (destination.startsWith("-")) return null;
   const env = gitProcessEnvironment();
-  const command = env.GIT_SSH_COMMAND || (await settingOf(directory, "core.sshcommand"));
+  const command = env.GIT_SSH_COMMAND || (await readGitSetting(directory, "core.sshcommand"));
   const words = ["-G", ...(port === null ? [] : ["-p", port]), destination];
   const program = command ? "sh" : env.GIT_SSH || "ssh";
   const programWords = command ? ["-c", `${command} "$@"`, "ssh", ...words] : words;

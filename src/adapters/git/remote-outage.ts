@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { writeText } from "../system/streams.ts";
-import { askGit } from "./git-process.ts";
+import { tryGit } from "./git-process.ts";
 
 const DEFAULT_SECONDS = 60;
 const FIRST_PAUSE_MS = 250;
@@ -13,7 +13,7 @@ const LONGEST_PAUSE_MS = 5000;
 const deadlines = new Map<string, number>();
 
 /** Repeats `attempt` with backoff until `outageIn` reports no outage or the deadline passes. */
-export async function retryOutage<Answer>(
+export async function retryDuringOutage<Answer>(
   directory: string,
   attempt: () => Promise<Answer>,
   outageIn: (answer: Answer) => string | null,
@@ -40,5 +40,5 @@ export async function retryOutage<Answer>(
 }
 
 async function retrySeconds(directory: string): Promise<number> {
-  return Number((await askGit(directory, "config", "--type=int", "rollcall.remoteRetrySeconds")) ?? DEFAULT_SECONDS);
+  return Number((await tryGit(directory, "config", "--type=int", "rollcall.remoteRetrySeconds")) ?? DEFAULT_SECONDS);
 }

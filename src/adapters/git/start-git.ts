@@ -3,7 +3,7 @@ import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:chil
 import { gitProcessEnvironment } from "./git-environment.ts";
 
 /** The result of a git process. Credentials in its output are not masked yet. */
-export interface GitAnswer {
+export interface GitResult {
   readonly code: number | null;
   readonly out: Buffer;
   readonly err: string;
@@ -28,7 +28,7 @@ export function runGitSync(
   directory: string,
   args: readonly string[],
   { input = "", output, env = gitProcessEnvironment() }: SyncOptions = {},
-): GitAnswer {
+): GitResult {
   const { status, stdout, stderr, error } = spawnSync("git", args, {
     cwd: directory,
     env,
@@ -56,10 +56,10 @@ export async function runGitWithTimeout(
   args: readonly string[],
   settings: readonly string[],
   limitMs: number,
-): Promise<GitAnswer> {
+): Promise<GitResult> {
   const { simpleGit } = await import("simple-git");
   const environment = gitProcessEnvironment();
-  let answer: GitAnswer | undefined;
+  let answer: GitResult | undefined;
   const git = simpleGit({
     baseDir: directory,
     allowEnvironment: Object.keys(environment),

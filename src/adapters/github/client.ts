@@ -4,7 +4,7 @@ import { throttling } from "@octokit/plugin-throttling";
 import { Octokit, type RestEndpointMethodTypes } from "@octokit/rest";
 
 const Toolkit = Octokit.plugin(retry, throttling);
-export type Client = InstanceType<typeof Toolkit>;
+export type GitHubApiClient = InstanceType<typeof Toolkit>;
 type Options = NonNullable<ConstructorParameters<typeof Toolkit>[0]>;
 
 export interface ClientOptions {
@@ -19,24 +19,24 @@ export interface ClientOptions {
 }
 
 /** The response type of a GitHub REST method, such as `Data<"issues", "create">`. */
-export type Data<
+export type GitHubResponseData<
   Area extends keyof RestEndpointMethodTypes,
   Method extends keyof RestEndpointMethodTypes[Area],
 > = RestEndpointMethodTypes[Area][Method] extends { response: { data: infer Answer } } ? Answer : never;
 
 /** The longest wait in seconds for a GitHub rate limit to reset. A request waits at most twice. */
-const PATIENCE = 120;
+const MAX_RATE_LIMIT_WAIT_SECONDS = 120;
 
 /** Creates an Octokit client that retries errors, waits for rate limits and uses the runner's proxy. */
-export function gitHubClient({ apiUrl, token, timeoutMs = 30_000, waits }: ClientOptions): Client {
+export function gitHubClient({ apiUrl, token, timeoutMs = 30_000, waits }: ClientOptions): GitHubApiClient {
   const isNear = (seconds: number, _options: object, _client: object, waited: number) =>
-    seconds <= PATIENCE && waited < 2;
+    seconds <= MAX_RATE_LIMIT_WAIT_SECONDS && waited < 2;
   return new Toolkit({
     baseUrl: apiUrl,
     userAgent: "rollcall",
     log: SILENT,
     request: { ...defaults.request, log: SILENT },
-    authStrategy: () => ({ hook: delivery(token, timeoutMs) }),
+    authStrategy: () => ({ hook: authenticatedRequestHook(token, timeoutMs) }),
     // The retry plugin skips status 429 because the throttling plugin handles it.
     retry: { doNotRetry: [400, 401, 403, 404, 410, 413, 422, 429, 451], ...waits?.retry },
     throttle: { onRateLimit: isNear, onSecondaryRateLimit: isNear, ...waits?.throttle },
@@ -47,7 +47,7 @@ type Sent = { readonly method?: string; readonly headers: object; request: Recor
 type Send = (options: Sent) => Promise<{ readonly status: number; readonly data: unknown }>;
 
 /** Returns the hook that authenticates and sends each request. After a 401 it retries once with a fresh token. */
-function delivery(source: ClientOptions["token"], timeoutMs: number) {
+function authenticatedRequestHook(source: ClientOptions["token"], timeoutMs: number) {
   let token: string | undefined;
   return async (send: Send, options: Sent) => {
     // POST requests are not retried, because the first one may have succeeded. The caller checks for that.

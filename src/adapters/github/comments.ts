@@ -1,12 +1,12 @@
 import type { ForgeComment } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
-import { answered, answeredWith } from "./answered.ts";
-import type { Data } from "./client.ts";
-import { isMarked, madeOnce, PAGE_SIZE, type Repo } from "./repo.ts";
+import { callGitHub, callGitHubWithBody } from "./call-github.ts";
+import type { GitHubResponseData } from "./client.ts";
+import { createExactlyOnce, type GitHubRepo, PAGE_SIZE, startsWithMarker } from "./repo.ts";
 
 type Comments = Pick<Forge, "findComment" | "createComment" | "updateComment" | "react">;
 
-export function comments(repo: Repo): Comments {
+export function gitHubCommentsApi(repo: GitHubRepo): Comments {
   const { client, place, me } = repo;
   const { issues, reactions } = client.rest;
   const all = (number: number, since?: string) =>
@@ -14,23 +14,27 @@ export function comments(repo: Repo): Comments {
 
   return {
     findComment: (number, mark) =>
-      answered(async () => {
+      callGitHub(async () => {
         const login = await me();
-        const found = (await all(number)).find(({ user, body }) => user?.login === login && isMarked(body, mark));
+        const found = (await all(number)).find(
+          ({ user, body }) => user?.login === login && startsWithMarker(body, mark),
+        );
         return found === undefined ? null : comment(found);
       }),
 
     createComment: (number, body) =>
-      answeredWith(body, async () => {
+      callGitHubWithBody(body, async () => {
         const make = async () => (await issues.createComment({ ...place, issue_number: number, body })).data;
-        return comment(await madeOnce(repo, make, (since) => all(number, since), { body }));
+        return comment(await createExactlyOnce(repo, make, (since) => all(number, since), { body }));
       }),
 
     updateComment: (id, body) =>
-      answeredWith(body, async () => comment((await issues.updateComment({ ...place, comment_id: id, body })).data)),
+      callGitHubWithBody(body, async () =>
+        comment((await issues.updateComment({ ...place, comment_id: id, body })).data),
+      ),
 
     react: (id, content) =>
-      answered(async () => {
+      callGitHub(async () => {
         // Retrying is safe because GitHub ignores duplicate reactions.
         const request = { retries: 3 };
         await reactions.createForIssueComment({ ...place, comment_id: id, content, request });
@@ -39,6 +43,6 @@ export function comments(repo: Repo): Comments {
   };
 }
 
-function comment(raw: Data<"issues", "createComment">): ForgeComment {
+function comment(raw: GitHubResponseData<"issues", "createComment">): ForgeComment {
   return { id: Number(raw.id), url: raw.html_url, body: raw.body ?? "" };
 }

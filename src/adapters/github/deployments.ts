@@ -1,15 +1,15 @@
 import type { Forge } from "../../ports/forge.ts";
-import { answered } from "./answered.ts";
-import type { Repo } from "./repo.ts";
+import { callGitHub } from "./call-github.ts";
+import type { GitHubRepo } from "./repo.ts";
 
 /** The maximum length of a status description that GitHub accepts. */
 const DESCRIPTION_LIMIT = 140;
 
-export function deployments({ client, place }: Repo): Pick<Forge, "setCommitStatus" | "setDeployment"> {
+export function gitHubDeploymentsApi({ client, place }: GitHubRepo): Pick<Forge, "setCommitStatus" | "setDeployment"> {
   const { repos } = client.rest;
   return {
     setCommitStatus: (sha, { state, description, url }) =>
-      answered(() =>
+      callGitHub(() =>
         repos.createCommitStatus({
           ...place,
           sha,
@@ -20,7 +20,7 @@ export function deployments({ client, place }: Repo): Pick<Forge, "setCommitStat
         }),
       ),
     setDeployment: (sha, task, { state, description, url }) =>
-      answered(async () => {
+      callGitHub(async () => {
         const wanted = { ...place, task, environment: "fleet" };
         const [existing] = (await repos.listDeployments({ ...wanted, sha })).data;
         const deployment =

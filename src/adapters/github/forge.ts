@@ -1,20 +1,20 @@
 import { readFile } from "node:fs/promises";
 import type { Forge } from "../../ports/forge.ts";
-import { answered } from "./answered.ts";
-import { checks } from "./checks.ts";
+import { callGitHub } from "./call-github.ts";
+import { gitHubChecksApi } from "./checks.ts";
 import { type ClientOptions, gitHubClient } from "./client.ts";
-import { comments } from "./comments.ts";
-import { deployments } from "./deployments.ts";
-import { issues } from "./issues.ts";
-import { pullRequests } from "./pull-requests.ts";
-import { type Repo, userLogin } from "./repo.ts";
+import { gitHubCommentsApi } from "./comments.ts";
+import { gitHubDeploymentsApi } from "./deployments.ts";
+import { gitHubIssuesApi } from "./issues.ts";
+import { gitHubPullRequestsApi } from "./pull-requests.ts";
+import { type GitHubRepo, userLogin } from "./repo.ts";
 import { repositoryAdmin } from "./repository-admin.ts";
-import { settings } from "./settings.ts";
+import { gitHubSettingsApi } from "./settings.ts";
 
 export interface GitHubForgeOptions
   extends ClientOptions,
-    Pick<Repo, "place">,
-    Partial<Pick<Repo, "now" | "settleMs">> {
+    Pick<GitHubRepo, "place">,
+    Partial<Pick<GitHubRepo, "now" | "settleMs">> {
   /** The login of the token's owner. It must be given for a custom GitHub App, whose token cannot look it up. */
   readonly login: string | undefined;
 }
@@ -23,20 +23,20 @@ export interface GitHubForgeOptions
 export function gitHubForge(options: GitHubForgeOptions): Forge {
   const { place, login, now = Date.now, settleMs = 1000 } = options;
   const client = gitHubClient(options);
-  const repo: Repo = { client, place, me: login ? async () => login : userLogin(client), now, settleMs };
+  const repo: GitHubRepo = { client, place, me: login ? async () => login : userLogin(client), now, settleMs };
   return {
-    ...comments(repo),
-    ...checks(repo),
-    ...issues(repo),
-    ...pullRequests(repo),
-    ...settings(repo),
+    ...gitHubCommentsApi(repo),
+    ...gitHubChecksApi(repo),
+    ...gitHubIssuesApi(repo),
+    ...gitHubPullRequestsApi(repo),
+    ...gitHubSettingsApi(repo),
     ...repositoryAdmin(repo),
-    ...deployments(repo),
+    ...gitHubDeploymentsApi(repo),
     dispatch: (workflow, ref, inputs) =>
-      answered(async () => {
+      callGitHub(async () => {
         // `return_run_details` makes GitHub return the new run's ID. Octokit's types do not include it yet.
-        const wish = { ...place, workflow_id: workflow, ref, inputs: { ...inputs }, return_run_details: true };
-        const { data } = await client.rest.actions.createWorkflowDispatch(wish);
+        const parameters = { ...place, workflow_id: workflow, ref, inputs: { ...inputs }, return_run_details: true };
+        const { data } = await client.rest.actions.createWorkflowDispatch(parameters);
         return { run: (data as { workflow_run_id?: number } | undefined)?.workflow_run_id ?? null };
       }),
   };

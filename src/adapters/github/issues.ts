@@ -1,12 +1,12 @@
 import type { ForgeIssue } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
-import { answered, answeredWith } from "./answered.ts";
-import type { Data } from "./client.ts";
-import { isMarked, madeOnce, PAGE_SIZE, type Repo } from "./repo.ts";
+import { callGitHub, callGitHubWithBody } from "./call-github.ts";
+import type { GitHubResponseData } from "./client.ts";
+import { createExactlyOnce, type GitHubRepo, PAGE_SIZE, startsWithMarker } from "./repo.ts";
 
 type Issues = Pick<Forge, "findIssues" | "createIssue" | "updateIssue" | "ensureLabel">;
 
-export function issues(repo: Repo): Issues {
+export function gitHubIssuesApi(repo: GitHubRepo): Issues {
   const { client, place, me } = repo;
   const { issues: api } = client.rest;
   const all = (query: { state: "open" | "closed" | "all"; labels?: string; since?: string }) =>
@@ -14,33 +14,33 @@ export function issues(repo: Repo): Issues {
 
   return {
     findIssues: ({ label, mark, state }) =>
-      answered(async () => {
+      callGitHub(async () => {
         const login = await me();
-        const isIt = ({ user, body, pull_request }: Data<"issues", "create">) =>
+        const isIt = ({ user, body, pull_request }: GitHubResponseData<"issues", "create">) =>
           // GitHub lists pull requests as issues.
-          pull_request === undefined && user?.login === login && (mark === null || isMarked(body, mark));
+          pull_request === undefined && user?.login === login && (mark === null || startsWithMarker(body, mark));
         return (await all({ labels: label, state })).filter(isIt).map(issue);
       }),
 
     createIssue: ({ title, body, labels }) =>
-      answeredWith(body, async () => {
+      callGitHubWithBody(body, async () => {
         const make = async () => (await api.create({ ...place, title, body, labels: [...labels] })).data;
-        return issue(await madeOnce(repo, make, (since) => all({ state: "all", since }), { title, body }));
+        return issue(await createExactlyOnce(repo, make, (since) => all({ state: "all", since }), { title, body }));
       }),
 
     updateIssue: (number, change) =>
-      answeredWith(change.body, async () =>
+      callGitHubWithBody(change.body, async () =>
         issue((await api.update({ ...place, issue_number: number, ...change })).data),
       ),
 
     async ensureLabel(label) {
-      const answer = await answered(() => api.createLabel({ ...place, ...label, request: { retries: 3 } }));
+      const answer = await callGitHub(() => api.createLabel({ ...place, ...label, request: { retries: 3 } }));
       const isThere = answer.kind === "ok" || answer.message.includes("already_exists");
       return isThere ? { kind: "ok", value: null } : answer;
     },
   };
 }
 
-function issue({ number, title, body, state }: Data<"issues", "create">): ForgeIssue {
+function issue({ number, title, body, state }: GitHubResponseData<"issues", "create">): ForgeIssue {
   return { number, title, body: body ?? "", state: state === "closed" ? "closed" : "open" };
 }

@@ -1,15 +1,15 @@
 import {
-  type Answered,
   type Approval,
   FORGE_PERMISSIONS,
   type ForgePermission,
+  type ForgeResponse,
   mayWrite,
   type PullRequest,
 } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
-import { answered } from "./answered.ts";
-import type { Data } from "./client.ts";
-import { PAGE_SIZE, type Repo } from "./repo.ts";
+import { callGitHub } from "./call-github.ts";
+import type { GitHubResponseData } from "./client.ts";
+import { type GitHubRepo, PAGE_SIZE } from "./repo.ts";
 
 type PullRequests = Pick<
   Forge,
@@ -19,19 +19,19 @@ type PullRequests = Pick<
 /** The maximum number of files that GitHub lists for a pull request. */
 const MAX_FILES = 3000;
 
-export function pullRequests({ client, place }: Repo): PullRequests {
+export function gitHubPullRequestsApi({ client, place }: GitHubRepo): PullRequests {
   const { pulls, repos } = client.rest;
-  const permission = async (login: string): Answered<ForgePermission> => {
+  const permission = async (login: string): ForgeResponse<ForgePermission> => {
     const ask = () => repos.getCollaboratorPermissionLevel({ ...place, username: login });
-    const answer = await answered(async () => permissionOf((await ask()).data));
+    const answer = await callGitHub(async () => permissionOf((await ask()).data));
     return answer.kind === "failed" && answer.code === "not-found" ? { kind: "ok", value: "none" } : answer;
   };
   return {
     pullRequest: (number) =>
-      answered(async () => pullRequest((await pulls.get({ ...place, pull_number: number })).data)),
+      callGitHub(async () => pullRequest((await pulls.get({ ...place, pull_number: number })).data)),
 
     async approvals(number) {
-      const reviews = await answered(() =>
+      const reviews = await callGitHub(() =>
         client.paginate(pulls.listReviews, { ...place, ...PAGE_SIZE, pull_number: number }),
       );
       if (reviews.kind === "failed") return reviews;
@@ -50,19 +50,19 @@ export function pullRequests({ client, place }: Repo): PullRequests {
     },
 
     pullRequestsOf: (commit) =>
-      answered(async () => {
+      callGitHub(async () => {
         const route = repos.listPullRequestsAssociatedWithCommit;
         return (await client.paginate(route, { ...place, ...PAGE_SIZE, commit_sha: commit })).map(pullRequest);
       }),
 
     pullRequestsFrom: (repository, branch) =>
-      answered(async () => {
+      callGitHub(async () => {
         const head = `${repository.split("/")[0]}:${branch}`;
         return (await client.paginate(pulls.list, { ...place, ...PAGE_SIZE, state: "open", head })).map(pullRequest);
       }),
 
     openPullRequests: (base, limit) =>
-      answered(async () => {
+      callGitHub(async () => {
         const { data } = await pulls.list({ ...place, base, state: "open", per_page: limit });
         return Promise.all(
           data.map(async ({ number, title }) => {
@@ -86,7 +86,9 @@ function permissionOf(raw: { permission: string; role_name: string }): ForgePerm
   return known(raw.role_name) ?? known(raw.permission) ?? "none";
 }
 
-function pullRequest(raw: Data<"pulls", "list">[number] | Data<"pulls", "get">): PullRequest {
+function pullRequest(
+  raw: GitHubResponseData<"pulls", "list">[number] | GitHubResponseData<"pulls", "get">,
+): PullRequest {
   return {
     number: raw.number,
     url: raw.html_url,

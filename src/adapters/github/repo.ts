@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
-import type { Client } from "./client.ts";
+import type { GitHubApiClient } from "./client.ts";
 
 /** A GitHub repository, with the API client and the identity that this run uses. */
-export interface Repo {
-  readonly client: Client;
+export interface GitHubRepo {
+  readonly client: GitHubApiClient;
   readonly place: { readonly owner: string; readonly repo: string };
   /** Returns the login of the authenticated user. */
   readonly me: () => Promise<string>;
@@ -21,7 +21,7 @@ const WORKFLOW_AUTHOR = "github-actions[bot]";
 /**
  * Returns a cached lookup of the token's login. A 403 identifies a workflow token, which may not call this endpoint.
  */
-export function userLogin(client: Client): () => Promise<string> {
+export function userLogin(client: GitHubApiClient): () => Promise<string> {
   let known: string | undefined;
   return async () => {
     known ??= await client.rest.users.getAuthenticated().then(
@@ -36,11 +36,11 @@ export function userLogin(client: Client): () => Promise<string> {
 }
 
 /** Returns true if the first line of `body` is the marker. A marker that is quoted further down does not count. */
-export function isMarked(body: string | null | undefined, mark: string): boolean {
+export function startsWithMarker(body: string | null | undefined, mark: string): boolean {
   return body?.split(/\r?\n/, 1)[0] === mark;
 }
 
-interface Written {
+interface AuthoredItem {
   readonly created_at: string;
   readonly user: { readonly login: string } | null;
 }
@@ -49,8 +49,8 @@ interface Written {
  * Creates an issue or comment exactly once. After a server or network error it searches `list` for the item, and
  * retries only if the item is not there.
  */
-export async function madeOnce<T extends Written>(
-  { me, now, settleMs }: Repo,
+export async function createExactlyOnce<T extends AuthoredItem>(
+  { me, now, settleMs }: GitHubRepo,
   make: () => Promise<T>,
   list: (since: string) => Promise<readonly T[]>,
   words: Partial<T>,

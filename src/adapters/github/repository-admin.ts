@@ -1,15 +1,15 @@
 import type { RepositoryAdmin, RequiredCheck } from "../../ports/repository-admin.ts";
-import { answered } from "./answered.ts";
-import type { Data } from "./client.ts";
-import type { Repo } from "./repo.ts";
+import { callGitHub } from "./call-github.ts";
+import type { GitHubResponseData } from "./client.ts";
+import type { GitHubRepo } from "./repo.ts";
 import { PAGE_SIZE } from "./repo.ts";
 import { sealedBox } from "./sealed-box.ts";
 
-export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
+export function repositoryAdmin({ client, place }: GitHubRepo): RepositoryAdmin {
   const { actions, repos } = client.rest;
   const ruleset = { ...place, target: "branch", enforcement: "active" } as const;
   const addDefaultBranchRules = (name: string, rules: Rule[]) =>
-    answered(() =>
+    callGitHub(() =>
       repos.createRepoRuleset({
         ...ruleset,
         name: `rollcall: ${name}`,
@@ -19,12 +19,12 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
     );
   return {
     environmentBranches: (environment_name) =>
-      answered(async () => {
+      callGitHub(async () => {
         const { data } = await repos.listDeploymentBranchPolicies({ ...place, ...PAGE_SIZE, environment_name });
         return data.branch_policies.map(({ name = "", type }) => (type === "tag" ? `tag:${name}` : name));
       }),
     restrictEnvironment: (environment_name, branch) =>
-      answered(async () => {
+      callGitHub(async () => {
         const { data } = await repos.getAllEnvironments({ ...place, ...PAGE_SIZE });
         const rules = data.environments?.find(({ name }) => name === environment_name)?.protection_rules ?? [];
         await repos.createOrUpdateEnvironment({
@@ -36,7 +36,7 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
         return repos.createDeploymentBranchPolicy({ ...place, environment_name, name: branch, type: "branch" });
       }),
     setSecret: (environment_name, secret_name, value) =>
-      answered(async () => {
+      callGitHub(async () => {
         const { key, key_id } = (await actions.getEnvironmentPublicKey({ ...place, environment_name })).data;
         return actions.createOrUpdateEnvironmentSecret({
           ...place,
@@ -46,7 +46,7 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
           encrypted_value: sealedBox(value, key),
         });
       }),
-    addDeployKey: (title, key) => answered(() => repos.createDeployKey({ ...place, title, key, read_only: false })),
+    addDeployKey: (title, key) => callGitHub(() => repos.createDeployKey({ ...place, title, key, read_only: false })),
     protectDefaultBranch: (check, approvals) =>
       addDefaultBranchRules("default branch", [
         { type: "deletion" },
@@ -57,7 +57,7 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
     bindCheck: (check) => addDefaultBranchRules("source of the check", [checkRule(check)]),
     tightenApprovals: (approvals) => addDefaultBranchRules("approvals", [pullRequestRule(approvals)]),
     protectObservedBranches: (branches) =>
-      answered(() =>
+      callGitHub(() =>
         repos.createRepoRuleset({
           ...ruleset,
           name: `rollcall: ${branches[0]}`,
@@ -67,7 +67,7 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
         }),
       ),
     makeTokensReadOnly: () =>
-      answered(() =>
+      callGitHub(() =>
         actions.setGithubActionsDefaultWorkflowPermissionsRepository({
           ...place,
           default_workflow_permissions: "read",
@@ -76,7 +76,7 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
   };
 }
 
-type Rule = NonNullable<Data<"repos", "createRepoRuleset">["rules"]>[number];
+type Rule = NonNullable<GitHubResponseData<"repos", "createRepoRuleset">["rules"]>[number];
 
 function checkRule({ name, app }: RequiredCheck): Rule {
   return {
@@ -103,7 +103,7 @@ function pullRequestRule(approvals: number): Rule {
   };
 }
 
-type ProtectionRule = NonNullable<Data<"repos", "getEnvironment">["protection_rules"]>[number];
+type ProtectionRule = NonNullable<GitHubResponseData<"repos", "getEnvironment">["protection_rules"]>[number];
 
 /** An update replaces an environment's protection rules, so the existing ones are sent again. */
 function asParameters(rule: ProtectionRule): object {

@@ -1,51 +1,51 @@
 import type { BranchProtection, BranchRules, ForgeEnvironment } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
-import { answered } from "./answered.ts";
-import type { Data } from "./client.ts";
-import { PAGE_SIZE, type Repo } from "./repo.ts";
+import { callGitHub } from "./call-github.ts";
+import type { GitHubResponseData } from "./client.ts";
+import { type GitHubRepo, PAGE_SIZE } from "./repo.ts";
 
 type Settings = Pick<Forge, "settings" | "environmentSecrets" | "guard">;
 
 /** The app ID of GitHub Actions on github.com. */
 const ACTIONS_APP = 15_368;
 
-export function settings({ client, place }: Repo): Settings {
+export function gitHubSettingsApi({ client, place }: GitHubRepo): Settings {
   const { actions, repos } = client.rest;
   return {
     async settings() {
       return {
-        repository: await answered(async () => {
+        repository: await callGitHub(async () => {
           const { data } = await repos.get(place);
           const actionsApp = data.html_url.startsWith("https://github.com/") ? ACTIONS_APP : null;
           return { name: data.full_name, defaultBranch: data.default_branch, private: data.private, actionsApp };
         }),
-        actions: await answered(async () => {
+        actions: await callGitHub(async () => {
           const { data } = await actions.getGithubActionsPermissionsRepository(place);
           const allowed = data.allowed_actions === "local_only" ? "local-only" : (data.allowed_actions ?? null);
           return { enabled: data.enabled, allowed, pinned: data.sha_pinning_required ?? null };
         }),
-        workflowToken: await answered(async () => {
+        workflowToken: await callGitHub(async () => {
           const { data } = await actions.getGithubActionsDefaultWorkflowPermissionsRepository(place);
           return { default: data.default_workflow_permissions, mayApprove: data.can_approve_pull_request_reviews };
         }),
-        secrets: await answered(async () =>
+        secrets: await callGitHub(async () =>
           names(await client.paginate(actions.listRepoSecrets, { ...place, ...PAGE_SIZE })),
         ),
-        environments: await answered(async () =>
+        environments: await callGitHub(async () =>
           ((await repos.getAllEnvironments({ ...place, ...PAGE_SIZE })).data.environments ?? []).map(environment),
         ),
       };
     },
 
     environmentSecrets: (name) =>
-      answered(async () =>
+      callGitHub(async () =>
         names(
           await client.paginate(actions.listEnvironmentSecrets, { ...place, ...PAGE_SIZE, environment_name: name }),
         ),
       ),
 
     async guard(branch) {
-      const protection = await answered(async () =>
+      const protection = await callGitHub(async () =>
         protectionOf((await repos.getBranchProtection({ ...place, branch })).data),
       );
       // GitHub returns 404 for an unprotected, missing or hidden branch. Only the message tells them apart.
@@ -53,7 +53,7 @@ export function settings({ client, place }: Repo): Settings {
       return {
         branch,
         protection: none ? { kind: "ok", value: null } : protection,
-        rules: await answered(async () =>
+        rules: await callGitHub(async () =>
           rulesOf(await client.paginate(repos.getBranchRules, { ...place, ...PAGE_SIZE, branch })),
         ),
       };
@@ -65,7 +65,9 @@ function names(secrets: readonly { readonly name: string }[]): readonly string[]
   return secrets.map(({ name }) => name).sort();
 }
 
-function environment(raw: NonNullable<Data<"repos", "getAllEnvironments">["environments"]>[number]): ForgeEnvironment {
+function environment(
+  raw: NonNullable<GitHubResponseData<"repos", "getAllEnvironments">["environments"]>[number],
+): ForgeEnvironment {
   return {
     name: raw.name,
     branches: branchesOf(raw.deployment_branch_policy ?? null),
@@ -77,7 +79,7 @@ function branchesOf(policy: { protected_branches: boolean } | null): ForgeEnviro
   return policy.protected_branches ? "protected" : "named";
 }
 
-function protectionOf(raw: Data<"repos", "getBranchProtection">): BranchProtection {
+function protectionOf(raw: GitHubResponseData<"repos", "getBranchProtection">): BranchProtection {
   const { restrictions } = raw;
   return {
     checks: raw.required_status_checks?.contexts ?? [],
@@ -104,7 +106,7 @@ function protectionOf(raw: Data<"repos", "getBranchProtection">): BranchProtecti
   };
 }
 
-type Rule = Data<"repos", "getBranchRules">[number];
+type Rule = GitHubResponseData<"repos", "getBranchRules">[number];
 
 function rulesOf(rules: readonly Rule[]): BranchRules {
   const of = <Type extends string>(type: Type) =>

@@ -4,7 +4,7 @@ import { putDirectories, putFile } from "../../simulation/files/file-operations.
 import { FileTree } from "../../simulation/files/file-tree.ts";
 import { MemoryNode } from "../../simulation/memory-node.ts";
 import type { RepositoryPackage } from "../../simulation/packages/package-repository.ts";
-import { unpack } from "../../simulation/packages/packages.ts";
+import { unpackSimulatedPackage } from "../../simulation/packages/packages.ts";
 
 /** Describes how a new in-memory node differs from a plain Debian installation. */
 export interface NodeSeed {
@@ -49,7 +49,7 @@ export function debianNode(seed: NodeSeed): MemoryNode {
   for (const name of seed.installed ?? []) {
     const found = node.repository.filter((one) => [one.name, `${one.name}=${one.version}`].includes(name)).at(-1);
     if (found === undefined) throw new Error(`the repository of ${seed.name} has no package ${name}`);
-    unpack(node, found);
+    unpackSimulatedPackage(node, found);
   }
   return node;
 }

@@ -6,10 +6,10 @@ import type { Step } from "../../model/node/node-operation.ts";
  * last one if `operation` equals their count. `begin` is before the script arrives, `undo` is before a rollback, and
  * `end` is before the response is delivered.
  */
-export type Boundary = { readonly step: number; readonly operation: number } | "begin" | "undo" | "end";
+export type FaultBoundary = { readonly step: number; readonly operation: number } | "begin" | "undo" | "end";
 
 /** What happens to a run on a node after its controller disconnects. */
-export type Orphan =
+export type OrphanedRunFate =
   /** The run finishes before the next connection. */
   | "finishes"
   /** The run dies midway, together with the connection. */
@@ -23,9 +23,13 @@ export type Orphan =
 export type Fault = { readonly node: string; readonly on?: CallMatch } & (
   | { readonly fault: ConnectFault }
   /** The call is interrupted. With `visit-ends`, the visit's time is up and the node continues on its own. */
-  | { readonly fault: "link-lost" | "visit-ends" | "controller-killed"; readonly at: Boundary; readonly orphan: Orphan }
+  | {
+      readonly fault: "link-lost" | "visit-ends" | "controller-killed";
+      readonly at: FaultBoundary;
+      readonly orphan: OrphanedRunFate;
+    }
   /** Another controller claims the node. */
-  | { readonly fault: "taken-over"; readonly at: Boundary; readonly by: NodeFence }
+  | { readonly fault: "taken-over"; readonly at: FaultBoundary; readonly by: NodeFence }
   /** An operation fails. If `done` is true, it takes effect before it fails. */
   | {
       readonly fault: "effect-fails";
@@ -66,14 +70,14 @@ export class ControllerKilled extends Error {
 }
 
 /** Lists, in order, every point in a change at which a fault can be injected. */
-export function boundariesOf(steps: readonly Step[]): Boundary[] {
+export function faultBoundariesOf(steps: readonly Step[]): FaultBoundary[] {
   const within = steps.flatMap(({ operations }, step) =>
     Array.from({ length: operations.length + 1 }, (_, operation) => ({ step, operation })),
   );
   return ["begin", ...within, "end"];
 }
 
-export function sameBoundary(a: Boundary, b: Boundary): boolean {
+export function sameBoundary(a: FaultBoundary, b: FaultBoundary): boolean {
   if (typeof a === "string" || typeof b === "string") return a === b;
   return a.step === b.step && a.operation === b.operation;
 }

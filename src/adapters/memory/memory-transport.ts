@@ -2,15 +2,15 @@ import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
-import type { ConfirmedVisit } from "../../model/node/undone.ts";
+import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import type {
   ChangeResult,
   Confirmation,
-  HostPlace,
+  HostAddress,
   NodeFailure,
   Observation,
-  Patience,
   Transport,
+  WaitCondition,
 } from "../../ports/transport.ts";
 import { runsProgram } from "../../shell/operations/index.ts";
 import { runProgress } from "../../shell/outcome-file.ts";
@@ -18,9 +18,16 @@ import { isRunning, servicesToWatch, withRestartedServices } from "../../shell/s
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 import { advanceTime } from "../../simulation/passing-time.ts";
 import { answerQueries } from "./answers.ts";
-import { type Boundary, type CallMatch, CONNECT_FAULTS, ControllerKilled, type Fault, sameBoundary } from "./faults.ts";
-import { isOwn, NodeRun, type RunHooks } from "./node-run.ts";
-import { goBackAlone } from "./undo.ts";
+import {
+  type CallMatch,
+  CONNECT_FAULTS,
+  ControllerKilled,
+  type Fault,
+  type FaultBoundary,
+  sameBoundary,
+} from "./faults.ts";
+import { isSameFence, NodeRun, type RunHooks } from "./node-run.ts";
+import { runAutomaticRollback } from "./undo.ts";
 
 /** In-memory nodes by name. They outlive the transports that connect to them. */
 export type MemoryFleet = ReadonlyMap<string, MemoryNode>;
@@ -56,13 +63,13 @@ export class MemoryTransport implements Transport {
   }
 
   /** Answers queries about a node. A simulated reboot takes no time. */
-  async observe(target: NodeTarget, queries: NodeQueries, patience?: Patience): Promise<Observation> {
+  async observe(target: NodeTarget, queries: NodeQueries, patience?: WaitCondition): Promise<Observation> {
     const contact = await this.#contact(target, "observe");
     if ("kind" in contact) return contact;
     const { node } = contact;
     if (patience?.until === "answered") {
       advanceTime(node, patience.withinMs);
-      goBackAlone(node);
+      runAutomaticRollback(node);
     }
     return { kind: "observed", facts: answerQueries(node, queries) };
   }
@@ -103,7 +110,7 @@ export class MemoryTransport implements Transport {
     return { kind: isLate.includes(true) ? "late" : "confirmed" };
   }
 
-  isSameHost(one: HostPlace, other: HostPlace): boolean {
+  isSameHost(one: HostAddress, other: HostAddress): boolean {
     const [a, b] = [this.#fleet.get(one.name), this.#fleet.get(other.name)];
     return a !== undefined && a.hostKey === b?.hostKey;
   }
@@ -126,7 +133,7 @@ export class MemoryTransport implements Transport {
     if (node === undefined || failure !== undefined) return failure ?? failureOf("unreachable");
     advanceTime(node, BETWEEN_CONTACTS_MS + node.delayMs);
     node.atWork?.goOn();
-    goBackAlone(node);
+    runAutomaticRollback(node);
     return { node, call: { target, kind, faults } };
   }
 
@@ -136,7 +143,7 @@ export class MemoryTransport implements Transport {
     if (this.#state === "closed") throw new Error("the transport is closed");
   }
 
-  #breakAt(at: Boundary, node: MemoryNode, call: Call, run: NodeRun | null): NodeFailure | null {
+  #breakAt(at: FaultBoundary, node: MemoryNode, call: Call, run: NodeRun | null): NodeFailure | null {
     for (const fault of call.faults) {
       if (!("at" in fault) || !sameBoundary(fault.at, at)) continue;
       if (fault.fault === "taken-over") {
@@ -177,7 +184,7 @@ function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
 function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, { kind: "changed" }> | null {
   const { seen, epoch, lastRun, authority = null } = request.fence;
   const own = { epoch, runId: request.runId };
-  const asSeen = seen === null ? node.fence === null : isOwn(node.fence, seen);
+  const asSeen = seen === null ? node.fence === null : isSameFence(node.fence, seen);
   if (!asSeen) return { kind: "stale", by: node.fence, facts: answerQueries(node, request.queries) };
   if (node.fence !== null && node.fence.runId !== own.runId && epoch <= node.fence.epoch) return fenced(node);
   node.fence = own;

@@ -1,10 +1,10 @@
 import { NO_HEALTH_DATA, type NodeFence, type StepResult } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, NodeOperation, Step } from "../../model/node/node-operation.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { Undone } from "../../model/node/undone.ts";
-import { perform } from "../../shell/operations/index.ts";
-import type { MemoryNode, OperationResult, RunAtWork } from "../../simulation/memory-node.ts";
-import type { Boundary, Orphan } from "./faults.ts";
+import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
+import { simulateOperation } from "../../shell/operations/index.ts";
+import type { MemoryNode, OperationResult, OrphanedRun } from "../../simulation/memory-node.ts";
+import type { FaultBoundary, OrphanedRunFate } from "./faults.ts";
 import { prepareUndo, rollBack } from "./undo.ts";
 
 export interface RunHooks {
@@ -29,11 +29,11 @@ export class NodeRun {
   readonly steps: StepResult[] = [];
   fenced = false;
   /** The result of the rollback, or null if there was none. */
-  undo: Undone | null = null;
+  undo: RollbackOutcome | null = null;
   readonly #node: MemoryNode;
   readonly #request: ChangeRequest;
   #hooks: RunHooks;
-  readonly #moments: Generator<Boundary, void>;
+  readonly #moments: Generator<FaultBoundary, void>;
 
   constructor(node: MemoryNode, request: ChangeRequest, hooks: RunHooks) {
     this.#node = node;
@@ -43,13 +43,13 @@ export class NodeRun {
   }
 
   /** Advances to the next boundary, or returns undefined when the run has ended. */
-  next(): Boundary | undefined {
+  next(): FaultBoundary | undefined {
     const moment = this.#moments.next();
     return moment.done === true ? undefined : moment.value;
   }
 
   /** Detaches the run from its controller. `fate` decides how it continues. */
-  orphan(fate: Orphan): RunAtWork | null {
+  orphan(fate: OrphanedRunFate): OrphanedRun | null {
     this.#hooks = { ...this.#hooks, onStep: () => {} };
     if (fate === "dies") return null;
     const toEnd = (): void => {
@@ -70,7 +70,7 @@ export class NodeRun {
     };
   }
 
-  *#perform(): Generator<Boundary, void> {
+  *#perform(): Generator<FaultBoundary, void> {
     const { epoch } = this.#request.fence;
     const { runId } = this.#request;
     this.#record(epoch, runId, false);
@@ -79,7 +79,7 @@ export class NodeRun {
     const failed = new Set<string>();
     for (const [index, step] of this.#request.steps.entries()) {
       yield { step: index, operation: 0 };
-      this.fenced ||= !isOwn(this.#node.fence, { epoch, runId });
+      this.fenced ||= !isSameFence(this.#node.fence, { epoch, runId });
       const blocked = step.needs.some((role) => failed.has(role));
       if (this.fenced || blocked) {
         this.steps.push(skipped(index, this.fenced));
@@ -94,9 +94,9 @@ export class NodeRun {
     this.#node.lastEndMs = this.#node.nowMs;
   }
 
-  *#settle(hasFailed: boolean): Generator<Boundary, void> {
-    const { rollbacks = [], rollBack: told, runId } = this.#request;
-    const unit = told ?? (hasFailed ? rollbacks.find(({ onFailure }) => onFailure)?.unit : undefined);
+  *#settle(hasFailed: boolean): Generator<FaultBoundary, void> {
+    const { rollbacks = [], rollBack: requestedUnit, runId } = this.#request;
+    const unit = requestedUnit ?? (hasFailed ? rollbacks.find(({ onFailure }) => onFailure)?.unit : undefined);
     if (unit !== undefined) {
       this.#hooks.onStep(this.#request.steps.length);
       this.undo = yield* rollBack(this.#node, unit, runId);
@@ -105,13 +105,13 @@ export class NodeRun {
       if (guard?.until === "finish") this.#node.undone.set(ended, { state: "confirmed", runId, why: "" });
   }
 
-  *#step(step: Step, index: number): Generator<Boundary, OperationResult> {
+  *#step(step: Step, index: number): Generator<FaultBoundary, OperationResult> {
     this.steps.push({ index, state: "cut-off", code: null, detail: "" });
     this.#hooks.onStep(index);
     for (const [number, operation] of step.operations.entries()) {
       if (number > 0) yield { step: index, operation: number };
       const { intervene } = this.#hooks;
-      const run = () => perform(this.#node, operation);
+      const run = () => simulateOperation(this.#node, operation);
       const result = intervene === null ? run() : intervene(operation, { step: index, operation: number }, run);
       if (result !== null) return result;
     }
@@ -138,7 +138,7 @@ export class NodeRun {
   }
 }
 
-export function isOwn(fence: NodeFence | null, own: NodeFence): boolean {
+export function isSameFence(fence: NodeFence | null, own: NodeFence): boolean {
   return fence !== null && fence.epoch === own.epoch && fence.runId === own.runId;
 }
 

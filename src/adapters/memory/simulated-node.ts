@@ -6,22 +6,22 @@ import {
 } from "../../model/node/simulated-machine.ts";
 import { textContent } from "../../model/text-content.ts";
 import { putDirectories, putFile } from "../../simulation/files/file-operations.ts";
-import { putUnread } from "../../simulation/from-report.ts";
+import { putFileWithUnknownContent } from "../../simulation/from-report.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import { type RepositoryPackage, repositoryPackage } from "../../simulation/packages/package-repository.ts";
-import { plainName } from "../../simulation/packages/packages.ts";
+import { packageNameWithoutArchitecture } from "../../simulation/packages/packages.ts";
 import { enableUnit, reloadDaemon, startUnit } from "../../simulation/units/unit-operations.ts";
 import { debianNode } from "./debian-node.ts";
 
 /** Creates a deterministic in-memory node that has exactly the given prerequisites. */
 export function simulatedNode(needs: SimulatedPrerequisites): MemoryNode {
   const { name, users, groups, packages, managers } = needs;
-  const installed = packages.filter((one) => one.installed).map((one) => plainName(one.name));
+  const installed = packages.filter((one) => one.installed).map((one) => packageNameWithoutArchitecture(one.name));
   const node = debianNode({ name, users, groups, repository: packages.flatMap(offered), installed });
-  if (needs.machineId !== null) putUnread(node, "/etc/machine-id", needs.machineId);
+  if (needs.machineId !== null) putFileWithUnknownContent(node, "/etc/machine-id", needs.machineId);
   for (const user of managers) node.lingering.add(user);
   for (const directory of needs.directories) putDirectories(node, directory);
-  for (const path of needs.files) putUnread(node, path);
+  for (const path of needs.files) putFileWithUnknownContent(node, path);
   for (const unit of needs.units) putFile(node, unitPath(node, unit), unitText(unit.name));
   for (const user of [null, ...managers]) reloadDaemon(node, user);
   for (const unit of needs.running) {
@@ -45,7 +45,7 @@ function offered({ name, versions, units }: SimulatedPackage): RepositoryPackage
     conffile: false,
   }));
   return [...versions, SIMULATED_VERSION].map((version) =>
-    repositoryPackage({ name: plainName(name), version, architecture, files }),
+    repositoryPackage({ name: packageNameWithoutArchitecture(name), version, architecture, files }),
   );
 }
 

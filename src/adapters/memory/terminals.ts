@@ -1,5 +1,5 @@
 import { parseEnvironmentFile } from "../../kit/environment-file/environment-file.ts";
-import { HOLDER, TERMINALS_SERVICE, type TerminalSession, type Terminals } from "../../model/node/terminals.ts";
+import { HOLDER_SESSION, TERMINALS_SERVICE, type TerminalSession, type Terminals } from "../../model/node/terminals.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
 /** Lists a node's terminal sessions: one for each running agent, plus any that rollcall did not create. */
@@ -12,7 +12,10 @@ export function terminalsOf(node: MemoryNode): Terminals {
     if (name === undefined || activeState !== "active") return [];
     return [{ ...nobody, ...projectionOf(node, name), name, run: invocation }];
   });
-  return { server: "on", sessions: [{ ...nobody, name: HOLDER, run: holder.invocation }, ...own, ...node.strangers] };
+  return {
+    server: "on",
+    sessions: [{ ...nobody, name: HOLDER_SESSION, run: holder.invocation }, ...own, ...node.strangers],
+  };
 }
 
 function projectionOf(node: MemoryNode, agent: string): Pick<TerminalSession, "fleet" | "projection"> {

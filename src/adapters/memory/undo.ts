@@ -3,9 +3,9 @@ import type { ChangeRequest, UndoOperation } from "../../model/node/node-operati
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { Undone } from "../../model/node/undone.ts";
+import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { perform } from "../../shell/operations/index.ts";
+import { simulateOperation } from "../../shell/operations/index.ts";
 import type { FileEntry } from "../../simulation/files/file-tree.ts";
 import type { MemoryNode, OperationResult, UndoEntry } from "../../simulation/memory-node.ts";
 import { stopUnit } from "../../simulation/units/unit-operations.ts";
@@ -36,7 +36,7 @@ export function prepareUndo(
  * Rolls a unit back, newest change first, and keeps only the entries that failed. It yields before each operation so
  * that a caller can interrupt it.
  */
-export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", Undone> {
+export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", RollbackOutcome> {
   const left: UndoEntry[] = [];
   let why = "";
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
@@ -59,7 +59,7 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
 }
 
 /** Simulates the node's automatic rollback, which starts when a change is not confirmed in time or its run dies. */
-export function goBackAlone(node: MemoryNode): void {
+export function runAutomaticRollback(node: MemoryNode): void {
   for (const [unit, { state, runId }] of node.undone) {
     const entry = node.undo.get(unit)?.at(-1);
     const waitMs = entry?.rollback.guard?.waitMs ?? 0;
@@ -73,7 +73,7 @@ function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): 
   if (operation.do === "restore-file") {
     const place = node.files.place(operation.path);
     const entry = kept.get(operation.path);
-    if (entry === undefined) return perform(node, { do: "remove-file", path: operation.path });
+    if (entry === undefined) return simulateOperation(node, { do: "remove-file", path: operation.path });
     if (place.kind !== "place") return { code: "write-failed", detail: operation.path };
     node.files.put(place.path, entry);
     return null;
@@ -84,7 +84,7 @@ function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): 
       node.runtime.delete(unitKey(operation.unit));
     return stopped;
   }
-  const result = perform(node, operation);
+  const result = simulateOperation(node, operation);
   // A directory that has gained other files since its creation is left in place.
   return operation.do === "remove-directory" && result?.code === "not-removable" ? null : result;
 }

@@ -1,6 +1,6 @@
 import type { ObservedWrites } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
-import { type GitRefusal, refusalOf } from "../git/git-remote.ts";
+import { classifyGitFailure, type GitRefusal } from "../git/git-remote.ts";
 
 /** A commit to create. No ref will point to it. */
 export interface NewCommit {
@@ -29,7 +29,7 @@ export async function buildCommits(directory: string, commits: readonly NewCommi
   const answer = await runGit(directory, ["fast-import", "--quiet", "--done"], { input });
   const ids = answer.out.toString("latin1").split("\n").filter(Boolean);
   if (answer.code === 0 && ids.length === commits.length) return { kind: "built", ids };
-  const refusal = refusalOf(answer);
+  const refusal = classifyGitFailure(answer);
   return { ...refusal, message: `git cannot store the observed state: ${refusal.message}` };
 }
 

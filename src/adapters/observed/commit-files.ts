@@ -1,7 +1,7 @@
 import type { FileContent } from "../../model/file-content.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
-import { blobId, contentOf, readBlobs, treeOf } from "../git/git-objects.ts";
+import { blobId, lazyFileContent, listTree, readBlobs } from "../git/git-objects.ts";
 
 /** Keeps a byte order mark, so that different bytes always decode to different text. */
 const TEXT = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -38,7 +38,7 @@ export class CommitFiles {
         ids.set(path, id);
         contents.set(
           id,
-          contentOf(bytes.length, () => bytes),
+          lazyFileContent(bytes.length, () => bytes),
         );
       }
     }
@@ -46,7 +46,7 @@ export class CommitFiles {
   }
 
   async #load(commit: string): Promise<ObservedFiles> {
-    const listed = await treeOf(this.#directory, commit, undefined, "top");
+    const listed = await listTree(this.#directory, commit, undefined, "top");
     // Symlinks and submodules are skipped because rollcall never writes them.
     const files = listed.filter(({ type, mode }) => type === "blob" && mode !== "120000");
     const known = this.#contents;
@@ -75,6 +75,6 @@ export class CommitFiles {
 }
 
 /** Returns only the writes that would change a file. */
-export function changedWrites(files: ObservedFiles, wished: ObservedWrites): ObservedWrites {
-  return new Map([...wished].filter(([path, text]) => (files.read(path) ?? null) !== text));
+export function changedWrites(files: ObservedFiles, requested: ObservedWrites): ObservedWrites {
+  return new Map([...requested].filter(([path, text]) => (files.read(path) ?? null) !== text));
 }

@@ -1,4 +1,4 @@
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { branchFormat, newerFileAmong, withBranchFormat } from "../../model/observed/format-guard.ts";
 import type { LockRecord } from "../../model/observed/lock-record.ts";
 import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
@@ -7,26 +7,26 @@ import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
 import type {
   HeldLock,
-  LockAnswer,
   LockRequest,
+  LockResult,
   ObservedFiles,
   ObservedStore,
   ObservedWrites,
   WriteResult,
 } from "../../ports/observed-store.ts";
-import { beginningOf, newestBefore } from "../git/git-history.ts";
+import { newestCommitBefore, oldestCommitOf } from "../git/git-history.ts";
 import { parentsOf } from "../git/git-objects.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
-import { readerOf } from "../git/open-reader.ts";
+import { objectReaderFor } from "../git/object-reader.ts";
 import { buildCommits, type NewCommit } from "./build-commits.ts";
 import { CommitFiles, changedWrites } from "./commit-files.ts";
-import { free, GitHeldLock, type LockPorts } from "./held-lock.ts";
+import { GitHeldLock, type LockPorts, releasedLockRecord } from "./held-lock.ts";
 import { isKnownDead } from "./holder-process.ts";
 import { epochOf, lockCommit, lockHolder, newLock, readLock, type SeenLock } from "./lock-commit.ts";
-import { freedomOf } from "./lock-state.ts";
-import { oneAtATime } from "./mutex.ts";
-import { type RefChange, type RefNames, refNames, type Tips } from "./observed-refs.ts";
-import { type Raced, untilWon } from "./push-retry.ts";
+import { checkLockAvailability } from "./lock-state.ts";
+import { createMutex } from "./mutex.ts";
+import { type RefChange, type RefNames, type RefTips, refNames } from "./observed-refs.ts";
+import { type LostRace, retryLostRaces } from "./push-retry.ts";
 import { observedRefs } from "./remote-refs.ts";
 import { SignedBranches, type StateSigning, UNSIGNED } from "./signed-branches.ts";
 
@@ -60,10 +60,10 @@ export function gitObservedStore(
   const refs = observedRefs(directory, names);
   const parts = { observed: new CommitFiles(directory), live: new CommitFiles(directory) };
   const signed = new SignedBranches(directory, signing);
-  const ports: StorePorts = { directory, refs, clock, parts, names, signed, alone: oneAtATime() };
-  const write = (wish: BranchWrite) => ports.alone(() => written(ports, wish));
+  const ports: StorePorts = { directory, refs, clock, parts, names, signed, alone: createMutex() };
+  const write = (branchWrite: BranchWrite) => ports.alone(() => writeBranch(ports, branchWrite));
   return {
-    read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readThen(ports, then))),
+    read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readAtTime(ports, then))),
     record: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: false }),
     publish: (edit, ending = null) =>
       write({ target: "live", edit, message: "observe: signs of life", lock: ending, root: true }),
@@ -83,34 +83,34 @@ type Branch = "observed" | "live";
 
 async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
   const fetched = await ports.refs.fetch();
-  if (fetched.kind === "failed") throw new Trouble(fetched.message, fetched);
+  if (fetched.kind === "failed") throw new ExpectedError(fetched.message, fetched);
   const { tips } = fetched;
   const lock = await readLock(ports.directory, tips.lock);
   const isOpen = !(await ports.signed.isRequired());
   const files = {
-    observed: await believed(ports, "observed", tips),
-    live: await believed(ports, "live", tips),
+    observed: await readTrustedFiles(ports, "observed", tips),
+    live: await readTrustedFiles(ports, "live", tips),
   };
   const needsSignature = await ports.signed.wantsSignature(tips.observed);
   return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
 }
 
 /** Reads the observed state as it was at a past time. The live branch has no history, so it is returned empty. */
-async function readThen(ports: StorePorts, then: Date): ReturnType<ObservedStore["read"]> {
+async function readAtTime(ports: StorePorts, then: Date): ReturnType<ObservedStore["read"]> {
   const { refs, directory } = ports;
   const fetched = await refs.fetch();
-  if (fetched.kind === "failed") throw new Trouble(fetched.message, fetched);
+  if (fetched.kind === "failed") throw new ExpectedError(fetched.message, fetched);
   const { observed: tip } = fetched.tips;
-  const observed = tip === null ? null : await newestBefore(directory, tip, then);
-  const files = await believed(ports, "observed", { ...fetched.tips, observed });
+  const observed = tip === null ? null : await newestCommitBefore(directory, tip, then);
+  const files = await readTrustedFiles(ports, "observed", { ...fetched.tips, observed });
   if (tip === null || observed !== null) return { observed: files, live: NO_FILES };
-  const first = await beginningOf(directory, tip);
-  const isCut = tellsOf(await ports.parts.observed.at(first.commit), then);
+  const first = await oldestCommitOf(directory, tip);
+  const isCut = hasEventsBy(await ports.parts.observed.at(first.commit), then);
   return { observed: files, live: NO_FILES, ...(isCut && { begins: first.at }) };
 }
 
 /** Returns true if the rollout logs contain an event at or before `then`. */
-function tellsOf(files: ObservedFiles, then: Date): boolean {
+function hasEventsBy(files: ObservedFiles, then: Date): boolean {
   const logs = files.paths.filter((path) => path.startsWith("rollouts/"));
   return logs.some((path) => {
     const moments = (files.read(path) ?? "").matchAll(/"at":"([^"]*)"/g);
@@ -119,55 +119,65 @@ function tellsOf(files: ObservedFiles, then: Date): boolean {
 }
 
 /** Returns the files of the newest trusted commit on a branch. */
-async function believed({ parts, names, signed }: StorePorts, branch: Branch, tips: Tips): Promise<ObservedFiles> {
+async function readTrustedFiles(
+  { parts, names, signed }: StorePorts,
+  branch: Branch,
+  tips: RefTips,
+): Promise<ObservedFiles> {
   const { commit, foreign } = await signed.believed(tips[branch], names[branch]);
   const files = await parts[branch].at(commit);
   return foreign.length === 0 ? files : { ...files, foreign };
 }
 
-async function written(ports: StorePorts, wish: BranchWrite): Promise<WriteResult> {
+async function writeBranch(ports: StorePorts, branchWrite: BranchWrite): Promise<WriteResult> {
   const objection = await ports.signed.objection();
   if (objection !== null) return objection;
-  return untilWon<WriteResult>((attempt) => tryToWrite(ports, wish, attempt === 1 ? ports.refs.known() : null));
+  return retryLostRaces<WriteResult>((attempt) =>
+    tryToWrite(ports, branchWrite, attempt === 1 ? ports.refs.known() : null),
+  );
 }
 
 /**
  * Makes one attempt to write. Passing cached tips as `known` saves a fetch; if they are stale, the push fails its
  * lease.
  */
-async function tryToWrite(ports: StorePorts, wish: BranchWrite, known: Tips | null): Promise<WriteResult | Raced> {
+async function tryToWrite(
+  ports: StorePorts,
+  branchWrite: BranchWrite,
+  known: RefTips | null,
+): Promise<WriteResult | LostRace> {
   const { directory, refs, clock, parts, signed } = ports;
   const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
   if (fetched.kind === "failed") return fetched;
   const { tips } = fetched;
-  const isLast = wish.target === "live";
-  const own = wish.lock === null ? null : await renewalOf(wish.lock, tips.lock, isLast);
+  const isLast = branchWrite.target === "live";
+  const own = branchWrite.lock === null ? null : await renewalOf(branchWrite.lock, tips.lock, isLast);
   const isLost = own !== null && "lost" in own;
   if (isLost && !isLast) return { kind: "lock-lost", by: own.lost };
-  const files = await believed(ports, wish.target, tips);
-  const writes = writesOf(wish, files);
+  const files = await readTrustedFiles(ports, branchWrite.target, tips);
+  const writes = writesOf(branchWrite, files);
   const newer = newerFileAmong(files, writes.keys());
   if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
   const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
   const isOutdone = (files.foreign ?? []).length > 0;
   const isDue = isOutdone || (await signed.wantsSignature(files.commit));
-  if (writes.size === 0 && !isDue && !(await losesHistory(directory, wish, files.commit)))
-    return known === null ? { kind: "unchanged", files } : tryToWrite(ports, wish, null);
+  if (writes.size === 0 && !isDue && !(await losesHistory(directory, branchWrite, files.commit)))
+    return known === null ? { kind: "unchanged", files } : tryToWrite(ports, branchWrite, null);
   const at = clock.now();
-  const base = { files, parent: isOutdone ? tips[wish.target] : files.commit };
-  const commits = [await commitFor(ports, wish, base, writes, at)];
+  const base = { files, parent: isOutdone ? tips[branchWrite.target] : files.commit };
+  const commits = [await commitFor(ports, branchWrite, base, writes, at)];
   if (lock !== null) commits.push(lockCommit(lock.record, at));
   const built = await buildCommits(directory, commits);
   if (built.kind === "failed") return built;
   const [unsigned = "", renewal = ""] = built.ids;
   const commit = await signed.signed(unsigned);
   if (typeof commit !== "string") return commit;
-  const changes: RefChange[] = [{ ref: wish.target, from: tips[wish.target], to: commit }];
+  const changes: RefChange[] = [{ ref: branchWrite.target, from: tips[branchWrite.target], to: commit }];
   if (lock !== null) changes.push({ ref: "lock", from: tips.lock, to: renewal });
   const answer = await refs.swap(changes);
   if (answer.kind !== "swapped") return answer;
   lock?.held.landed(lock.record, renewal);
-  return { kind: "recorded", files: parts[wish.target].advance(files.commit, commit, writes) };
+  return { kind: "recorded", files: parts[branchWrite.target].advance(files.commit, commit, writes) };
 }
 
 function writesOf({ target, edit }: BranchWrite, files: ObservedFiles): ObservedWrites {
@@ -194,7 +204,7 @@ async function renewalOf(
 ): Promise<Renewal | { readonly lost: string }> {
   if (!(lock instanceof GitHeldLock)) throw new Error("the lock is not of this store");
   const own = await lock.renewal(tip);
-  return "lost" in own ? own : { held: lock, record: isLast ? free(own.record) : own.record };
+  return "lost" in own ? own : { held: lock, record: isLast ? releasedLockRecord(own.record) : own.record };
 }
 
 /** Returns true if the write would discard history, which makes it necessary even when no file changes. */
@@ -216,15 +226,15 @@ async function commitFor(
   const text = `${message}\n${await signed.trailers(lock)}`;
   const base = files.commit;
   if (!root && base === parent) return { message: text, at, parent, tree: "parent", writes };
-  const tree = base === null ? undefined : (await readerOf(directory).ask("info", `${base}^{tree}`))?.id;
+  const tree = base === null ? undefined : (await objectReaderFor(directory).ask("info", `${base}^{tree}`))?.id;
   return { message: text, at, parent: root ? null : parent, tree: tree ?? "empty", writes };
 }
 
-async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockAnswer> {
+async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockResult> {
   const objection = await ports.signed.objection();
   if (objection !== null) return { ...objection, kind: "refused" };
   let meant: string | null = null;
-  const answer = await untilWon<LockAnswer | GitRefusal>(async (attempt) => {
+  const answer = await retryLostRaces<LockResult | GitRefusal>(async (attempt) => {
     const known = attempt === 1 ? ports.refs.known() : null;
     const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
     if (fetched.kind === "failed") return fetched;
@@ -247,11 +257,11 @@ function tokenOf(seen: SeenLock): string | null {
  * Makes one attempt to acquire the lock. It fails if any observed-state branch has moved from `tips`, so the new holder
  * need not fetch again.
  */
-async function lockFrom(ports: StorePorts, request: LockRequest, tips: Tips, seen: SeenLock) {
+async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, seen: SeenLock) {
   const { directory, refs, clock } = ports;
   const now = clock.now();
   const dead = seen.kind === "record" && isKnownDead(seen.record.process);
-  const freedom = freedomOf(seen, request, now, dead);
+  const freedom = checkLockAvailability(seen, request, now, dead);
   if (freedom.kind === "refused") return freedom;
   const v = seen.kind === "record" ? seen.record.v : 1;
   const record = { ...newLock(request, epochOf(seen) + 1, now, freedom.tookOver), v };

@@ -4,9 +4,9 @@ import type { HeldLock } from "../../ports/observed-store.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
 import { onForcedStop } from "../system/interruption.ts";
 import { buildCommits } from "./build-commits.ts";
-import { describeLockHolder, expiry, lockCommit, readLock } from "./lock-commit.ts";
+import { describeLockHolder, leaseExpiry, lockCommit, readLock } from "./lock-commit.ts";
 import type { ObservedRefs } from "./observed-refs.ts";
-import { untilWon } from "./push-retry.ts";
+import { retryLostRaces } from "./push-retry.ts";
 
 /** The dependencies that a held lock shares with its store. */
 export interface LockPorts {
@@ -19,7 +19,7 @@ export interface LockPorts {
 
 const RELEASED = "none, it was released";
 
-export function free(record: LockRecord): LockRecord {
+export function releasedLockRecord(record: LockRecord): LockRecord {
   return { ...record, holder: null, process: null };
 }
 
@@ -97,7 +97,7 @@ export class GitHeldLock implements HeldLock {
     await this.#ports
       .alone(async () => {
         if (this.#lost !== null) return;
-        await this.#put(free);
+        await this.#put(releasedLockRecord);
         this.#lost = RELEASED;
       })
       .catch(() => {});
@@ -140,12 +140,12 @@ export class GitHeldLock implements HeldLock {
 
   #renewed(): LockRecord {
     const serial = (this.#record.serial ?? 0) + 1;
-    return { ...this.#record, serial, expires_at: expiry(this.#ports.clock.now(), this.#leaseMs) };
+    return { ...this.#record, serial, expires_at: leaseExpiry(this.#ports.clock.now(), this.#leaseMs) };
   }
 
   async #put(change: (record: LockRecord) => LockRecord): Promise<Put> {
     const { directory, refs, clock } = this.#ports;
-    return untilWon<Put>(async (attempt) => {
+    return retryLostRaces<Put>(async (attempt) => {
       // The first attempt skips the fetch, because the ref has usually not moved.
       const own = attempt === 1 ? null : await this.#asFetched();
       if (own !== null) return own;

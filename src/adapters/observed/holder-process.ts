@@ -1,10 +1,10 @@
 import { readlinkSync } from "node:fs";
 import type { LockProcess } from "../../model/observed/lock-record.ts";
-import { bootId, isGone, isZombie, processBegin } from "../files/process-start.ts";
+import { bootId, isProcessGone, isZombie, processStartTime } from "../files/process-start.ts";
 
 /** Identifies this process so that others on this machine can check whether it is alive. Returns null without /proc. */
-export function ownProcess(): LockProcess | null {
-  const [boot, namespace, began] = [bootId(), ownNamespace(), processBegin(process.pid)];
+export function identifyOwnProcess(): LockProcess | null {
+  const [boot, namespace, began] = [bootId(), ownNamespace(), processStartTime(process.pid)];
   return boot === null || namespace === null || began === null ? null : { boot, namespace, pid: process.pid, began };
 }
 
@@ -15,8 +15,8 @@ export function ownProcess(): LockProcess | null {
 export function isKnownDead(holder: LockProcess | null | undefined): boolean {
   if (holder === null || holder === undefined) return false;
   if (holder.boot !== bootId() || holder.namespace !== ownNamespace()) return false;
-  if (isGone(holder.pid)) return true;
-  const began = processBegin(holder.pid);
+  if (isProcessGone(holder.pid)) return true;
+  const began = processStartTime(holder.pid);
   return isZombie(holder.pid) || (began !== null && began !== holder.began);
 }
 

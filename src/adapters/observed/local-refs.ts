@@ -2,12 +2,19 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gitDirectoryOf } from "../git/git-directory.ts";
-import { demandGit, runGit } from "../git/git-process.ts";
-import { readerOf } from "../git/open-reader.ts";
-import { meaningOf, NO_TIPS, type RefChange, type RefHome, type RefNames, type Tips } from "./observed-refs.ts";
+import { runGit, runGitOrThrow } from "../git/git-process.ts";
+import { objectReaderFor } from "../git/object-reader.ts";
+import {
+  interpretFailedSwap,
+  NO_TIPS,
+  type RefChange,
+  type RefNames,
+  type RefStorage,
+  type RefTips,
+} from "./observed-refs.ts";
 
 /** Stores the observed-state refs in the local repository, for a fleet without a remote. */
-export function localRefs(directory: string, names: RefNames): RefHome {
+export function localRefs(directory: string, names: RefNames): RefStorage {
   return {
     fetch: async () => ({ kind: "fetched", tips: await tipsOf(directory, names) }),
     swap: (changes) => swap(directory, names, changes),
@@ -22,11 +29,11 @@ async function swap(directory: string, names: RefNames, changes: readonly RefCha
   const words = ["-c", "core.logAllRefUpdates=false", "update-ref", "--stdin"];
   const answer = await runGit(directory, words, { input: ["start", ...lines, "prepare", "commit", ""].join("\n") });
   if (answer.code === 0) return { kind: "swapped" } as const;
-  return meaningOf(changes, answer, await tipsOf(directory, names), "");
+  return interpretFailedSwap(changes, answer, await tipsOf(directory, names), "");
 }
 
-export async function tipsOf(directory: string, names: RefNames): Promise<Tips> {
-  const reader = readerOf(directory);
+export async function tipsOf(directory: string, names: RefNames): Promise<RefTips> {
+  const reader = objectReaderFor(directory);
   const ids = Object.entries(names).map(
     async ([ref, name]) => [ref, (await reader.ask("info", name))?.id ?? null] as const,
   );
@@ -37,7 +44,7 @@ export async function tipsOf(directory: string, names: RefNames): Promise<Tips> 
 async function checkedOutRef(directory: string, names: RefNames, changes: readonly RefChange[]) {
   if (await isElsewhere(directory, Object.values(names))) return null;
   const words = ["for-each-ref", "--format=%(refname) %(worktreepath)", ...Object.values(names)];
-  const lines = (await demandGit(directory, words)).toString("utf8").split("\n");
+  const lines = (await runGitOrThrow(directory, words)).toString("utf8").split("\n");
   const trees = new Map(lines.map((line) => [line.split(" ", 1)[0] ?? "", line.slice(line.indexOf(" ") + 1)]));
   const moving = changes.flatMap(({ ref, from, to }) => (from === to ? [] : names[ref]));
   const ref = moving.find((name) => (trees.get(name) ?? "") !== "");

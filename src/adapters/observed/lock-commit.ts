@@ -4,7 +4,7 @@ import { type LockHolder, type LockRecord, lockRecordSchema } from "../../model/
 import type { LockRequest } from "../../ports/observed-store.ts";
 import { commitText } from "../git/git-objects.ts";
 import type { NewCommit } from "./build-commits.ts";
-import { ownProcess } from "./holder-process.ts";
+import { identifyOwnProcess } from "./holder-process.ts";
 
 /** The parsed content of the `observed-lock` branch. */
 export type SeenLock =
@@ -43,15 +43,15 @@ export function newLock(request: LockRequest, epoch: number, now: Date, takenOve
     holder: request.holder.slice(0, 200),
     run_id: request.runId,
     taken_at: now.toISOString(),
-    expires_at: expiry(now, request.leaseMs),
+    expires_at: leaseExpiry(now, request.leaseMs),
     taken_over: takenOver?.slice(0, 4000) ?? null,
     token: randomBytes(12).toString("hex"),
     serial: 0,
-    process: ownProcess(),
+    process: identifyOwnProcess(),
   };
 }
 
-export function expiry(now: Date, leaseMs: number): string {
+export function leaseExpiry(now: Date, leaseMs: number): string {
   return new Date(now.getTime() + leaseMs).toISOString();
 }
 

@@ -1,10 +1,10 @@
 import type { LockRecord } from "../../model/observed/lock-record.ts";
-import type { LockAnswer, LockRequest } from "../../ports/observed-store.ts";
+import type { LockRequest, LockResult } from "../../ports/observed-store.ts";
 import { describeLockHolder, type SeenLock } from "./lock-commit.ts";
 
-export type Freedom =
+export type LockAvailability =
   | { readonly kind: "free"; readonly tookOver: string | null }
-  | Extract<LockAnswer, { kind: "refused" }>;
+  | Extract<LockResult, { kind: "refused" }>;
 
 /** The allowed clock skew in milliseconds before a distant lock expiry is reported as a wrong clock. */
 const CLOCK_TOLERANCE = 5 * 60_000;
@@ -15,12 +15,12 @@ const TAKE_OVER = 'rollcall reconcile --take-over-lock --reason "…"';
  * Decides whether the request may acquire the lock, and whether that is a takeover. `dead` means that the holder has
  * exited.
  */
-export function freedomOf(
+export function checkLockAvailability(
   seen: SeenLock,
   request: Pick<LockRequest, "leaseMs" | "takeOver" | "runId">,
   now: Date,
   dead: boolean,
-): Freedom {
+): LockAvailability {
   if (seen.kind === "absent") return { kind: "free", tookOver: null };
   const byHand = request.takeOver === null ? null : `${describeLockHolder(seen)}, by hand: ${request.takeOver}`;
   if (seen.kind === "damaged") {
@@ -45,7 +45,7 @@ export function freedomOf(
   return ahead > longest + CLOCK_TOLERANCE ? wrongClock(record, now) : locked(seen, record);
 }
 
-function locked(seen: SeenLock, record: LockRecord): Freedom {
+function locked(seen: SeenLock, record: LockRecord): LockAvailability {
   return {
     kind: "refused",
     code: "locked",
@@ -54,7 +54,7 @@ function locked(seen: SeenLock, record: LockRecord): Freedom {
   };
 }
 
-function wrongClock(record: LockRecord, now: Date): Freedom {
+function wrongClock(record: LockRecord, now: Date): LockAvailability {
   return {
     kind: "refused",
     code: "lock-clock",

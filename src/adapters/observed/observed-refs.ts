@@ -1,13 +1,13 @@
-import { type GitRefusal, refusalOf } from "../git/git-remote.ts";
-import type { GitAnswer } from "../git/start-git.ts";
-import type { Raced } from "./push-retry.ts";
+import { classifyGitFailure, type GitRefusal } from "../git/git-remote.ts";
+import type { GitResult } from "../git/start-git.ts";
+import type { LostRace } from "./push-retry.ts";
 
 /** The three git refs that hold observed state. */
 export const OBSERVED_REFS = ["observed", "live", "lock"] as const;
 export type ObservedRef = (typeof OBSERVED_REFS)[number];
 export type RefNames = Readonly<Record<ObservedRef, string>>;
 /** The commit ID of each ref, or null if the ref does not exist. */
-export type Tips = Readonly<Record<ObservedRef, string | null>>;
+export type RefTips = Readonly<Record<ObservedRef, string | null>>;
 
 export interface RefChange {
   readonly ref: ObservedRef;
@@ -16,26 +16,26 @@ export interface RefChange {
 }
 
 /** The result of an atomic ref update. `raced` means that a ref had moved and nothing was written. */
-export type SwapAnswer = { readonly kind: "swapped" } | Raced | GitRefusal;
-export type FetchAnswer = { readonly kind: "fetched"; readonly tips: Tips } | GitRefusal;
+export type RefSwapResult = { readonly kind: "swapped" } | LostRace | GitRefusal;
+export type RefFetchResult = { readonly kind: "fetched"; readonly tips: RefTips } | GitRefusal;
 
 /** The storage for the observed-state refs: either the remote or the local repository. */
-export type RefHome = Omit<ObservedRefs, "known">;
+export type RefStorage = Omit<ObservedRefs, "known">;
 
 export interface ObservedRefs {
   /** Fetches the refs and returns their current tips. */
-  fetch(): Promise<FetchAnswer>;
+  fetch(): Promise<RefFetchResult>;
   /** Returns the cached tips from the last fetch or update, or null if they are unknown or stale. */
-  known(): Tips | null;
+  known(): RefTips | null;
   /** Updates all the refs atomically. */
-  swap(changes: readonly RefChange[]): Promise<SwapAnswer>;
+  swap(changes: readonly RefChange[]): Promise<RefSwapResult>;
 }
 
 export function refNames(branch: string): RefNames {
   return { observed: `refs/heads/${branch}`, live: `refs/heads/${branch}-live`, lock: `refs/heads/${branch}-lock` };
 }
 
-export const NO_TIPS: Tips = { observed: null, live: null, lock: null };
+export const NO_TIPS: RefTips = { observed: null, live: null, lock: null };
 
 /** Matches git errors caused by a concurrent update of the same ref, which may leave the ref unchanged. */
 const COLLISION =
@@ -45,13 +45,13 @@ const COLLISION =
  * Interprets a failed ref update from the refs' current tips, because git's error is ambiguous. A push may have
  * succeeded despite a lost response, and "failed to update ref" may mean a race or a rule.
  */
-export function meaningOf(
+export function interpretFailedSwap(
   changes: readonly RefChange[],
-  answer: GitAnswer,
-  tips: Tips | null,
+  answer: GitResult,
+  tips: RefTips | null,
   complaint: string,
-): SwapAnswer {
-  const words = refusalOf(answer, complaint);
+): RefSwapResult {
+  const words = classifyGitFailure(answer, complaint);
   if (tips === null) return words;
   // The update is atomic, so only the refs that had to change need checking. The others may have moved since.
   if (changes.every(({ ref, from, to }) => from === to || tips[ref] === to)) return { kind: "swapped" };
@@ -60,6 +60,6 @@ export function meaningOf(
 }
 
 /** Returns true if git failed because another git process was updating the same ref. */
-export function isCollision(answer: GitAnswer): boolean {
+export function isRefCollision(answer: GitResult): boolean {
   return answer.code !== 0 && COLLISION.test(answer.err);
 }

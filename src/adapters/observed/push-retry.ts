@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { GitRefusal } from "../git/git-remote.ts";
 
 /** Another writer updated the ref first. `words` is git's error message. */
-export interface Raced {
+export interface LostRace {
   readonly kind: "raced";
   readonly words: string;
 }
@@ -14,12 +14,12 @@ const MAX_TRIES = 24;
  * Repeats `attempt`, numbered from 1, until it no longer loses a race. Random backoff keeps writers from colliding
  * again.
  */
-export async function untilWon<Answer extends { readonly kind: string }>(
-  attempt: (number: number) => Promise<Answer | Raced>,
-): Promise<Exclude<Answer, Raced> | GitRefusal> {
+export async function retryLostRaces<Answer extends { readonly kind: string }>(
+  attempt: (number: number) => Promise<Answer | LostRace>,
+): Promise<Exclude<Answer, LostRace> | GitRefusal> {
   for (let number = 1; ; number++) {
     const answer = await attempt(number);
-    if (!isRaced(answer)) return answer as Exclude<Answer, Raced>;
+    if (!isRaced(answer)) return answer as Exclude<Answer, LostRace>;
     if (number === MAX_TRIES) {
       const message = `other writers pushed first ${MAX_TRIES} times: ${answer.words}`;
       return {
@@ -33,6 +33,6 @@ export async function untilWon<Answer extends { readonly kind: string }>(
   }
 }
 
-function isRaced(answer: { readonly kind: string }): answer is Raced {
+function isRaced(answer: { readonly kind: string }): answer is LostRace {
   return answer.kind === "raced";
 }

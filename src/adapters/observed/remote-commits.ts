@@ -1,8 +1,8 @@
 import type { RemoteCommits } from "../../ports/remote-commits.ts";
 import { gitHistory } from "../git/git-history.ts";
-import { isHere } from "../git/git-objects.ts";
-import { demandGit } from "../git/git-process.ts";
-import { fetchRefs, fetchTip, hasRemote, REMOTE, refusalOf } from "../git/git-remote.ts";
+import { hasCommit } from "../git/git-objects.ts";
+import { runGitOrThrow } from "../git/git-process.ts";
+import { classifyGitFailure, fetchRefs, fetchTip, hasRemote, REMOTE } from "../git/git-remote.ts";
 import { CommitFiles } from "./commit-files.ts";
 import { SignedBranches, type StateSigning } from "./signed-branches.ts";
 
@@ -15,10 +15,10 @@ export function remoteCommits(directory: string, signing: StateSigning): RemoteC
 
   async function fetched(commit: string, fetch: () => Promise<unknown>): Promise<boolean> {
     if (!FULL_ID.test(commit)) return false;
-    if (await isHere(directory, commit)) return true;
+    if (await hasCommit(directory, commit)) return true;
     if (!(await hasRemote(directory))) return false;
     await fetch();
-    return isHere(directory, commit);
+    return hasCommit(directory, commit);
   }
 
   return {
@@ -27,10 +27,11 @@ export function remoteCommits(directory: string, signing: StateSigning): RemoteC
     async pullRequest({ headSha: head, baseBranch }) {
       const ref = `refs/remotes/${REMOTE}/${baseBranch}`;
       const answer = await fetchRefs(directory, [`+refs/heads/${baseBranch}:${ref}`]);
-      if (answer.code !== 0) return { problem: `${baseBranch} cannot be fetched: ${refusalOf(answer).message}` };
+      if (answer.code !== 0)
+        return { problem: `${baseBranch} cannot be fetched: ${classifyGitFailure(answer).message}` };
       if (!(await fetched(head, () => fetchRefs(directory, [head]))))
         return { problem: "its newest commit cannot be fetched" };
-      const base = (await demandGit(directory, ["rev-parse", ref])).toString().trim();
+      const base = (await runGitOrThrow(directory, ["rev-parse", ref])).toString().trim();
       const merge = await gitHistory(directory).merged(base, head);
       return merge === null ? { problem: `it conflicts with ${baseBranch}` } : { merge, base, head };
     },

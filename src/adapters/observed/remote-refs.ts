@@ -1,32 +1,40 @@
 import type { LockStatus } from "../../ports/lock-status.ts";
 import type { HeldLock } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
-import { fetchRefs, fetchTip, type GitRefusal, hasRemote, REMOTE, refusalOf, runRemoteGit } from "../git/git-remote.ts";
+import {
+  classifyGitFailure,
+  fetchRefs,
+  fetchTip,
+  type GitRefusal,
+  hasRemote,
+  REMOTE,
+  runRemoteGit,
+} from "../git/git-remote.ts";
 import { localRefs, tipsOf } from "./local-refs.ts";
 import { describeLockHolder, epochOf, lockHolder, readLock } from "./lock-commit.ts";
 import {
-  type FetchAnswer,
-  isCollision,
-  meaningOf,
+  interpretFailedSwap,
+  isRefCollision,
   NO_TIPS,
   OBSERVED_REFS,
   type ObservedRefs,
   type RefChange,
-  type RefHome,
+  type RefFetchResult,
   type RefNames,
+  type RefStorage,
+  type RefSwapResult,
+  type RefTips,
   refNames,
-  type SwapAnswer,
-  type Tips,
 } from "./observed-refs.ts";
-import { type Raced, untilWon } from "./push-retry.ts";
+import { type LostRace, retryLostRaces } from "./push-retry.ts";
 
 /**
  * Returns the observed-state refs with a cache of their tips. Each fetch checks for a remote, since one may be added
  * during a run.
  */
 export function observedRefs(directory: string, names: RefNames): ObservedRefs {
-  let home: RefHome | null = null;
-  let known: Tips | null = null;
+  let home: RefStorage | null = null;
+  let known: RefTips | null = null;
   /** True if the last operation confirmed the tips of all refs, so that the next fetch can be skipped. */
   let isCertain = false;
   const find = async () => ((await hasRemote(directory)) ? remoteRefs(directory, names) : localRefs(directory, names));
@@ -54,7 +62,7 @@ export function observedRefs(directory: string, names: RefNames): ObservedRefs {
 }
 
 /** Checks whether a run still holds the fleet lock. It fetches only the lock ref and needs no write access. */
-export async function lockStands(
+export async function checkLockStatus(
   directory: string,
   branch: string,
   own: Pick<HeldLock, "runId" | "epoch">,
@@ -62,14 +70,14 @@ export async function lockStands(
   const names = refNames(branch);
   const known = trackingNames(names);
   const answer = await fetchRefs(directory, [`+${names.lock}:${known.lock}`]);
-  if (answer.code !== 0) return { kind: "unknown", why: refusalOf(answer).message };
+  if (answer.code !== 0) return { kind: "unknown", why: classifyGitFailure(answer).message };
   const seen = await readLock(directory, (await tipsOf(directory, known)).lock);
   const isOwn = lockHolder(seen)?.runId === own.runId && epochOf(seen) === own.epoch;
   return isOwn ? { kind: "held" } : { kind: "lost", by: describeLockHolder(seen) };
 }
 
 /** Stores the observed-state refs on the remote. Local copies are remote-tracking refs, so `git log` can show them. */
-function remoteRefs(directory: string, names: RefNames): RefHome {
+function remoteRefs(directory: string, names: RefNames): RefStorage {
   const known = trackingNames(names);
   return {
     fetch: () => fetchTips(directory, names, known),
@@ -83,12 +91,12 @@ function trackingNames(names: RefNames): RefNames {
 }
 
 /** Lists the remote's tips, and fetches only the refs that have moved. */
-async function fetchTips(directory: string, names: RefNames, known: RefNames): Promise<FetchAnswer> {
-  return untilWon<FetchAnswer>(async () => {
+async function fetchTips(directory: string, names: RefNames, known: RefNames): Promise<RefFetchResult> {
+  return retryLostRaces<RefFetchResult>(async () => {
     const asked = await askTips(directory, names);
     if (asked.kind !== "fetched") return asked;
     if (asked.tips.observed === null) {
-      const moved = await takeAlong(directory, names, known, asked.tips);
+      const moved = await moveLocalStateToRemote(directory, names, known, asked.tips);
       if (moved !== null) return moved;
     }
     const here = await tipsOf(directory, known);
@@ -99,8 +107,8 @@ async function fetchTips(directory: string, names: RefNames, known: RefNames): P
     const answer = first === null ? await fetchRefs(directory, refspecs) : await fetchTip(directory, refspecs, first);
     if (answer.code === 0) return { kind: "fetched", tips: await after(directory, known, asked.tips) };
     // Retry if another local process was fetching at the same time, or if a ref was deleted after it was listed.
-    const again = isCollision(answer) || /couldn't find remote ref|shallow file has changed/i.test(answer.err);
-    const refusal = refusalOf(answer);
+    const again = isRefCollision(answer) || /couldn't find remote ref|shallow file has changed/i.test(answer.err);
+    const refusal = classifyGitFailure(answer);
     return again ? { kind: "raced", words: refusal.message } : refusal;
   });
 }
@@ -109,12 +117,12 @@ async function fetchTips(directory: string, names: RefNames, known: RefNames): P
  * Moves local observed state to a newly added remote, so that failures, holds and owned resources are not forgotten.
  * The local branches are then deleted. Returns null if there is no local state.
  */
-async function takeAlong(
+async function moveLocalStateToRemote(
   directory: string,
   names: RefNames,
   known: RefNames,
-  remote: Tips,
-): Promise<FetchAnswer | Raced | null> {
+  remote: RefTips,
+): Promise<RefFetchResult | LostRace | null> {
   const here = await tipsOf(directory, names);
   if (here.observed === null) return null;
   // The remote may already have a lock ref, left by a run that was refused because this state was missing.
@@ -138,15 +146,15 @@ async function takeAlong(
 }
 
 /** Returns the tips after a fetch, which may be newer than those listed before it. */
-async function after(directory: string, known: RefNames, listed: Tips): Promise<Tips> {
+async function after(directory: string, known: RefNames, listed: RefTips): Promise<RefTips> {
   const here = await tipsOf(directory, known);
   const tip = (ref: (typeof OBSERVED_REFS)[number]) => (listed[ref] === null ? null : here[ref]);
   return { observed: tip("observed"), live: tip("live"), lock: tip("lock") };
 }
 
-async function askTips(directory: string, names: RefNames): Promise<FetchAnswer> {
+async function askTips(directory: string, names: RefNames): Promise<RefFetchResult> {
   const answer = await runRemoteGit(directory, ["ls-remote", "--quiet", REMOTE, ...Object.values(names)]);
-  if (answer.code !== 0) return refusalOf(answer);
+  if (answer.code !== 0) return classifyGitFailure(answer);
   const lines = answer.out.toString("utf8").split("\n");
   const ids = new Map(lines.map((line) => line.split("\t", 2).reverse() as [string, string]));
   const refs = Object.entries(names).map(([ref, name]) => [ref, ids.get(name) ?? null]);
@@ -162,7 +170,7 @@ async function push(
   names: RefNames,
   known: RefNames,
   changes: readonly RefChange[],
-): Promise<SwapAnswer> {
+): Promise<RefSwapResult> {
   const quiet = [
     "--porcelain",
     "--atomic",
@@ -181,12 +189,12 @@ async function push(
   if (answer.code === 0) return { kind: "swapped" };
   const now = await askTips(directory, names);
   const rejected = rejections(answer.out);
-  const meaning = meaningOf(changes, answer, now.kind === "fetched" ? now.tips : null, rejected);
-  return meaning.kind === "failed" && rejected === "" ? perhapsTaken(meaning) : meaning;
+  const meaning = interpretFailedSwap(changes, answer, now.kind === "fetched" ? now.tips : null, rejected);
+  return meaning.kind === "failed" && rejected === "" ? withMaybeAcceptedHint(meaning) : meaning;
 }
 
 /** Adds a hint that the remote may have accepted the push even though the connection failed. */
-function perhapsTaken(refusal: GitRefusal): GitRefusal {
+function withMaybeAcceptedHint(refusal: GitRefusal): GitRefusal {
   if (!["remote-unreachable", "git-failed"].includes(refusal.code)) return refusal;
   const hint = "the remote may have accepted the push; run it again, it continues from what is recorded";
   return { ...refusal, hint };

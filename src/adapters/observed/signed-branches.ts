@@ -1,6 +1,6 @@
 import type { ForeignCommit } from "../../model/observed/foreign-commit.ts";
-import type { SignatureProblem, SignatureVerdict, Signed } from "../../ports/parcel-signatures.ts";
-import { commitText, isHere, parentsOf } from "../git/git-objects.ts";
+import type { SignatureProblem, SignatureVerdict, SignedResult } from "../../ports/parcel-signatures.ts";
+import { commitText, hasCommit, parentsOf } from "../git/git-objects.ts";
 import { runGit } from "../git/git-process.ts";
 import { fetchRefs, type GitRefusal, hasRemote } from "../git/git-remote.ts";
 
@@ -26,11 +26,11 @@ export interface SigningRules {
 export interface StateSigning {
   rules(): Promise<SigningRules>;
   /** Signs the text, or returns null if this machine has no signing key. */
-  sign(text: Uint8Array, rules: SigningRules): Promise<Signed | SignatureProblem | null>;
+  sign(text: Uint8Array, rules: SigningRules): Promise<SignedResult | SignatureProblem | null>;
   verify(text: Uint8Array, signature: Uint8Array, signers: Uint8Array): Promise<SignatureVerdict>;
 }
 
-export interface Believed {
+export interface TrustedCommit {
   /** The newest commit with a valid signature, the tip if no signature is required, or null if there is neither. */
   readonly commit: string | null;
   /** The newer, untrusted commits that were skipped, newest first. */
@@ -63,7 +63,7 @@ export class SignedBranches {
   }
 
   /** Finds the newest trusted commit at or before `tip`. `ref` is used to fetch history that a shallow clone lacks. */
-  async believed(tip: string | null, ref: string): Promise<Believed> {
+  async believed(tip: string | null, ref: string): Promise<TrustedCommit> {
     const rules = await this.#signing.rules();
     if (tip === null || rules.signers === null) return { commit: tip, foreign: [] };
     const foreign: ForeignCommit[] = [];
@@ -72,7 +72,7 @@ export class SignedBranches {
       if (why === null) return { commit, foreign };
       foreign.push({ commit, why });
       const [parent] = await parentsOf(this.#directory, commit);
-      commit = parent === undefined || (await this.#reached(parent, ref)) ? parent : undefined;
+      commit = parent === undefined || (await this.#ensureFetched(parent, ref)) ? parent : undefined;
     }
     return { commit: null, foreign };
   }
@@ -85,7 +85,7 @@ export class SignedBranches {
 
   /** Returns the reason why this process cannot write observed state, or null if it can. */
   objection(): Promise<GitRefusal | null> {
-    this.#objection ??= this.#tried();
+    this.#objection ??= this.#testSigningKey();
     return this.#objection;
   }
 
@@ -150,15 +150,15 @@ export class SignedBranches {
   }
 
   /** Makes sure that `commit` is available, deepening a shallow clone if necessary. */
-  async #reached(commit: string, ref: string): Promise<boolean> {
-    if (await isHere(this.#directory, commit)) return true;
+  async #ensureFetched(commit: string, ref: string): Promise<boolean> {
+    if (await hasCommit(this.#directory, commit)) return true;
     if (!(await hasRemote(this.#directory))) return false;
     await fetchRefs(this.#directory, [ref], [`--deepen=${MAX_FOREIGN}`]);
-    return isHere(this.#directory, commit);
+    return hasCommit(this.#directory, commit);
   }
 
   /** Makes a test signature before any work starts, because the key may be missing, locked or not listed. */
-  async #tried(): Promise<GitRefusal | null> {
+  async #testSigningKey(): Promise<GitRefusal | null> {
     const rules = await this.#signing.rules();
     if (rules.signers === null) return null;
     const text = Buffer.from("may this key write the observed state?");

@@ -17,7 +17,7 @@ interface Here {
  * Provides main and the observed state as last fetched, for use while the remote is unreachable. Writes are discarded,
  * so the next run checks the nodes again.
  */
-export function withoutRemote(directory: string, { repository, simulator, clock }: Here) {
+export function offlinePorts(directory: string, { repository, simulator, clock }: Here) {
   const files = new CommitFiles(directory);
   const last = async (branch: string): Promise<ObservedFiles> => {
     const commit = await resolveCommit(directory, `refs/remotes/${REMOTE}/${branch}`);

@@ -2,7 +2,7 @@ import { mkdir, realpath, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { armor, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
-import { Refused } from "../../kit/expected-error.ts";
+import { RefusedError } from "../../kit/expected-error.ts";
 import { RECIPIENTS_FILE } from "../../model/secret/managed-secret.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
 import type { AgeSourceOptions } from "./age.ts";
@@ -17,14 +17,14 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
       await mkdir(dirname(file), { recursive: true, mode: 0o700 });
       const hint = "name a new file outside the repository with --output";
       if (`${await realpath(dirname(file))}${sep}`.startsWith(`${await realpath(options.root)}${sep}`))
-        throw new Refused({
+        throw new RefusedError({
           code: "no-key",
           message: `${file} is in the repository, where it could be committed`,
           hint,
         });
       await writeFile(file, `# public key: ${recipient}\n${identity}\n`, { mode: 0o600, flag: "wx" }).catch(
         ({ code }: NodeJS.ErrnoException) => {
-          throw new Refused({
+          throw new RefusedError({
             code: "no-key",
             message: code === "EEXIST" ? `${file} exists already` : `${file} cannot be written: ${code}`,
             hint,
@@ -37,7 +37,7 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
       const encrypter = new Encrypter();
       const wrong = recipients.findIndex((recipient) => !added(encrypter, recipient));
       if (wrong !== -1)
-        throw new Refused({
+        throw new RefusedError({
           code: "no-key",
           message: `key ${wrong + 1} of ${RECIPIENTS_FILE} is not an age public key`,
           hint: "each line is a comment or begins with age1",
@@ -48,7 +48,7 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
     async decrypt(name) {
       const found = await ageSource(options)(name, { env: [], folder: null });
       if (found.kind === "value") return found.value;
-      throw new Refused(
+      throw new RefusedError(
         found.kind === "problem"
           ? found
           : { code: "no-key", message: found.why, hint: "set ROLLCALL_AGE_KEY_FILE to a key that can read it" },

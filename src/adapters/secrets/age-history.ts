@@ -1,6 +1,6 @@
 import { SECRETS_DIRECTORY } from "../../model/secret/managed-secret.ts";
-import { askGit } from "../git/git-process.ts";
-import { readerOf } from "../git/open-reader.ts";
+import { tryGit } from "../git/git-process.ts";
+import { objectReaderFor } from "../git/object-reader.ts";
 import type { AgeSourceOptions } from "./age.ts";
 
 /**
@@ -20,7 +20,7 @@ export async function earlierAgeValues(options: AgeSourceOptions, commits: reado
   const decrypt = (await import("./age.ts")).ageSource(options);
   const values = new Set<string>();
   for (const blob of blobs) {
-    const object = await readerOf(options.root).ask("contents", blob);
+    const object = await objectReaderFor(options.root).ask("contents", blob);
     const found = object && (await decrypt(`${SECRETS_DIRECTORY}${blob}.age`, { env: [], folder: null }, object.bytes));
     if (found?.kind === "value") values.add(found.value);
   }
@@ -30,9 +30,9 @@ export async function earlierAgeValues(options: AgeSourceOptions, commits: reado
 async function replacedBlobs(root: string, commits: readonly string[]): Promise<readonly string[]> {
   const format = ["--raw", "--no-abbrev", "--no-renames", "--diff-filter=MD"];
   const paths = ["--", "*.age"];
-  const uncommitted = await askGit(root, "diff-index", ...format, "HEAD", ...paths);
+  const uncommitted = await tryGit(root, "diff-index", ...format, "HEAD", ...paths);
   const history = ["--format=", "--first-parent", "-m", "--no-show-signature", `--max-count=${MAX_REVISIONS}`];
-  const committed = await askGit(root, "log", ...history, ...format, ...commits, ...paths);
+  const committed = await tryGit(root, "log", ...history, ...format, ...commits, ...paths);
   const changes = `${uncommitted ?? ""}\n${committed ?? ""}`.matchAll(/^:\d+ \d+ ([0-9a-f]+) /gm);
   return [...new Set(Array.from(changes, ([, blob = ""]) => blob))].slice(0, MAX_REVISIONS);
 }

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { problem, type SourceProblem } from "./contract.ts";
+import { type SourceProblem, secretProblem } from "./contract.ts";
 
 export type AgeKeys =
   | { readonly kind: "keys"; readonly identities: readonly string[] }
@@ -17,19 +17,20 @@ export async function readAgeKeys(environment: NodeJS.ProcessEnv): Promise<AgeKe
       written.push({ source: "ROLLCALL_AGE_KEY_FILE", text: await readFile(file, "utf8") });
     } catch (error) {
       const code = (error as NodeJS.ErrnoException).code ?? String(error);
-      return problem("no-key", `ROLLCALL_AGE_KEY_FILE ${file} cannot be read: ${code}`, AGE_KEY_HINT);
+      return secretProblem("no-key", `ROLLCALL_AGE_KEY_FILE ${file} cannot be read: ${code}`, AGE_KEY_HINT);
     }
   }
   const identities: string[] = [];
   for (const { source, text: lines } of written) {
     const found = identitiesIn(lines);
-    if (found === null) return problem("no-key", `${source} holds a line that is not an age identity`, AGE_KEY_HINT);
+    if (found === null)
+      return secretProblem("no-key", `${source} holds a line that is not an age identity`, AGE_KEY_HINT);
     identities.push(...found);
   }
   if (identities.length > 0) return { kind: "keys", identities };
   return file === ""
     ? { kind: "none" }
-    : problem("no-key", `ROLLCALL_AGE_KEY_FILE ${file} holds no identity`, AGE_KEY_HINT);
+    : secretProblem("no-key", `ROLLCALL_AGE_KEY_FILE ${file} holds no identity`, AGE_KEY_HINT);
 }
 
 /** Parses age identities case-insensitively. Returns null if a line is neither an identity nor a comment. */

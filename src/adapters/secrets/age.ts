@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { armor, Decrypter } from "age-encryption";
 import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { AGE_KEY_HINT, readAgeKeys } from "./age-keys.ts";
-import { problem, type SecretSource, type SourceProblem } from "./contract.ts";
-import { secretText } from "./secret-text.ts";
-import { isBelow, locate, readSmallFile } from "./small-file.ts";
+import { type SecretSource, type SourceProblem, secretProblem } from "./contract.ts";
+import { decodeSecretText } from "./secret-text.ts";
+import { isInsideDirectory, locateSecretFile, readSmallFile } from "./small-file.ts";
 
 export interface AgeSourceOptions {
   /** The root directory of the fleet repository. */
@@ -33,11 +33,12 @@ export function ageSource({ root, environment }: AgeSourceOptions): SecretSource
       return { kind: "absent", why: `${what} is encrypted, and ROLLCALL_AGE_KEY is not set here` };
     }
     const decrypter = decrypterFor(keys.identities);
-    if (decrypter === null) return problem("no-key", "an age identity of ROLLCALL_AGE_KEY is damaged", AGE_KEY_HINT);
+    if (decrypter === null)
+      return secretProblem("no-key", "an age identity of ROLLCALL_AGE_KEY is damaged", AGE_KEY_HINT);
     const opened = await open(content, decrypter);
     return opened instanceof Uint8Array
-      ? secretText(opened, what)
-      : problem(opened.code, `${what} ${opened.message}`, opened.hint);
+      ? decodeSecretText(opened, what)
+      : secretProblem(opened.code, `${what} ${opened.message}`, opened.hint);
   };
 }
 
@@ -76,13 +77,17 @@ const DAMAGED: Failure = {
 };
 
 async function encryptedFile(root: string, target: string, what: string): Promise<Uint8Array | SourceProblem> {
-  const found = await locate(join(root, target), what);
+  const found = await locateSecretFile(join(root, target), what);
   if (found.kind === "problem") return found;
   if (found.kind === "missing") {
-    return problem("no-such-file", `${what} is not in the repository`, `\`age -r RECIPIENT -o ${target}\` writes it.`);
+    return secretProblem(
+      "no-such-file",
+      `${what} is not in the repository`,
+      `\`age -r RECIPIENT -o ${target}\` writes it.`,
+    );
   }
-  if (!(await isBelow(found.path, root))) {
-    return problem(
+  if (!(await isInsideDirectory(found.path, root))) {
+    return secretProblem(
       "outside-repository",
       `${what} is a link that points outside the repository`,
       "Commit the file itself.",
@@ -90,7 +95,7 @@ async function encryptedFile(root: string, target: string, what: string): Promis
   }
   const content = await readSmallFile(found.path, what, FILE_LIMIT);
   if (!(content instanceof Uint8Array) || content.length <= FILE_LIMIT) return content;
-  return problem("too-large", `${what} has more than ${FILE_LIMIT} bytes`, "Keep one secret in one small file.");
+  return secretProblem("too-large", `${what} has more than ${FILE_LIMIT} bytes`, "Keep one secret in one small file.");
 }
 
 /** Creates a decrypter, or returns null if an identity is malformed. */

@@ -1,4 +1,4 @@
-import type { SecretReach } from "../../model/secret/secret-ref.ts";
+import type { AllowedSecretSources } from "../../model/secret/secret-ref.ts";
 
 /** The result of resolving a secret reference. Messages never contain the secret's value. */
 export type SourceResolution =
@@ -38,7 +38,7 @@ export type SecretProblemCode =
 
 export type SourceProblem = Extract<SourceResolution, { kind: "problem" }>;
 
-export function problem(code: SecretProblemCode, message: string, hint: string): SourceProblem {
+export function secretProblem(code: SecretProblemCode, message: string, hint: string): SourceProblem {
   return { kind: "problem", code, message, hint };
 }
 
@@ -46,8 +46,12 @@ export function problem(code: SecretProblemCode, message: string, hint: string):
  * Resolves secret references of one scheme. `target` is the part after the colon. Expected failures are returned, not
  * thrown.
  */
-export type SecretSource = (target: string, reach: SecretReach, committed?: Uint8Array) => Promise<SourceResolution>;
+export type SecretSource = (
+  target: string,
+  reach: AllowedSecretSources,
+  committed?: Uint8Array,
+) => Promise<SourceResolution>;
 
-export function notListed(what: string, hint: string): SourceProblem {
-  return problem("secret-not-listed", `${what} is not listed under secrets: in roster/fleet.yaml`, hint);
+export function secretNotListed(what: string, hint: string): SourceProblem {
+  return secretProblem("secret-not-listed", `${what} is not listed under secrets: in roster/fleet.yaml`, hint);
 }

@@ -1,8 +1,8 @@
 import { join, sep } from "node:path";
-import { notListed, problem, type SecretSource, type SourceProblem } from "./contract.ts";
+import { type SecretSource, type SourceProblem, secretNotListed, secretProblem } from "./contract.ts";
 import { gitFileStatus } from "./git-file-status.ts";
-import { SECRET_LIMIT, secretText } from "./secret-text.ts";
-import { isBelow, locate, readSmallFile } from "./small-file.ts";
+import { decodeSecretText, SECRET_LIMIT } from "./secret-text.ts";
+import { isInsideDirectory, locateSecretFile, readSmallFile } from "./small-file.ts";
 
 export interface FileSourceOptions {
   /** The environment in which git runs. */
@@ -16,18 +16,18 @@ export interface FileSourceOptions {
 export function fileSource({ environment }: FileSourceOptions): SecretSource {
   return async (target, { folder }) => {
     const what = `the file ${target}`;
-    if (folder === null) return notListed(what, "Set secrets.folder there to the directory that holds it.");
-    const found = await locate(join(folder, target), what);
+    if (folder === null) return secretNotListed(what, "Set secrets.folder there to the directory that holds it.");
+    const found = await locateSecretFile(join(folder, target), what);
     if (found.kind === "missing") return { kind: "absent", why: `${what} does not exist` };
     if (found.kind === "problem") return found;
-    if (!(await isBelow(found.path, folder))) {
+    if (!(await isInsideDirectory(found.path, folder))) {
       const hint = "Put the file itself there.";
-      return problem("outside-folder", `${what} is a link that points outside ${folder}`, hint);
+      return secretProblem("outside-folder", `${what} is a link that points outside ${folder}`, hint);
     }
     const forbidden = forbiddenPlace(found.path, what) ?? gitProblem(found.path, what, environment);
     if (forbidden !== null) return forbidden;
     const content = await readSmallFile(found.path, what, SECRET_LIMIT);
-    return content instanceof Uint8Array ? secretText(content, what) : content;
+    return content instanceof Uint8Array ? decodeSecretText(content, what) : content;
   };
 }
 
@@ -38,7 +38,11 @@ export function fileSource({ environment }: FileSourceOptions): SecretSource {
 function forbiddenPlace(path: string, what: string): SourceProblem | null {
   if (!/^\/(proc|sys|dev(?!\/shm\/))\//.test(path) && !path.split(sep).includes(".git")) return null;
   const hint = "Put the secret into a file of its own.";
-  return problem("forbidden-path", `${what} is in /proc, /sys, /dev or .git; rollcall sends nothing from there`, hint);
+  return secretProblem(
+    "forbidden-path",
+    `${what} is in /proc, /sys, /dev or .git; rollcall sends nothing from there`,
+    hint,
+  );
 }
 
 function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv): SourceProblem | null {
@@ -46,7 +50,7 @@ function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv):
   if (status.kind === "kept-out") return null;
   if (status.kind === "tracked") {
     const hint = "Rotate the secret, remove the file from git and add it to .gitignore; or encrypt it and use age:.";
-    return problem(
+    return secretProblem(
       "secret-committed",
       `${what} is committed to git: everyone who can read the repository has the secret`,
       hint,
@@ -54,8 +58,8 @@ function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv):
   }
   if (status.kind === "not-ignored") {
     const hint = "Add it to .gitignore, or keep it outside the repository.";
-    return problem("secret-not-ignored", `${what} is in a git work tree and not ignored`, hint);
+    return secretProblem("secret-not-ignored", `${what} is in a git work tree and not ignored`, hint);
   }
   const hint = "rollcall uses the file only if git confirms that it is not committed.";
-  return problem("git-failed", `git cannot tell whether ${what} is committed: ${status.message}`, hint);
+  return secretProblem("git-failed", `git cannot tell whether ${what} is committed: ${status.message}`, hint);
 }

@@ -1,15 +1,20 @@
 import { randomBytes } from "node:crypto";
 import { HASH_KEY_SIZE } from "../../kit/masking/keyed-hash.ts";
-import { type SecretReach, type SecretRef, type SecretScheme, secretRefText } from "../../model/secret/secret-ref.ts";
+import {
+  type AllowedSecretSources,
+  type SecretRef,
+  type SecretScheme,
+  secretRefText,
+} from "../../model/secret/secret-ref.ts";
 import type { SecretSource, SourceResolution } from "./contract.ts";
 import { envSource } from "./env.ts";
 import { fileSource } from "./file.ts";
-import { ownCredential, ownCredentials } from "./own-credentials.ts";
+import { ownCredentialDetector, ownCredentialProblem } from "./own-credentials.ts";
 
 /** Resolves secret references of every scheme. */
 export interface SecretSources {
   /** Resolves a reference. The result is cached, so that a run sees only one value for each secret. */
-  resolve(ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SourceResolution>;
+  resolve(ref: SecretRef, reach: AllowedSecretSources, committed?: Uint8Array): Promise<SourceResolution>;
   /** Returns every secret value resolved so far, so that callers can mask them in all output. */
   values(): readonly string[];
 }
@@ -26,11 +31,15 @@ export function openSecrets(options: SecretOptions): SecretSources {
   const known = new Map<string, Promise<SourceResolution>>();
   const values = new Set<string>();
   const sources = sourcesFor(options);
-  const isOwn = ownCredentials(options.environment);
-  const lookUp = async (ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SourceResolution> => {
+  const isOwn = ownCredentialDetector(options.environment);
+  const lookUp = async (
+    ref: SecretRef,
+    reach: AllowedSecretSources,
+    committed?: Uint8Array,
+  ): Promise<SourceResolution> => {
     const resolution = await sources[ref.scheme](ref.target, reach, committed);
     if (resolution.kind === "value") {
-      if (await isOwn(resolution.value)) return ownCredential(secretRefText(ref));
+      if (await isOwn(resolution.value)) return ownCredentialProblem(secretRefText(ref));
       values.add(resolution.value);
       options.onSecret?.(resolution.value);
     }

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { problem, type SourceProblem } from "./contract.ts";
+import { type SourceProblem, secretProblem } from "./contract.ts";
 
 /** `VALUES` lists the variables that hold a controller credential, and `FILES` those that name a file with one. */
 const VALUES = [
@@ -17,7 +17,7 @@ const FILES = ["GITHUB_TOKEN_FILE", "ROLLCALL_SSH_KEY_FILE", "ROLLCALL_AGE_KEY_F
  * Returns a predicate that detects the controller's own credentials by value, so that no copy of one is ever sent to a
  * node.
  */
-export function ownCredentials(environment: NodeJS.ProcessEnv): (value: string) => Promise<boolean> {
+export function ownCredentialDetector(environment: NodeJS.ProcessEnv): (value: string) => Promise<boolean> {
   let known: Promise<ReadonlySet<string>> | undefined;
   return async (value) => {
     known ??= readAll(environment);
@@ -36,7 +36,7 @@ function plain(text: string): string {
   return text.replaceAll("\r", "").trim();
 }
 
-export function ownCredential(reference: string): SourceProblem {
+export function ownCredentialProblem(reference: string): SourceProblem {
   const hint = "Name another secret: with this one a node could act as the controller.";
-  return problem("own-credential", `${reference} is a credential of rollcall itself`, hint);
+  return secretProblem("own-credential", `${reference} is a credential of rollcall itself`, hint);
 }

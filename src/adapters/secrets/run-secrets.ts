@@ -10,8 +10,8 @@ import { newHashKey, openSecrets, type SecretOptions } from "./index.ts";
  * Creates the secret resolver for one run, with a temporary hash key. The history of `commits` is searched for earlier
  * values.
  */
-export function runSecrets(options: SecretOptions, commits: () => readonly string[] = () => ["HEAD"]): Secrets {
-  const door = openSecrets(options);
+export function createRunSecrets(options: SecretOptions, commits: () => readonly string[] = () => ["HEAD"]): Secrets {
+  const sources = openSecrets(options);
   const key = newHashKey();
   let known: readonly string[] = [];
   let mask = redactor(known);
@@ -20,12 +20,12 @@ export function runSecrets(options: SecretOptions, commits: () => readonly strin
   const names = new Set<string>();
   let earlier: Promise<readonly string[]> | undefined;
   const redact = (text: string, open?: ReadonlySet<string>): string => {
-    const values = [...door.values(), ...forms];
+    const values = [...sources.values(), ...forms];
     if (values.length !== known.length) [known, mask] = [values, redactor(values)];
     return mask(text, open);
   };
   return {
-    resolve: (reference, reach, committed) => door.resolve(secretRef.parse(reference), reach, committed),
+    resolve: (reference, reach, committed) => sources.resolve(secretRef.parse(reference), reach, committed),
     async recallEarlier() {
       earlier ??= earlierAgeValues(options, commits());
       const values = await earlier;

@@ -1,19 +1,19 @@
 import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { Refused } from "../../kit/expected-error.ts";
-import { secretText } from "./secret-text.ts";
+import { RefusedError } from "../../kit/expected-error.ts";
+import { decodeSecretText } from "./secret-text.ts";
 
 /**
  * Reads a secret from standard input, because an argument would be visible in the shell history and the process list.
  */
 export async function readSecretInput(): Promise<string> {
   const bytes = process.stdin.isTTY ? new TextEncoder().encode(await prompt()) : await buffer(process.stdin);
-  const found = secretText(bytes, "the input");
+  const found = decodeSecretText(bytes, "the input");
   // A multi-line value such as a key keeps its final newline. After a single line, the newline comes from `echo` and is
   // dropped.
   if (found.kind === "value") return found.value.includes("\n") ? new TextDecoder().decode(bytes) : found.value;
-  throw new Refused(
+  throw new RefusedError(
     found.kind === "problem" ? found : { code: "not-text", message: found.why, hint: "type the value, or pipe it in" },
   );
 }

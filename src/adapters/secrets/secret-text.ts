@@ -1,22 +1,26 @@
-import { problem, type SourceResolution } from "./contract.ts";
+import { type SourceResolution, secretProblem } from "./contract.ts";
 
 /** The maximum size of a secret in bytes, which is Linux's limit for one environment variable (MAX_ARG_STRLEN). */
 export const SECRET_LIMIT = 128 * 1024;
 
 /** Decodes a file's content as a secret and strips one trailing newline. `what` names the file in error messages. */
-export function secretText(bytes: Uint8Array, what: string): SourceResolution {
+export function decodeSecretText(bytes: Uint8Array, what: string): SourceResolution {
   if (bytes.length > SECRET_LIMIT) {
-    return problem("too-large", `${what} has more than ${SECRET_LIMIT} bytes`, "Keep one secret in one small file.");
+    return secretProblem(
+      "too-large",
+      `${what} has more than ${SECRET_LIMIT} bytes`,
+      "Keep one secret in one small file.",
+    );
   }
   const hint = "Save it as UTF-8 without a byte-order mark; encode a binary secret, for example as base64.";
   let text: string;
   try {
     text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
-    return problem("not-text", `${what} is not UTF-8 text`, hint);
+    return secretProblem("not-text", `${what} is not UTF-8 text`, hint);
   }
-  if (text.includes("\0")) return problem("not-text", `${what} holds a NUL character`, hint);
-  if (text.startsWith("\ufeff")) return problem("not-text", `${what} starts with a byte-order mark`, hint);
+  if (text.includes("\0")) return secretProblem("not-text", `${what} holds a NUL character`, hint);
+  if (text.startsWith("\ufeff")) return secretProblem("not-text", `${what} starts with a byte-order mark`, hint);
   const value = text.replace(/\r?\n$/, "");
   return value === "" ? { kind: "absent", why: `${what} is empty` } : { kind: "value", value };
 }

@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, realpath } from "node:fs/promises";
 import { sep } from "node:path";
-import { problem, type SourceProblem } from "./contract.ts";
+import { type SourceProblem, secretProblem } from "./contract.ts";
 
 export type LocatedFile =
   | { readonly kind: "found"; readonly path: string }
@@ -9,7 +9,7 @@ export type LocatedFile =
   | SourceProblem;
 
 /** Resolves all symlinks in a path. `what` names the file in error messages. */
-export async function locate(path: string, what: string): Promise<LocatedFile> {
+export async function locateSecretFile(path: string, what: string): Promise<LocatedFile> {
   try {
     return { kind: "found", path: await realpath(path) };
   } catch (error) {
@@ -20,7 +20,7 @@ export async function locate(path: string, what: string): Promise<LocatedFile> {
 }
 
 /** Returns true if the already resolved `path` is inside `directory`, whose symlinks are resolved too. */
-export async function isBelow(path: string, directory: string): Promise<boolean> {
+export async function isInsideDirectory(path: string, directory: string): Promise<boolean> {
   return path.startsWith(`${await realpath(directory)}${sep}`);
 }
 
@@ -29,7 +29,8 @@ export async function readSmallFile(path: string, what: string, limit: number): 
   let file: FileHandle | undefined;
   try {
     file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-    if (!(await file.stat()).isFile()) return problem("not-a-file", `${what} is not a regular file`, "Name a file.");
+    if (!(await file.stat()).isFile())
+      return secretProblem("not-a-file", `${what} is not a regular file`, "Name a file.");
     const buffer = Buffer.alloc(limit + 1);
     let length = 0;
     for (let read = 1; read > 0 && length < buffer.length; length += read) {
@@ -46,5 +47,5 @@ export async function readSmallFile(path: string, what: string, limit: number): 
 function unreadable(what: string, error: unknown): SourceProblem {
   const code = (error as NodeJS.ErrnoException).code;
   if (code === undefined) throw error;
-  return problem("unreadable", `${what} cannot be read: ${code}`, "Let the account that runs rollcall read it.");
+  return secretProblem("unreadable", `${what} cannot be read: ${code}`, "Let the account that runs rollcall read it.");
 }

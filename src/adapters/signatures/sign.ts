@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
-import type { SignatureProblem, Signed } from "../../ports/parcel-signatures.ts";
-import { runTool, withFiles } from "./ssh-keygen.ts";
-import { lines, type Purpose } from "./verify-signature.ts";
+import type { SignatureProblem, SignedResult } from "../../ports/parcel-signatures.ts";
+import { runOpensshTool, withTemporaryFiles } from "./ssh-keygen.ts";
+import { nonEmptyOutputLines, type SignatureNamespace } from "./verify-signature.ts";
 
 /** The signing timeout in milliseconds. It allows time to type a passphrase or touch a hardware key. */
-const PATIENCE = 120_000;
+const SIGN_TIMEOUT_MS = 120_000;
 
 /**
  * Selects the signing key. `keyFile` is a private key, the public half of an agent key, or null to use the environment.
@@ -20,27 +20,27 @@ export interface SigningKey {
  * Returns null if there is no key.
  */
 export async function signStatement(
-  purpose: Purpose,
+  purpose: SignatureNamespace,
   statement: string | Uint8Array,
   { keyFile, signers }: SigningKey,
   environment: NodeJS.ProcessEnv,
-): Promise<Signed | SignatureProblem | null> {
+): Promise<SignedResult | SignatureProblem | null> {
   const { ROLLCALL_SIGNING_KEY: text, ROLLCALL_SIGNING_KEY_FILE: named } = environment;
   if (keyFile !== null) return signWith(keyFile, purpose, statement);
-  if (text !== undefined && text.trim() !== "") return signHere(text, purpose, statement);
+  if (text !== undefined && text.trim() !== "") return signInProcess(text, purpose, statement);
   if (named !== undefined && named !== "") return signWith(named, purpose, statement);
   const key = await agentKey(new TextDecoder().decode(signers));
   if (key === null) return null;
-  return withFiles({ "agent-key.pub": key }, (paths) => signWith(paths["agent-key.pub"], purpose, statement));
+  return withTemporaryFiles({ "agent-key.pub": key }, (paths) => signWith(paths["agent-key.pub"], purpose, statement));
 }
 
-async function signWith(file: string, purpose: Purpose, input: string | Uint8Array) {
-  const { code, out, err } = await runTool("ssh-keygen", ["-Y", "sign", "-f", file, "-n", purpose], {
+async function signWith(file: string, purpose: SignatureNamespace, input: string | Uint8Array) {
+  const { code, out, err } = await runOpensshTool("ssh-keygen", ["-Y", "sign", "-f", file, "-n", purpose], {
     input,
-    limit: PATIENCE,
+    limit: SIGN_TIMEOUT_MS,
   });
   if (code === 0) return { kind: "signed", signature: out } as const;
-  const complaints = lines(err).filter((line) => !/^(@|Signing data)/.test(line));
+  const complaints = nonEmptyOutputLines(err).filter((line) => !/^(@|Signing data)/.test(line));
   const why = complaints[0] ?? (code === null ? "it took too long" : `ssh-keygen ended with ${code}`);
   return problem(`${file} cannot sign: ${why}`, "Name a private key, or load it into an agent: ssh-add KEY");
 }
@@ -48,7 +48,7 @@ async function signWith(file: string, purpose: Purpose, input: string | Uint8Arr
 /**
  * Creates an OpenSSH signature (PROTOCOL.sshsig) in this process, so that a key given as text is never written to disk.
  */
-async function signHere(text: string, purpose: Purpose, statement: string | Uint8Array) {
+async function signInProcess(text: string, purpose: SignatureNamespace, statement: string | Uint8Array) {
   const { default: ssh2 } = await import("ssh2");
   const parsed = ssh2.utils.parseKey(`${text.replaceAll("\r", "").trim()}\n`);
   const key = Array.isArray(parsed) ? parsed[0] : parsed;
@@ -78,9 +78,9 @@ function field(bytes: string | Buffer): Buffer {
 
 /** Returns the first public key in the SSH agent that `signers` lists, or null if there is none. */
 async function agentKey(signers: string): Promise<string | null> {
-  const { code, out } = await runTool("ssh-add", ["-L"], { limit: 10_000 });
+  const { code, out } = await runOpensshTool("ssh-add", ["-L"], { limit: 10_000 });
   const listed = new Set(signers.split("\n").flatMap((line) => (line.startsWith("#") ? [] : line.split(/\s+/))));
-  return (code === 0 ? lines(out) : []).find((key) => listed.has(key.split(" ")[1] ?? "")) ?? null;
+  return (code === 0 ? nonEmptyOutputLines(out) : []).find((key) => listed.has(key.split(" ")[1] ?? "")) ?? null;
 }
 
 function problem(detail: string, hint: string): SignatureProblem {

@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { childEnvironment } from "../system/environment.ts";
 
-export interface ToolAnswer {
+export interface OpensshToolResult {
   /** The exit code, or null if a signal killed the process, as on a timeout. */
   readonly code: number | null;
   readonly out: string;
@@ -16,11 +16,11 @@ export interface ToolAnswer {
 const MAX_OUTPUT = 1024 * 1024;
 
 /** Runs `ssh-keygen` or `ssh-add`, and kills it after `limit` milliseconds. */
-export async function runTool(
+export async function runOpensshTool(
   program: "ssh-keygen" | "ssh-add",
   words: readonly string[],
   { input = "", limit }: { readonly input?: string | Uint8Array; readonly limit: number },
-): Promise<ToolAnswer> {
+): Promise<OpensshToolResult> {
   const child = spawn(program, words, { env: { ...childEnvironment(process.env), LC_ALL: "C" }, timeout: limit });
   const texts = { out: "", err: "" };
   for (const [name, stream] of [
@@ -42,7 +42,7 @@ export async function runTool(
     return { code, ...texts };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    throw new Trouble(`there is no ${program} here`, {
+    throw new ExpectedError(`there is no ${program} here`, {
       code: "openssh-missing",
       hint: "install OpenSSH",
       cause: error,
@@ -51,7 +51,7 @@ export async function runTool(
 }
 
 /** Writes the files to a temporary directory, passes their paths to `work`, and deletes them afterwards. */
-export async function withFiles<Name extends string, Result>(
+export async function withTemporaryFiles<Name extends string, Result>(
   files: Readonly<Record<Name, string | Uint8Array>>,
   work: (paths: Readonly<Record<Name, string>>) => Promise<Result>,
 ): Promise<Result> {

@@ -1,8 +1,8 @@
 import type { SignatureVerdict, SignatureVerifier } from "../../ports/parcel-signatures.ts";
-import { runTool, type ToolAnswer, withFiles } from "./ssh-keygen.ts";
+import { type OpensshToolResult, runOpensshTool, withTemporaryFiles } from "./ssh-keygen.ts";
 
 /** The SSH signature namespace. A signature made for one namespace is invalid in another; `git` is used for commits. */
-export type Purpose = "rollcall-parcel" | "git";
+export type SignatureNamespace = "rollcall-parcel" | "git";
 
 /** The timeout for ssh-keygen in milliseconds. Verification normally takes about 5 ms. */
 const LIMIT = 10_000;
@@ -24,7 +24,7 @@ export interface Signature {
   readonly signers: Uint8Array;
 }
 
-export async function verifySignature(purpose: Purpose, given: Signature): Promise<SignatureVerdict> {
+export async function verifySignature(purpose: SignatureNamespace, given: Signature): Promise<SignatureVerdict> {
   const { statement, signature } = given;
   if (signature.length > MAX_BYTES) return UNREADABLE;
   const list = new TextDecoder().decode(given.signers).split("\n");
@@ -39,7 +39,9 @@ export async function verifySignature(purpose: Purpose, given: Signature): Promi
     limit = why;
     list[Number(line) - 1] = "";
   }
-  const alone = await withFiles({ signature }, (paths) => check(purpose, statement, paths, "check-novalidate"));
+  const alone = await withTemporaryFiles({ signature }, (paths) =>
+    check(purpose, statement, paths, "check-novalidate"),
+  );
   return problemOf(purpose, alone, limit);
 }
 
@@ -50,12 +52,12 @@ interface Attempt {
 }
 
 function tryFirstLine(
-  purpose: Purpose,
+  purpose: SignatureNamespace,
   { statement, ...files }: Attempt,
-): Promise<ToolAnswer | { readonly signer: string }> {
-  return withFiles(files, async (paths) => {
+): Promise<OpensshToolResult | { readonly signer: string }> {
+  return withTemporaryFiles(files, async (paths) => {
     const found = await check(purpose, statement, paths, "find-principals", "-f", paths.signers);
-    const signer = lines(found.out)[0];
+    const signer = nonEmptyOutputLines(found.out)[0];
     if (signer === undefined) return found;
     const verified = await check(purpose, statement, paths, "verify", "-f", paths.signers, "-I", signer);
     return verified.code === 0 ? { signer } : verified;
@@ -63,16 +65,20 @@ function tryFirstLine(
 }
 
 function check(
-  purpose: Purpose,
+  purpose: SignatureNamespace,
   input: string | Uint8Array,
   { signature }: { readonly signature: string },
   ...words: string[]
-): Promise<ToolAnswer> {
-  return runTool("ssh-keygen", ["-Y", ...words, "-n", purpose, "-s", signature], { input, limit: LIMIT });
+): Promise<OpensshToolResult> {
+  return runOpensshTool("ssh-keygen", ["-Y", ...words, "-n", purpose, "-s", signature], { input, limit: LIMIT });
 }
 
 /** Explains a failed verification: either the signature does not match the content, or its key is not allowed. */
-function problemOf(purpose: Purpose, { code, out, err }: ToolAnswer, limit: string | undefined): SignatureVerdict {
+function problemOf(
+  purpose: SignatureNamespace,
+  { code, out, err }: OpensshToolResult,
+  limit: string | undefined,
+): SignatureVerdict {
   if (code !== 0) return /parse signature|armor/.test(err) ? UNREADABLE : SOMETHING_ELSE;
   const key = /\bkey (SHA256:\S+)/.exec(out)?.[1] ?? "an unknown key";
   const detail =
@@ -100,6 +106,6 @@ function again(detail: string): SignatureVerdict {
   return { kind: "problem", detail, hint: null };
 }
 
-export function lines(text: string): readonly string[] {
+export function nonEmptyOutputLines(text: string): readonly string[] {
   return text.split("\n").filter((line) => line !== "");
 }

@@ -13,7 +13,7 @@ export function changeResult(
   verdict: ChangeVerdict | undefined,
   request: ChangeRequest,
   facts: () => NodeFacts,
-  said: string,
+  stderrSuffix: string,
 ): ChangeResult {
   switch (verdict?.kind) {
     case "ran":
@@ -37,7 +37,7 @@ export function changeResult(
       return failure("unsupported-node", `${verdict.programs} is missing on the node; rollcall needs it`);
     case "full":
     case "unwritable":
-      return stateDirectoryFailure(verdict.kind === "full", said);
+      return stateDirectoryFailure(verdict.kind === "full", stderrSuffix);
     default:
       return failure(
         "unknown",
@@ -47,12 +47,12 @@ export function changeResult(
 }
 
 /** Returns the failure for a node that responded but could not write to its state directory. */
-export function stateDirectoryFailure(isFull: boolean, said: string): NodeFailure {
+export function stateDirectoryFailure(isFull: boolean, stderrSuffix: string): NodeFailure {
   return isFull
     ? failure("failed", `disk-full: the file system of ${STATE_DIRECTORY} has no room; nothing was changed`)
     : failure(
         "unsupported-node",
-        `${STATE_DIRECTORY} cannot be written${said}; rollcall needs root (become: sudo) and free disk space`,
+        `${STATE_DIRECTORY} cannot be written${stderrSuffix}; rollcall needs root (become: sudo) and free disk space`,
       );
 }
 

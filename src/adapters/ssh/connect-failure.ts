@@ -20,7 +20,7 @@ export function connectFailure(outcome: OutcomeCode, message: string, mayRetry =
 
 /** Returns the failure for a connect timeout: `unreachable` before TCP is established, and `timed-out` after. */
 export function connectTimedOut(target: NodeTarget, phase: ConnectPhase): ConnectFailure {
-  const waited = `${place(target)} did not answer within ${target.connectTimeoutMs / 1000} s (${phase})`;
+  const waited = `${formatHostPort(target)} did not answer within ${target.connectTimeoutMs / 1000} s (${phase})`;
   if (phase === "TCP connection") {
     return connectFailure("unreachable", `${waited}: it is off, unreachable, or its address is wrong`);
   }
@@ -29,17 +29,17 @@ export function connectTimedOut(target: NodeTarget, phase: ConnectPhase): Connec
 }
 
 /** Returns the failure for a peer that closed the connection. It may be overloaded or not an SSH server. */
-export function hungUp(target: NodeTarget, phase: ConnectPhase, said: string): ConnectFailure {
+export function connectionClosedFailure(target: NodeTarget, phase: ConnectPhase, detail: string): ConnectFailure {
   if (phase === "TCP connection")
-    return connectFailure("unreachable", `${place(target)} cannot be reached: ${said}`, true);
-  const message = `${place(target)} closed the connection (${phase}): ${said}; check that it is an SSH server and that its MaxStartups is high enough`;
+    return connectFailure("unreachable", `${formatHostPort(target)} cannot be reached: ${detail}`, true);
+  const message = `${formatHostPort(target)} closed the connection (${phase}): ${detail}; check that it is an SSH server and that its MaxStartups is high enough`;
   return connectFailure("unreachable", message, true);
 }
 
-export function place(target: NodeTarget): string {
+export function formatHostPort(target: NodeTarget): string {
   return target.address.includes(":") ? `[${target.address}]:${target.port}` : `${target.address}:${target.port}`;
 }
 
-export function isFailure(result: object): result is ConnectFailure {
+export function isConnectFailure(result: object): result is ConnectFailure {
   return "kind" in result && result.kind === "failure";
 }

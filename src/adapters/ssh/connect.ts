@@ -1,15 +1,15 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { NodeTarget } from "../../model/node/node.ts";
-import { type ConnectFailure, isFailure } from "./connect-failure.ts";
+import { type ConnectFailure, isConnectFailure } from "./connect-failure.ts";
 import type { Connect } from "./connection-pool.ts";
-import type { Link } from "./link.ts";
+import type { SshConnection } from "./link.ts";
 
 /** The maximum concurrent logins per address or bastion. By default, sshd starts dropping them at ten (MaxStartups). */
 const LOGINS_AT_ONCE = 8;
 const RETRIES = 2;
 
 /** Makes one connection attempt, limited to `timeoutMs`. */
-export type ConnectOnce<Kind extends Link> = (
+export type ConnectOnce<Kind extends SshConnection> = (
   target: NodeTarget,
   bastion: Kind | null,
   timeoutMs: number,
@@ -19,18 +19,18 @@ export type ConnectOnce<Kind extends Link> = (
  * Adds retries and a concurrency limit to a connect function, within the target's connect timeout. Only connecting is
  * retried; a command that was sent to a node is never repeated.
  */
-export function connector<Kind extends Link>(connectOnce: ConnectOnce<Kind>): Connect<Kind> {
+export function withConnectRetries<Kind extends SshConnection>(connectOnce: ConnectOnce<Kind>): Connect<Kind> {
   const limiters = new Map<string, Limiter>();
   const limiterOf = (target: NodeTarget): Limiter => {
     const key = target.jump?.name ?? target.address;
-    const known = limiters.get(key) ?? limiter(LOGINS_AT_ONCE);
+    const known = limiters.get(key) ?? createLimiter(LOGINS_AT_ONCE);
     limiters.set(key, known);
     return known;
   };
   return (target, bastion) => limiterOf(target)(() => withRetries(target, bastion, connectOnce));
 }
 
-async function withRetries<Kind extends Link>(
+async function withRetries<Kind extends SshConnection>(
   target: NodeTarget,
   bastion: Kind | null,
   connectOnce: ConnectOnce<Kind>,
@@ -38,7 +38,7 @@ async function withRetries<Kind extends Link>(
   const deadline = performance.now() + target.connectTimeoutMs;
   for (let attempt = 0; ; attempt++) {
     const result = await connectOnce(target, bastion, Math.max(1, deadline - performance.now()));
-    if (!isFailure(result) || !result.mayRetry || attempt === RETRIES || target.connectsOnce) return result;
+    if (!isConnectFailure(result) || !result.mayRetry || attempt === RETRIES || target.connectsOnce) return result;
     const wait = (0.5 + Math.random()) * 300 * 2 ** attempt;
     if (performance.now() + wait >= deadline) return result;
     await pause(wait);
@@ -48,7 +48,7 @@ async function withRetries<Kind extends Link>(
 /** Runs async tasks in arrival order, with a limit on how many run at once. */
 export type Limiter = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
-export function limiter(limit: number): Limiter {
+export function createLimiter(limit: number): Limiter {
   let inside = 0;
   const queue: (() => void)[] = [];
   return async (work) => {

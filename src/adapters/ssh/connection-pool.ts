@@ -1,6 +1,6 @@
 import type { NodeTarget } from "../../model/node/node.ts";
-import { type ConnectFailure, connectFailure, isFailure } from "./connect-failure.ts";
-import type { Link } from "./link.ts";
+import { type ConnectFailure, connectFailure, isConnectFailure } from "./connect-failure.ts";
+import type { SshConnection } from "./link.ts";
 
 /** The maximum number of idle connections. Beyond it, the least recently used one is closed. */
 const MAX_IDLE = 200;
@@ -13,7 +13,7 @@ const DEAD_MS = 60_000;
 const REFUSING_MS = 5000;
 
 /** A pooled connection that one caller has borrowed and must return. */
-export interface Lease<Kind extends Link = Link> {
+export interface Lease<Kind extends SshConnection = SshConnection> {
   readonly kind: "lease";
   readonly link: Kind;
   /** True if the connection was already open, in which case it may have died unnoticed. */
@@ -25,12 +25,12 @@ export interface Lease<Kind extends Link = Link> {
 export interface ConnectionPool {
   lease(target: NodeTarget): Promise<Lease | ConnectFailure>;
   /** Opens a new, unpooled connection to test that the node still accepts logins. It is closed when returned. */
-  leaseAnew(target: NodeTarget): Promise<Lease | ConnectFailure>;
+  leaseAgain(target: NodeTarget): Promise<Lease | ConnectFailure>;
   /** Closes all connections, waiting at most one second for them to end. */
   close(): Promise<void>;
 }
 
-interface Entry<Kind extends Link> {
+interface Entry<Kind extends SshConnection> {
   readonly key: string;
   readonly link: Kind;
   /** The lease on the bastion's connection, which is returned when this connection closes. */
@@ -42,10 +42,13 @@ interface Entry<Kind extends Link> {
 }
 
 /** Connects to a target through the `bastion` connection, or directly if that is null. */
-export type Connect<Kind extends Link> = (target: NodeTarget, bastion: Kind | null) => Promise<Kind | ConnectFailure>;
+export type Connect<Kind extends SshConnection> = (
+  target: NodeTarget,
+  bastion: Kind | null,
+) => Promise<Kind | ConnectFailure>;
 
 /** Creates a pool with one connection per address and user, opened on first use. */
-export function connectionPool<Kind extends Link>(connect: Connect<Kind>): ConnectionPool {
+export function connectionPool<Kind extends SshConnection>(connect: Connect<Kind>): ConnectionPool {
   const opening = new Map<string, Promise<Entry<Kind> | ConnectFailure>>();
   /** The open connections, least recently used first. */
   const open = new Map<string, Entry<Kind>>();
@@ -83,11 +86,11 @@ export function connectionPool<Kind extends Link>(connect: Connect<Kind>): Conne
   const openEntry = async (key: string, target: NodeTarget): Promise<Entry<Kind> | ConnectFailure> => {
     const { jump } = target;
     const bastion = jump === null ? null : await leaseBastion(jump);
-    if (bastion !== null && isFailure(bastion)) return bastion;
+    if (bastion !== null && isConnectFailure(bastion)) return bastion;
     const via = jump?.name ?? null;
     if (via !== null) await enterBastion(via);
     const link = await connect(target, bastion?.link ?? null);
-    if (isFailure(link)) {
+    if (isConnectFailure(link)) {
       if (via !== null) leaveBastion(via);
       bastion?.giveBack("fine");
       return link;
@@ -104,7 +107,7 @@ export function connectionPool<Kind extends Link>(connect: Connect<Kind>): Conne
     const known = dead.get(key);
     if (known !== undefined && !open.has(key) && performance.now() < known.until) return known.failure;
     const bastion = await lease(jump);
-    if (!isFailure(bastion)) return bastion;
+    if (!isConnectFailure(bastion)) return bastion;
     const failure = connectFailure(bastion.outcome, `jump host ${jump.name}: ${bastion.message}`);
     dead.set(key, { failure, until: performance.now() + (bastion.mayRetry ? REFUSING_MS : DEAD_MS) });
     return failure;
@@ -140,14 +143,14 @@ export function connectionPool<Kind extends Link>(connect: Connect<Kind>): Conne
     const promise = underway ?? openEntry(key, target).finally(() => opening.delete(key));
     opening.set(key, promise);
     const entry = await promise;
-    return isFailure(entry) ? entry : hold(entry, false);
+    return isConnectFailure(entry) ? entry : hold(entry, false);
   };
 
   return {
     lease,
-    async leaseAnew(target) {
+    async leaseAgain(target) {
       const entry = await openEntry(`${keyOf(target)} again`, target);
-      return isFailure(entry) ? entry : { ...hold(entry, false), giveBack: () => drop(entry) };
+      return isConnectFailure(entry) ? entry : { ...hold(entry, false), giveBack: () => drop(entry) };
     },
     async close() {
       shut = true;
@@ -164,7 +167,7 @@ function keyOf(target: NodeTarget): string {
   return target.jump === null ? own : `${keyOf(target.jump)} ${own}`;
 }
 
-function closed(link: Link): Promise<void> {
+function closed(link: SshConnection): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, 1000);
     link.once("close", () => {

@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
-import { type KeyTrouble, type PrivateKeys, readPrivateKeys } from "./keys/private-keys.ts";
-import { identityOf, type KnownHosts, parseKnownHosts } from "./known-hosts.ts";
+import { type PrivateKeys, readPrivateKeys, type SshKeyProblem } from "./keys/private-keys.ts";
+import { type KnownHosts, lookUpHostIdentity, parseKnownHosts } from "./known-hosts.ts";
 import { ssh2Connections } from "./ssh2/connect.ts";
 
 export interface ConnectionOptions {
@@ -24,7 +24,7 @@ export interface Connections {
 }
 
 /** Creates a connection pool that picks the ssh2 library or the OpenSSH client for each target. */
-export async function openConnections(options: ConnectionOptions): Promise<Connections | KeyTrouble> {
+export async function openConnections(options: ConnectionOptions): Promise<Connections | SshKeyProblem> {
   const { environment, keepaliveIntervalMs = 5000 } = options;
   const keys = await readPrivateKeys(environment);
   if (keys.kind === "trouble") return keys;
@@ -40,7 +40,7 @@ export async function openConnections(options: ConnectionOptions): Promise<Conne
   };
   const pool: ConnectionPool = {
     lease: async (target) => (await poolFor(target)).lease(target),
-    leaseAnew: async (target) => (await poolFor(target)).leaseAnew(target),
+    leaseAgain: async (target) => (await poolFor(target)).leaseAgain(target),
     async close() {
       await Promise.all([own.close(), program?.then((opened) => opened.close())]);
     },
@@ -56,7 +56,7 @@ function needsProgram(target: NodeTarget, keys: PrivateKeys, knownHosts: KnownHo
   return (
     target.transport === "openssh" ||
     keys.certificates !== null ||
-    identityOf(knownHosts, target.address, target.port).authorityOnly ||
+    lookUpHostIdentity(knownHosts, target.address, target.port).authorityOnly ||
     (target.jump !== null && needsProgram(target.jump, keys, knownHosts))
   );
 }
@@ -68,6 +68,6 @@ async function readKnownHosts(file: string): Promise<KnownHosts> {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return parseKnownHosts("");
     const hint = "make it a readable file in OpenSSH's format";
-    throw new Trouble(`${file}: ${message}`, { code: "known-hosts-unreadable", hint, cause: error });
+    throw new ExpectedError(`${file}: ${message}`, { code: "known-hosts-unreadable", hint, cause: error });
   }
 }

@@ -1,6 +1,6 @@
 import { fingerprint, type PublicKey } from "../../kit/ssh/public-key.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
-import { type ConnectFailure, connectFailure, place } from "./connect-failure.ts";
+import { type ConnectFailure, connectFailure, formatHostPort } from "./connect-failure.ts";
 import type { HostIdentity, HostVerdict } from "./known-hosts.ts";
 
 export function hostKeyFailure(
@@ -11,17 +11,20 @@ export function hostKeyFailure(
 ): ConnectFailure {
   const shown = presented === undefined ? "an unreadable key" : `${presented.type} ${fingerprint(presented)}`;
   if (verdict === "revoked") {
-    return connectFailure("host-key-changed", `${place(target)} presents ${shown}, which roster/known_hosts revokes`);
+    return connectFailure(
+      "host-key-changed",
+      `${formatHostPort(target)} presents ${shown}, which roster/known_hosts revokes`,
+    );
   }
   if (verdict === "changed") {
     const known = identity.keys.map((key) => `${key.type} ${fingerprint(key)}`).join(", ");
-    const message = `${place(target)} presents ${shown}, but roster/known_hosts has ${known}: it was reinstalled, or the connection is intercepted; ${howToReplace(identity, presented)}`;
+    const message = `${formatHostPort(target)} presents ${shown}, but roster/known_hosts has ${known}: it was reinstalled, or the connection is intercepted; ${howToReplace(identity, presented)}`;
     return connectFailure("host-key-changed", message);
   }
   const authority = identity.authorityOnly
     ? ", only a CA (@cert-authority), and it shows no valid certificate of that"
     : "";
-  const message = `${place(target)} presents ${shown}, but roster/known_hosts has no key for it${authority}; ${howToAdd(target, presented)}`;
+  const message = `${formatHostPort(target)} presents ${shown}, but roster/known_hosts has no key for it${authority}; ${howToAdd(target, presented)}`;
   return connectFailure("host-key-unknown", message);
 }
 

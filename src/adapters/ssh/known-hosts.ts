@@ -1,6 +1,6 @@
-import { addTo } from "../../kit/group-by.ts";
-import { hostName, isHashOf } from "../../kit/ssh/host-names.ts";
-import { type KnownHostsLine, knownHostsLines, writtenLine } from "../../kit/ssh/known-hosts-line.ts";
+import { addToGroup } from "../../kit/group-by.ts";
+import { isHashOf, knownHostName } from "../../kit/ssh/host-names.ts";
+import { formatKnownHostsLine, type KnownHostsLine, knownHostsLines } from "../../kit/ssh/known-hosts-line.ts";
 import type { PublicKey } from "../../kit/ssh/public-key.ts";
 
 /**
@@ -40,15 +40,15 @@ export function parseKnownHosts(text: string): KnownHosts {
   for (const line of lines) {
     if (line.names.startsWith("|1|")) hashed.push(line);
     else if (/[*?!]/.test(line.names)) patterns.push(line);
-    else for (const name of new Set(line.names.toLowerCase().split(","))) addTo(named, name, line);
+    else for (const name of new Set(line.names.toLowerCase().split(","))) addToGroup(named, name, line);
   }
-  return { text: lines.map(writtenLine).join(""), named, patterns, hashed };
+  return { text: lines.map(formatKnownHostsLine).join(""), named, patterns, hashed };
 }
 
 /** Looks up the known_hosts entries for an address and port. */
-export function identityOf(hosts: KnownHosts, address: string, port: number): HostIdentity {
+export function lookUpHostIdentity(hosts: KnownHosts, address: string, port: number): HostIdentity {
   const plain = address.toLowerCase();
-  const exact = hostName(address, port);
+  const exact = knownHostName(address, port);
   const found = matching(hosts, exact);
   // A `@revoked` line does not count as an entry for the host.
   const isListed = found.some(({ marker }) => marker !== "revoked");
@@ -72,7 +72,7 @@ export function verifyHostKey(identity: HostIdentity, presented: PublicKey): Hos
 }
 
 /** Returns true if the two hosts have a host key in common. */
-export function shareKey(one: HostIdentity, other: HostIdentity): boolean {
+export function haveCommonHostKey(one: HostIdentity, other: HostIdentity): boolean {
   return one.keys.some(({ base64 }) => other.keys.some((key) => key.base64 === base64));
 }
 

@@ -1,10 +1,10 @@
 import type { Readable } from "node:stream";
-import type { Reply } from "../../shell/reply.ts";
+import type { ScriptReply } from "../../shell/reply.ts";
 
 /** An authenticated SSH connection, through ssh2 or OpenSSH. It emits `close` once, whichever side ends it. */
-export interface Link {
+export interface SshConnection {
   /** Runs a command in the user's login shell. If the session does not open within `withinMs`, nothing was sent. */
-  run(command: string, withinMs: number, output: Output): Promise<Session | Unopened>;
+  run(command: string, withinMs: number, output: SessionOutput): Promise<SshSession | UnopenedSession>;
   /**
    * Runs a command attached to this process's terminal. Returns its exit status, or 255 if the connection drops, as ssh
    * does.
@@ -16,24 +16,24 @@ export interface Link {
 }
 
 /** Callbacks that receive a remote command's stdout and stderr. */
-export interface Output {
+export interface SessionOutput {
   readonly out: (piece: Buffer) => void;
   readonly err: (piece: Buffer) => void;
 }
 
-export interface Session {
+export interface SshSession {
   /** Writes to the command's stdin, and calls `taken` when the connection can accept more. */
   write(piece: Buffer, taken: () => void): void;
   endInput(): void;
   /** Returns the exit status of the remote process, if it is known. */
-  exit(): Reply["exit"];
+  exit(): ScriptReply["exit"];
   /** Resolves when the session has ended normally and all its output has been received. */
   readonly ended: Promise<void>;
   close(): void;
 }
 
 /** An SSH session that failed to open, so nothing was sent. */
-export interface Unopened {
+export interface UnopenedSession {
   readonly kind: "unopened";
   readonly why: "no-answer" | "link-lost" | "refused";
   readonly detail: string;

@@ -1,10 +1,10 @@
 import { chunksOf, type FileContent } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import { type Frame, frameReader } from "../../shell/framing.ts";
-import type { Reply } from "../../shell/reply.ts";
-import type { Link, Output, Session, Unopened } from "./link.ts";
+import type { ScriptReply } from "../../shell/reply.ts";
+import type { SessionOutput, SshConnection, SshSession, UnopenedSession } from "./link.ts";
 
-export interface Conversation {
+export interface ScriptRequest {
   /** The command for the login shell, as built by `loginCommand`. */
   readonly command: string;
   readonly script: string;
@@ -29,23 +29,28 @@ const STDERR_KEPT = 8 * 1024;
 /** The longest delay that `setTimeout` supports. Longer timers fire immediately. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** Sends a script to a node and collects its reply. Output that arrives after the result is ignored. */
-export async function runScript(link: Link, talk: Conversation): Promise<Reply | Unopened> {
-  const answer = answerTo(talk);
-  const session = await link.run(talk.command, talk.openTimeoutMs, answer);
-  return "why" in session ? session : exchange(link, session, talk, answer);
+export async function runScript(link: SshConnection, request: ScriptRequest): Promise<ScriptReply | UnopenedSession> {
+  const answer = answerTo(request);
+  const session = await link.run(request.command, request.openTimeoutMs, answer);
+  return "why" in session ? session : exchange(link, session, request, answer);
 }
 
-function exchange(link: Link, session: Session, talk: Conversation, answer: Answer): Promise<Reply> {
+function exchange(
+  link: SshConnection,
+  session: SshSession,
+  request: ScriptRequest,
+  answer: Answer,
+): Promise<ScriptReply> {
   return new Promise((resolve, reject) => {
     let waiting = true;
     let begin = (): void => {};
     const begun = new Promise<void>((started) => {
       begin = started;
     });
-    const settle = (end: Reply["end"]): void => {
+    const settle = (end: ScriptReply["end"]): void => {
       if (!waiting) return;
       waiting = false;
-      answer.whenHeard(null);
+      answer.onProgress(null);
       clearTimeout(timer);
       clearTimeout(deadline);
       link.removeListener("close", lost);
@@ -53,11 +58,11 @@ function exchange(link: Link, session: Session, talk: Conversation, answer: Answ
       resolve({ end, frame: answer.frame(), exit: session.exit(), stderr: answer.errors() });
     };
     const lost = () => settle("lost");
-    const timer = setTimeout(() => settle("silent"), Math.min(talk.idleTimeoutMs, LONGEST_TIMER_MS));
-    const deadline = setTimeout(() => settle("late"), Math.min(talk.longestMs, LONGEST_TIMER_MS));
+    const timer = setTimeout(() => settle("silent"), Math.min(request.idleTimeoutMs, LONGEST_TIMER_MS));
+    const deadline = setTimeout(() => settle("late"), Math.min(request.longestMs, LONGEST_TIMER_MS));
 
     link.once("close", lost);
-    answer.whenHeard((progress) => {
+    answer.onProgress((progress) => {
       if (progress === "complete" || progress === "overflow") settle(progress);
       else if (progress === "begun") {
         timer.refresh();
@@ -70,7 +75,7 @@ function exchange(link: Link, session: Session, talk: Conversation, answer: Answ
       if (waiting) timer.refresh();
       return waiting;
     };
-    send(session, talk, begun, goOn).catch((error: unknown) => {
+    send(session, request, begun, goOn).catch((error: unknown) => {
       reject(error);
       settle("lost");
     });
@@ -79,8 +84,8 @@ function exchange(link: Link, session: Session, talk: Conversation, answer: Answ
 
 /** Writes in chunks as the node takes them, so that memory stays bounded and keepalives do not queue behind a whole file. */
 async function send(
-  session: Session,
-  { script, upload }: Conversation,
+  session: SshSession,
+  { script, upload }: ScriptRequest,
   begun: Promise<void>,
   goOn: () => boolean,
 ): Promise<void> {
@@ -99,26 +104,26 @@ async function send(
 
 type Progress = "noise" | "begun" | "complete" | "overflow";
 
-interface Answer extends Output {
+interface Answer extends SessionOutput {
   frame(): Frame;
   errors(): string;
   /** Sets the listener, which is called immediately and after each chunk. Passing null discards further output. */
-  whenHeard(listener: ((progress: Progress) => void) | null): void;
+  onProgress(listener: ((progress: Progress) => void) | null): void;
 }
 
-function answerTo(talk: Conversation): Answer {
+function answerTo(request: ScriptRequest): Answer {
   let listener: ((progress: Progress) => void) | null = () => {};
-  const reader = frameReader(talk.boundary, (index) => listener !== null && talk.onStep(index));
+  const reader = frameReader(request.boundary, (index) => listener !== null && request.onStep(index));
   const errors = stderrKeeper();
   let received = 0;
   const progress = (): Progress => {
-    if (received > talk.maxBytes) return "overflow";
+    if (received > request.maxBytes) return "overflow";
     return reader.isComplete() ? "complete" : reader.hasBegun() ? "begun" : "noise";
   };
   const take = (piece: Buffer, keep: (text: string) => void): void => {
     if (listener === null) return;
     received += piece.length;
-    if (received <= talk.maxBytes) keep(piece.toString("latin1"));
+    if (received <= request.maxBytes) keep(piece.toString("latin1"));
     listener(progress());
   };
   return {
@@ -126,7 +131,7 @@ function answerTo(talk: Conversation): Answer {
     err: (piece) => take(piece, errors.push),
     frame: reader.frame,
     errors: errors.text,
-    whenHeard(next) {
+    onProgress(next) {
       listener = next;
       next?.(progress());
     },

@@ -1,9 +1,9 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import { MAX_READ_BYTES, type Terminal } from "../../ports/terminal.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
-import { isFailure } from "./connect-failure.ts";
+import { isConnectFailure } from "./connect-failure.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
-import type { Link } from "./link.ts";
+import type { SshConnection } from "./link.ts";
 
 /**
  * Implements the `Terminal` port with the same SSH settings as a run. Each call opens and closes its own connection.
@@ -29,13 +29,13 @@ export function sshTerminal(options: ConnectionOptions): Terminal {
 async function withLink<Answer>(
   options: ConnectionOptions,
   target: NodeTarget,
-  work: (link: Link) => Promise<Answer | NodeFailure>,
+  work: (link: SshConnection) => Promise<Answer | NodeFailure>,
 ): Promise<Answer | NodeFailure> {
   const opened = await openConnections(options);
   if (opened.kind === "trouble") return { kind: "failure", outcome: "auth-failed", message: opened.message };
   try {
     const lease = await opened.pool.lease(target);
-    if (isFailure(lease)) return { kind: "failure", outcome: lease.outcome, message: lease.message };
+    if (isConnectFailure(lease)) return { kind: "failure", outcome: lease.outcome, message: lease.message };
     return await work(lease.link);
   } finally {
     await opened.pool.close();

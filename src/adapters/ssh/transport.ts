@@ -1,33 +1,33 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { CHECK_SECONDS, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
-import type { ConfirmedVisit } from "../../model/node/undone.ts";
+import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import type {
   ChangeResult,
   Confirmation,
   NodeFailure,
   Observation,
-  Patience,
   Transport,
+  WaitCondition,
 } from "../../ports/transport.ts";
 import { BOOT_SECONDS, BOOTING, bootScript } from "../../shell/boot.ts";
 import { parseVerdict } from "../../shell/change-script.ts";
-import { lastWords, loginCommand, type Reply, replyFailure } from "../../shell/reply.ts";
-import { changeScript, confirmScript, factsFrom, longestAnswer, observeScript } from "../../shell/requests.ts";
+import { lastStderrLine, loginCommand, replyFailure, type ScriptReply } from "../../shell/reply.ts";
+import { changeScript, confirmScript, maxReplyBytes, observeScript, parseNodeFacts } from "../../shell/requests.ts";
 import { longestStepSeconds, stepsPerProgress } from "../../shell/runner.ts";
 import { removeUploadsScript, UPLOAD_SECTION, uploadScript, uploadsOf } from "../../shell/upload.ts";
 import { changeResult, stateDirectoryFailure } from "./change-result.ts";
-import { isFailure } from "./connect-failure.ts";
+import { isConnectFailure } from "./connect-failure.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
-import { identityOf, shareKey } from "./known-hosts.ts";
-import type { Unopened } from "./link.ts";
-import { type Conversation, runScript } from "./run-script.ts";
+import { haveCommonHostKey, lookUpHostIdentity } from "./known-hosts.ts";
+import type { UnopenedSession } from "./link.ts";
+import { runScript, type ScriptRequest } from "./run-script.ts";
 
 /**
  * Implements the `Transport` port over SSH, with one connection per node and one script per call. Node failures are
@@ -37,17 +37,20 @@ export async function sshTransport(options: ConnectionOptions): Promise<Transpor
   const opened = await openConnections(options);
   if (opened.kind === "trouble") return withoutKeys(opened.message);
   const { pool, knownHosts } = opened;
-  const once = untilLate();
+  const once = skipLateNodes();
   const confirmPaced = pacedConfirmations(pool);
   return {
     observe: (target, queries, patience) =>
       once(target, () =>
-        patience === undefined ? observe(pool, target, queries) : patiently(pool, target, queries, patience),
+        patience === undefined ? observe(pool, target, queries) : observeWhenBack(pool, target, queries, patience),
       ),
     confirm: (target, visit) => once(target, () => confirmPaced(target, visit)),
     change: (target, request, onStep) => once(target, () => change(pool, target, request, onStep)),
     isSameHost: (one, other) =>
-      shareKey(identityOf(knownHosts, one.address, one.port), identityOf(knownHosts, other.address, other.port)),
+      haveCommonHostKey(
+        lookUpHostIdentity(knownHosts, one.address, one.port),
+        lookUpHostIdentity(knownHosts, other.address, other.port),
+      ),
     close: () => pool.close(),
   };
 }
@@ -56,7 +59,7 @@ export async function sshTransport(options: ConnectionOptions): Promise<Transpor
  * Returns a wrapper that skips a node for the rest of the run once it has exceeded its time limit, so that it delays
  * the run only once.
  */
-function untilLate() {
+function skipLateNodes() {
   const late = new Map<string, NodeFailure>();
   return async <Answer extends Observation | ChangeResult | Confirmation>(
     { name }: NodeTarget,
@@ -72,7 +75,7 @@ function untilLate() {
 
 async function observe(pool: ConnectionPool, target: NodeTarget, queries: NodeQueries): Promise<Observation> {
   const answer = await askReadOnly(pool, target, queries, (setting) => observeScript(queries, setting));
-  return "kind" in answer ? answer : { kind: "observed", facts: factsFrom(answer.sections, queries) };
+  return "kind" in answer ? answer : { kind: "observed", facts: parseNodeFacts(answer.sections, queries) };
 }
 
 async function askReadOnly(
@@ -80,17 +83,17 @@ async function askReadOnly(
   target: NodeTarget,
   queries: NodeQueries,
   scriptOf: (setting: { readonly boundary: string }) => string,
-  anew = false,
+  useNewConnection = false,
 ): Promise<{ readonly sections: ReadonlyMap<string, string> } | NodeFailure> {
   const boundary = newBoundary();
   const limits = {
     idleTimeoutMs: target.stepTimeoutMs,
     longestMs: Math.min(longestCheckMs(queries), target.visitTimeoutMs),
-    maxBytes: longestAnswer(queries),
+    maxBytes: maxReplyBytes(queries),
   };
-  const talk = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
-  const reply = await withUploads(pool, target, uploadsOf(queries.payloads, talk.script), () =>
-    ask(pool, target, talk, anew),
+  const exchange = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
+  const reply = await withUploads(pool, target, uploadsOf(queries.payloads, exchange.script), () =>
+    ask(pool, target, exchange, useNewConnection),
   );
   if ("kind" in reply) return reply;
   const failure = replyFailure(reply, target.become, false);
@@ -110,11 +113,11 @@ const RATE_LIMIT = { connections: 5, windowMs: 31_000 };
 /** A short idle timeout for polls, because a rebooting machine can go silent in the middle of a reply. */
 const BOOT_SILENCE_MS = 5000;
 
-async function patiently(
+async function observeWhenBack(
   pool: ConnectionPool,
   target: NodeTarget,
   queries: NodeQueries,
-  patience: Patience,
+  patience: WaitCondition,
 ): Promise<Observation> {
   const longestMs = patience.until === "booted" ? BOOT_MS : patience.withinMs;
   const end = performance.now() + longestMs;
@@ -136,7 +139,7 @@ async function patiently(
   }
 }
 
-function isBack({ identity, undone }: NodeFacts, patience: Patience): boolean {
+function isBack({ identity, undone }: NodeFacts, patience: WaitCondition): boolean {
   if (patience.until === "booted") return identity.bootId !== patience.bootId;
   return ![...undone.values()].some(({ state }) => state === "armed" || state === "undoing");
 }
@@ -201,7 +204,7 @@ async function change(
   const limits = {
     idleTimeoutMs: longestSilenceMs(request),
     longestMs: target.visitTimeoutMs + (request.healthWait?.ms ?? 0),
-    maxBytes: longestAnswer(request.queries, request.steps.length),
+    maxBytes: maxReplyBytes(request.queries, request.steps.length),
   };
   const reply = await withUploads(pool, target, uploadsOf(request, script), () =>
     ask(pool, target, { boundary, script, ...limits, onStep }),
@@ -210,7 +213,12 @@ async function change(
   const failure = replyFailure(reply, target.become, true);
   if (failure !== undefined) return { kind: "failure", ...failure };
   const { sections } = reply.frame;
-  return changeResult(parseVerdict(sections), request, () => factsFrom(sections, request.queries), lastWords(reply));
+  return changeResult(
+    parseVerdict(sections),
+    request,
+    () => parseNodeFacts(sections, request.queries),
+    lastStderrLine(reply),
+  );
 }
 
 async function confirm(pool: ConnectionPool, target: NodeTarget, visit: ConfirmedVisit): Promise<Confirmation> {
@@ -225,8 +233,8 @@ async function withUploads(
   pool: ConnectionPool,
   target: NodeTarget,
   contents: readonly FileContent[],
-  run: () => Promise<Reply | NodeFailure>,
-): Promise<Reply | NodeFailure> {
+  run: () => Promise<ScriptReply | NodeFailure>,
+): Promise<ScriptReply | NodeFailure> {
   if (contents.length === 0) return run();
   let failure: NodeFailure | null = null;
   for (const content of contents) failure ??= await upload(pool, target, content);
@@ -244,14 +252,14 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
     upload: content,
     idleTimeoutMs: target.stepTimeoutMs,
     longestMs: target.visitTimeoutMs,
-    maxBytes: longestAnswer(NO_QUERIES),
+    maxBytes: maxReplyBytes(NO_QUERIES),
     onStep: () => {},
   });
   if ("kind" in reply) return reply;
   const failure = replyFailure(reply, target.become, false);
   if (failure !== undefined) return { kind: "failure", ...failure, message: `an upload failed: ${failure.message}` };
   const result = reply.frame.sections.get(UPLOAD_SECTION)?.trim();
-  return result === "received" ? null : stateDirectoryFailure(result === "full", lastWords(reply));
+  return result === "received" ? null : stateDirectoryFailure(result === "full", lastStderrLine(reply));
 }
 
 /**
@@ -260,13 +268,13 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
 async function ask(
   pool: ConnectionPool,
   target: NodeTarget,
-  talk: Omit<Conversation, "command" | "openTimeoutMs">,
-  anew = false,
-): Promise<Reply | NodeFailure> {
-  const conversation = { ...talk, command: loginCommand(target.become), openTimeoutMs: target.connectTimeoutMs };
+  exchange: Omit<ScriptRequest, "command" | "openTimeoutMs">,
+  useNewConnection = false,
+): Promise<ScriptReply | NodeFailure> {
+  const conversation = { ...exchange, command: loginCommand(target.become), openTimeoutMs: target.connectTimeoutMs };
   for (;;) {
-    const lease = await (anew ? pool.leaseAnew(target) : pool.lease(target));
-    if (isFailure(lease)) return { kind: "failure", outcome: lease.outcome, message: lease.message };
+    const lease = await (useNewConnection ? pool.leaseAgain(target) : pool.lease(target));
+    if (isConnectFailure(lease)) return { kind: "failure", outcome: lease.outcome, message: lease.message };
     const reply = await runScript(lease.link, conversation);
     if (!("kind" in reply)) {
       lease.giveBack(reply.end === "complete" || reply.end === "exited" ? "fine" : "broken");
@@ -277,7 +285,7 @@ async function ask(
   }
 }
 
-function unopenedFailure(unopened: Unopened, target: NodeTarget): NodeFailure {
+function unopenedFailure(unopened: UnopenedSession, target: NodeTarget): NodeFailure {
   const { name, connectTimeoutMs } = target;
   switch (unopened.why) {
     case "no-answer": {
@@ -319,7 +327,7 @@ const IN_WORKFLOWS =
   "in a workflow it is the secret ROLLCALL_SSH_KEY; rollcall doctor --repo tells whether it is there";
 
 function withoutKeys(message: string): Transport {
-  const end = () => Promise.reject(new Trouble(message, { code: "ssh-key-unusable", hint: IN_WORKFLOWS }));
+  const end = () => Promise.reject(new ExpectedError(message, { code: "ssh-key-unusable", hint: IN_WORKFLOWS }));
   return {
     observe: end,
     change: end,

@@ -14,7 +14,7 @@ let given: NodeJS.ProcessEnv | null = null;
  * Moves keys, tokens and secrets out of `process.env`, so that child processes can neither inherit them nor read them
  * from /proc. Call it once at startup.
  */
-export function takeEnvironment(): void {
+export function isolateEnvironment(): void {
   given = { ...process.env };
   const taken = new Set(Object.keys(given).filter((name) => !FOR_CHILDREN.test(name) && !FOR_ITSELF.test(name)));
   for (const name of taken) delete process.env[name];
@@ -22,7 +22,7 @@ export function takeEnvironment(): void {
 }
 
 /** Returns the original environment including credentials, for code that reads keys or secrets. */
-export function givenEnvironment(): NodeJS.ProcessEnv {
+export function originalEnvironment(): NodeJS.ProcessEnv {
   return given ?? process.env;
 }
 

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
-import { givenEnvironment } from "../../adapters/system/environment.ts";
+import { originalEnvironment } from "../../adapters/system/environment.ts";
 import { EXIT, refused } from "../../commands/result.ts";
-import { GENERATION } from "../options.ts";
-import type { Run } from "../output.ts";
+import { GENERATION_OPTION } from "../options.ts";
+import type { ActionWrapper } from "../output.ts";
 import { readPublicKeyFile } from "./public-key-file.ts";
 
 interface BootstrapFlags {
@@ -10,18 +10,20 @@ interface BootstrapFlags {
   readonly generation?: number | null;
 }
 
-export function addBootstrap(program: Command, run: Run): void {
+export function addBootstrap(program: Command, run: ActionWrapper): void {
   program
     .command("bootstrap")
     .description("print cloud-init user-data for a new machine, and keep its new host key in roster/known_hosts")
     .argument("<node>", "a node of the roster")
     .option("--public-key <file>", "the key that may log in (default: the public half of the controller's own key)")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, name: string, { publicKey, generation = null }: BootstrapFlags) => {
-        const { newKeyPair, publicKeys } = await import("../../adapters/ssh/keys/private-keys.ts");
+        const { newKeyPair, controllerPublicKeys } = await import("../../adapters/ssh/keys/private-keys.ts");
         const { runBootstrap } = await import("../../commands/roster/bootstrap.ts");
-        const opens = await (publicKey === undefined ? publicKeys(givenEnvironment()) : readPublicKeyFile(publicKey));
+        const opens = await (publicKey === undefined
+          ? controllerPublicKeys(originalEnvironment())
+          : readPublicKeyFile(publicKey));
         if ("message" in opens) {
           const hint = "name the public key of the controller: --public-key FILE";
           return refused({ code: "key", message: opens.message, hint }, EXIT.usage);

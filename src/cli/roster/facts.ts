@@ -1,14 +1,14 @@
 import type { Command } from "commander";
-import { GENERATION } from "../options.ts";
-import type { Run } from "../output.ts";
+import { GENERATION_OPTION } from "../options.ts";
+import type { ActionWrapper } from "../output.ts";
 
-export function addFacts(node: Command, run: Run): void {
+export function addNodeFactsCommand(node: Command, run: ActionWrapper): void {
   node
     .command("facts")
     .description("read OS, addresses and size from machines, for templates")
     .argument("[nodes...]", "names or aliases (default: all)")
     .option("--write", "store them in the nodes' files")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(
         async (

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { EXIT, refused } from "../../commands/result.ts";
-import { collectOption, GENERATION } from "../options.ts";
-import type { Run } from "../output.ts";
+import { collectOption, GENERATION_OPTION } from "../options.ts";
+import type { ActionWrapper } from "../output.ts";
 
 interface ImportFlags {
   readonly ansible?: string;
@@ -17,7 +17,7 @@ interface ImportFlags {
 }
 
 /** Adds the `node import` command, which imports a running machine or an Ansible inventory. */
-export function addImport(node: Command, run: Run): void {
+export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
   node
     .command("import")
     .description("import a running machine, read-only, or the hosts of an Ansible inventory")
@@ -31,7 +31,7 @@ export function addImport(node: Command, run: Run): void {
     .option("--user <user>", "SSH user")
     .option("--become <how>", "how to become root: sudo or none")
     .option("--jump <node>", "jump host, another node of the roster")
-    .option(...GENERATION)
+    .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, address: string | undefined, flags: ImportFlags) => {
         const { ansible, class: classes = [], generation = null } = flags;
@@ -40,10 +40,10 @@ export function addImport(node: Command, run: Run): void {
           return refused({ code: "usage", message: "give an address or an inventory", hint }, EXIT.usage);
         }
         if (ansible !== undefined) {
-          const { inventoryFiles } = await import("../../adapters/files/inventory-files.ts");
+          const { readInventoryFiles } = await import("../../adapters/files/inventory-files.ts");
           const { runImportAnsible } = await import("../../commands/roster/import-ansible.ts");
           return runImportAnsible(fleet.editor, {
-            ...inventoryFiles([ansible], flags.playbookDir ?? []),
+            ...readInventoryFiles([ansible], flags.playbookDir ?? []),
             classes,
             generation,
           });

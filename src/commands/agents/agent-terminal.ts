@@ -3,10 +3,10 @@ import type { NodeTarget } from "../../model/node/node.ts";
 import { AS_TERMINALS_USER, agentService, TERMINALS_SERVICE, TERMINALS_SOCKET } from "../../model/node/terminals.ts";
 import type { Terminal } from "../../ports/terminal.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
-import { visible } from "../../render/text/printable.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
-import { type CommandResult, EXIT, meant, type Refusal, refused } from "../result.ts";
+import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
 
 interface TerminalPorts extends Pick<Ports, "repository"> {
   readonly terminal: Terminal;
@@ -43,11 +43,12 @@ export async function runAgentLogs(ports: TerminalPorts, which: string, lines: n
   const journal = `exec journalctl --no-pager -q -o short-iso -n ${lines} -u ${agentService(found.agent)}`;
   const read = await ports.terminal.read(found.target, asRoot(found.target, journal));
   if ("kind" in read) return unreachable(read);
-  const said = read.text.split("\n").filter((line) => line !== "");
+  const logLines = read.text.split("\n").filter((line) => line !== "");
   return {
     exitCode: read.exitCode === 0 ? EXIT.ok : EXIT.failed,
-    document: { ok: read.exitCode === 0, lines: said },
-    text: () => (said.length === 0 ? "nothing logged\n" : said.map((line) => `${visible(line)}\n`).join("")),
+    document: { ok: read.exitCode === 0, lines: logLines },
+    text: () =>
+      logLines.length === 0 ? "nothing logged\n" : logLines.map((line) => `${escapeUnprintable(line)}\n`).join(""),
   };
 }
 
@@ -75,7 +76,7 @@ async function findAgent(
   if (found !== undefined) return { target: nodeTarget(state, found.node), agent: found.name };
   const keys = all.map(({ key }) => key);
   const known = keys.length === 0 ? "none declared yet" : `agents here: ${keys.slice(0, 12).join(", ")}`;
-  const hint = meant(which, keys, `write NODE/NAME; ${known}`);
+  const hint = didYouMeanHint(which, keys, `write NODE/NAME; ${known}`);
   return refused({ code: "unknown-agent", message: `there is no agent ${which}`, hint }, EXIT.usage);
 }
 

@@ -2,16 +2,22 @@ import { withoutSecrets } from "../../engine/node/masked.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import { SUMMARY_LIMIT } from "../../ports/workflow-run.ts";
-import { AUDIT_MARK, auditIssue, auditOver, auditTitle, isAlert } from "../../render/audit/audit-issue.ts";
-import { page } from "../../render/page/page.ts";
+import {
+  AUDIT_MARK,
+  auditIssue,
+  auditTitle,
+  closedAuditIssueBody,
+  needsAuditIssue,
+} from "../../render/audit/audit-issue.ts";
+import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
 import { reportProblemJson } from "../json/ci.ts";
-import { type Audited, type AuditPorts, runAudit } from "../nodes/audit.ts";
+import { type AuditPorts, type FinishedAudit, runAudit } from "../nodes/audit.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { readBoard } from "../plan/read-board.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT } from "../result.ts";
-import { Reporter, reportProblemLines } from "./github-reporter.ts";
+import { GitHubReporter, reportProblemLines } from "./github-reporter.ts";
 import { AUDIT_ISSUE, IssueSync } from "./issue-sync.ts";
 
 type CiAuditPorts = AuditPorts & Pick<Ports, "run" | "forge" | "forgeProblem" | "clock">;
@@ -22,8 +28,8 @@ type CiAuditPorts = AuditPorts & Pick<Ports, "run" | "forge" | "forgeProblem" | 
  */
 export async function runCiAudit(ports: CiAuditPorts): Promise<CommandResult> {
   const { run } = ports;
-  const reporter = new Reporter(ports.forge, ports.forgeProblem);
-  const answer = await runAudit(ports, WHOLE_FLEET, (audited) => toldOf(ports, reporter, audited));
+  const reporter = new GitHubReporter(ports.forge, ports.forgeProblem);
+  const answer = await runAudit(ports, WHOLE_FLEET, (audited) => reportAudit(ports, reporter, audited));
   if (answer.exitCode !== EXIT.ok) {
     const text =
       answer.exitCode === EXIT.failed ? "nodes have drifted" : "the audit is incomplete: some nodes were not checked";
@@ -32,24 +38,28 @@ export async function runCiAudit(ports: CiAuditPorts): Promise<CommandResult> {
   return answer;
 }
 
-async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited): Promise<CommandResult> {
+async function reportAudit(
+  ports: CiAuditPorts,
+  reporter: GitHubReporter,
+  audited: FinishedAudit,
+): Promise<CommandResult> {
   const { run, clock } = ports;
   const { view, answer, ofMain, run: context } = audited;
   const redact = context.secrets.redactAnswer;
   const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode };
   // Artifacts are written first, so that the findings survive a failure to report them on GitHub.
   await run.document("audit.json", withoutSecrets(answer.document, redact));
-  await keepPage(ports, context);
+  await saveBoardPage(ports, context);
   await run.summary(redact(auditIssue(view, frame, SUMMARY_LIMIT / 4)));
-  const alert = isAlert(view);
-  const told = ofMain && (await toldOnGitHub());
+  const alert = needsAuditIssue(view);
+  const reported = ofMain && (await syncAuditIssue());
   const problems = withoutSecrets(reporter.problems(), redact);
   for (const { what, code, message } of problems)
     run.annotate({ level: "warning", text: `${what}: ${code}: ${message}` });
-  const exitCode = exitOf(answer.exitCode, view.recorded.ok, told);
+  const exitCode = exitOf(answer.exitCode, view.recorded.ok, reported);
   return {
     exitCode,
-    document: { ...(answer.document as object), issue_told: told, not_told: problems.map(reportProblemJson) },
+    document: { ...(answer.document as object), issue_told: reported, not_told: problems.map(reportProblemJson) },
     text: (paint) =>
       [
         ...(ofMain ? [] : ["not on the main branch: nothing is reported on GitHub"]),
@@ -58,11 +68,11 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
       ].join("\n"),
   };
 
-  async function toldOnGitHub(): Promise<boolean> {
+  async function syncAuditIssue(): Promise<boolean> {
     const issue = alert
       ? // Redaction can make the text longer, so leave room below GitHub's limits.
         { title: redact(auditTitle(view)).slice(0, 250), body: auditIssue(view, frame, FORGE_BODY_LIMIT - 4096) }
-      : { title: null, body: auditOver(view, frame) };
+      : { title: null, body: closedAuditIssueBody(view, frame) };
     const body =
       AUDIT_MARK + redact(issue.body.slice(AUDIT_MARK.length)).slice(0, FORGE_BODY_LIMIT - AUDIT_MARK.length);
     const state = alert ? "open" : "closed";
@@ -73,14 +83,14 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
 }
 
 /** Saves the board as an HTML artifact of the workflow run. */
-async function keepPage(ports: CiAuditPorts, { secrets }: RunContext): Promise<void> {
+async function saveBoardPage(ports: CiAuditPorts, { secrets }: RunContext): Promise<void> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return;
   const view = pageView(read.state, read.observedState, read.board, ports.clock.now());
-  await ports.run.document("board.html", page(withoutSecrets(view, secrets.redactAnswer)));
+  await ports.run.document("board.html", renderBoardPage(withoutSecrets(view, secrets.redactAnswer)));
 }
 
 /** Lowers the exit code if the observed state could not be written but the GitHub issue did report the findings. */
-function exitOf(exitCode: number, recorded: boolean | null, told: boolean): number {
-  return exitCode === EXIT.unreported && recorded === false && told ? EXIT.notObserved : exitCode;
+function exitOf(exitCode: number, recorded: boolean | null, reported: boolean): number {
+  return exitCode === EXIT.unreported && recorded === false && reported ? EXIT.notObserved : exitCode;
 }

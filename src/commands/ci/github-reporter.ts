@@ -1,4 +1,4 @@
-import type { Answered } from "../../model/github/forge.ts";
+import type { ForgeResponse } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { ReportProblem } from "../../render/github/merge-summary.ts";
 import type { Paint } from "../../render/text/colour.ts";
@@ -7,15 +7,15 @@ import type { Paint } from "../../render/text/colour.ts";
  * The number of consecutive failures after which updates are skipped until the final report. Each failure can take
  * minutes.
  */
-const PATIENCE = 3;
+const MAX_CONSECUTIVE_FAILURES = 3;
 
 /** Sends updates to GitHub without ever failing the run. Failures are collected and reported at the end. */
-export class Reporter {
+export class GitHubReporter {
   readonly #forge: Forge | null;
   readonly #problems = new Map<string, ReportProblem>();
-  #patience = PATIENCE;
+  #maxFailures = MAX_CONSECUTIVE_FAILURES;
   #failed = 0;
-  #left = 0;
+  #skipped = 0;
 
   /** `problem` is a one-line explanation for when `forge` is null. */
   constructor(forge: Forge | null, problem: string) {
@@ -27,10 +27,10 @@ export class Reporter {
   }
 
   /** Sends one update. Returns its result, or null if it failed or was skipped. */
-  async report<T>(what: string, ask: (forge: Forge) => Answered<T>): Promise<T | null> {
+  async report<T>(what: string, ask: (forge: Forge) => ForgeResponse<T>): Promise<T | null> {
     if (this.#forge === null) return null;
-    if (this.#failed >= this.#patience) {
-      this.#left += 1;
+    if (this.#failed >= this.#maxFailures) {
+      this.#skipped += 1;
       return null;
     }
     const answer = await ask(this.#forge);
@@ -48,12 +48,12 @@ export class Reporter {
   /** Starts the final report. Updates are tried again despite earlier failures, and stop at the first new one. */
   lastWords(): void {
     this.#failed = 0;
-    this.#patience = 1;
+    this.#maxFailures = 1;
   }
 
   problems(): readonly ReportProblem[] {
-    if (this.#left === 0) return [...this.#problems.values()];
-    const message = `${this.#left} more updates were not sent after repeated failures`;
+    if (this.#skipped === 0) return [...this.#problems.values()];
+    const message = `${this.#skipped} more updates were not sent after repeated failures`;
     const hint = "the next run posts the current state";
     return [...this.#problems.values(), { what: "the rest", code: "not-tried", message, hint }];
   }

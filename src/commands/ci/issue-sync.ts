@@ -1,10 +1,10 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import type { ForgeIssue, NewLabel } from "../../model/github/forge.ts";
 import type { Clock } from "../../ports/clock.ts";
-import type { Reporter } from "./github-reporter.ts";
+import type { GitHubReporter } from "./github-reporter.ts";
 
 /** The desired content of a GitHub issue that rollcall maintains. At most one issue per marker is open. */
-export interface KeptIssue {
+export interface ManagedIssue {
   /** The hidden marker that identifies the issue, on the first line of its body. */
   readonly mark: string;
   /** The title, or null to keep the existing one. An issue without a title is updated but never created. */
@@ -38,7 +38,7 @@ const ENDED: ReadonlySet<string> = new Set(["gone", "not-found", "forbidden"]);
 
 /** Creates and updates rollcall's GitHub issues, each identified by a hidden marker. */
 export class IssueSync {
-  readonly #reporter: Reporter;
+  readonly #reporter: GitHubReporter;
   readonly #clock: Clock;
   readonly #kind: IssueKind;
   /** The known issues by marker, oldest first, or null until they are loaded. */
@@ -46,7 +46,7 @@ export class IssueSync {
   readonly #edited = new Map<string, number>();
   #labelled = false;
 
-  constructor(reporter: Reporter, clock: Clock, kind: IssueKind) {
+  constructor(reporter: GitHubReporter, clock: Clock, kind: IssueKind) {
     this.#reporter = reporter;
     this.#clock = clock;
     this.#kind = kind;
@@ -59,7 +59,7 @@ export class IssueSync {
   }
 
   /** Creates or updates the issue. `last` marks a final update, which ignores the edit rate limit. */
-  async keep(issue: KeptIssue, last: boolean): Promise<void> {
+  async keep(issue: ManagedIssue, last: boolean): Promise<void> {
     const known = await this.#load();
     // Without the list of existing issues, creating one could produce a duplicate.
     if (known === null) return;
@@ -71,7 +71,7 @@ export class IssueSync {
   }
 
   /** Updates an issue if needed. Returns false if it has been deleted or locked. */
-  async #edit(there: ForgeIssue, { mark, body, state, what, ...issue }: KeptIssue, last: boolean): Promise<boolean> {
+  async #edit(there: ForgeIssue, { mark, body, state, what, ...issue }: ManagedIssue, last: boolean): Promise<boolean> {
     const title = issue.title ?? there.title;
     if (there.body === body && there.title === title && there.state === state) return true;
     const now = this.#clock.now().getTime();
@@ -87,7 +87,7 @@ export class IssueSync {
     return changed !== "ended";
   }
 
-  async #create(issue: KeptIssue): Promise<void> {
+  async #create(issue: ManagedIssue): Promise<void> {
     const { mark, title, body, what } = issue;
     if (title === null) return;
     const labels = [...new Set([ROLLCALL_LABEL, this.#kind.label])];
@@ -121,7 +121,7 @@ export class IssueSync {
     this.#known = new Map();
     for (const issue of found) {
       const [mark = ""] = issue.body.split(/\r?\n/, 1);
-      if (/^<!-- rollcall:.* -->$/.test(mark)) addTo(this.#known, mark, issue);
+      if (/^<!-- rollcall:.* -->$/.test(mark)) addToGroup(this.#known, mark, issue);
     }
     return this.#known;
   }

@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
-import { type CommandResult, EXIT, meant, refused } from "../result.ts";
+import { type CommandResult, didYouMeanHint, EXIT, refused } from "../result.ts";
 import { FILE_MEANINGS } from "./file-codes.ts";
 import { GITHUB_MEANINGS } from "./github-codes.ts";
 import { FAILURE_MEANINGS, OUTCOME_MEANINGS } from "./node-codes.ts";
@@ -23,7 +23,7 @@ const REASON_MEANINGS = Object.fromEntries(
   }),
 );
 
-export const MEANINGS: ReadonlyMap<string, string> = new Map(
+export const CODE_MEANINGS: ReadonlyMap<string, string> = new Map(
   [
     ...[REASON_MEANINGS, PENDING_MEANINGS, OUTCOME_MEANINGS, FAILURE_MEANINGS, RUN_MEANINGS, FILE_MEANINGS],
     ...[RESOURCE_MEANINGS, TEXT_MEANINGS, PLAN_MEANINGS, GITHUB_MEANINGS],
@@ -32,9 +32,13 @@ export const MEANINGS: ReadonlyMap<string, string> = new Map(
 
 /** Runs `explain CODE`, which prints the meaning of an error or status code. */
 export function explain(code: string): CommandResult {
-  const meaning = MEANINGS.get(code);
+  const meaning = CODE_MEANINGS.get(code);
   if (meaning !== undefined)
     return { exitCode: EXIT.ok, document: { code, meaning }, text: () => `${code}\n  ${meaning}\n` };
-  const hint = meant(code, [...MEANINGS.keys()], "codes appear in errors, on the board and in rollcall log");
+  const hint = didYouMeanHint(
+    code,
+    [...CODE_MEANINGS.keys()],
+    "codes appear in errors, on the board and in rollcall log",
+  );
   return refused({ code: "unknown-code", message: `there is no explanation of ${code}`, hint }, EXIT.usage);
 }

@@ -1,34 +1,36 @@
 import type { AuditResult } from "../../engine/audit/audit.ts";
 import type { CheckResult } from "../../engine/run/check.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";
-import type { DriftReport, LeftOut } from "../../model/node/drift-report.ts";
+import type { DriftReport, UncheckedScope } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { AsideFinding, NodeFinding } from "../../plan/status/set-aside.ts";
-import { fields, type JsonObject } from "./fields.ts";
+import type { ExcludedFinding, NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { type JsonObject, pickJsonFields } from "./fields.ts";
 
 /** Builds the JSON output of `check`, which `apply --dry-run` extends. */
 export function checkJson(
-  result: CheckResult & { readonly aside: readonly AsideFinding[] },
-  leftOut: LeftOut,
+  result: CheckResult & { readonly aside: readonly ExcludedFinding[] },
+  leftOut: UncheckedScope,
 ): JsonObject {
   return {
     reports: result.reports.map(reportJson),
     outcomes: result.outcomes.map(outcomeJson),
     diffs: result.diffs?.map(diffJson),
-    aside: result.aside.map(asideJson),
+    aside: result.aside.map(setAsideFindingJson),
     left_out: leftOutJson(leftOut),
   };
 }
 
-export function auditJson(result: AuditResult, leftOut: LeftOut): JsonObject {
+export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObject {
   return {
     reports: result.reports.map(reportJson),
     outcomes: result.outcomes.map(outcomeJson),
     corrective: result.corrective.map(findingJson),
     intentional: result.intentional.map(findingJson),
-    aside: result.aside.map(asideJson),
-    silence: result.unreachable.map((node) => fields(node, "node", "reason", "since", "hint", "behind", "detail")),
-    at_work: result.atWork.map((node) => fields(node, "node", "unit", "run_id")),
+    aside: result.aside.map(setAsideFindingJson),
+    silence: result.unreachable.map((node) =>
+      pickJsonFields(node, "node", "reason", "since", "hint", "behind", "detail"),
+    ),
+    at_work: result.atWork.map((node) => pickJsonFields(node, "node", "unit", "run_id")),
     units: result.units.map((unit) => ({
       unit: unit.unit,
       standing: unit.standing,
@@ -36,9 +38,9 @@ export function auditJson(result: AuditResult, leftOut: LeftOut): JsonObject {
       hint: unit.hint,
     })),
     rechecks: result.verdicts.map(recheckJson),
-    expired_ignores: result.expiredIgnores.map((entry) => fields(entry, "host", "resource", "reason", "until")),
+    expired_ignores: result.expiredIgnores.map((entry) => pickJsonFields(entry, "host", "resource", "reason", "until")),
     damaged: result.damaged.map(damageJson),
-    recorded: fields(result.recorded, "ok", "why", "code", "message", "hint"),
+    recorded: pickJsonFields(result.recorded, "ok", "why", "code", "message", "hint"),
     left_out: leftOutJson(leftOut),
   };
 }
@@ -46,34 +48,44 @@ export function auditJson(result: AuditResult, leftOut: LeftOut): JsonObject {
 /** Drift items are passed on unchanged, here and below, because `schemas/` already describes them as a public format. */
 export function reportJson(report: DriftReport): JsonObject {
   return {
-    ...fields(report, "drift_report_id", "run_id", "host", "started_at", "finished_at", "dry_run", "stage", "items"),
-    stats: fields(report.stats, "by_severity", "by_verb", "by_resource_type"),
+    ...pickJsonFields(
+      report,
+      "drift_report_id",
+      "run_id",
+      "host",
+      "started_at",
+      "finished_at",
+      "dry_run",
+      "stage",
+      "items",
+    ),
+    stats: pickJsonFields(report.stats, "by_severity", "by_verb", "by_resource_type"),
   };
 }
 
 export function outcomeJson(outcome: NodeOutcome): JsonObject {
   const saved = outcome.saved?.map(({ path, isEdit, copy, skipped }) => ({ path, manual_edit: isEdit, copy, skipped }));
-  return { ...fields(outcome, "node", "outcome", "message"), ...(saved === undefined ? {} : { saved }) };
+  return { ...pickJsonFields(outcome, "node", "outcome", "message"), ...(saved === undefined ? {} : { saved }) };
 }
 
-export function asideJson(finding: AsideFinding): JsonObject {
-  return fields(finding, "node", "unit", "item", "why", "detail");
+export function setAsideFindingJson(finding: ExcludedFinding): JsonObject {
+  return pickJsonFields(finding, "node", "unit", "item", "why", "detail");
 }
 
-export function leftOutJson(leftOut: LeftOut): JsonObject {
-  return fields(leftOut, "nodes", "roles");
+export function leftOutJson(leftOut: UncheckedScope): JsonObject {
+  return pickJsonFields(leftOut, "nodes", "roles");
 }
 
 export function damageJson(damage: AuditResult["damaged"][number]): JsonObject {
-  return fields(damage, "path", "message", "newer");
+  return pickJsonFields(damage, "path", "message", "newer");
 }
 
 function findingJson(finding: NodeFinding): JsonObject {
-  return fields(finding, "node", "unit", "item");
+  return pickJsonFields(finding, "node", "unit", "item");
 }
 
 function diffJson(diff: ContentDiff): JsonObject {
-  return fields(
+  return pickJsonFields(
     diff,
     "node",
     "role",
@@ -90,8 +102,8 @@ function diffJson(diff: ContentDiff): JsonObject {
 
 function recheckJson(verdict: AuditResult["verdicts"][number]): JsonObject {
   return {
-    ...fields(verdict, "node", "reason", "by", "since", "recheck", "message", "hint"),
+    ...pickJsonFields(verdict, "node", "reason", "by", "since", "recheck", "message", "hint"),
     standing: verdict.standing,
-    asked: verdict.asked && fields(verdict.asked, "at", "passed", "message"),
+    asked: verdict.asked && pickJsonFields(verdict.asked, "at", "passed", "message"),
   };
 }

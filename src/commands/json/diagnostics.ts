@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { fields, type JsonObject } from "./fields.ts";
+import { type JsonObject, pickJsonFields } from "./fields.ts";
 
 export function diagnosticJson(diagnostic: Diagnostic): JsonObject {
-  return fields(diagnostic, "code", "severity", "file", "line", "column", "key", "message", "hint");
+  return pickJsonFields(diagnostic, "code", "severity", "file", "line", "column", "key", "message", "hint");
 }

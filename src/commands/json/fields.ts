@@ -8,7 +8,7 @@ type Picked<Value, Name> = Value extends unknown ? Pick<Value, Name & keyof Valu
  * Copies the named properties of an internal value into a document. A property that is added later stays private, and renaming a
  * listed one fails to compile. Of a union, each variant contributes the properties that it has.
  */
-export function fields<Value extends object, Name extends KeyOfAny<Value>>(
+export function pickJsonFields<Value extends object, Name extends KeyOfAny<Value>>(
   value: Value,
   ...names: readonly Name[]
 ): Picked<Value, Name> {

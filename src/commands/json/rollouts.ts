@@ -2,7 +2,7 @@ import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
 import type { GroupStatus } from "../../plan/groups/group-status.ts";
 import type { RolloutLine } from "../../render/run/rollout-list.ts";
-import { fields, type JsonObject } from "./fields.ts";
+import { type JsonObject, pickJsonFields } from "./fields.ts";
 
 export function unitStatusJson(status: UnitStatus): JsonObject {
   return { standing: status.standing, detail: status.detail, hint: status.hint };
@@ -14,18 +14,18 @@ export function signalJson(signal: AllowedSignal): JsonObject {
 
 export function rolloutLineJson(line: RolloutLine): JsonObject {
   return {
-    ...fields(line, "id", "unit", "digest", "current", "round", "state", "generation", "wave", "waves"),
+    ...pickJsonFields(line, "id", "unit", "digest", "current", "round", "state", "generation", "wave", "waves"),
     standing: line.standing,
-    reason: line.reason && fields(line.reason, "code", "detail"),
-    ...fields(line, "targets", "applied", "failed", "waiting", "created_at", "last_at"),
+    reason: line.reason && pickJsonFields(line.reason, "code", "detail"),
+    ...pickJsonFields(line, "targets", "applied", "failed", "waiting", "created_at", "last_at"),
   };
 }
 
 export function groupJson(group: GroupStatus): JsonObject {
   return {
-    ...fields(group, "id", "state", "failure_policy", "next"),
+    ...pickJsonFields(group, "id", "state", "failure_policy", "next"),
     components: group.components.map((component) => ({
-      ...fields(component, "component", "version", "unit", "index", "targets", "applied"),
+      ...pickJsonFields(component, "component", "version", "unit", "index", "targets", "applied"),
       status: component.status && unitStatusJson(component.status),
     })),
   };

@@ -5,7 +5,7 @@ import { EXIT } from "../result.ts";
  * Returns the exit code of `apply`. It is "refused" only if every bad outcome is a refusal, and skipping all nodes
  * counts as a failure.
  */
-export function applyExit(outcomes: readonly NodeOutcome[]): number {
+export function applyExitCode(outcomes: readonly NodeOutcome[]): number {
   if (outcomes.length > 0 && outcomes.every(({ outcome }) => outcome === "skipped")) return EXIT.failed;
   const bad = outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good);
   if (bad.length === 0) return EXIT.ok;

@@ -5,7 +5,7 @@ import type { RefusedApply } from "../../engine/run/apply-turns.ts";
 import { RunRecorder } from "../../engine/run/run-recorder.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
-import { withoutSetAside } from "../../plan/status/set-aside.ts";
+import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
@@ -14,22 +14,22 @@ import { renderRecordedApply } from "../../render/run/apply.ts";
 import type { ShownOverride } from "../../render/text/overrides.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
 import { leftOutJson } from "../json/checks.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { applyJson } from "../json/runs.ts";
 import { Notifier } from "../notifier.ts";
 import type { OpenRun } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withTrustedParcels } from "../trusted-parcels.ts";
-import { underLock } from "../under-lock.ts";
-import { applyExit } from "./apply-exit.ts";
-import { type ChosenFleet, chosenFleet } from "./selected-fleet.ts";
+import { withFleetLock } from "../under-lock.ts";
+import { applyExitCode } from "./apply-exit.ts";
+import { loadSelectedFleet, type SelectedFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 interface LockedApply {
   readonly repository: Repository;
   readonly open: OpenRun;
   /** The fleet as loaded from the working tree. */
-  readonly fleet: ChosenFleet;
+  readonly fleet: SelectedFleet;
   readonly selection: Selection;
   readonly escapes: readonly ShownOverride[];
   /** True to apply main, or false to apply the unmerged working tree. */
@@ -46,14 +46,14 @@ export async function applyUnderLock(apply: LockedApply): Promise<CommandResult>
   const { fleet, actor } = apply;
   const { runId } = fleet.run;
   const store = apply.store(fleet.state.fleet.observedBranch);
-  return underLock(store, { holder: `${actor}, apply`, runId, takeOver: null }, async (lock, tookOver) => {
+  return withFleetLock(store, { holder: `${actor}, apply`, runId, takeOver: null }, async (lock, tookOver) => {
     const current = apply.isMerged ? await fleetOfMain(apply) : await unmerged(apply);
     return "exitCode" in current ? current : run(apply, current, { store, lock, tookOver });
   });
 }
 
 interface Current {
-  readonly fleet: ChosenFleet;
+  readonly fleet: SelectedFleet;
   readonly files: DesiredFiles;
   readonly commit: string | null;
 }
@@ -66,7 +66,7 @@ async function fleetOfMain({ repository, open, signatures, selection }: LockedAp
   const main = await repository.main();
   const files = main === null ? undefined : await repository.at(main.commit);
   if (main === null || files === undefined) return refused(NO_MAIN, EXIT.refused);
-  const fleet = await chosenFleet(files, { repository, open, signatures }, selection, EXIT.refused, files);
+  const fleet = await loadSelectedFleet(files, { repository, open, signatures }, selection, EXIT.refused, files);
   return "exitCode" in fleet ? fleet : { fleet, files, commit: main.commit };
 }
 
@@ -112,16 +112,16 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   const asked = { nodes: works.map(({ node }) => node.name), units: unitsOf(works), named };
   const result = await applyRecorded({ state, secrets, ...asked, commit, actor, recorder }, locked);
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
-  const applied = withoutSetAside(result, state, clock.now());
-  const told = { ...applied, escapes, tookOver: held.tookOver };
+  const applied = withoutExcludedFindings(result, state, clock.now());
+  const shown = { ...applied, escapes, tookOver: held.tookOver };
   return notifier.withDeliveryResult({
     exitCode: recordedExit(result),
     document: {
       ...applyJson(applied),
-      escapes: escapes.map((override) => fields(override, "gate", "reason", "by")),
+      escapes: escapes.map((override) => pickJsonFields(override, "gate", "reason", "by")),
       left_out: leftOutJson(view.leftOut),
     },
-    text: (paint) => renderRecordedApply(told, view, paint),
+    text: (paint) => renderRecordedApply(shown, view, paint),
   });
 }
 
@@ -138,14 +138,14 @@ function unitsOf([first]: readonly NodeWork[]): ReadonlySet<string> | null {
 }
 
 /** Returns the nodes that were named explicitly, by name or alias. Patterns do not count. */
-function namesOf({ nodes }: Selection, { state }: ChosenFleet): ReadonlySet<string> {
+function namesOf({ nodes }: Selection, { state }: SelectedFleet): ReadonlySet<string> {
   const asked = new Set(nodes);
   const named = state.nodes.filter(({ name, aliases }) => asked.has(name) || aliases.some((alias) => asked.has(alias)));
   return new Set(named.map(({ name }) => name));
 }
 
 function recordedExit({ outcomes, held, stopped }: RecordedApply): number {
-  const exit = applyExit(outcomes);
+  const exit = applyExitCode(outcomes);
   if (exit !== EXIT.ok) return exit;
   return stopped !== null || held.length > 0 ? EXIT.failed : EXIT.ok;
 }

@@ -1,5 +1,5 @@
 import { isActive } from "../../engine/node/node-work.ts";
-import { Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
@@ -7,13 +7,13 @@ import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
 import { checkJson } from "../json/checks.ts";
+import { commitCommand, nextStepToMain } from "../next-step-to-main.ts";
 import type { OpenRun } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { commitCommand, wayToMain } from "../way-to-main.ts";
-import { applyExit } from "./apply-exit.ts";
+import { applyExitCode } from "./apply-exit.ts";
 import { applyUnderLock } from "./apply-under-lock.ts";
-import { comparedFleet } from "./compared-fleet.ts";
-import { type ChosenFleet, runOverNodes } from "./selected-fleet.ts";
+import { checkSelectedNodes } from "./check-selected-nodes.ts";
+import { runOverNodes, type SelectedFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 export interface ApplyOptions extends Selection {
@@ -55,21 +55,21 @@ export async function runApply(
   return runOverNodes(ports, options, EXIT.refused, async (fleet) => {
     if (options.dryRun) return dryRun(fleet, options);
     const repositoryStatus = await repository.status(fleet.files);
-    const objection = objectionTo(repositoryStatus);
+    const objection = refuseUnmergedCheckout(repositoryStatus);
     if (objection !== null && (!allowUnmerged || repositoryStatus.head === null))
       return refused(objection, EXIT.refused);
     const escapes = [
       ...(objection === null ? [] : [{ gate: objection.code, reason: reason ?? "" }]),
       ...(allowUnrecorded ? [{ gate: "unrecorded", reason: reason ?? "" }] : []),
     ];
-    if (options.waitMs) await answering(fleet, options.waitMs);
+    if (options.waitMs) await waitForNodes(fleet, options.waitMs);
     const apply = { repository, open, fleet, selection: options, escapes, isMerged: objection === null, ...record };
-    return orUnrecorded(() => applyUnderLock(apply));
+    return suggestingUnrecorded(() => applyUnderLock(apply));
   });
 }
 
 /** Waits for nodes that may still be booting. Failures are ignored here, because the apply reports them. */
-async function answering({ works, run }: ChosenFleet, withinMs: number): Promise<void> {
+async function waitForNodes({ works, run }: SelectedFleet, withinMs: number): Promise<void> {
   run.progress.event({ kind: "begin", task: "wait", nodes: works.map(({ target }) => target.name) });
   await inParallel(works.filter(isActive), run.parallel, async ({ target }) => {
     await run.transport.observe(target, NO_QUERIES, { until: "answered", withinMs });
@@ -77,31 +77,31 @@ async function answering({ works, run }: ChosenFleet, withinMs: number): Promise
 }
 
 /** Runs `work`, and suggests `--allow-unrecorded` if it fails because the git remote is unreachable. */
-async function orUnrecorded(work: () => Promise<CommandResult>): Promise<CommandResult> {
+async function suggestingUnrecorded(work: () => Promise<CommandResult>): Promise<CommandResult> {
   try {
     const result = await work();
     const { error } = result.document as { readonly error?: Refusal };
-    return error?.code === UNREACHABLE ? refused(withWay(error), result.exitCode) : result;
+    return error?.code === UNREACHABLE ? refused(withUnrecordedHint(error), result.exitCode) : result;
   } catch (error) {
-    if (!(error instanceof Trouble) || error.code !== UNREACHABLE) throw error;
-    return refused(withWay(error), EXIT.refused);
+    if (!(error instanceof ExpectedError) || error.code !== UNREACHABLE) throw error;
+    return refused(withUnrecordedHint(error), EXIT.refused);
   }
 }
 
 const UNREACHABLE = "remote-unreachable";
 
-const withWay = ({ code, message, hint }: Refusal): Refusal => ({
+const withUnrecordedHint = ({ code, message, hint }: Refusal): Refusal => ({
   code,
   message,
   hint: `${hint}; or go on without it: --allow-unrecorded --reason "…"`,
 });
 
 /** Reports the same differences as `check`, but with the exit codes of `apply`. */
-async function dryRun(fleet: ChosenFleet, options: ApplyOptions): Promise<CommandResult> {
+async function dryRun(fleet: SelectedFleet, options: ApplyOptions): Promise<CommandResult> {
   const { view } = fleet;
-  const result = await comparedFleet(fleet, options);
+  const result = await checkSelectedNodes(fleet, options);
   return {
-    exitCode: applyExit(result.outcomes),
+    exitCode: applyExitCode(result.outcomes),
     document: { ...checkJson(result, view.leftOut), escapes: [] },
     text: (paint) => renderCheck(result, view, paint),
   };
@@ -120,7 +120,7 @@ const DIFF_OF_APPLY: Refusal = {
 };
 
 /** Returns a refusal unless the working tree is clean and HEAD is merged and up to date with main. */
-export function objectionTo(repositoryStatus: RepositoryStatus): Refusal | null {
+export function refuseUnmergedCheckout(repositoryStatus: RepositoryStatus): Refusal | null {
   const way = 'or pass --allow-unmerged --reason "…"';
   if (!repositoryStatus.git || repositoryStatus.head === null) {
     const message = "this directory has no git history, so nothing in it was reviewed";
@@ -145,7 +145,7 @@ export function objectionTo(repositoryStatus: RepositoryStatus): Refusal | null 
   }
   if (!repositoryStatus.merged) {
     const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is not on ${repositoryStatus.mainBranch}`;
-    return { code: "unmerged", message, hint: `${wayToMain(repositoryStatus)}, ${way}` };
+    return { code: "unmerged", message, hint: `${nextStepToMain(repositoryStatus)}, ${way}` };
   }
   if (repositoryStatus.behind) {
     const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is behind ${repositoryStatus.mainBranch}, which changed the fleet since`;

@@ -1,8 +1,8 @@
-import { ask } from "../../engine/run/ask.ts";
-import { askedFact } from "../../engine/run/asked-fact.ts";
+import { parseFactQuery } from "../../engine/run/fact-query.ts";
+import { queryFleetFact } from "../../engine/run/query-fleet-fact.ts";
 import { renderAnswers } from "../../render/run/answers.ts";
 import { outcomeJson } from "../json/checks.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
@@ -12,18 +12,18 @@ import type { Selection } from "./selectors.ts";
  * read.
  */
 export async function runAsk(ports: NodePorts, written: string, selection: Selection): Promise<CommandResult> {
-  const fact = askedFact(written);
+  const fact = parseFactQuery(written);
   if (fact === undefined) {
     const hint = "write package:openssl, service:ssh.service or file:/etc/hosts";
     return refused({ code: "unknown-fact", message: `unknown fact ${written}`, hint }, EXIT.usage);
   }
   return runOverNodes(ports, selection, EXIT.notObserved, async ({ works, run }) => {
-    const result = await ask(works, fact, run);
+    const result = await queryFleetFact(works, fact, run);
     return {
       exitCode: result.outcomes.length === 0 ? EXIT.ok : EXIT.notObserved,
       document: {
         fact: written,
-        answers: result.answers.map((answer) => fields(answer, "answer", "nodes")),
+        answers: result.answers.map((answer) => pickJsonFields(answer, "answer", "nodes")),
         outcomes: result.outcomes.map(outcomeJson),
       },
       text: (paint) => renderAnswers(result, paint),

@@ -8,12 +8,12 @@ import type { Notification } from "../../plan/rollout/notifications.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { auditJson } from "../json/checks.ts";
+import { nextStepToMain } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { observedPages } from "../rollout/observed-pages.ts";
-import { wayToMain } from "../way-to-main.ts";
-import { objectionTo } from "./apply.ts";
+import { refuseUnmergedCheckout } from "./apply.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
@@ -26,12 +26,12 @@ export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 export async function runAudit(
   ports: AuditPorts,
   selection: Selection,
-  told: (audited: Audited) => Promise<CommandResult> = async ({ answer }) => answer,
+  report: (audited: FinishedAudit) => Promise<CommandResult> = async ({ answer }) => answer,
 ): Promise<CommandResult> {
   const { repository, recheck } = ports;
   return runOverNodes(ports, selection, EXIT.notObserved, async ({ files, works, run, view, state }) => {
     const repositoryStatus = await repository.status(files);
-    const objection = objectionTo(repositoryStatus);
+    const objection = refuseUnmergedCheckout(repositoryStatus);
     const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
     const locked = objection === null ? ((await store?.objection()) ?? null) : null;
     if (locked !== null) return refused(locked, EXIT.notObserved);
@@ -41,22 +41,27 @@ export async function runAudit(
     const main: AuditScope["main"] =
       objection === null ? { is: true, recheck, pages } : { is: false, why: objection.message };
     const result = await audit(works, run, { state, store, main });
-    const came = auditStatus(works, result);
-    const audited = { ...result, ...came, generation: state.fleet.generation, toMain: wayToMain(repositoryStatus) };
+    const status = auditStatus(works, result);
+    const audited = {
+      ...result,
+      ...status,
+      generation: state.fleet.generation,
+      toMain: nextStepToMain(repositoryStatus),
+    };
     const answer = {
-      exitCode: auditExit(came, result),
+      exitCode: auditExit(status, result),
       document: auditJson(result, view.leftOut),
       text: (paint: Paint) => renderAudit(audited, view, paint),
     };
     const notifier = new Notifier(state.fleet, run);
     notifier.notify([auditNotification(audited, run)]);
-    return notifier.withDeliveryResult(await told({ view: audited, answer, run, ofMain: objection === null }));
+    return notifier.withDeliveryResult(await report({ view: audited, answer, run, ofMain: objection === null }));
   });
 }
 
 /** Builds the notification sent after every audit, so that a monitor can detect when audits stop. */
 function auditNotification(
-  { outcomes, corrective, unread }: Audited["view"],
+  { outcomes, corrective, unread }: FinishedAudit["view"],
   { runId, clock }: RunContext,
 ): Notification {
   const data = { run_id: runId, nodes: outcomes.length, drift: corrective.length, not_observed: unread.length };
@@ -64,7 +69,7 @@ function auditNotification(
 }
 
 /** A finished audit, as passed to the code that reports it. */
-export interface Audited {
+export interface FinishedAudit {
   readonly view: AuditResult & AuditStatus & { readonly generation: number; readonly toMain: string | null };
   readonly answer: CommandResult;
   readonly run: RunContext;

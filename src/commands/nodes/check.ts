@@ -2,7 +2,7 @@ import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
 import { checkJson } from "../json/checks.ts";
 import { type CommandResult, EXIT } from "../result.ts";
-import { comparedFleet } from "./compared-fleet.ts";
+import { checkSelectedNodes } from "./check-selected-nodes.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
@@ -18,8 +18,8 @@ export interface CheckOptions extends Selection {
 export async function runCheck(ports: NodePorts, options: CheckOptions): Promise<CommandResult> {
   return runOverNodes(ports, options, EXIT.notObserved, async (fleet) => {
     const { view } = fleet;
-    const result = await comparedFleet(fleet, options);
-    const exitCode = checkExit(result.outcomes);
+    const result = await checkSelectedNodes(fleet, options);
+    const exitCode = checkExitCode(result.outcomes);
     // If this checkout is behind main, the apparent drift may be a newer merged change.
     const isOld = exitCode === EXIT.failed && (await ports.repository.status(fleet.files)).behind;
     return {
@@ -31,7 +31,7 @@ export async function runCheck(ports: NodePorts, options: CheckOptions): Promise
   });
 }
 
-export function checkExit(outcomes: readonly NodeOutcome[]): number {
+export function checkExitCode(outcomes: readonly NodeOutcome[]): number {
   if (outcomes.some(({ outcome }) => !OUTCOMES[outcome].observed)) return EXIT.notObserved;
   if (outcomes.length > 0 && outcomes.every(({ outcome }) => outcome === "skipped")) return EXIT.notObserved;
   return outcomes.every(({ outcome }) => OUTCOMES[outcome].good) ? EXIT.ok : EXIT.failed;

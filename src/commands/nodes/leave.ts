@@ -1,14 +1,14 @@
 import { KNOWN_HOSTS } from "../../desired/layout.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
-import { plainChange } from "../../engine/visit/plain-change.ts";
+import { applyUnrecordedSteps } from "../../engine/visit/apply-unrecorded-steps.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { loadState } from "../load-state.ts";
-import { mergedState } from "../merged-state.ts";
+import { loadMergedState } from "../merged-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { underLock } from "../under-lock.ts";
+import { withFleetLock } from "../under-lock.ts";
 
 export type LeavePorts = Pick<Ports, "repository" | "history" | "store" | "open">;
 
@@ -21,11 +21,11 @@ export interface FormerNode {
 }
 
 /** Finds a removed node in the git history. Returns a refusal if it is still declared or never existed. */
-export async function formerNode(
+export async function findFormerNode(
   { repository, history }: Pick<LeavePorts, "repository" | "history">,
   name: string,
 ): Promise<FormerNode | CommandResult> {
-  const merged = await mergedState(repository);
+  const merged = await loadMergedState(repository);
   if ("exitCode" in merged) return merged;
   const declared = merged.state.nodes.find((node) => node.name === name || node.aliases.includes(name));
   if (declared !== undefined) {
@@ -56,9 +56,9 @@ export async function runNodeLeave(
   holder: string,
 ): Promise<CommandResult> {
   const run = ports.open(1);
-  const wish = { holder, runId: run.runId, takeOver: null };
-  return underLock(ports.store(observedBranch), wish, async (lock) => {
-    const problem = await left(target, { ...run, lock });
+  const request = { holder, runId: run.runId, takeOver: null };
+  return withFleetLock(ports.store(observedBranch), request, async (lock) => {
+    const problem = await removeOwnFiles(target, { ...run, lock });
     if (problem !== null) return refused(problem, problem.code === "not-answering" ? EXIT.notObserved : EXIT.refused);
     const { name } = target;
     return {
@@ -71,7 +71,7 @@ export async function runNodeLeave(
 
 const AGENTS = "/etc/systemd/system/rollcall-agents.service";
 
-async function left(target: NodeTarget, run: RunContext): Promise<Refusal | null> {
+async function removeOwnFiles(target: NodeTarget, run: RunContext): Promise<Refusal | null> {
   const queries = { ...NO_QUERIES, texts: [AGENTS] };
   const seen = await run.transport.observe(target, queries);
   if (seen.kind === "failure") return unreachable(seen.message);
@@ -83,7 +83,7 @@ async function left(target: NodeTarget, run: RunContext): Promise<Refusal | null
     );
   if ([...undone.values()].some(({ state }) => state === "armed" || state === "undoing"))
     return needed("a change there is still being rolled back", "try again in a few minutes");
-  const result = await plainChange(target, seen.facts, { steps: [], leaves: true }, run);
+  const result = await applyUnrecordedSteps(target, seen.facts, { steps: [], leaves: true }, run);
   if (!("kind" in result)) return null;
   return result.outcome === "busy" ? needed(result.message, "run the same command again") : unreachable(result.message);
 }

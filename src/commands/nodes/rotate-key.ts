@@ -1,10 +1,10 @@
 import { isActive, type NodeWork } from "../../engine/node/node-work.ts";
 import { type KeyRotation, rotateKey } from "../../engine/run/rotate-key.ts";
 import { renderRotatedKey } from "../../render/run/rotated-key.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import type { OpenRun, Ports } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { underLock } from "../under-lock.ts";
+import { withFleetLock } from "../under-lock.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import { WHOLE_FLEET } from "./selectors.ts";
 
@@ -24,15 +24,18 @@ export async function runRotateKey(
     const works = all.filter(isActive);
     const declared = declaredKeys(works);
     if (declared !== null) return refused(declared, EXIT.refused);
-    const wish = { holder, runId: run.runId, takeOver: null };
-    return underLock(ports.store(state.fleet.observedBranch), wish, async (lock) => {
+    const request = { holder, runId: run.runId, takeOver: null };
+    return withFleetLock(ports.store(state.fleet.observedBranch), request, async (lock) => {
       const renewed = { ...ports.openNew(run.parallel), lock };
       const nodes = await rotateKey(works, rotation, { old: { ...run, lock }, new: renewed });
       const open = nodes.filter((one) => one.state !== "rotated");
       const isStopped = open.length > 0 && nodes.length < works.length;
       return {
         exitCode: open.length === 0 ? EXIT.ok : isStopped ? EXIT.failed : EXIT.notObserved,
-        document: { rotated: open.length === 0, nodes: nodes.map((node) => fields(node, "node", "state", "message")) },
+        document: {
+          rotated: open.length === 0,
+          nodes: nodes.map((node) => pickJsonFields(node, "node", "state", "message")),
+        },
         text: () => renderRotatedKey(nodes, works.length),
       };
     });

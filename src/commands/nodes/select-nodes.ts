@@ -1,16 +1,16 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { type NodeWork, nodeWork } from "../../engine/node/node-work.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import type { LeftOut } from "../../model/node/drift-report.ts";
+import type { UncheckedScope } from "../../model/node/drift-report.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf, declarationsOf, isStillRead } from "../../units/index.ts";
+import { assignmentsOf, declarationsOf, isStillRechecked } from "../../units/index.ts";
 import type { Refusal } from "../result.ts";
-import { type Criterion, criteriaOf, type Selection } from "./selectors.ts";
+import { type ResolvedSelector, resolveSelectors, type Selection } from "./selectors.ts";
 
-export interface Selected {
+export interface SelectedNodes {
   readonly works: readonly NodeWork[];
-  readonly leftOut: LeftOut;
+  readonly leftOut: UncheckedScope;
 }
 
 /**
@@ -22,25 +22,25 @@ export function selectNodes(
   selection: Selection,
   secrets: SecretValues,
   now: Date,
-): Selected | Refusal {
-  const criteria = criteriaOf(state, selection);
+): SelectedNodes | Refusal {
+  const criteria = resolveSelectors(state, selection);
   if ("code" in criteria) return criteria;
   const chosen = state.nodes.filter((node) => isChosen(node, criteria));
   if (chosen.length === 0 && criteria.length > 0) return nothingSelected(criteria);
   const roles = criteria.flatMap(({ role }) => role ?? []);
   const only = roles.length === 0 ? null : new Set(roles);
-  const isAsked = (one: Assignment) => isStillRead(one, null, now);
+  const isAsked = (one: Assignment) => isStillRechecked(one, null, now);
   const works = chosen.map((node) => nodeWork(state, node, only, secrets, isAsked));
   return { works, leftOut: { nodes: namesWithout(state.nodes, chosen), roles: rolesWithout(state, chosen, only) } };
 }
 
-function isChosen(node: Node, criteria: readonly Criterion[]): boolean {
+function isChosen(node: Node, criteria: readonly ResolvedSelector[]): boolean {
   const kinds = groupBy(criteria, ({ kind }) => kind);
   return [...kinds.values()].every((alternatives) => alternatives.some(({ nodes }) => nodes.has(node.name)));
 }
 
 /** Returns the refusal for selectors that each match some node but have no node in common. */
-function nothingSelected(criteria: readonly Criterion[]): Refusal {
+function nothingSelected(criteria: readonly ResolvedSelector[]): Refusal {
   const fits = criteria.map(({ asked, nodes }) => `${asked}: ${[...nodes].slice(0, 5).join(", ")}`);
   return { code: "nothing-selected", message: "no node matches all the selected criteria", hint: fits.join("; ") };
 }

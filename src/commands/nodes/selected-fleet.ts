@@ -5,7 +5,7 @@ import { secretValues } from "../../engine/node/secret-values.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetView } from "../../render/run/fleet-result.ts";
 import type { SecretValues } from "../../resources/contract.ts";
-import { copiedFleet } from "../copied-fleet.ts";
+import { refuseCopiedFleet } from "../copied-fleet.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
@@ -17,7 +17,7 @@ import type { Selection } from "./selectors.ts";
 export type NodePorts = Pick<Ports, "repository" | "open" | "signatures">;
 
 /** Everything that a run needs to start: the loaded fleet, its secrets and the selected nodes. */
-export interface ChosenFleet {
+export interface SelectedFleet {
   readonly files: DesiredFiles;
   readonly state: DesiredState;
   readonly secrets: SecretValues;
@@ -30,17 +30,17 @@ export interface ChosenFleet {
  * Loads the fleet, resolves secrets and selects nodes, or returns a failed result. `unusable` is the exit code for
  * invalid files.
  */
-export async function chosenFleet(
+export async function loadSelectedFleet(
   files: DesiredFiles,
   { repository, open, signatures }: NodePorts,
   selection: Selection,
   unusable: number,
   /** The files whose allowed signers are trusted. The default is main as last fetched. */
   merged?: DesiredFiles,
-): Promise<ChosenFleet | CommandResult> {
+): Promise<SelectedFleet | CommandResult> {
   const loaded = loadState(files);
   if ("exitCode" in loaded) return { ...loaded, exitCode: unusable };
-  const copied = await copiedFleet(loaded.fleet, repository);
+  const copied = await refuseCopiedFleet(loaded.fleet, repository);
   if (copied !== null) return refused(copied, EXIT.refused);
   const run = open(loaded.fleet.rollout.parallel);
   const trusted = merged ?? (loaded.parcels.size === 0 ? files : await fetchedMain(repository, files));
@@ -76,8 +76,8 @@ export async function runOverNodes(
   selection: Selection,
   /** The exit code to use if the repository's files are invalid. */
   unusable: number,
-  work: (fleet: ChosenFleet) => Promise<CommandResult>,
+  work: (fleet: SelectedFleet) => Promise<CommandResult>,
 ): Promise<CommandResult> {
-  const fleet = await chosenFleet(await ports.repository.workingTree(), ports, selection, unusable);
+  const fleet = await loadSelectedFleet(await ports.repository.workingTree(), ports, selection, unusable);
   return "exitCode" in fleet ? fleet : work(fleet);
 }

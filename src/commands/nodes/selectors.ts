@@ -3,7 +3,7 @@ import { isNamePattern, namePattern } from "../../kit/name-pattern.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
-import { meant, type Refusal } from "../result.ts";
+import { didYouMeanHint, type Refusal } from "../result.ts";
 
 /** The nodes and roles selected on the command line. If all lists are empty, the whole fleet is selected. */
 export interface Selection {
@@ -24,7 +24,7 @@ export interface Selection {
 export const WHOLE_FLEET: Selection = { nodes: [], patterns: [], classes: [], labels: [], roles: [], unit: null };
 
 /** One selector and the nodes that it matches. */
-export interface Criterion {
+export interface ResolvedSelector {
   /** The selector as typed, such as `--class db`. */
   readonly asked: string;
   /** The kind of selector. Selectors of the same kind are combined with OR. */
@@ -35,7 +35,7 @@ export interface Criterion {
 }
 
 /** Resolves all selectors, or returns a refusal for the first one that matches no node. */
-export function criteriaOf(state: DesiredState, selection: Selection): readonly Criterion[] | Refusal {
+export function resolveSelectors(state: DesiredState, selection: Selection): readonly ResolvedSelector[] | Refusal {
   const found = [
     ...selection.nodes.map((name) => byName(state, name)),
     ...selection.patterns.map((pattern) => byPattern(state, pattern)),
@@ -48,15 +48,15 @@ export function criteriaOf(state: DesiredState, selection: Selection): readonly 
   return found.find(isRefusal) ?? found.filter(isCriterion);
 }
 
-function isRefusal(one: Criterion | Refusal): one is Refusal {
+function isRefusal(one: ResolvedSelector | Refusal): one is Refusal {
   return "code" in one;
 }
 
-function isCriterion(one: Criterion | Refusal): one is Criterion {
+function isCriterion(one: ResolvedSelector | Refusal): one is ResolvedSelector {
   return !isRefusal(one);
 }
 
-function byName(state: DesiredState, asked: string): Criterion | Refusal {
+function byName(state: DesiredState, asked: string): ResolvedSelector | Refusal {
   const nodes = namesWhere(state, (node) => node.name === asked || node.aliases.includes(asked));
   if (nodes.size > 0) return { asked, kind: "name", nodes };
   const names = state.nodes.flatMap((node) => [node.name, ...node.aliases]);
@@ -66,7 +66,7 @@ function byName(state: DesiredState, asked: string): Criterion | Refusal {
   return { code: "unknown-node", message: `there is no node ${asked}`, hint };
 }
 
-function byPattern(state: DesiredState, pattern: string): Criterion | Refusal {
+function byPattern(state: DesiredState, pattern: string): ResolvedSelector | Refusal {
   const fits = namePattern(pattern);
   const nodes = namesWhere(state, (node) => [node.name, ...node.aliases].some(fits));
   if (nodes.size > 0) return { asked: `--node ${pattern}`, kind: "name", nodes };
@@ -75,7 +75,7 @@ function byPattern(state: DesiredState, pattern: string): Criterion | Refusal {
   return { code: "unknown-node", message, hint: nearOr(pattern, names, "wildcards are * and ?; nodes here", "none") };
 }
 
-function byClass(state: DesiredState, name: string): Criterion | Refusal {
+function byClass(state: DesiredState, name: string): ResolvedSelector | Refusal {
   const nodes = namesWhere(state, (node) => node.class === name);
   if (nodes.size > 0) return { asked: `--class ${name}`, kind: "class", nodes };
   const classes = [...new Set(state.nodes.map((node) => node.class))];
@@ -83,14 +83,14 @@ function byClass(state: DesiredState, name: string): Criterion | Refusal {
   return { code: "unknown-class", message: `no node has the class ${name}`, hint };
 }
 
-function byGroup(state: DesiredState, name: string): Criterion | Refusal {
+function byGroup(state: DesiredState, name: string): ResolvedSelector | Refusal {
   const nodes = namesWhere(state, (node) => node.groups.includes(name));
   if (nodes.size > 0) return { asked: `--group ${name}`, kind: "group", nodes };
   const hint = nearOr(name, [...new Set(state.nodes.flatMap((node) => node.groups))], "groups here", "none yet");
   return { code: "unknown-group", message: `no node is in the group ${name}`, hint };
 }
 
-function byLabel(state: DesiredState, label: string): Criterion | Refusal {
+function byLabel(state: DesiredState, label: string): ResolvedSelector | Refusal {
   const at = label.indexOf("=");
   if (at < 1) {
     const hint = "write --label key=value, such as --label region=eu";
@@ -104,7 +104,7 @@ function byLabel(state: DesiredState, label: string): Criterion | Refusal {
   return { code: "unknown-label", message: `no node has the label ${label}`, hint };
 }
 
-function byUnit(state: DesiredState, unit: string): Criterion | Refusal {
+function byUnit(state: DesiredState, unit: string): ResolvedSelector | Refusal {
   const units = [...declarationsOf(state).keys()].map(unitOfOwner);
   if (units.some((one) => one === unit)) return byRole(state, ownerOf(unit), `--unit ${unit}`);
   return {
@@ -114,7 +114,7 @@ function byUnit(state: DesiredState, unit: string): Criterion | Refusal {
   };
 }
 
-function byRole(state: DesiredState, name: string, asked: string): Criterion | Refusal {
+function byRole(state: DesiredState, name: string, asked: string): ResolvedSelector | Refusal {
   if (!declarationsOf(state).has(name)) {
     const hint = nearOr(name, [...declarationsOf(state).keys()], "roles here", "none yet");
     return { code: "unknown-role", message: `there is no role ${name}`, hint };
@@ -133,5 +133,5 @@ function namesWhere(state: DesiredState, fits: (node: Node) => boolean): Readonl
 const MAX_NAMES = 12;
 
 function nearOr(written: string, known: readonly string[], here: string, none: string): string {
-  return meant(written, known, `${here}: ${abbreviateList(known, MAX_NAMES) || none}`);
+  return didYouMeanHint(written, known, `${here}: ${abbreviateList(known, MAX_NAMES) || none}`);
 }

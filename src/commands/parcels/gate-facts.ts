@@ -1,16 +1,16 @@
-import type { Draft } from "../../desired/draft.ts";
+import type { FleetDraft } from "../../desired/draft.ts";
 import type { Parcel, ParcelSteps } from "../../desired/parcels/parcel.ts";
-import { targetFacts } from "../../desired/parcels/targets.ts";
+import { resolveParcelTargets } from "../../desired/parcels/targets.ts";
 import type { GateFacts, ManifestPath, StepFacts } from "../../registration/contract.ts";
-import { judgeStep } from "../../shell-analysis/proof.ts";
+import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { referencesOf } from "../../shell-analysis/step-references.ts";
 
 /** Collects the facts about a parcel that the registration checks need, from the repository's files alone. */
-export function gateFacts(parcel: Parcel, draft: Draft): GateFacts {
+export function gateFacts(parcel: Parcel, draft: FleetDraft): GateFacts {
   const { title, change, files } = parcel;
   const names = files.map(({ name }) => name);
   return {
-    ...targetFacts(parcel, draft),
+    ...resolveParcelTargets(parcel, draft),
     title,
     // An upgrade has no steps to check, because it runs no user-written commands and rolls back automatically.
     steps: change.kind === "command" ? stepFacts(change) : [],
@@ -24,7 +24,7 @@ function stepFacts({ shell, apply, verify, rollback, backup }: ParcelSteps): rea
     field,
     text,
     shell,
-    ...judgeStep({ text, field, shell }),
+    ...analyzeShellStep({ text, field, shell }),
     ...referencesOf({ text, field: "apply", shell }),
   });
   /**

@@ -1,18 +1,18 @@
-import type { Draft } from "../../desired/draft.ts";
+import type { FleetDraft } from "../../desired/draft.ts";
 import { registrationFile } from "../../desired/layout.ts";
-import { problemOf } from "../../desired/problem-at.ts";
+import { fileDiagnostic } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { STEP_GATES } from "../../registration/index.ts";
 import { gateFacts } from "./gate-facts.ts";
-import { passGates } from "./pass-gates.ts";
+import { runRegistrationChecks } from "./registration-checks.ts";
 
 /**
  * Checks that each new registration.yaml matches what `register` would write, since the file is unsigned and editable.
  * It must not add targets or hide a bypassed check.
  */
-export function newRegistrations(base: DesiredFiles, draft: Draft): readonly Diagnostic[] {
+export function validateNewRegistrations(base: DesiredFiles, draft: FleetDraft): readonly Diagnostic[] {
   return draft.parcels.flatMap(({ stem, source, value }) => {
     const { registration, risk } = value;
     const file = registrationFile(stem);
@@ -22,14 +22,14 @@ export function newRegistrations(base: DesiredFiles, draft: Draft): readonly Dia
     const allowed = STEP_GATES.flatMap(({ name, overrideFlag: flag }) =>
       flag !== null && named.has(name) ? [flag] : [],
     );
-    const { findings } = passGates({ source, facts, risk }, { allowed, reason: "", by: "" });
+    const { findings } = runRegistrationChecks({ source, facts, risk }, { allowed, reason: "", by: "" });
     const meant = new Set(facts.targets.map(({ name }) => name));
     const others = registration.targets.filter((name) => !meant.has(name));
     if (others.length === 0) return findings;
     const message = `the parcel ${stem} is registered for ${abbreviateList(others, 5)}, which its targets do not select`;
     return [
       ...findings,
-      problemOf(file, { code: "registration-targets", message, hint: `Run: rollcall register ${stem}` }),
+      fileDiagnostic(file, { code: "registration-targets", message, hint: `Run: rollcall register ${stem}` }),
     ];
   });
 }

@@ -1,10 +1,10 @@
-import type { Speaker } from "../../desired/edit/node-statements.ts";
+import type { Authorship } from "../../desired/edit/node-statements.ts";
 import { type DraftKind, newParcel, withdrawParcel } from "../../desired/edit/parcel-edits.ts";
 import type { ForeignManifest } from "../../desired/parcels/convert-manifest.ts";
 import { convertManifest } from "../../desired/parcels/convert-manifest.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { edited, runEdit } from "../roster/edit-result.ts";
+import { editCommandResult, runEdit } from "../roster/edit-result.ts";
 
 interface ParcelEdit {
   readonly id: string;
@@ -17,7 +17,7 @@ export async function runParcelNew(
   { id, generation, draft }: ParcelEdit & { readonly draft: DraftKind },
 ): Promise<CommandResult> {
   const next = [`rollcall register ${id}   # once its parcel.yaml says what you mean`];
-  return runEdit(editor, { generation }, newParcel(id, draft), (outcome) => edited(outcome, next));
+  return runEdit(editor, { generation }, newParcel(id, draft), (outcome) => editCommandResult(outcome, next));
 }
 
 /** Runs `parcel new --from`. Nothing is written unless the manifest and all its templates can be converted. */
@@ -37,7 +37,7 @@ export async function runParcelConvert(
 /** Runs `parcel withdraw`, which records the withdrawal because a registered parcel's directory cannot be deleted. */
 export async function runParcelWithdraw(
   editor: DesiredEditor,
-  { id, generation, reason, by, at }: ParcelEdit & Speaker & { readonly reason: string },
+  { id, generation, reason, by, at }: ParcelEdit & Authorship & { readonly reason: string },
 ): Promise<CommandResult> {
   if (reason.trim() === "") {
     const hint = 'say why no node should get it any more: --reason "replaced by 2026-12-timeout-60"';

@@ -2,17 +2,17 @@ import type { Fleet } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import type { EditGuard } from "../../desired/edit/guarded-edit.ts";
 import { nextGeneration } from "../../desired/edit/guarded-edit.ts";
-import { refuse } from "../../desired/edit/node-edits.ts";
-import type { Speaker } from "../../desired/edit/node-statements.ts";
-import { overlay } from "../../desired/edit/overlay.ts";
-import { unknownParcel } from "../../desired/edit/parcel-edits.ts";
+import { refuseEdit } from "../../desired/edit/node-edits.ts";
+import type { Authorship } from "../../desired/edit/node-statements.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { unknownParcelProblem } from "../../desired/edit/parcel-edits.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { parcelDirectory, parcelManifest, registrationFile, signatureFile } from "../../desired/layout.ts";
-import { judgeDraft } from "../../desired/load-desired.ts";
+import { validateDraft } from "../../desired/load-desired.ts";
 import { type ManifestChanges, registeredManifest, registrationText } from "../../desired/parcels/manifest-text.ts";
 import type { Parcel, Registration } from "../../desired/parcels/parcel.ts";
-import { draftsBefore, parcelNames } from "../../desired/parcels/parcel-names.ts";
-import { shippedFiles } from "../../desired/parcels/read-parcel.ts";
+import { checkDraftDependencies, checkParcelReferences } from "../../desired/parcels/parcel-names.ts";
+import { listParcelFiles } from "../../desired/parcels/read-parcel.ts";
 import { type ProblemText, problemAt } from "../../desired/problem-at.ts";
 import { readYaml, type YamlSource } from "../../desired/yaml/read-yaml.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
@@ -20,11 +20,11 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { StepFacts } from "../../registration/contract.ts";
 import { gateFacts } from "./gate-facts.ts";
-import { passGates } from "./pass-gates.ts";
+import { runRegistrationChecks } from "./registration-checks.ts";
 
 export interface RegistrationRequest
   extends ManifestChanges,
-    Speaker,
+    Authorship,
     Partial<Pick<EditGuard, "generation" | "branchPoint">> {
   readonly id: string;
   /** The override flags that were given, each of which bypasses one check. */
@@ -33,7 +33,7 @@ export interface RegistrationRequest
   readonly reason: string;
 }
 
-export interface Prepared {
+export interface PreparedRegistration {
   /** The writes for parcel.yaml, exactly as it will be signed, and for registration.yaml. */
   readonly writes: readonly FileWrite[];
   readonly parcel: Parcel;
@@ -42,34 +42,40 @@ export interface Prepared {
   readonly warnings: readonly Diagnostic[];
 }
 
-export type Blocked = { readonly diagnostics: readonly Diagnostic[] };
+export type BlockedRegistration = { readonly diagnostics: readonly Diagnostic[] };
 
 /** Computes the files that `register` writes, except the signature, or returns all problems that block registration. */
-export function prepareRegistration(files: DesiredFiles, wish: RegistrationRequest): Prepared | Blocked {
-  const { id, by, at } = wish;
+export function prepareRegistration(
+  files: DesiredFiles,
+  request: RegistrationRequest,
+): PreparedRegistration | BlockedRegistration {
+  const { id, by, at } = request;
   const path = parcelManifest(id);
   const content = files.read(path);
-  if (content === undefined) return refuse(path, unknownParcel(id, files));
+  if (content === undefined) return refuseEdit(path, unknownParcelProblem(id, files));
   const { source, diagnostics } = readYaml(path, content);
   if (source === null) return { diagnostics };
-  const text = registeredManifest(source.text, wish, shippedFiles(id, files, source));
-  if (text === null) return refuse(path, UNWRITABLE);
+  const text = registeredManifest(source.text, request, listParcelFiles(id, files, source));
+  if (text === null) return refuseEdit(path, UNWRITABLE);
   const fresh: FileWrite[] = [registrationFile(id), signatureFile(id)].map((old) => ({ path: old, text: null }));
-  const draft = readDraft(overlay(files, [{ path, text }, ...fresh]));
+  const draft = readDraft(overlayWrites(files, [{ path, text }, ...fresh]));
   const entry = draft.parcels.find(({ stem }) => stem === id);
-  const names = entry === undefined ? [] : [...parcelNames(entry, draft), ...draftsBefore(entry, draft)];
-  const isSaid = ({ code, key }: Diagnostic) =>
+  const names =
+    entry === undefined ? [] : [...checkParcelReferences(entry, draft), ...checkDraftDependencies(entry, draft)];
+  const isReported = ({ code, key }: Diagnostic) =>
     code === "unregistered" || names.some((finding) => finding.code === code && finding.key === key);
-  const own = judgeDraft(draft).diagnostics.filter((one) => one.file.startsWith(parcelDirectory(id)) && !isSaid(one));
+  const own = validateDraft(draft).diagnostics.filter(
+    (one) => one.file.startsWith(parcelDirectory(id)) && !isReported(one),
+  );
   if (entry === undefined || draft.fleet === null) return { diagnostics: own.length > 0 ? own : draft.diagnostics };
-  if (draft.fleet.value.withdrawn.some(({ parcel }) => parcel === id)) return refuse(path, withdrawn(id));
+  if (draft.fleet.value.withdrawn.some(({ parcel }) => parcel === id)) return refuseEdit(path, withdrawn(id));
   const facts = gateFacts(entry.value, draft);
-  const { findings, escapes } = passGates({ source: entry.source, facts, risk: entry.value.risk }, wish);
+  const { findings, escapes } = runRegistrationChecks({ source: entry.source, facts, risk: entry.value.risk }, request);
   const all = sortDiagnostics([...own, ...names, ...findings]);
   if (hasErrors(all)) return { diagnostics: all };
   // Parcels run in the order of their generations, so each needs a higher one than those before it.
   const above = Math.max(0, ...draft.parcels.map(({ value }) => value.registration?.generation ?? 0));
-  const guard = { generation: wish.generation ?? null, branchPoint: wish.branchPoint, above };
+  const guard = { generation: request.generation ?? null, branchPoint: request.branchPoint, above };
   const generation = nextGeneration(generationOf(files)?.generation ?? 0, guard);
   const registration = { generation, by, at, targets: facts.targets.map(({ name }) => name), escapes };
   return {

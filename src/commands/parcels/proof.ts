@@ -1,11 +1,11 @@
 import type { Paint } from "../../render/text/colour.ts";
-import { visible } from "../../render/text/printable.ts";
-import { type AnalysedStep, type Judgement, judgeStep } from "../../shell-analysis/proof.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
+import { type AnalysedStep, analyzeShellStep, type StepJudgement } from "../../shell-analysis/analyze-shell-step.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
 /** Runs `proof`, which reports whether each shell step can verify what it claims, and suggests a fix. */
 export function runProof(steps: readonly string[], { field, shell }: Omit<AnalysedStep, "text">): CommandResult {
-  const judged = steps.map((text) => ({ step: text, ...judgeStep({ text, field, shell }) }));
+  const judged = steps.map((text) => ({ step: text, ...analyzeShellStep({ text, field, shell }) }));
   return {
     exitCode: judged.every(({ provable }) => provable) ? EXIT.ok : EXIT.failed,
     document: judged.map(({ step, verdict, provable, reason, hint }) => ({ step, verdict, provable, reason, hint })),
@@ -13,9 +13,9 @@ export function runProof(steps: readonly string[], { field, shell }: Omit<Analys
   };
 }
 
-function paragraph({ step, verdict, reason, hint }: Judgement & { readonly step: string }, paint: Paint): string {
+function paragraph({ step, verdict, reason, hint }: StepJudgement & { readonly step: string }, paint: Paint): string {
   const colour = { provable: paint.green, weak: paint.yellow }[verdict as string] ?? paint.red;
-  const text = step.trimEnd().split("\n").map(visible).join("\n  ");
-  const lines = [`${colour(verdict)}: ${text}`, `  ${visible(reason)}`];
-  return [...lines, ...(hint === "" ? [] : [`  ${paint.dim(visible(hint))}`])].join("\n");
+  const text = step.trimEnd().split("\n").map(escapeUnprintable).join("\n  ");
+  const lines = [`${colour(verdict)}: ${text}`, `  ${escapeUnprintable(reason)}`];
+  return [...lines, ...(hint === "" ? [] : [`  ${paint.dim(escapeUnprintable(hint))}`])].join("\n");
 }

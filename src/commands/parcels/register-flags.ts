@@ -1,4 +1,4 @@
-import type { Speaker } from "../../desired/edit/node-statements.ts";
+import type { Authorship } from "../../desired/edit/node-statements.ts";
 import type { RegisterRequest } from "./register.ts";
 
 /** The command-line options of `register`. */
@@ -13,7 +13,7 @@ export interface RegisterFlags {
   readonly reason?: string;
 }
 
-export function registrationOptions(id: string, flags: RegisterFlags, speaker: Speaker): RegisterRequest {
+export function registrationOptions(id: string, flags: RegisterFlags, speaker: Authorship): RegisterRequest {
   const {
     generation = null,
     key = null,

@@ -1,7 +1,7 @@
 import type { Fleet } from "../../desired/desired-state.ts";
 import { readFleet } from "../../desired/draft.ts";
 import { type EditOutcome, guardedEdit } from "../../desired/edit/guarded-edit.ts";
-import { generationIn } from "../../desired/generation-fence.ts";
+import { readGenerationFromFile } from "../../desired/generation-fence.ts";
 import {
   ALLOWED_SIGNERS,
   parcelDirectory,
@@ -10,9 +10,9 @@ import {
   signatureFile,
 } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
-import { parcelFence } from "../../desired/parcels/parcel-fence.ts";
-import { needsSignature, parcelStatement } from "../../desired/parcels/statement.ts";
-import { type ProblemText, problemOf } from "../../desired/problem-at.ts";
+import { checkParcelsImmutable } from "../../desired/parcels/parcel-fence.ts";
+import { needsSignature, parcelTextToSign } from "../../desired/parcels/statement.ts";
+import { fileDiagnostic, type ProblemText } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -21,9 +21,14 @@ import type { Repository } from "../../ports/repository.ts";
 import { type RegisteredParcel, renderRegistration } from "../../render/repository/registration.ts";
 import { renderDiagnostics } from "../../render/text/diagnostics.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { type Blocked, type Prepared, prepareRegistration, type RegistrationRequest } from "./prepare-registration.ts";
+import {
+  type BlockedRegistration,
+  type PreparedRegistration,
+  prepareRegistration,
+  type RegistrationRequest,
+} from "./prepare-registration.ts";
 
 export interface RegisterPorts {
   readonly editor: DesiredEditor;
@@ -43,26 +48,26 @@ export interface RegisterRequest extends RegistrationRequest {
  * one edit. A parcel that is already on main is only signed again. If blocked, it writes nothing and exits with 2.
  */
 export async function runRegister(ports: RegisterPorts, given: RegisterRequest): Promise<CommandResult> {
-  const wish = { ...given, branchPoint: generationIn(await ports.editor.branchPoint?.())?.generation };
-  if (wish.allowed.length > 0 && wish.reason.trim() === "") return refused(REASON_MISSING, EXIT.usage);
+  const request = { ...given, branchPoint: readGenerationFromFile(await ports.editor.branchPoint?.())?.generation };
+  if (request.allowed.length > 0 && request.reason.trim() === "") return refused(REASON_MISSING, EXIT.usage);
   const { repository, editor } = ports;
   const { mainBranch } = await repository.status();
   const main = mainBranch === null ? undefined : await repository.at(mainBranch);
   const first = await editor.exclusively((files, freshId) => ({
     writes: [],
-    result: { ...attempt(files, { main, freshId, signed: null }, wish), files, freshId },
+    result: { ...attempt(files, { main, freshId, signed: null }, request), files, freshId },
   }));
   if (first.kind === "busy") return refused({ ...first, code: "busy" }, EXIT.refused);
   const { files, freshId, ...found } = first.result;
   if (!found.outcome.ok || "diagnostics" in found.prepared) return blocked(found.outcome);
-  const signed = await signedBy(ports, found.prepared, { files, main, key: wish.key });
+  const signed = await signedBy(ports, found.prepared, { files, main, key: request.key });
   if ("problem" in signed) {
-    const problem = problemOf(parcelManifest(wish.id), { code: "signature", ...signed.problem });
+    const problem = fileDiagnostic(parcelManifest(request.id), { code: "signature", ...signed.problem });
     return blocked({ ...found.outcome, diagnostics: [problem] });
   }
   // Signing may wait for a passphrase, so it ran outside the edit lock. The edit is recomputed under the lock.
   const answer = await editor.exclusively((now) => {
-    const last = attempt(now, { main, freshId, signed }, wish);
+    const last = attempt(now, { main, freshId, signed }, request);
     return { writes: last.outcome.writes, result: last };
   });
   if (answer.kind === "busy") return refused({ ...answer, code: "busy" }, EXIT.refused);
@@ -72,7 +77,7 @@ export async function runRegister(ports: RegisterPorts, given: RegisterRequest):
   const { generation, writes } = outcome;
   const { signer } = signed;
   return registered({
-    id: wish.id,
+    id: request.id,
     registration,
     signer,
     generation,
@@ -89,7 +94,7 @@ interface SignedStatement {
   readonly warnings: readonly Diagnostic[];
 }
 
-interface Beside {
+interface AttemptContext {
   readonly main: DesiredFiles | undefined;
   /** The ID to assign to the fleet if it has none yet. It is part of the signed text. */
   readonly freshId: string;
@@ -99,22 +104,23 @@ interface Beside {
 /** Computes the complete registration edit. It is first called without a signature, to find problems before signing. */
 function attempt(
   files: DesiredFiles,
-  { main, freshId, signed }: Beside,
-  wish: RegisterRequest,
-): { readonly outcome: EditOutcome; readonly prepared: Prepared | Blocked } {
-  const { id, generation } = wish;
+  { main, freshId, signed }: AttemptContext,
+  request: RegisterRequest,
+): { readonly outcome: EditOutcome; readonly prepared: PreparedRegistration | BlockedRegistration } {
+  const { id, generation } = request;
   const isMerged = main?.read(registrationFile(id)) !== undefined;
-  const ready = main !== undefined && isMerged ? signAgain(files, main, wish) : prepareRegistration(files, wish);
+  const ready = main !== undefined && isMerged ? signAgain(files, main, request) : prepareRegistration(files, request);
   const found = "diagnostics" in ready ? ready : { ...ready, fleet: identified(ready.fleet, freshId) };
-  const moved = signed !== null && "writes" in found && parcelStatement(found.parcel, found.fleet) !== signed.statement;
-  const prepared = moved ? { diagnostics: [problemOf(parcelManifest(id), MOVED)] } : found;
+  const moved =
+    signed !== null && "writes" in found && parcelTextToSign(found.parcel, found.fleet) !== signed.statement;
+  const prepared = moved ? { diagnostics: [fileDiagnostic(parcelManifest(id), MOVED)] } : found;
   const signature = signed?.signature ?? null;
   // A parcel that is already on main keeps its old signature if no new one is needed.
   const signing = isMerged && signature === null ? [] : [{ path: signatureFile(id), text: signature }];
-  const wished = "diagnostics" in prepared ? prepared : { writes: [...prepared.writes, ...signing] };
+  const edit = "diagnostics" in prepared ? prepared : { writes: [...prepared.writes, ...signing] };
   const above = "diagnostics" in prepared ? null : prepared.registration.generation - 1;
   return {
-    outcome: guardedEdit(files, { generation, above, branchPoint: wish.branchPoint }, () => wished, freshId),
+    outcome: guardedEdit(files, { generation, above, branchPoint: request.branchPoint }, () => edit, freshId),
     prepared,
   };
 }
@@ -131,10 +137,10 @@ interface SigningFiles {
 
 async function signedBy(
   { signer, signatures }: RegisterPorts,
-  { parcel, fleet }: Prepared,
+  { parcel, fleet }: PreparedRegistration,
   { files, main, key }: SigningFiles,
 ): Promise<SignedStatement | { readonly problem: { readonly message: string; readonly hint: string } }> {
-  const statement = parcelStatement(parcel, fleet);
+  const statement = parcelTextToSign(parcel, fleet);
   const fleets = [fleet, main === undefined ? undefined : readFleet(main).value?.value];
   if (key === null && !needsSignature(parcel, fleets))
     return { statement, signature: null, signer: null, warnings: [] };
@@ -145,7 +151,7 @@ async function signedBy(
   const verdict = await signatures.verify(statement, bytes, signers);
   if (verdict.kind === "problem") return { problem: { message: verdict.detail, hint: verdict.hint ?? MOVED.hint } };
   const merged = main === undefined ? verdict : await signatures.verify(statement, bytes, signersOf(main));
-  const warnings = merged.kind === "good" ? [] : [problemOf(ALLOWED_SIGNERS, notMerged(verdict.signer))];
+  const warnings = merged.kind === "good" ? [] : [fileDiagnostic(ALLOWED_SIGNERS, notMerged(verdict.signer))];
   return { statement, signature: signed.signature, signer: verdict.signer, warnings };
 }
 
@@ -164,7 +170,7 @@ function registered(parcel: RegisteredParcel): CommandResult {
       generation,
       parcel: id,
       targets,
-      escapes: escapes.map((override) => fields(override, "gate", "reason", "by")),
+      escapes: escapes.map((override) => pickJsonFields(override, "gate", "reason", "by")),
       signer,
       changed,
       diagnostics: warnings.map(diagnosticJson),
@@ -204,14 +210,18 @@ const REASON_MISSING: Refusal = {
 };
 
 /** Prepares a merged parcel for a new signature, for example after its signer has left. Its content must not change. */
-function signAgain(files: DesiredFiles, main: DesiredFiles, wish: RegistrationRequest): Prepared | Blocked {
-  const { id, canary, concurrent, risk, allowed } = wish;
-  const changed = parcelFence(main, files).filter(({ file }) => file.startsWith(parcelDirectory(id)));
+function signAgain(
+  files: DesiredFiles,
+  main: DesiredFiles,
+  request: RegistrationRequest,
+): PreparedRegistration | BlockedRegistration {
+  const { id, canary, concurrent, risk, allowed } = request;
+  const changed = checkParcelsImmutable(main, files).filter(({ file }) => file.startsWith(parcelDirectory(id)));
   if (changed.length > 0) return { diagnostics: changed };
   if (canary !== null || concurrent !== null || risk !== null || allowed.length > 0) {
     const message = `the parcel ${id} is registered in ${main.origin} and never changes`;
     const hint = "Make a new parcel: rollcall parcel new ID. Without other flags than --key, this one is signed again.";
-    return { diagnostics: [problemOf(parcelManifest(id), { code: "parcel-immutable", message, hint })] };
+    return { diagnostics: [fileDiagnostic(parcelManifest(id), { code: "parcel-immutable", message, hint })] };
   }
   const { state, diagnostics } = loadDesired(files);
   const parcel = state?.parcels.get(id);

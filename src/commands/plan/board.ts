@@ -1,11 +1,11 @@
 import type { Board } from "../../model/document/board.ts";
-import { boardExit } from "../../plan/fleet/board.ts";
+import { boardExitCode } from "../../plan/fleet/board.ts";
 import { renderBoard } from "../../render/board/board.ts";
 import { boardMarkdown } from "../../render/board/board-markdown.ts";
-import { page } from "../../render/page/page.ts";
+import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { unknownUnit } from "../rollout/rollout-view.ts";
+import { unknownUnitRefusal } from "../rollout/rollout-view.ts";
 import { type BoardPorts, readBoard } from "./read-board.ts";
 
 export interface BoardOptions {
@@ -31,11 +31,12 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
   const board = options.unit === null ? whole : ofUnit(whole, options.unit);
   if (board.units.length === 0 && options.unit !== null) {
     const known = whole.units.map(({ unit }) => unit);
-    return refused(unknownUnit(options.unit, known), EXIT.usage);
+    return refused(unknownUnitRefusal(options.unit, known), EXIT.usage);
   }
-  const exitCode = boardExit(board);
+  const exitCode = boardExitCode(board);
   const { page: place } = options;
-  const html = place === null ? "" : page(pageView(read.state, read.observedState, board, ports.clock.now()));
+  const html =
+    place === null ? "" : renderBoardPage(pageView(read.state, read.observedState, board, ports.clock.now()));
   if (typeof place === "function") await place(html);
   return {
     exitCode,

@@ -1,14 +1,14 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
-import { judgeDraft, loadDesired } from "../../desired/load-desired.ts";
+import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
-import { declaredStateOf, withoutMachines } from "../../engine/predict/known-state.ts";
-import { olderCommits, planItems, visitsOf } from "../../engine/predict/plan-items.ts";
+import { declaredStateOf, withoutMachineData } from "../../engine/predict/known-state.ts";
+import { expectedVisitsByNode, olderCommits, planItems } from "../../engine/predict/plan-items.ts";
 import { withPossibleItems } from "../../engine/predict/possible-items.ts";
 import type { PredictionInput } from "../../engine/predict/prediction.ts";
 import { earlierDeclaredState } from "../../engine/predict/renamed-nodes.ts";
-import { together } from "../../engine/run/joint-waves.ts";
+import { selectJointPlans } from "../../engine/run/joint-waves.ts";
 import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -25,12 +25,12 @@ import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
-import { againstBase } from "../against-base.ts";
-import { contentFence } from "../check-merge-fence.ts";
-import { behindMain, comparedBase } from "../compared-base.ts";
-import { copiedFleet } from "../copied-fleet.ts";
+import { checkImmutableContent } from "../check-merge-fence.ts";
+import { checkBehindMain, findComparisonBase } from "../compared-base.ts";
+import { refuseCopiedFleet } from "../copied-fleet.ts";
 import type { OpenRun, Ports } from "../ports.ts";
 import { EXIT, type Refusal } from "../result.ts";
+import { validateAgainstBase } from "../validate-against-base.ts";
 
 /** The ports needed to compute a plan. `open` connects to nodes for `--live`, and is null otherwise. */
 export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
@@ -51,12 +51,12 @@ export interface PlanRequest {
 /**
  * A plan and its inputs. `made` is null if the desired state could not be loaded, in which case the plan is blocked.
  */
-export interface Planned {
+export interface PlanWithInputs {
   readonly document: PlanDocument;
-  readonly made: MadeFrom | null;
+  readonly made: PlanSources | null;
 }
 
-interface MadeFrom {
+interface PlanSources {
   readonly state: DesiredState;
   readonly input: PredictionInput;
   readonly observed: ObservedFiles;
@@ -64,7 +64,7 @@ interface MadeFrom {
   readonly repositoryStatus: RepositoryStatus;
 }
 
-export type PlanAnswer = Planned | { readonly refusal: Refusal; readonly exitCode: number };
+export type PlanOrRefusal = PlanWithInputs | { readonly refusal: Refusal; readonly exitCode: number };
 
 /** The maximum number of older commits to load. Nodes on a version that none of them has are shown as unknown. */
 const MAX_COMMITS = 8;
@@ -73,19 +73,19 @@ const MAX_COMMITS = 8;
  * Computes the `plan.v1` document for the working tree from git and the observed state, or from live nodes if
  * `ports.open` is set. Invalid files and a stale generation are reported in `blocks`.
  */
-export async function planDocumentOf(ports: PlanPorts, wish: PlanRequest): Promise<PlanAnswer> {
+export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Promise<PlanOrRefusal> {
   const { repository } = ports;
   const headFiles = await repository.workingTree();
   const draft = readDraft(headFiles);
-  const judged = judgeDraft(draft);
+  const judged = validateDraft(draft);
   const repositoryStatus = await repository.status(headFiles);
-  const baseFiles = await comparedBase(repository, wish.base, async () => repositoryStatus);
+  const baseFiles = await findComparisonBase(repository, request.base, async () => repositoryStatus);
   if (baseFiles !== undefined && "refusal" in baseFiles) return baseFiles;
   const against =
     baseFiles === undefined
       ? []
-      : await againstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
-  const behind = wish.base === null ? behindMain(repositoryStatus) : [];
+      : await validateAgainstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
+  const behind = request.base === null ? checkBehindMain(repositoryStatus) : [];
   const diagnostics = sortDiagnostics([...behind, ...judged.diagnostics, ...against]);
   const head = {
     commit: repositoryStatus.dirty.length === 0 ? repositoryStatus.head : null,
@@ -96,7 +96,7 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanRequest): Promi
     const { blocks, warnings } = findingsOf(diagnostics);
     return { document: blockedPlan(head, blocks, warnings), made: null };
   }
-  const copied = ports.open === null ? null : await copiedFleet(state.fleet, repository);
+  const copied = ports.open === null ? null : await refuseCopiedFleet(state.fleet, repository);
   if (copied !== null) return { refusal: copied, exitCode: EXIT.refused };
   const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
   const { observed, live } = store === null ? { observed: NO_FILES, live: NO_FILES } : await store.read();
@@ -108,13 +108,13 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanRequest): Promi
     file: null,
     line: null,
   }));
-  const base = await baseOf(ports, wish.base, wish.base === null ? undefined : baseFiles, observedState);
+  const base = await baseOf(ports, request.base, request.base === null ? undefined : baseFiles, observedState);
   // An older checkout of main is not about to be merged, so the immutability check does not apply.
   const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
-    isOlder ? diagnostics : await contentFence(repository, headFiles, observedState, diagnostics),
+    isOlder ? diagnostics : await checkImmutableContent(repository, headFiles, observedState, diagnostics),
   );
-  const source = { blocks, warnings: [...warnings, ...damaged], head, scheduleMs: wish.scheduleMs };
+  const source = { blocks, warnings: [...warnings, ...damaged], head, scheduleMs: request.scheduleMs };
   const trust = trustChanges(base.side, { state, files: headFiles });
   const answer = await planned(ports, { state, observedState, base, source: { ...source, trust } });
   return "refusal" in answer
@@ -146,7 +146,7 @@ async function baseOf(
   return { told: generation === null ? null : { commit, generation, source: "asked" }, side };
 }
 
-interface Making {
+interface PlanInputs {
   readonly state: DesiredState;
   readonly observedState: ObservedState;
   readonly base: Base;
@@ -161,18 +161,18 @@ interface Making {
 
 async function planned(
   { repository, simulator, clock, open }: PlanPorts,
-  { state, observedState: before, base, source }: Making,
+  { state, observedState: before, base, source }: PlanInputs,
 ): Promise<
   | { readonly document: PlanDocument; readonly input: PredictionInput }
   | { readonly refusal: Refusal; readonly exitCode: number }
 > {
   const now = clock.now();
   const replaced = replacedMachines(source.trust);
-  const observedState = withoutMachines(withAllSecrets(before), replaced);
+  const observedState = withoutMachineData(withAllSecrets(before), replaced);
   const plan = planAsRun(state, observedState, now);
-  const visits = visitsOf(plan);
+  const visits = expectedVisitsByNode(plan);
   const former = formerNames(state.nodes, (name) => observedState.states.has(name));
-  const known = withoutMachines(withCurrentNodeNames(observedState, state.nodes), replaced);
+  const known = withoutMachineData(withCurrentNodeNames(observedState, state.nodes), replaced);
   const head = declaredStateOf(state);
   const sources = [...(base.side === null ? [] : [earlierDeclaredState(base.side.state, former)]), head];
   for (const commit of olderCommits(visits, sources, known).slice(0, MAX_COMMITS)) {
@@ -239,7 +239,7 @@ function planAsRun(state: DesiredState, observedState: ObservedState, now: Date)
   const first = units.findIndex(({ next }) => next.kind === "start");
   const markerOn = (node: string, id: string): Marker | undefined =>
     observedState.states.get(node)?.markers.find(({ unit }) => unit === id);
-  const withFirst = new Set<UnitPlan>(together(units, { markerOn }));
+  const withFirst = new Set<UnitPlan>(selectJointPlans(units, { markerOn }));
   return {
     ...plan,
     units: units.map((unit, index) => (index > first && !withFirst.has(unit) ? (later[index] ?? unit) : unit)),

@@ -1,22 +1,28 @@
-import { simulate } from "../../engine/predict/simulate.ts";
+import { simulateReconcile } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
-import { boardExit, boardOf } from "../../plan/fleet/board.ts";
+import { boardExitCode, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderSimulation } from "../../render/board/simulation.ts";
 import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
 import { checkGenerationFence } from "../check-merge-fence.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { reconcileJson } from "../json/runs.ts";
+import { commitCommand, nextStepToMain } from "../next-step-to-main.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { commitCommand, wayToMain } from "../way-to-main.ts";
-import { type PlanAnswer, type Planned, type PlanPorts, type PlanRequest, planDocumentOf } from "./plan-document-of.ts";
+import {
+  type PlanOrRefusal,
+  type PlanPorts,
+  type PlanRequest,
+  type PlanWithInputs,
+  planDocumentOf,
+} from "./plan-document-of.ts";
 
 /** Runs `plan`, which shows what a merge would do. It exits with 2 if the plan is blocked. */
-export async function runPlan(ports: PlanPorts, wish: PlanRequest, view: PlanView): Promise<CommandResult> {
-  const answer = await answerOf(ports, wish);
+export async function runPlan(ports: PlanPorts, request: PlanRequest, view: PlanView): Promise<CommandResult> {
+  const answer = await answerOf(ports, request);
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
   const { document, made } = answer;
   return planResult(document, { ...view, next: made === null ? null : nextStep(made.repositoryStatus, document) });
@@ -25,13 +31,15 @@ export async function runPlan(ports: PlanPorts, wish: PlanRequest, view: PlanVie
 /** Suggests the next command towards applying the plan: commit, get it onto main, or reconcile. */
 function nextStep(repositoryStatus: RepositoryStatus, { counts }: PlanDocument): string | null {
   return (
-    commitCommand(repositoryStatus) ?? wayToMain(repositoryStatus) ?? (counts.units === 0 ? null : "rollcall reconcile")
+    commitCommand(repositoryStatus) ??
+    nextStepToMain(repositoryStatus) ??
+    (counts.units === 0 ? null : "rollcall reconcile")
   );
 }
 
-async function answerOf(ports: PlanPorts, wish: PlanRequest): Promise<PlanAnswer> {
-  const answer = await planDocumentOf(ports, wish);
-  return "refusal" in answer || wish.base !== null ? answer : fencedPlan(answer, ports.repository);
+async function answerOf(ports: PlanPorts, request: PlanRequest): Promise<PlanOrRefusal> {
+  const answer = await planDocumentOf(ports, request);
+  return "refusal" in answer || request.base !== null ? answer : fencedPlan(answer, ports.repository);
 }
 
 function planResult(document: PlanDocument, view: PlanView): CommandResult {
@@ -48,10 +56,10 @@ function planResult(document: PlanDocument, view: PlanView): CommandResult {
  */
 export async function runSimulation(
   ports: Omit<PlanPorts, "open">,
-  wish: PlanRequest,
+  request: PlanRequest,
   text: string,
 ): Promise<CommandResult> {
-  const answer = await answerOf({ ...ports, open: null }, wish);
+  const answer = await answerOf({ ...ports, open: null }, request);
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
   const { document, made } = answer;
   if (made === null || document.blocks.length > 0) return planResult(document, { diff: false });
@@ -61,7 +69,7 @@ export async function runSimulation(
   }
   const commit = document.head.commit ?? "0".repeat(40);
   const { state, input, observed, live } = made;
-  const { runs, observedState } = await simulate({ ...input, state, commit, observed, live, faults });
+  const { runs, observedState } = await simulateReconcile({ ...input, state, commit, observed, live, faults });
   const desired = { source: "main" as const, branch: "simulated", commit: document.head.commit, unmerged: false };
   const board = boardOf(state, observedState, input.now, desired);
   return {
@@ -70,12 +78,12 @@ export async function runSimulation(
       simulated: text,
       runs: runs.map((run) => ({
         run_id: run.run_id,
-        rollouts: run.rollouts.map((rollout) => fields(rollout, "id", "events")),
+        rollouts: run.rollouts.map((rollout) => pickJsonFields(rollout, "id", "events")),
         result: run.result && reconcileJson(run.result),
       })),
       board,
     },
-    text: (paint) => renderSimulation({ simulated: text, runs, board, boardExit: boardExit(board) }, paint),
+    text: (paint) => renderSimulation({ simulated: text, runs, board, boardExit: boardExitCode(board) }, paint),
   };
 }
 
@@ -83,7 +91,7 @@ export async function runSimulation(
  * Adds the generation check that the next run would make to a plan of main itself. Uncommitted changes, older commits
  * and other branches are left unchanged.
  */
-async function fencedPlan(planned: Planned, repository: Pick<Repository, "lineage">): Promise<Planned> {
+async function fencedPlan(planned: PlanWithInputs, repository: Pick<Repository, "lineage">): Promise<PlanWithInputs> {
   const { document, made } = planned;
   const { commit } = document.head;
   if (made === null || commit === null || !made.repositoryStatus.merged) return planned;
@@ -100,6 +108,6 @@ async function fencedPlan(planned: Planned, repository: Pick<Repository, "lineag
   return { document: { ...document, warnings: [...document.warnings, finding] }, made };
 }
 
-function blocked({ document, made }: Planned, refusal: MergeRefusal, file: string): Planned {
+function blocked({ document, made }: PlanWithInputs, refusal: MergeRefusal, file: string): PlanWithInputs {
   return { document: { ...document, blocks: [...document.blocks, { ...refusal, file, line: null }] }, made };
 }

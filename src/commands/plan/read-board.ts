@@ -44,7 +44,7 @@ export async function readBoard(ports: BoardPorts): Promise<FleetAsRecorded | Co
   const wanted = refusal === null ? desired : { ...desired, refused: refusal };
   const { observed: seen, ...rest } = boardOf(state, observedState, now, wanted);
   const board = { ...rest, observed: { ...seen, unsigned: isOpen === true } };
-  return { board: ports.isPast ? ofThen(board, now) : board, state, observedState };
+  return { board: ports.isPast ? asPastBoard(board, now) : board, state, observedState };
 }
 
 /**
@@ -73,7 +73,7 @@ function notKept(then: Date, begins: string): CommandResult {
 }
 
 /** Adapts a board to a past time by removing the last check time and the suggested commands. */
-function ofThen(board: Board, then: Date): Board {
+function asPastBoard(board: Board, then: Date): Board {
   const units = board.units.map((unit) => ({
     ...unit,
     next: { ...unit.next, hint: "" },

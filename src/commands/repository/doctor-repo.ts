@@ -4,10 +4,16 @@ import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderDoctorRepo } from "../../render/repository/doctor-repo.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { environmentFindings } from "./environment-findings.ts";
-import { ENVIRONMENT, mainFindings, observedBranchFinding, settingsFindings, signedFinding } from "./repo-findings.ts";
+import {
+  defaultBranchFindings,
+  observedBranchFinding,
+  SSH_KEY_ENVIRONMENT,
+  settingsFindings,
+  signedStateFinding,
+} from "./repo-findings.ts";
 import { reviewFindings } from "./review-findings.ts";
 import { type WorkflowFile, workflowFindings } from "./workflow-findings.ts";
 
@@ -35,14 +41,14 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
   const main = await forge.guard(defaultBranch);
   const queue = main.rules.kind === "ok" ? main.rules.value.mergeQueue : null;
   const findings: readonly RepoFinding[] = [
-    ...mainFindings(main),
+    ...defaultBranchFindings(main),
     ...reviewFindings(main),
-    ...settingsFindings(settings, await forge.environmentSecrets(ENVIRONMENT), Boolean(fleet?.sshSigner)),
+    ...settingsFindings(settings, await forge.environmentSecrets(SSH_KEY_ENVIRONMENT), Boolean(fleet?.sshSigner)),
     ...(await environmentFindings(forge, settings, defaultBranch)),
     observedBranchFinding(await forge.guard(observed)),
     observedBranchFinding(await forge.guard(`${observed}-live`)),
     observedBranchFinding(await forge.guard(`${observed}-lock`)),
-    signedFinding(stateSigners(files) !== null),
+    signedStateFinding(stateSigners(files) !== null),
     ...workflowFindings(await workflows(), queue),
   ];
   const bad = findings.some(({ level }) => level === "problem" || level === "unknown");
@@ -52,7 +58,7 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
       ok: !bad,
       repository: name,
       default_branch: defaultBranch,
-      findings: findings.map((finding) => fields(finding, "code", "level", "about", "found", "change")),
+      findings: findings.map((finding) => pickJsonFields(finding, "code", "level", "about", "found", "change")),
     },
     text: (paint) => renderDoctorRepo(name, findings, paint),
   };

@@ -1,13 +1,13 @@
 import type { RepositorySettings } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
-import { asked, ENVIRONMENT, finding, type Known } from "./repo-findings.ts";
+import { conditionFrom, type KnownCondition, ruleFinding, SSH_KEY_ENVIRONMENT } from "./repo-findings.ts";
 
 /**
  * The GitHub environments that hold rollcall's secrets. The second is for jobs that write observed state but contact no
  * node.
  */
-export const ENVIRONMENTS = [ENVIRONMENT, "rollcall-record"];
+export const GITHUB_ENVIRONMENTS = [SSH_KEY_ENVIRONMENT, "rollcall-record"];
 export const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
 
 /** The secrets to check besides the SSH key, which has its own finding. */
@@ -20,14 +20,14 @@ export async function environmentFindings(
   defaultBranch: string,
 ): Promise<readonly RepoFinding[]> {
   const findings: RepoFinding[] = [];
-  for (const name of ENVIRONMENTS) {
+  for (const name of GITHUB_ENVIRONMENTS) {
     const { holds, found } = await admitsOnly(forge, environments, name, defaultBranch);
     const rule = {
       code: "environment-branches",
       about: `only the default branch deploys to ${name}`,
       change: `Settings → Environments → ${name} → Deployment branches → Selected branches, and only the branch ${defaultBranch}`,
     };
-    findings.push(finding(rule, holds, found, defaultBranch));
+    findings.push(ruleFinding(rule, holds, found, defaultBranch));
   }
   for (const name of OTHER_KEYS) {
     const rule = {
@@ -35,8 +35,8 @@ export async function environmentFindings(
       about: `${name} is not a repository secret`,
       change: `Settings → Secrets and variables → Actions → move ${name} from Repository secrets to the environments that need it`,
     };
-    const holds = asked(secrets, (names) => !names.includes(name));
-    findings.push(finding(rule, holds, "it is: a workflow on any branch can read it"));
+    const holds = conditionFrom(secrets, (names) => !names.includes(name));
+    findings.push(ruleFinding(rule, holds, "it is: a workflow on any branch can read it"));
   }
   return findings;
 }
@@ -46,8 +46,8 @@ async function admitsOnly(
   environments: RepositorySettings["environments"],
   name: string,
   branch: string,
-): Promise<{ readonly holds: Known; readonly found: string }> {
-  if (environments.kind === "failed") return { holds: asked(environments, () => false), found: "" };
+): Promise<{ readonly holds: KnownCondition; readonly found: string }> {
+  if (environments.kind === "failed") return { holds: conditionFrom(environments, () => false), found: "" };
   // GitHub creates a missing environment at its first use, for all branches.
   const policy = environments.value.find((one) => one.name === name)?.branches ?? "all";
   if (policy === "all")
@@ -60,7 +60,7 @@ async function admitsOnly(
   const patterns = await forge.environmentBranches(name);
   const others = patterns.kind === "ok" ? patterns.value.filter((pattern) => pattern !== branch) : [];
   return {
-    holds: asked(patterns, (all) => all.includes(branch) && others.length === 0),
+    holds: conditionFrom(patterns, (all) => all.includes(branch) && others.length === 0),
     found: others.length > 0 ? `it is open to ${others.join(", ")}` : `${branch} cannot, so its jobs fail`,
   };
 }

@@ -1,11 +1,11 @@
 import type { Fleet } from "../../desired/desired-state.ts";
-import { Refused } from "../../kit/expected-error.ts";
+import { RefusedError } from "../../kit/expected-error.ts";
 import { plural } from "../../kit/text.ts";
 import type {
-  Answered,
   BranchGuard,
   ForgeAnswer,
   ForgeEnvironment,
+  ForgeResponse,
   RepositorySettings,
 } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
@@ -14,8 +14,14 @@ import type { RequiredCheck } from "../../ports/repository-admin.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
-import { ENVIRONMENTS, PUSH_SECRET } from "./environment-findings.ts";
-import { ENVIRONMENT, KEY_SECRET, mainFindings, observedBranchFinding, REQUIRED_CHECK } from "./repo-findings.ts";
+import { GITHUB_ENVIRONMENTS, PUSH_SECRET } from "./environment-findings.ts";
+import {
+  defaultBranchFindings,
+  KEY_SECRET,
+  observedBranchFinding,
+  REQUIRED_CHECK,
+  SSH_KEY_ENVIRONMENT,
+} from "./repo-findings.ts";
 import { requiredApprovals, reviewFindings } from "./review-findings.ts";
 
 export interface SetupPorts {
@@ -34,7 +40,7 @@ export interface SetupOptions {
 
 interface Step {
   readonly what: string;
-  readonly run: () => Answered<unknown>;
+  readonly run: () => ForgeResponse<unknown>;
 }
 
 const BRANCH_FINDINGS = ["required-check", "pull-request-required", "stale-approvals", "no-force-push"];
@@ -84,7 +90,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
 
 function readable<Value>(answer: ForgeAnswer<Value>): Value {
   if (answer.kind === "ok") return answer.value;
-  throw new Refused({
+  throw new RefusedError({
     code: answer.code,
     message: `the settings cannot be read: ${answer.message}`,
     hint: ACCESS_HINT,
@@ -92,7 +98,7 @@ function readable<Value>(answer: ForgeAnswer<Value>): Value {
 }
 
 function notReady(message: string, hint: string): never {
-  throw new Refused({ code: "setup-blocked", message: `${message}; nothing was changed`, hint });
+  throw new RefusedError({ code: "setup-blocked", message: `${message}; nothing was changed`, hint });
 }
 
 async function environmentSteps(
@@ -101,7 +107,7 @@ async function environmentSteps(
   branch: string,
 ): Promise<readonly Step[]> {
   const steps: Step[] = [];
-  for (const name of ENVIRONMENTS) {
+  for (const name of GITHUB_ENVIRONMENTS) {
     const found = present.find((one) => one.name === name);
     const admitted = found?.branches === "named" ? readable(await forge.environmentBranches(name)) : [];
     const others = admitted.filter((pattern) => pattern !== branch);
@@ -128,14 +134,14 @@ async function sshKeySteps(
   if (fleet.sshSigner !== null)
     return key === null ? [] : notReady("a fleet with ssh_signer stores no key", "leave out --ssh-key");
   const exists =
-    present.some(({ name }) => name === ENVIRONMENT) &&
-    readable(await forge.environmentSecrets(ENVIRONMENT)).includes(KEY_SECRET);
+    present.some(({ name }) => name === SSH_KEY_ENVIRONMENT) &&
+    readable(await forge.environmentSecrets(SSH_KEY_ENVIRONMENT)).includes(KEY_SECRET);
   if (key === null)
     return exists
       ? []
       : notReady(`the secret ${KEY_SECRET} is missing`, "name the private key for the nodes: --ssh-key FILE");
-  const what = `${exists ? "replace" : "store"} the secret ${KEY_SECRET} in ${ENVIRONMENT}`;
-  return [{ what, run: () => forge.setSecret(ENVIRONMENT, KEY_SECRET, key) }];
+  const what = `${exists ? "replace" : "store"} the secret ${KEY_SECRET} in ${SSH_KEY_ENVIRONMENT}`;
+  return [{ what, run: () => forge.setSecret(SSH_KEY_ENVIRONMENT, KEY_SECRET, key) }];
 }
 
 function tokenSteps(forge: Forge, { workflowToken }: RepositorySettings): readonly Step[] {
@@ -151,7 +157,7 @@ async function branchSteps(
 ): Promise<readonly Step[]> {
   const guard = await forge.guard(branch);
   readable(guard.rules);
-  if (mainFindings(guard).every(({ code, level }) => level === "fine" || !BRANCH_FINDINGS.includes(code)))
+  if (defaultBranchFindings(guard).every(({ code, level }) => level === "fine" || !BRANCH_FINDINGS.includes(code)))
     return reviewSteps(forge, guard, check);
   if ((await mergedWorkflow("pull-request.yml")) === "")
     notReady(
@@ -203,7 +209,7 @@ async function observedSteps(
       what: "add a new deploy key with write access",
       run: () => forge.addDeployKey("rollcall: observed state", pair.public.trim()),
     },
-    ...ENVIRONMENTS.map((name) => ({
+    ...GITHUB_ENVIRONMENTS.map((name) => ({
       what: `store that key as the secret ${PUSH_SECRET} in ${name}`,
       run: () => forge.setSecret(name, PUSH_SECRET, pair.private),
     })),

@@ -10,11 +10,11 @@ import type { RepoFinding } from "../../model/github/repo-finding.ts";
 /** The name of the job in pull-request.yml that must be a required status check. */
 export const REQUIRED_CHECK = "rollcall";
 /** The GitHub environment that holds the SSH key for the nodes. */
-export const ENVIRONMENT = "rollcall";
+export const SSH_KEY_ENVIRONMENT = "rollcall";
 export const KEY_SECRET = "ROLLCALL_SSH_KEY";
 
 /** Whether a condition holds, or the reason why that could not be determined. */
-export type Known = boolean | { readonly unknown: string };
+export type KnownCondition = boolean | { readonly unknown: string };
 
 interface Rule {
   readonly code: string;
@@ -25,7 +25,7 @@ interface Rule {
 }
 
 /** Builds the finding for one rule. `found` describes the problem if the rule does not hold. */
-export function finding(rule: Rule, holds: Known, found: string, fine: string = "ok"): RepoFinding {
+export function ruleFinding(rule: Rule, holds: KnownCondition, found: string, fine: string = "ok"): RepoFinding {
   const { code, about, change } = rule;
   if (holds === true) return { code, level: "fine", about, found: fine, change: "" };
   if (holds === false) return { code, level: rule.advice === true ? "advice" : "problem", about, found, change };
@@ -38,33 +38,33 @@ export function finding(rule: Rule, holds: Known, found: string, fine: string = 
   };
 }
 
-export function asked<T>(answer: ForgeAnswer<T>, holds: (value: T) => boolean): Known {
+export function conditionFrom<T>(answer: ForgeAnswer<T>, holds: (value: T) => boolean): KnownCondition {
   return answer.kind === "ok" ? holds(answer.value) : { unknown: `${answer.code}: ${answer.message}` };
 }
 
 /** Combines two conditions with OR. The result is unknown if one is unknown and the other is false. */
-export function either(a: Known, b: Known): Known {
+export function eitherCondition(a: KnownCondition, b: KnownCondition): KnownCondition {
   if (a === true || b === true) return true;
   if (typeof a === "object") return a;
   return b;
 }
 
-export const RULES_PLACE = "Settings → Rules → Rulesets (or Branches)";
+export const RULES_SETTINGS_PATH = "Settings → Rules → Rulesets (or Branches)";
 
 /** Checks the protection rules of the default branch. */
-export function mainFindings({ branch, protection, rules }: BranchGuard): readonly RepoFinding[] {
-  const queue = asked(rules, ({ mergeQueue }) => mergeQueue);
+export function defaultBranchFindings({ branch, protection, rules }: BranchGuard): readonly RepoFinding[] {
+  const queue = conditionFrom(rules, ({ mergeQueue }) => mergeQueue);
   const inOne = (a: (classic: BranchProtection) => boolean, b: (rulesets: BranchRules) => boolean) =>
-    either(
-      asked(protection, (value) => value !== null && a(value)),
-      asked(rules, b),
+    eitherCondition(
+      conditionFrom(protection, (value) => value !== null && a(value)),
+      conditionFrom(rules, b),
     );
   return [
-    finding(
+    ruleFinding(
       {
         code: "required-check",
         about: `${branch} requires the check ${REQUIRED_CHECK}`,
-        change: `${RULES_PLACE} → ${branch} → Require status checks to pass → add ${REQUIRED_CHECK}`,
+        change: `${RULES_SETTINGS_PATH} → ${branch} → Require status checks to pass → add ${REQUIRED_CHECK}`,
       },
       inOne(
         ({ checks }) => checks.includes(REQUIRED_CHECK),
@@ -72,14 +72,14 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       ),
       "a pull request can be merged while its plan is blocked",
     ),
-    finding(
+    ruleFinding(
       {
         code: "up-to-date",
         about: `pull requests must be up to date with ${branch} to merge`,
-        change: `${RULES_PLACE} → ${branch} → Require branches to be up to date before merging, or Require merge queue`,
+        change: `${RULES_SETTINGS_PATH} → ${branch} → Require branches to be up to date before merging, or Require merge queue`,
         advice: true,
       },
-      either(
+      eitherCondition(
         queue,
         inOne(
           ({ upToDate }) => upToDate,
@@ -88,11 +88,11 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       ),
       "two pull requests that alter the same unit are stopped only after the merge",
     ),
-    finding(
+    ruleFinding(
       {
         code: "pull-request-required",
         about: `${branch} requires pull requests`,
-        change: `${RULES_PLACE} → ${branch} → Require a pull request before merging, with at least one approval`,
+        change: `${RULES_SETTINGS_PATH} → ${branch} → Require a pull request before merging, with at least one approval`,
       },
       inOne(
         ({ reviews }) => reviews > 0,
@@ -100,11 +100,11 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       ),
       "anyone with write permission can push to it without review",
     ),
-    finding(
+    ruleFinding(
       {
         code: "stale-approvals",
         about: "a push to a pull request ends its approvals",
-        change: `${RULES_PLACE} → ${branch} → Require a pull request before merging → Dismiss stale approvals when new commits are pushed`,
+        change: `${RULES_SETTINGS_PATH} → ${branch} → Require a pull request before merging → Dismiss stale approvals when new commits are pushed`,
       },
       inOne(
         ({ dismissesStale }) => dismissesStale,
@@ -112,11 +112,11 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       ),
       "what is merged may be another plan than the one that was approved",
     ),
-    finding(
+    ruleFinding(
       {
         code: "no-force-push",
         about: `${branch} blocks force pushes and deletion`,
-        change: `${RULES_PLACE} → ${branch} → Block force pushes, Restrict deletions`,
+        change: `${RULES_SETTINGS_PATH} → ${branch} → Block force pushes, Restrict deletions`,
       },
       inOne(
         ({ forcePush, deletion }) => !forcePush && !deletion,
@@ -124,15 +124,15 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       ),
       "it can be overwritten or deleted; rollcall reconcile refuses a rewritten history",
     ),
-    finding(
+    ruleFinding(
       {
         code: "admin-bypass",
         about: `administrators cannot bypass the rules of ${branch}`,
-        change: `${RULES_PLACE} → ${branch} → Do not allow bypassing the above settings`,
+        change: `${RULES_SETTINGS_PATH} → ${branch} → Do not allow bypassing the above settings`,
         advice: true,
       },
       // Only classic protection is checked, because GitHub does not reveal the bypass list of a ruleset.
-      asked(protection, (value) => value === null || value.admins),
+      conditionFrom(protection, (value) => value === null || value.admins),
       "an administrator can merge a blocked pull request",
     ),
   ];
@@ -142,13 +142,13 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
 export function observedBranchFinding({ branch, protection, rules }: BranchGuard): RepoFinding {
   const pushers = protection.kind === "ok" ? (protection.value?.pushers ?? null) : null;
   const people = (pushers ?? []).filter((one) => !one.startsWith("app "));
-  const holds = either(
-    asked(protection, (value) => value !== null && value.pushers !== null && people.length === 0),
-    asked(rules, ({ noUpdate, noDeletion }) => noUpdate && noDeletion),
+  const holds = eitherCondition(
+    conditionFrom(protection, (value) => value !== null && value.pushers !== null && people.length === 0),
+    conditionFrom(rules, ({ noUpdate, noDeletion }) => noUpdate && noDeletion),
   );
   const who =
     people.length > 0 ? `${people.join(", ")} can push to it` : "everyone with write permission can push to it";
-  return finding(
+  return ruleFinding(
     {
       code: "record-protected",
       about: `only rollcall's workflows can push to ${branch}`,
@@ -160,8 +160,8 @@ export function observedBranchFinding({ branch, protection, rules }: BranchGuard
 }
 
 /** Recommends signing the observed state, because otherwise anyone who can push could falsify it or block runs. */
-export function signedFinding(isSigned: boolean): RepoFinding {
-  return finding(
+export function signedStateFinding(isSigned: boolean): RepoFinding {
+  return ruleFinding(
     {
       code: "record-signed",
       about: "the observed state is signed",
@@ -182,31 +182,31 @@ export function settingsFindings(
   isSigned: boolean,
 ): readonly RepoFinding[] {
   const { actions, workflowToken, secrets, environments } = settings;
-  const place = `Settings → Environments → ${ENVIRONMENT}`;
+  const place = `Settings → Environments → ${SSH_KEY_ENVIRONMENT}`;
   const environment =
-    environments.kind === "ok" ? environments.value.find(({ name }) => name === ENVIRONMENT) : undefined;
+    environments.kind === "ok" ? environments.value.find(({ name }) => name === SSH_KEY_ENVIRONMENT) : undefined;
   return [
-    finding(
+    ruleFinding(
       {
         code: "actions-enabled",
         about: "workflows can run and use the actions they need",
         change: "Settings → Actions → General → allow actions created by GitHub, and the one of rollcall",
       },
-      asked(actions, ({ enabled, allowed }) => enabled && allowed !== "local-only"),
+      conditionFrom(actions, ({ enabled, allowed }) => enabled && allowed !== "local-only"),
       actions.kind === "ok" && actions.value.enabled
         ? "only actions of this repository may be used"
         : "GitHub Actions is disabled for this repository",
     ),
-    finding(
+    ruleFinding(
       {
         code: "environment",
-        about: `the environment ${ENVIRONMENT} exists`,
-        change: `Settings → Environments → New environment → ${ENVIRONMENT}`,
+        about: `the environment ${SSH_KEY_ENVIRONMENT} exists`,
+        change: `Settings → Environments → New environment → ${SSH_KEY_ENVIRONMENT}`,
       },
-      asked(environments, () => environment !== undefined),
+      conditionFrom(environments, () => environment !== undefined),
       "it is missing: every workflow could read the key to the nodes",
     ),
-    finding(
+    ruleFinding(
       {
         code: "ssh-key",
         about: `${KEY_SECRET} is ${isSigned ? "no" : "a"} secret of that environment`,
@@ -217,28 +217,28 @@ export function settingsFindings(
         environments.kind === "ok" &&
         environment === undefined
         ? false
-        : asked(environmentSecrets, (names) => names.includes(KEY_SECRET) !== isSigned),
+        : conditionFrom(environmentSecrets, (names) => names.includes(KEY_SECRET) !== isSigned),
       isSigned ? "it is: a key that nobody needs opens the fleet" : "it is missing: no node can be reached",
     ),
-    finding(
+    ruleFinding(
       {
         code: "ssh-key-everywhere",
         about: `${KEY_SECRET} is not a repository secret`,
         change: `Settings → Secrets and variables → Actions → Repository secrets → remove ${KEY_SECRET}`,
       },
-      asked(secrets, (names) => !names.includes(KEY_SECRET)),
+      conditionFrom(secrets, (names) => !names.includes(KEY_SECRET)),
       "it is: a workflow on any branch can read it",
     ),
-    finding(
+    ruleFinding(
       {
         code: "token-default",
         about: "workflow tokens are read-only by default",
         change: "Settings → Actions → General → Workflow permissions → Read repository contents",
       },
-      asked(workflowToken, (value) => value.default === "read"),
+      conditionFrom(workflowToken, (value) => value.default === "read"),
       "they can write",
     ),
-    finding(
+    ruleFinding(
       {
         code: "token-approves",
         about: "workflows cannot approve pull requests",
@@ -246,17 +246,17 @@ export function settingsFindings(
           "Settings → Actions → General → Workflow permissions → clear Allow GitHub Actions to create and approve pull requests",
         advice: true,
       },
-      asked(workflowToken, ({ mayApprove }) => !mayApprove),
+      conditionFrom(workflowToken, ({ mayApprove }) => !mayApprove),
       "they can: an approval may come from a workflow",
     ),
-    finding(
+    ruleFinding(
       {
         code: "actions-pinned",
         about: "actions must be pinned by commit",
         change: "Settings → Actions → General → Require actions to be pinned to a full-length commit SHA",
         advice: true,
       },
-      asked(actions, ({ pinned }) => pinned === true),
+      conditionFrom(actions, ({ pinned }) => pinned === true),
       "not required",
     ),
   ];

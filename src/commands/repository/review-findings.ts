@@ -1,6 +1,13 @@
 import type { BranchGuard, MergeRules } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
-import { asked, either, finding, type Known, REQUIRED_CHECK, RULES_PLACE } from "./repo-findings.ts";
+import {
+  conditionFrom,
+  eitherCondition,
+  type KnownCondition,
+  REQUIRED_CHECK,
+  RULES_SETTINGS_PATH,
+  ruleFinding,
+} from "./repo-findings.ts";
 
 /** Returns the highest number of approvals that any readable rule of the branch requires. */
 export function requiredApprovals({ protection, rules }: BranchGuard): number {
@@ -14,22 +21,22 @@ export function requiredApprovals({ protection, rules }: BranchGuard): number {
  */
 export function reviewFindings(guard: BranchGuard): readonly RepoFinding[] {
   const { branch, protection, rules } = guard;
-  const holds = (test: (rules: MergeRules) => boolean): Known =>
-    either(
-      asked(protection, (value) => value !== null && test(value)),
-      asked(rules, test),
+  const holds = (test: (rules: MergeRules) => boolean): KnownCondition =>
+    eitherCondition(
+      conditionFrom(protection, (value) => value !== null && test(value)),
+      conditionFrom(rules, test),
     );
-  const pullRequests = `${RULES_PLACE} → ${branch} → Require a pull request before merging`;
-  const checkSource = finding(
+  const pullRequests = `${RULES_SETTINGS_PATH} → ${branch} → Require a pull request before merging`;
+  const checkSource = ruleFinding(
     {
       code: "check-source",
       about: `only GitHub Actions can report the check ${REQUIRED_CHECK}`,
-      change: `${RULES_PLACE} → ${branch} → Require status checks to pass → ${REQUIRED_CHECK} → select GitHub Actions as its source`,
+      change: `${RULES_SETTINGS_PATH} → ${branch} → Require status checks to pass → ${REQUIRED_CHECK} → select GitHub Actions as its source`,
     },
     holds(({ boundChecks }) => boundChecks.includes(REQUIRED_CHECK)),
     "anyone with write permission can post a passing status with that name",
   );
-  const lastPush = finding(
+  const lastPush = ruleFinding(
     {
       code: "last-push-approval",
       about: "nobody can approve their own push",
@@ -38,7 +45,7 @@ export function reviewFindings(guard: BranchGuard): readonly RepoFinding[] {
     holds(({ lastPushApproval }) => lastPushApproval),
     "a writer can push to a colleague's pull request and approve that push",
   );
-  const codeOwners = finding(
+  const codeOwners = ruleFinding(
     {
       code: "code-owner-review",
       about: "code owners must approve changes to their files",

@@ -1,14 +1,14 @@
 import { readDraft } from "../../desired/draft.ts";
 import { STALE_GENERATION } from "../../desired/generation-fence.ts";
-import { judgeDraft } from "../../desired/load-desired.ts";
+import { validateDraft } from "../../desired/load-desired.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderDiagnostics } from "../../render/text/diagnostics.ts";
-import { againstBase } from "../against-base.ts";
-import { behindMain, comparedBase, lastReconciledFiles } from "../compared-base.ts";
+import { checkBehindMain, findComparisonBase, lastReconciledFiles } from "../compared-base.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
+import { validateAgainstBase } from "../validate-against-base.ts";
 
 /**
  * Runs `validate`, which checks the files and compares them with main. It exits with 2 if a stale generation is the
@@ -20,22 +20,23 @@ export async function runValidate(
 ): Promise<CommandResult> {
   const tree = await repository.workingTree();
   const draft = readDraft(tree);
-  const { state, generation, diagnostics } = judgeDraft(draft);
+  const { state, generation, diagnostics } = validateDraft(draft);
   let asked: ReturnType<Repository["status"]> | undefined;
   const readStatus = () => {
     asked ??= repository.status(tree);
     return asked;
   };
   const baseFiles =
-    (await comparedBase(repository, base, readStatus)) ?? (await lastReconciledFiles(repository, await readStatus()));
-  if (baseFiles === undefined) return validity(generation, diagnostics);
+    (await findComparisonBase(repository, base, readStatus)) ??
+    (await lastReconciledFiles(repository, await readStatus()));
+  if (baseFiles === undefined) return validationResult(generation, diagnostics);
   if ("refusal" in baseFiles) return refused(baseFiles.refusal, baseFiles.exitCode);
-  const against = await againstBase(repository, baseFiles, { draft, state }, signatures);
-  const behind = base === null ? behindMain(await readStatus()) : [];
-  return validity(generation, sortDiagnostics([...behind, ...diagnostics, ...against]));
+  const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures);
+  const behind = base === null ? checkBehindMain(await readStatus()) : [];
+  return validationResult(generation, sortDiagnostics([...behind, ...diagnostics, ...against]));
 }
 
-export function validity(generation: number | null, diagnostics: readonly Diagnostic[]): CommandResult {
+export function validationResult(generation: number | null, diagnostics: readonly Diagnostic[]): CommandResult {
   const errors = diagnostics.filter(({ severity }) => severity === "error");
   const onlyStale = errors.length > 0 && errors.every(({ code }) => code === STALE_GENERATION);
   const failed = onlyStale ? EXIT.refused : EXIT.failed;

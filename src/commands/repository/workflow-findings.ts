@@ -1,7 +1,7 @@
 import { parse } from "yaml";
 import * as z from "zod";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
-import { finding, KEY_SECRET } from "./repo-findings.ts";
+import { KEY_SECRET, ruleFinding } from "./repo-findings.ts";
 
 /** A file in .github/workflows. */
 export interface WorkflowFile {
@@ -42,7 +42,7 @@ export function workflowFindings(files: readonly WorkflowFile[], mergeQueue: boo
   const ours = VERBS.map((verb) => ({ verb, workflow: workflows.find((one) => calls(one, verb)) }));
   return [
     ...ours.map(({ verb, workflow }) =>
-      finding(
+      ruleFinding(
         {
           code: `workflow-${verb}`,
           about: `a workflow runs rollcall ci ${verb}`,
@@ -57,7 +57,7 @@ export function workflowFindings(files: readonly WorkflowFile[], mergeQueue: boo
     ),
     ...chained(ours.find(({ verb }) => verb === "pull-request")?.workflow, mergeQueue),
     ...pinned(ours.flatMap(({ workflow }) => workflow ?? [])),
-    finding(
+    ruleFinding(
       {
         code: "pull-request-target",
         about: "no workflow runs on pull_request_target",
@@ -68,7 +68,7 @@ export function workflowFindings(files: readonly WorkflowFile[], mergeQueue: boo
     ),
     ...workflows.flatMap(keyOutside),
     ...broken.map((file) =>
-      finding(
+      ruleFinding(
         { code: "workflow-unread", about: `${file} can be read`, change: "fix the file" },
         false,
         "it is not a workflow",
@@ -102,7 +102,7 @@ function chained(workflow: Workflow | undefined, mergeQueue: boolean | null): re
   if (workflow === undefined) return [];
   const events = eventsOf(workflow.on);
   return [
-    finding(
+    ruleFinding(
       {
         code: "workflow-name",
         about: "comment.yml follows the pull request workflow",
@@ -113,7 +113,7 @@ function chained(workflow: Workflow | undefined, mergeQueue: boolean | null): re
     ),
     ...(mergeQueue === true
       ? [
-          finding(
+          ruleFinding(
             {
               code: "merge-group",
               about: "the required check runs in the merge queue",
@@ -134,7 +134,7 @@ function pinned(workflows: readonly Workflow[]): readonly RepoFinding[] {
     ),
   );
   return [
-    finding(
+    ruleFinding(
       {
         code: "workflow-pins",
         about: "actions are pinned by commit",
@@ -154,7 +154,7 @@ function keyOutside(workflow: Workflow): readonly RepoFinding[] {
   );
   if (!mentions || events.length === 0) return [];
   return [
-    finding(
+    ruleFinding(
       {
         code: "key-before-merge",
         about: `${workflow.file} does not use the key on pull requests`,

@@ -2,7 +2,13 @@ import { parse } from "yaml";
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
 import type { WorkflowSetup } from "../../render/workflows/parts.ts";
-import { digestOf, isAsWritten, newerVersionIn, stamped, stampIn } from "../../render/workflows/stamp.ts";
+import {
+  isUneditedWorkflow,
+  newerVersionIn,
+  readVersionStamp,
+  withVersionStamp,
+  workflowDigestOf,
+} from "../../render/workflows/stamp.ts";
 import { workflowTexts } from "../../render/workflows/workflow-files.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
@@ -54,8 +60,8 @@ export async function runWorkflows(
   };
   for (const [file, text] of workflowTexts(setup)) {
     const before = present.find((one) => one.file === file)?.text ?? null;
-    const fresh = stamped(text, version);
-    const isOurs = before === null || isAsWritten(before);
+    const fresh = withVersionStamp(text, version);
+    const isOurs = before === null || isUneditedWorkflow(before);
     const own = isOurs ? { after: fresh, isNewer: false } : await withTheirChanges(file, before, fresh, history);
     changes.push({ file, before, fresh, isOurs, ...own });
   }
@@ -88,13 +94,13 @@ async function withTheirChanges(
   fresh: string,
   history: Pick<History, "merge">,
 ): Promise<Pick<WorkflowChange, "after" | "isNewer">> {
-  const [stamp, setup] = [stampIn(mine), setupIn(mine)];
+  const [stamp, setup] = [readVersionStamp(mine), setupIn(mine)];
   const text = setup === null ? undefined : workflowTexts(setup).get(file);
   if (stamp === null || text === undefined) return { after: null, isNewer: true };
   const [base, ours, theirs] = [stamp.line + text, mine, fresh].map((one) => new TextEncoder().encode(one));
   const merged = base && ours && theirs && (await history.merge({ base, ours, theirs }));
   const after = merged ? new TextDecoder().decode(merged) : null;
-  return { after, isNewer: digestOf(text) !== stamp.digest };
+  return { after, isNewer: workflowDigestOf(text) !== stamp.digest };
 }
 
 /** Recovers the settings from which a workflow file was generated. */

@@ -9,7 +9,7 @@ const GOOD: ReadonlySet<GroupStatus["state"]> = new Set(["pending", "running", "
  * Builds the result of `rollout status`, `get` or `nodes` for an upgrade group. It exits with 1 if the group has
  * stopped or failed.
  */
-export function groupAnswer(group: GroupStatus): CommandResult {
+export function groupStatusResult(group: GroupStatus): CommandResult {
   const exitCode = GOOD.has(group.state) ? EXIT.ok : EXIT.failed;
   return { exitCode, document: groupJson(group), text: (paint) => renderGroup(group, paint) };
 }
@@ -25,10 +25,10 @@ export async function signalGroup(
   // Components are rolled back in reverse order.
   for (const unit of say === "rollback" ? units.toReversed() : units) answers.push(await signal(unit));
   const taken = answers.filter(({ exitCode }) => exitCode === EXIT.ok);
-  const told = taken.length === 0 ? answers.slice(0, 1) : taken;
+  const reported = taken.length === 0 ? answers.slice(0, 1) : taken;
   return {
-    exitCode: told[0]?.exitCode ?? EXIT.refused,
+    exitCode: reported[0]?.exitCode ?? EXIT.refused,
     document: { id, signal: say, components: answers.map(({ document }) => document) },
-    text: (paint) => told.map(({ text }) => text(paint)).join("\n"),
+    text: (paint) => reported.map(({ text }) => text(paint)).join("\n"),
   };
 }

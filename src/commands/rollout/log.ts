@@ -3,7 +3,7 @@ import { logEntries } from "../../plan/rollout/log-entries.ts";
 import { notificationsOf } from "../../plan/rollout/notifications.ts";
 import { renderLog } from "../../render/run/log.ts";
 import { cloudEvent } from "../../render/telemetry/cloud-events.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
@@ -33,7 +33,7 @@ export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Pr
   return {
     exitCode: EXIT.ok,
     document: {
-      entries: entries.map((entry) => fields(entry, "at", "rollout", "actor", "node", "event", "what")),
+      entries: entries.map((entry) => pickJsonFields(entry, "at", "rollout", "actor", "node", "event", "what")),
       more: found.length - entries.length,
     },
     text: (paint) => renderLog(entries, found.length - entries.length, paint),

@@ -8,14 +8,14 @@ import { type CommandResult, EXIT } from "../result.ts";
 export async function runMetrics(ports: BoardPorts, format?: MetricsFormat): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
-  const metrics = metricsText(read.board, read.observedState.rollouts, profileOf(read.state), format);
+  const metrics = metricsText(read.board, read.observedState.rollouts, metricProfileLookup(read.state), format);
   return { exitCode: EXIT.ok, document: { metrics }, text: () => metrics };
 }
 
 /**
  * Returns a lookup for a unit's `profile` metric label: the service profile for an upgrade, and otherwise the unit ID.
  */
-export function profileOf({ parcels }: Pick<DesiredState, "parcels">): (unit: string) => string {
+export function metricProfileLookup({ parcels }: Pick<DesiredState, "parcels">): (unit: string) => string {
   return (unit) => {
     const { kind, name = "" } = parseUnit(unit) ?? {};
     const change = kind === "parcel" ? parcels.get(name)?.change : undefined;

@@ -11,7 +11,7 @@ import type { Refusal } from "../result.ts";
  * Stops a first run that finds nodes which this fleet already manages. Its observed state was left somewhere else, together with every
  * pause, cancellation and failure, so the run would apply changes that were stopped on purpose.
  */
-export async function missingState(
+export async function refuseMissingState(
   state: DesiredState,
   observedState: ObservedState,
   run: RunContext,

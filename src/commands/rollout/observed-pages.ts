@@ -4,7 +4,7 @@ import { boardOf } from "../../plan/fleet/board.ts";
 import { boardMarkdown } from "../../render/board/board-markdown.ts";
 import { metricsText } from "../../render/telemetry/metrics.ts";
 import type { MergedState } from "../merged-state.ts";
-import { profileOf } from "./metrics.ts";
+import { metricProfileLookup } from "./metrics.ts";
 
 /** Renders the board and metrics files that are committed with the observed state, keyed by path. */
 export function observedPages(
@@ -15,6 +15,6 @@ export function observedPages(
   const board = boardOf(state, observedState, now, { source: "main", branch, commit, unmerged: false });
   return new Map([
     [BOARD_FILE, boardMarkdown(board)],
-    [METRICS_FILE, metricsText(board, observedState.rollouts, profileOf(state))],
+    [METRICS_FILE, metricsText(board, observedState.rollouts, metricProfileLookup(state))],
   ]);
 }

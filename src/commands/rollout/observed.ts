@@ -1,14 +1,14 @@
 import { parseUnit } from "../../model/unit.ts";
 import { readSegments } from "../../observed/read-segments.ts";
-import { forgotten } from "../../observed/stored-files.ts";
-import { outlivedRollouts } from "../../plan/rollout/retention.ts";
+import { pathsOfRemovedNodes } from "../../observed/stored-files.ts";
+import { expiredRollouts } from "../../plan/rollout/retention.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
-import { visible } from "../../render/text/printable.ts";
-import { mergedState } from "../merged-state.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
+import { loadMergedState } from "../merged-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { type LockOptions, underLock } from "../under-lock.ts";
+import { type LockOptions, withFleetLock } from "../under-lock.ts";
 
 export interface CompactOptions extends LockOptions {
   /** The minimum time to keep the logs of finished rollouts, in milliseconds. */
@@ -28,12 +28,12 @@ export async function runCompact(
   ports: Pick<Ports, "repository" | "clock"> & { store: (branch: string) => ObservedStore & ObservedCompaction },
   options: CompactOptions,
 ): Promise<CommandResult> {
-  const merged = await mergedState(ports.repository);
+  const merged = await loadMergedState(ports.repository);
   if ("exitCode" in merged) return merged;
   const { state } = merged;
   const nodes = new Set(state.nodes.map(({ name }) => name));
   const store = ports.store(state.fleet.observedBranch);
-  return underLock(store, options, async (lock, tookOver) => {
+  return withFleetLock(store, options, async (lock, tookOver) => {
     const before = new Date(ports.clock.now().getTime() - options.keepMs);
     let dropped: Dropped = { rollouts: [], paths: [] };
     const edit = (files: ObservedFiles) => {
@@ -55,10 +55,10 @@ function outlived(files: ObservedFiles, nodes: ReadonlySet<string>, before: Date
   const faults: { readonly path: string; readonly message: string }[] = [];
   const logs = readSegments(files, faults);
   const damaged = new Set(faults.map(({ path }) => directoryOf(path)));
-  const rollouts = outlivedRollouts(logs, before).filter((id) => !damaged.has(logDirectory(id)));
+  const rollouts = expiredRollouts(logs, before).filter((id) => !damaged.has(logDirectory(id)));
   const directories = new Set(rollouts.map(logDirectory));
   const segments = files.paths.filter((path) => directories.has(directoryOf(path)));
-  return { rollouts, paths: [...segments, ...forgotten(files, nodes)].sort() };
+  return { rollouts, paths: [...segments, ...pathsOfRemovedNodes(files, nodes)].sort() };
 }
 
 function logDirectory(id: string): string {
@@ -85,12 +85,12 @@ function compacted(
     document: { ok: true, compacted: written, commit: files.commit, rollouts, paths, took_over: tookOver },
     text: (paint) =>
       [
-        ...(tookOver === null ? [] : [`${paint.yellow("lock taken over")} from ${visible(tookOver)}`]),
+        ...(tookOver === null ? [] : [`${paint.yellow("lock taken over")} from ${escapeUnprintable(tookOver)}`]),
         done,
-        ...rollouts.map((id) => `  ${paint.dim("removed")} rollout ${visible(id)}`),
+        ...rollouts.map((id) => `  ${paint.dim("removed")} rollout ${escapeUnprintable(id)}`),
         ...paths
           .filter((path) => path.startsWith("nodes/"))
-          .map((path) => `  ${paint.dim("removed")} ${visible(path)}`),
+          .map((path) => `  ${paint.dim("removed")} ${escapeUnprintable(path)}`),
         "",
       ].join("\n"),
   };

@@ -1,10 +1,10 @@
 import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
-import { closedStage } from "../../plan/stages/staged-next.ts";
+import { firstClosedStage } from "../../plan/stages/plan-staged-round.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
-import { type RolloutView, unknownUnit } from "./rollout-view.ts";
+import { type RolloutView, unknownUnitRefusal } from "./rollout-view.ts";
 
 interface PromotionRequest {
   readonly unit: string;
@@ -17,7 +17,7 @@ interface PromotionRequest {
  * Runs `rollout promote`, which opens the next stage for the unit's current version. With a reason, it also overrides
  * unfinished earlier stages.
  */
-export async function promote(
+export async function promoteStage(
   view: RolloutView,
   { unit: named, reason, by, runId }: PromotionRequest,
   now: Date,
@@ -27,9 +27,9 @@ export async function promote(
   );
   if (view.plans !== null && plan === undefined && !named.includes("@")) {
     const known = view.plans.map(({ unit }) => unit.id);
-    return refused(unknownUnit(named, known), EXIT.refused);
+    return refused(unknownUnitRefusal(named, known), EXIT.refused);
   }
-  const stage = closedStage(plan?.stages ?? []);
+  const stage = firstClosedStage(plan?.stages ?? []);
   if (plan === undefined || stage === undefined)
     return refused(
       { code: "no-gate", message: `no stage of ${named} is waiting`, hint: "rollcall board" },

@@ -1,7 +1,7 @@
 import type { ReconcileResult } from "../../engine/run/reconcile.ts";
 import type { RolloutRun } from "../../engine/run/rollout-run.ts";
-import type { Collected, HandedNodes } from "../../engine/shards/collect.ts";
-import type { HandedWave } from "../../engine/shards/hand-out.ts";
+import type { CollectedShardResults, ShardAssignment } from "../../engine/shards/collect.ts";
+import type { WaveShardSet } from "../../engine/shards/sharded-wave.ts";
 import type { ShardClaim } from "../../model/observed/shard-claim.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { HeldLock } from "../../ports/observed-store.ts";
@@ -62,13 +62,13 @@ export interface ShardOptions {
   /** Waves of more nodes than this are split, and each job gets about this many. */
   readonly size: number;
   /** Writes the wave for the other jobs. The run keeps the fleet lock until `until`. */
-  hand(wave: HandedWave, lock: HeldLock, until: Date): Promise<void>;
+  hand(wave: WaveShardSet, lock: HeldLock, until: Date): Promise<void>;
 }
 
 /** What the jobs of a sharded wave were given, and what they reported. */
 export interface ShardResults {
-  readonly handed: HandedNodes;
+  readonly handed: ShardAssignment;
   /** The report of each job, or null where a job left none that can be read. */
   readonly claims: readonly (ShardClaim | null)[];
-  ended(collected: Collected): void;
+  ended(collected: CollectedShardResults): void;
 }

@@ -1,8 +1,8 @@
-import { copiedFleet } from "../copied-fleet.ts";
-import { mergedState } from "../merged-state.ts";
+import { refuseCopiedFleet } from "../copied-fleet.ts";
+import { loadMergedState } from "../merged-state.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { underLock } from "../under-lock.ts";
-import { idleRun } from "./idle-run.ts";
+import { withFleetLock } from "../under-lock.ts";
+import { tryIdleRun } from "./idle-run.ts";
 import type { MergeObserver, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 import { type LockedRun, runMerge } from "./run-merge.ts";
 
@@ -12,10 +12,10 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   const usage = missingReason(options);
   if (usage !== null) return refused(usage, EXIT.usage);
 
-  const before = await mergedState(ports.repository);
+  const before = await loadMergedState(ports.repository);
   if ("exitCode" in before) return before;
   const { observedBranch, rollout } = before.state.fleet;
-  const copied = await copiedFleet(before.state.fleet, ports.repository);
+  const copied = await refuseCopiedFleet(before.state.fleet, ports.repository);
   if (copied !== null) return refused(copied, EXIT.refused);
 
   const repositoryStatus = await ports.repository.status();
@@ -28,9 +28,9 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   }
 
   const lockOptions = { holder, runId: run.runId, takeOver: takeOverLock ? reason : null };
-  return underLock(store, lockOptions, async (lock, tookOver) => {
+  return withFleetLock(store, lockOptions, async (lock, tookOver) => {
     // Main is read again, because another run may have applied a newer commit before this one got the lock.
-    const merged = await mergedState(ports.repository);
+    const merged = await loadMergedState(ports.repository);
     if ("exitCode" in merged) return merged;
     if (merged.state.fleet.observedBranch !== observedBranch) {
       const message = `observed_branch changed to ${merged.state.fleet.observedBranch} while this run started`;
@@ -53,7 +53,7 @@ function tryWithoutLock(
   options: ReconcileOptions,
   { merged, store, run, repositoryStatus }: Omit<LockedRun, "lock" | "tookOver">,
 ): Promise<CommandResult | null> {
-  return idleRun(store, run, (readOnly) => {
+  return tryIdleRun(store, run, (readOnly) => {
     const { observer } = ports;
     const idleObserver: MergeObserver | undefined = observer && {
       isIncremented: readOnly.somethingIsDue,

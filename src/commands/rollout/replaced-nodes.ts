@@ -1,5 +1,5 @@
 import { KNOWN_HOSTS } from "../../desired/layout.ts";
-import type { Reconciled } from "../../model/observed/node-record.ts";
+import type { ReconciledRevision } from "../../model/observed/node-record.ts";
 import { contentText } from "../../model/text-content.ts";
 import { rekeyedNodes } from "../../plan/trust/host-keys.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -11,7 +11,7 @@ import type { MergedState } from "../merged-state.ts";
  */
 export async function replacedNodes(
   { at }: Pick<Repository, "at">,
-  recorded: Pick<Reconciled, "commit"> | null,
+  recorded: Pick<ReconciledRevision, "commit"> | null,
   { files, state }: Pick<MergedState, "files" | "state">,
 ): Promise<readonly string[]> {
   const before = recorded === null ? undefined : (await at(recorded.commit))?.read(KNOWN_HOSTS);

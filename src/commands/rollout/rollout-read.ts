@@ -1,9 +1,9 @@
 import type { RolloutDocument } from "../../model/document/rollout-document.ts";
 import { type AllowedSignal, allowedSignals } from "../../plan/fleet/allowed-signals.ts";
-import { isSettled, type UnitStatus } from "../../plan/fleet/unit-status.ts";
-import { wayOn } from "../../plan/rollout/fold-rollout-signal.ts";
+import { isSettledStatus, type UnitStatus } from "../../plan/fleet/unit-status.ts";
+import { unblockCommand } from "../../plan/rollout/fold-rollout-signal.ts";
 import { holdingRollout } from "../../plan/rollout/holder.ts";
-import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import { rolloutDocument } from "../../plan/rollout/rollout-document.ts";
 import { renderGroup } from "../../render/run/group.ts";
 import { renderRolloutNodes, renderRolloutStatus, renderUnitStatus } from "../../render/run/rollout.ts";
@@ -11,15 +11,15 @@ import { type RolloutLine, renderRolloutList } from "../../render/run/rollout-li
 import type { JsonObject } from "../json/fields.ts";
 import { groupJson, rolloutLineJson, signalJson, unitStatusJson } from "../json/rollouts.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { groupAnswer } from "./group.ts";
+import { groupStatusResult } from "./group.ts";
 import {
-  chosenRollout,
-  isCurrent,
+  isCurrentRollout,
   isRefusal,
-  namedUnit,
+  parseUnitArgument,
   type RolloutPorts,
   type RolloutView,
   readRollouts,
+  selectRollout,
 } from "./rollout-view.ts";
 
 /** Runs `rollout list`, which shows current and unfinished rollouts, or every rollout with `all`. */
@@ -48,13 +48,13 @@ export async function runRolloutList(ports: RolloutPorts, { all }: { readonly al
 function lineOf(rollout: Rollout, { wanted, statuses }: RolloutView): RolloutLine {
   const { id, unit, digest, round, state, reason, wave, waves, generation } = rollout;
   const nodes = [...rollout.nodes.values()];
-  const current = isCurrent(rollout, wanted);
+  const current = isCurrentRollout(rollout, wanted);
   return {
     id,
     unit,
     digest,
     current,
-    ended: TERMINAL.has(state),
+    ended: FINAL_ROLLOUT_STATES.has(state),
     standing: current === true ? (statuses.get(unit)?.standing ?? null) : null,
     round,
     state,
@@ -95,25 +95,25 @@ export async function runRolloutGet(ports: RolloutPorts, written: string): Promi
 export async function runRolloutStatus(ports: RolloutPorts, written: string): Promise<CommandResult> {
   const view = await readRollouts(ports);
   const group = view.groups.get(written);
-  if (group !== undefined) return groupAnswer(group);
-  const named = namedUnit(written, view);
+  if (group !== undefined) return groupStatusResult(group);
+  const named = parseUnitArgument(written, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
-  const rollout = chosenRollout(named, view.rollouts, view.wanted);
+  const rollout = selectRollout(named, view.rollouts, view.wanted);
   if (rollout !== null && isRefusal(rollout)) return refused(rollout, EXIT.refused);
   const unit = named.digest === null ? view.statuses.get(named.unit) : undefined;
-  const current = rollout === null ? false : isCurrent(rollout, view.wanted);
+  const current = rollout === null ? false : isCurrentRollout(rollout, view.wanted);
   // The version on main has no rollout yet, so the unit's status is shown instead of an older rollout.
   if (
     unit !== undefined &&
     current === false &&
-    (rollout === null || rollout.hold !== null || TERMINAL.has(rollout.state))
+    (rollout === null || rollout.hold !== null || FINAL_ROLLOUT_STATES.has(rollout.state))
   )
     return {
       exitCode: exitOf(unit),
       document: statusJson(null, unit, []),
       text: (paint) => renderUnitStatus(named.unit, unit, paint),
     };
-  if (rollout === null) return refused(noRollout(named.unit), EXIT.failed);
+  if (rollout === null) return refused(noRolloutRefusal(named.unit), EXIT.failed);
   const status = statusOf(rollout, current, view);
   const { hold = null } = holdingRollout(view.rollouts.filter((one) => one.unit === named.unit)) ?? {};
   const signals = status === null ? [] : allowedSignals({ ...rollout, hold }, status);
@@ -145,7 +145,7 @@ function deprecatedFields(
   status: UnitStatus | null,
   signals: readonly AllowedSignal[],
 ): { readonly waits_for: string | null; readonly next: readonly AllowedSignal[] } {
-  if (status === null || isSettled(status)) return { waits_for: null, next: signals };
+  if (status === null || isSettledStatus(status)) return { waits_for: null, next: signals };
   const advised = status.hint
     .split(", or ")
     .filter(Boolean)
@@ -166,10 +166,10 @@ const STOPPED: ReadonlySet<string> = new Set(["paused", "failed", "canceled"]);
 function statusOf(rollout: Rollout, current: boolean | null, view: RolloutView): UnitStatus | null {
   if (current === true) return view.statuses.get(rollout.unit) ?? null;
   const { state, reason, hold } = rollout;
-  if (TERMINAL.has(state)) return null;
+  if (FINAL_ROLLOUT_STATES.has(state)) return null;
   if (current === null || hold !== null) {
     const isStopped = state === "paused" || state === "failed" || state === "canceled";
-    return { standing: isStopped ? state : "due", detail: reason?.detail ?? "", hint: wayOn(rollout) };
+    return { standing: isStopped ? state : "due", detail: reason?.detail ?? "", hint: unblockCommand(rollout) };
   }
   const detail = "main has another version: the next run ends this rollout";
   return { standing: "due", detail, hint: "rollcall reconcile" };
@@ -188,7 +188,7 @@ export async function runRolloutNodes(ports: RolloutPorts, written: string): Pro
 }
 
 function documentOf(rollout: Rollout, { wanted, units }: RolloutView): RolloutDocument {
-  const current = isCurrent(rollout, wanted);
+  const current = isCurrentRollout(rollout, wanted);
   return rolloutDocument(rollout, current, current === true ? units.get(rollout.unit) : undefined);
 }
 
@@ -199,15 +199,15 @@ async function ofOne(
 ): Promise<CommandResult> {
   const view = await readRollouts(ports);
   const group = view.groups.get(written);
-  if (group !== undefined) return groupAnswer(group);
-  const named = namedUnit(written, view);
+  if (group !== undefined) return groupStatusResult(group);
+  const named = parseUnitArgument(written, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
-  const rollout = chosenRollout(named, view.rollouts, view.wanted);
-  if (rollout === null) return refused(noRollout(named.unit), EXIT.failed);
+  const rollout = selectRollout(named, view.rollouts, view.wanted);
+  if (rollout === null) return refused(noRolloutRefusal(named.unit), EXIT.failed);
   return isRefusal(rollout) ? refused(rollout, EXIT.refused) : answer(rollout, view);
 }
 
-export function noRollout(unit: string) {
+export function noRolloutRefusal(unit: string) {
   const hint = "the next run starts it: rollcall reconcile";
   return { code: "no-rollout", message: `${unit} has no rollout yet`, hint };
 }

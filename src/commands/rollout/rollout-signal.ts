@@ -1,27 +1,27 @@
 import type { NewRolloutEvent, Signal } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
-import { signalAnswer } from "../../plan/rollout/fold-rollout.ts";
+import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { holdingRollout } from "../../plan/rollout/holder.ts";
-import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
-import { renderSignalled } from "../../render/run/rollout.ts";
-import { isContinuous } from "../../units/kinds.ts";
+import { renderRecordedSignal } from "../../render/run/rollout.ts";
+import { isContinuousUnit } from "../../units/kinds.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { signalGroup } from "./group.ts";
-import { promote } from "./promote.ts";
-import { noRollout } from "./rollout-read.ts";
+import { promoteStage } from "./promote.ts";
+import { noRolloutRefusal } from "./rollout-read.ts";
 import {
-  chosenRollout,
-  isCurrent,
+  isCurrentRollout,
   isRefusal,
   type NamedUnit,
-  namedUnit,
+  parseUnitArgument,
   type RolloutPorts,
   type RolloutView,
   readRollouts,
   readUnitRollouts,
+  selectRollout,
 } from "./rollout-view.ts";
 
 /** An operator's command to one rollout, such as `pause` or `retry`. */
@@ -50,41 +50,52 @@ export async function runRolloutSignal(
   ports: RolloutPorts,
   { say, ...request }: OperatorCommand,
 ): Promise<CommandResult> {
-  if (say === "promote") return promote(await readRollouts(ports), request, ports.clock.now());
-  const word = { ...request, say };
-  const usage = usageOf(word);
+  if (say === "promote") return promoteStage(await readRollouts(ports), request, ports.clock.now());
+  const operatorSignal = { ...request, say };
+  const usage = usageOf(operatorSignal);
   if (usage !== null) return refused(usage, EXIT.usage);
   const view = await readRollouts(ports);
-  const group = view.groups.get(word.unit);
-  if (group !== undefined) return signalGroup(group, word.say, (unit) => runRolloutSignal(ports, { ...word, unit }));
-  const named = namedUnit(word.unit, view);
+  const group = view.groups.get(operatorSignal.unit);
+  if (group !== undefined)
+    return signalGroup(group, operatorSignal.say, (unit) => runRolloutSignal(ports, { ...operatorSignal, unit }));
+  const named = parseUnitArgument(operatorSignal.unit, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
-  let verdict: Verdict = { kind: "refused", refusal: noRollout(named.unit) };
-  let heard = word;
+  let verdict: Verdict = { kind: "refused", refusal: noRolloutRefusal(named.unit) };
+  let loggedSignal = operatorSignal;
   const record = await view.store.record(
     (files) => {
-      const taker = takerOf(word, named, readUnitRollouts(files, named.unit), view.wanted);
-      heard = asLogged(word, taker, view);
-      const oneWay = whyOneWay(word, named, view);
-      verdict = oneWay ? { kind: "refused", refusal: oneWay } : verdictOn(heard, taker, view, named.unit);
-      if (verdict.kind === "start-early") return said(files, verdict, heard, ports.clock.now());
-      return verdict.kind === "say" ? said(files, verdict.rollout, heard, ports.clock.now()) : new Map();
+      const targetRollout = targetRolloutOf(operatorSignal, named, readUnitRollouts(files, named.unit), view.wanted);
+      loggedSignal = asLogged(operatorSignal, targetRollout, view);
+      const oneWay = refuseIrreversible(operatorSignal, named, view);
+      verdict = oneWay
+        ? { kind: "refused", refusal: oneWay }
+        : verdictOn(loggedSignal, targetRollout, view, named.unit);
+      if (verdict.kind === "start-early") return signalWrites(files, verdict, loggedSignal, ports.clock.now());
+      return verdict.kind === "say" ? signalWrites(files, verdict.rollout, loggedSignal, ports.clock.now()) : new Map();
     },
-    { message: `chore(rollout): ${word.say} ${named.unit}`, lock: null },
+    { message: `chore(rollout): ${operatorSignal.say} ${named.unit}`, lock: null },
   );
-  return answerOf(heard, verdict, record, view.wanted);
+  return answerOf(loggedSignal, verdict, record, view.wanted);
 }
 
 /** Translates node names to those in the rollout's log, which has the former name of a renamed node. */
-function asLogged(signal: OperatorSignal, taker: ReturnType<typeof takerOf>, { aliases }: RolloutView): OperatorSignal {
-  if (signal.nodes.length === 0 || taker === null || isRefusal(taker)) return signal;
-  const known = new Set([...taker.nodes.keys(), ...namesToRetry(taker), ...taker.skipped]);
+function asLogged(
+  signal: OperatorSignal,
+  targetRollout: ReturnType<typeof targetRolloutOf>,
+  { aliases }: RolloutView,
+): OperatorSignal {
+  if (signal.nodes.length === 0 || targetRollout === null || isRefusal(targetRollout)) return signal;
+  const known = new Set([...targetRollout.nodes.keys(), ...namesToRetry(targetRollout), ...targetRollout.skipped]);
   const logged = (name: string) => aliases.get(name)?.find((alias) => known.has(alias)) ?? name;
   return { ...signal, nodes: signal.nodes.map((name) => (known.has(name) ? name : logged(name))) };
 }
 
-function whyOneWay({ say }: OperatorSignal, { unit }: NamedUnit, { reversible, wanted }: RolloutView): Refusal | null {
-  if (say !== "rollback" || isContinuous(unit) || reversible?.has(unit) !== false) return null;
+function refuseIrreversible(
+  { say }: OperatorSignal,
+  { unit }: NamedUnit,
+  { reversible, wanted }: RolloutView,
+): Refusal | null {
+  if (say !== "rollback" || isContinuousUnit(unit) || reversible?.has(unit) !== false) return null;
   return wanted?.has(unit) === true ? ONE_WAY : notAsked(unit);
 }
 
@@ -105,13 +116,13 @@ const notAsked = (unit: string): Refusal => ({
  * Selects the rollout that receives a signal. Hold signals go to the rollout that holds the unit, even if main has a
  * newer version.
  */
-function takerOf(
+function targetRolloutOf(
   { say }: OperatorSignal,
   named: NamedUnit,
   rollouts: readonly Rollout[],
   wanted: RolloutView["wanted"],
 ) {
-  const chosen = chosenRollout(named, rollouts, wanted);
+  const chosen = selectRollout(named, rollouts, wanted);
   if (!HOLDS.has(say) || (chosen !== null && isRefusal(chosen))) return chosen;
   return holdingRollout(rollouts) ?? chosen;
 }
@@ -140,14 +151,14 @@ function verdictOn(
     if (rollout.hold !== null && rollout.wave === 0 && rollout.round === 1) return { kind: "say", rollout };
   }
   if (signal.say === "start") return verdictOnStart(rollout, wanted, unit);
-  const answer = signalAnswer(rollout, {
+  const answer = checkSignal(rollout, {
     signal: signal.say,
     nodes: signal.nodes,
     acceptAlreadyTrue: signal.acceptAlreadyTrue,
     mayBeClaimed: declared?.provable === false,
   });
   if (answer.allowed && rollout !== null) return { kind: "say", rollout };
-  if (answer.allowed) return { kind: "refused", refusal: noRollout(unit) };
+  if (answer.allowed) return { kind: "refused", refusal: noRolloutRefusal(unit) };
   const { code, message, hint } = answer;
   return { kind: "refused", refusal: { code, message: `${rollout?.id ?? unit}: ${message}`, hint } };
 }
@@ -156,7 +167,7 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
   if (rollout === null)
     return { kind: "needless", id: unit, message: "it has no rollout yet: the next run starts one" };
   const { id, state, hold, rolledBack, failures, openVisits, skipped } = rollout;
-  if (hold === null && isCurrent(rollout, wanted) === false) {
+  if (hold === null && isCurrentRollout(rollout, wanted) === false) {
     const message = `main has another version of ${unit} than ${id}`;
     return { kind: "refused", refusal: { code: "not-current", message, hint: `rollcall revert ${unit}` } };
   }
@@ -166,13 +177,13 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
   }
   const isHeld = hold !== null || rolledBack !== null;
   if (isHeld || failures.size + openVisits.size + skipped.size > 0) return { kind: "say", rollout };
-  const message = TERMINAL.has(state)
+  const message = FINAL_ROLLOUT_STATES.has(state)
     ? `it is ${state}: there is nothing to start`
     : "the next run continues by itself";
   return { kind: "needless", id, message };
 }
 
-function said(
+function signalWrites(
   files: ObservedFiles,
   { unit, digest }: Pick<Rollout, "unit" | "digest">,
   signal: OperatorSignal,
@@ -184,8 +195,8 @@ function said(
 function eventOf({ say, nodes, reason, acceptAlreadyTrue, by, runId }: OperatorSignal, now: Date): NewRolloutEvent {
   const shared = { at: now.toISOString(), run_id: runId, actor: by };
   if (say === "start") return { event: "start-requested", reason, ...shared };
-  const heard = { signal: say, nodes: [...nodes], reason, accept_already_true: acceptAlreadyTrue };
-  return { event: "signal", ...heard, ...shared };
+  const loggedSignal = { signal: say, nodes: [...nodes], reason, accept_already_true: acceptAlreadyTrue };
+  return { event: "signal", ...loggedSignal, ...shared };
 }
 
 function answerOf(
@@ -219,7 +230,7 @@ function answerOf(
   }
   const before = verdict.rollout;
   const after = readUnitRollouts(record.files, before.unit).find(({ id }) => id === before.id) ?? before;
-  const current = isCurrent(after, wanted);
+  const current = isCurrentRollout(after, wanted);
   const effect = effectOf(signal, before, current);
   return {
     exitCode: EXIT.ok,
@@ -235,7 +246,7 @@ function answerOf(
       current,
       message: effect,
     },
-    text: (paint) => renderSignalled({ word: signal, before, after, effect }, paint),
+    text: (paint) => renderRecordedSignal({ word: signal, before, after, effect }, paint),
   };
 }
 

@@ -1,5 +1,5 @@
 import { loadDesired } from "../../desired/load-desired.ts";
-import { nearest } from "../../desired/schema/nearest.ts";
+import { findClosestName } from "../../desired/schema/nearest.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { unitIdSchema } from "../../model/scalar.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -9,7 +9,7 @@ import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type GroupStatus, groupStatuses } from "../../plan/groups/group-status.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
-import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Ports } from "../ports.ts";
@@ -100,19 +100,19 @@ export interface NamedUnit {
   readonly digest: string | null;
 }
 
-export function namedUnit(written: string, { rollouts, wanted }: RolloutView): NamedUnit | Refusal {
+export function parseUnitArgument(written: string, { rollouts, wanted }: RolloutView): NamedUnit | Refusal {
   const at = written.lastIndexOf("@");
   const [unit, digest] = at === -1 ? [written, null] : [written.slice(0, at), written.slice(at + 1)];
   const known = [...new Set([...(wanted?.keys() ?? []), ...rollouts.map((rollout) => rollout.unit)])].sort();
-  if (!unitIdSchema.safeParse(unit).success || !known.includes(unit)) return unknownUnit(unit, known);
+  if (!unitIdSchema.safeParse(unit).success || !known.includes(unit)) return unknownUnitRefusal(unit, known);
   if (digest === null || /^[0-9a-f]{4,64}$/.test(digest)) return { unit, digest };
   const hint = `write the first digits of its digest, such as ${unit}@0123456789ab`;
   return { code: "unknown-rollout", message: `${digest} is not a digest`, hint };
 }
 
-export function unknownUnit(unit: string, known: readonly string[]): Refusal {
+export function unknownUnitRefusal(unit: string, known: readonly string[]): Refusal {
   const bare = known.find((candidate) => candidate.slice(candidate.indexOf(":") + 1) === unit);
-  const near = bare ?? nearest(unit, known);
+  const near = bare ?? findClosestName(unit, known);
   const here = known.length === 0 ? "none yet" : known.slice(0, 12).join(", ");
   const hint = near === undefined ? `units here: ${here}` : `did you mean ${near}?`;
   return { code: "unknown-unit", message: `there is no unit ${unit}`, hint };
@@ -122,7 +122,7 @@ export function unknownUnit(unit: string, known: readonly string[]): Refusal {
  * Selects the rollout that an argument refers to: the version on main, else an unfinished one, else the newest. Returns
  * null if the unit has none.
  */
-export function chosenRollout(
+export function selectRollout(
   { unit, digest }: NamedUnit,
   rollouts: readonly Rollout[],
   wanted: RolloutView["wanted"],
@@ -130,7 +130,7 @@ export function chosenRollout(
   const own = rollouts.filter((rollout) => rollout.unit === unit).sort(newestFirst);
   if (digest !== null) return byDigest(unit, digest, own);
   const current = own.find((rollout) => rollout.digest === wanted?.get(unit));
-  return current ?? own.find(({ state }) => !TERMINAL.has(state)) ?? own[0] ?? null;
+  return current ?? own.find(({ state }) => !FINAL_ROLLOUT_STATES.has(state)) ?? own[0] ?? null;
 }
 
 function byDigest(unit: string, digest: string, own: readonly Rollout[]): Rollout | Refusal {
@@ -148,7 +148,7 @@ function newestFirst(a: Rollout, b: Rollout): number {
 }
 
 /** Returns true if the rollout is for the version on main, or null if main could not be loaded. */
-export function isCurrent(rollout: Rollout, wanted: RolloutView["wanted"]): boolean | null {
+export function isCurrentRollout(rollout: Rollout, wanted: RolloutView["wanted"]): boolean | null {
   return wanted === null ? null : wanted.get(rollout.unit) === rollout.digest;
 }
 

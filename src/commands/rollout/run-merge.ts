@@ -2,19 +2,19 @@ import type { RunContext } from "../../engine/node/run-context.ts";
 import { missingSecrets } from "../../engine/node/secret-values.ts";
 import { type ReconcileRequest, type ReconcileResult, reconcile } from "../../engine/run/reconcile.ts";
 import { RunRecorder } from "../../engine/run/run-recorder.ts";
-import type { HandedWave } from "../../engine/shards/hand-out.ts";
+import type { WaveShardSet } from "../../engine/shards/sharded-wave.ts";
 import { Visits } from "../../engine/visit/visits.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
-import { type LeftToJobs, renderReconcile } from "../../render/run/reconcile.ts";
+import { renderReconcile, type ShardedWaveSummary } from "../../render/run/reconcile.ts";
 import { leftToJobsJson, reconcileJson } from "../json/runs.ts";
 import type { MergedState } from "../merged-state.ts";
+import { nextStepToMain } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
 import { withPhaseNotifications } from "../phase-notifications.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { withTrustedParcels } from "../trusted-parcels.ts";
-import { wayToMain } from "../way-to-main.ts";
 import { admitMerge } from "./admit-merge.ts";
 import { observedPages } from "./observed-pages.ts";
 import { reconcileExitCode } from "./reconcile-exit-code.ts";
@@ -76,7 +76,7 @@ export async function runMerge(
   if ("code" in admitted) return refused(admitted, EXIT.refused);
   const { secrets, lineage, approval, remark } = admitted;
 
-  const handedWaves: HandedWave[] = [];
+  const handedWaves: WaveShardSet[] = [];
   const request: ReconcileRequest = {
     state,
     commit: merged.commit,
@@ -106,7 +106,7 @@ export async function runMerge(
 
 function commandResultOf(
   result: ReconcileResult,
-  left: LeftToJobs | null,
+  left: ShardedWaveSummary | null,
   { tookOver, repositoryStatus }: LockedRun,
 ): CommandResult {
   // While other jobs hold the lock, a suggested command would only be refused.
@@ -114,6 +114,7 @@ function commandResultOf(
   return {
     exitCode: left === null ? reconcileExitCode(result) : EXIT.ok,
     document: { ...reconcileJson({ ...result, units }), left_to_jobs: leftToJobsJson(left), took_over: tookOver },
-    text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain: wayToMain(repositoryStatus) }, paint),
+    text: (paint) =>
+      renderReconcile({ ...result, units, left, tookOver, toMain: nextStepToMain(repositoryStatus) }, paint),
   };
 }

@@ -1,15 +1,15 @@
 import type { Node } from "../../desired/desired-state.ts";
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
-import { setNode, unknownNode } from "../../desired/edit/node-edits.ts";
-import { type FirstBoot, userData } from "../../desired/edit/user-data.ts";
+import { setNode, unknownNodeProblem } from "../../desired/edit/node-edits.ts";
+import { type FirstBoot, renderCloudInitUserData } from "../../desired/edit/user-data.ts";
 import { KNOWN_HOSTS, nodeFile } from "../../desired/layout.ts";
-import { hostName, withOnlyKey } from "../../kit/ssh/host-names.ts";
-import { knownHostsLines, writtenLine } from "../../kit/ssh/known-hosts-line.ts";
+import { knownHostName, replaceHostKey } from "../../kit/ssh/host-names.ts";
+import { formatKnownHostsLine, knownHostsLines } from "../../kit/ssh/known-hosts-line.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { bootstrapSteps } from "../../render/repository/bootstrap.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
-import { validity } from "../repository/validate.ts";
+import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
@@ -34,25 +34,25 @@ export async function runBootstrap(
   const state = loadState(files);
   if ("exitCode" in state) return state;
   const node = state.nodes.find((one) => one.name === name || one.aliases.includes(name));
-  if (node === undefined) return refused(unknownNode(name, files), EXIT.failed);
+  if (node === undefined) return refused(unknownNodeProblem(name, files), EXIT.failed);
   if (node.os !== "linux") {
     const message = `${node.name} runs ${node.os}, and cloud-init prepares Linux machines`;
     return refused({ code: "not-linux", message, hint: "set up its SSH server by hand" }, EXIT.failed);
   }
   const earlier = knownHostsLines(new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes())).find(
     ({ marker, names }) =>
-      marker === null && names.toLowerCase().split(",").includes(hostName(node.address, node.port)),
+      marker === null && names.toLowerCase().split(",").includes(knownHostName(node.address, node.port)),
   );
   return runEdit(editor, { generation }, known(node, hostKey.public), (outcome) => {
-    if (!outcome.ok) return validity(outcome.generation, outcome.diagnostics);
+    if (!outcome.ok) return validationResult(outcome.generation, outcome.diagnostics);
     const changed = outcome.writes.map(({ path }) => path);
-    const text = userData({ ...node, opens, hostKey });
+    const text = renderCloudInitUserData({ ...node, opens, hostKey });
     return {
       exitCode: EXIT.ok,
       document: { ok: true, generation: outcome.generation, changed, node: node.name, user_data: text },
       text: () => text,
       aside: (paint) =>
-        bootstrapSteps({ ...node, replaced: earlier ? writtenLine(earlier).trim() : null }, changed, paint),
+        bootstrapSteps({ ...node, replaced: earlier ? formatKnownHostsLine(earlier).trim() : null }, changed, paint),
     };
   });
 }
@@ -63,7 +63,7 @@ export async function runBootstrap(
 function known({ name, address, port }: Node, key: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const hosts = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes());
-    const write = { path: KNOWN_HOSTS, text: withOnlyKey(hosts, hostName(address, port), key) };
+    const write = { path: KNOWN_HOSTS, text: replaceHostKey(hosts, knownHostName(address, port), key) };
     const id = setNode(name, [{ do: "remove", key: "machine_id" }])(files);
     return "diagnostics" in id ? id : { writes: [write, ...id.writes.filter(({ path }) => path === nodeFile(name))] };
   };

@@ -1,10 +1,10 @@
 import { type EditGuard, type EditOutcome, type EditRequest, guardedEdit } from "../../desired/edit/guarded-edit.ts";
-import { generationIn } from "../../desired/generation-fence.ts";
+import { readGenerationFromFile } from "../../desired/generation-fence.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderEdit } from "../../render/repository/edit.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
-import { validity } from "../repository/validate.ts";
+import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
 /**
@@ -14,25 +14,25 @@ import { type CommandResult, EXIT, refused } from "../result.ts";
 export async function runEdit(
   editor: DesiredEditor,
   guard: EditGuard,
-  wish: (files: DesiredFiles, freshId: string) => EditRequest,
-  told: (outcome: EditOutcome) => CommandResult = (outcome) => edited(outcome),
+  edit: (files: DesiredFiles, freshId: string) => EditRequest,
+  toResult: (outcome: EditOutcome) => CommandResult = (outcome) => editCommandResult(outcome),
 ): Promise<CommandResult> {
-  const branchPoint = generationIn(await editor.branchPoint?.())?.generation;
+  const branchPoint = readGenerationFromFile(await editor.branchPoint?.())?.generation;
   const answer = await editor.exclusively((files, freshId) => {
-    const result = guardedEdit(files, { ...guard, branchPoint }, wish, freshId);
+    const result = guardedEdit(files, { ...guard, branchPoint }, edit, freshId);
     return { writes: result.writes, result };
   });
   if (answer.kind === "busy")
     return refused({ code: "busy", message: answer.message, hint: answer.hint }, EXIT.refused);
-  return told(answer.result);
+  return toResult(answer.result);
 }
 
 /** Builds the command result for an edit. `next` lists the follow-up commands to suggest. */
-export function edited(
+export function editCommandResult(
   { ok, generation, writes, diagnostics }: EditOutcome,
   next: readonly string[] = [],
 ): CommandResult {
-  if (!ok) return validity(generation, diagnostics);
+  if (!ok) return validationResult(generation, diagnostics);
   const changed = writes.map(({ path }) => path);
   return {
     exitCode: EXIT.ok,

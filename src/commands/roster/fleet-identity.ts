@@ -1,7 +1,7 @@
-import { newIdentity } from "../../desired/edit/fleet-identity.ts";
+import { setFleetIdentity } from "../../desired/edit/fleet-identity.ts";
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
-import { problemOf } from "../../desired/problem-at.ts";
+import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { readYaml } from "../../desired/yaml/read-yaml.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -9,14 +9,14 @@ import type { Repository } from "../../ports/repository.ts";
 import type { CommandResult } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
-interface IdentityDoors {
+interface IdentityPorts {
   readonly editor: DesiredEditor;
   readonly repository: Pick<Repository, "remote">;
 }
 
 /** Runs `fleet identity --new`, which gives a copied repository a new fleet ID and sets its remote as `home`. */
 export async function runNewIdentity(
-  { editor, repository }: IdentityDoors,
+  { editor, repository }: IdentityPorts,
   { generation }: { readonly generation: number | null },
 ): Promise<CommandResult> {
   const home = await repository.remote();
@@ -26,9 +26,9 @@ export async function runNewIdentity(
 function renamed(files: DesiredFiles, id: string, home: string | null): EditRequest {
   const content = files.read(FLEET_FILE);
   const source = content === undefined ? null : readYaml(FLEET_FILE, content).source;
-  const text = source === null ? null : newIdentity(source.text, id, home);
+  const text = source === null ? null : setFleetIdentity(source.text, id, home);
   if (text !== null) return { writes: [{ path: FLEET_FILE, text }] };
   const message = "the identity is written in a form that rollcall cannot edit";
   const hint = `Write fleet: { id: ${id} } there and run rollcall generation bump.`;
-  return { diagnostics: [problemOf(FLEET_FILE, { code: "edit-not-possible", message, hint })] };
+  return { diagnostics: [fileDiagnostic(FLEET_FILE, { code: "edit-not-possible", message, hint })] };
 }

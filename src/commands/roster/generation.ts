@@ -1,8 +1,8 @@
-import { missingVersions } from "../../desired/edit/increment-versions.ts";
+import { missingVersionIncrements } from "../../desired/edit/increment-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { comparedBase, lastReconciledFiles } from "../compared-base.ts";
+import { findComparisonBase, lastReconciledFiles } from "../compared-base.ts";
 import { type CommandResult, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
@@ -28,12 +28,12 @@ export async function runGenerationBump(
   const repositoryStatus = await repository.status();
   const bases = [await lastReconciledFiles(repository, repositoryStatus)];
   for (const ref of [null, ...asked]) {
-    const base = await comparedBase(repository, ref, async () => repositoryStatus);
+    const base = await findComparisonBase(repository, ref, async () => repositoryStatus);
     if (base !== undefined && "refusal" in base) return refused(base.refusal, base.exitCode);
     bases.push(base);
   }
   const known = bases.filter((files) => files !== undefined);
   const merged = Math.max(0, ...known.map((files) => generationOf(files)?.generation ?? 0));
   const guard = { generation, above: above === null && merged === 0 ? null : Math.max(above ?? 0, merged) };
-  return runEdit(editor, guard, (files) => ({ writes: missingVersions(known, files) }));
+  return runEdit(editor, guard, (files) => ({ writes: missingVersionIncrements(known, files) }));
 }

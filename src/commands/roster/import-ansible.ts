@@ -3,13 +3,13 @@ import { nodeFile } from "../../desired/layout.ts";
 import type { LeftOutReason, OmittedSetting } from "../../importers/ansible/inventory/host-node.ts";
 import { type ImportedInventory, importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
 import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
-import { type ImportedNode, nodeText } from "../../importers/machine/node-text.ts";
+import { type ImportedNode, importedNodeYaml } from "../../importers/machine/node-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { type LeftOutOfAll, renderInventory } from "../../render/repository/inventory.ts";
-import { fields } from "../json/fields.ts";
-import { validity } from "../repository/validate.ts";
+import { type OmittedSettingGroup, renderInventory } from "../../render/repository/inventory.ts";
+import { pickJsonFields } from "../json/fields.ts";
+import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
@@ -27,29 +27,30 @@ interface Inventory {
 /** Runs `node import --ansible`, which creates a node for each host and lists the settings that it cannot translate. */
 export async function runImportAnsible(editor: DesiredEditor, given: Inventory): Promise<CommandResult> {
   let read: ImportedInventory | null = null;
-  let there: readonly OmittedSetting[] = [];
-  const wish = (files: DesiredFiles) => {
+  let existing: readonly OmittedSetting[] = [];
+  const edit = (files: DesiredFiles) => {
     const fleet = readFleet(files);
     if (fleet.value === null) return { diagnostics: fleet.diagnostics };
     read = importInventory(given.files, fleet.value.value.defaults, given.classes);
-    there = read.nodes.flatMap(({ name }): OmittedSetting[] =>
+    existing = read.nodes.flatMap(({ name }): OmittedSetting[] =>
       files.read(nodeFile(name)) === undefined ? [] : [{ what: name, reason: "exists", host: name }],
     );
     if (read.nodes.length === 0) return { diagnostics: [] };
     // Existing node files are left unchanged.
-    const textOf = (path: string, node: ImportedNode) => files.read(path)?.bytes() ?? nodeText(node);
+    const textOf = (path: string, node: ImportedNode) => files.read(path)?.bytes() ?? importedNodeYaml(node);
     return {
       writes: read.nodes.map((node) => ({ path: nodeFile(node.name), text: textOf(nodeFile(node.name), node) })),
     };
   };
-  return runEdit(editor, { generation: given.generation }, wish, (outcome) => {
-    if (read === null || outcome.diagnostics.length > 0) return validity(outcome.generation, outcome.diagnostics);
+  return runEdit(editor, { generation: given.generation }, edit, (outcome) => {
+    if (read === null || outcome.diagnostics.length > 0)
+      return validationResult(outcome.generation, outcome.diagnostics);
     const ignored = given.ignored.map((path) => ({ path, reason: "ignored-by-ansible" as const }));
     const nearby = given.nearby.map((path) => ({ path, reason: "playbook-variables" as const }));
     const changed = outcome.writes.map(({ path }) => path);
     const nodes = read.nodes.filter(({ name }) => changed.includes(nodeFile(name)));
-    const leftOut = ofAll([...read.leftOut, ...there]);
-    const said = { nodes, leftOut, unread: [...read.unread, ...ignored, ...nearby], emptyGroups: read.emptyGroups };
+    const leftOut = ofAll([...read.leftOut, ...existing]);
+    const summary = { nodes, leftOut, unread: [...read.unread, ...ignored, ...nearby], emptyGroups: read.emptyGroups };
     const { ok, generation } = outcome;
     return {
       exitCode: ok ? EXIT.ok : EXIT.failed,
@@ -58,17 +59,17 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
         generation,
         changed,
         nodes: nodes.map(({ name }) => name),
-        left_out: leftOut.map((entry) => fields(entry, "what", "reason", "hosts")),
-        unread: said.unread.map((file) => fields(file, "path", "reason", "line")),
-        empty_groups: said.emptyGroups,
+        left_out: leftOut.map((entry) => pickJsonFields(entry, "what", "reason", "hosts")),
+        unread: summary.unread.map((file) => pickJsonFields(file, "path", "reason", "line")),
+        empty_groups: summary.emptyGroups,
       },
-      text: (paint) => renderInventory({ ...said, generation }, paint),
+      text: (paint) => renderInventory({ ...summary, generation }, paint),
     };
   });
 }
 
 /** Groups identical omitted settings, listing the hosts that each one affects. */
-function ofAll(leftOut: readonly OmittedSetting[]): readonly LeftOutOfAll[] {
+function ofAll(leftOut: readonly OmittedSetting[]): readonly OmittedSettingGroup[] {
   // Skipped hosts are grouped by reason alone, so that they share one line.
   const own = new Set<LeftOutReason>(["exists", "address", "not-over-ssh"]);
   const groups = groupBy(leftOut, ({ what, reason }) => (own.has(reason) ? reason : `${reason} ${what}`));

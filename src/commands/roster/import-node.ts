@@ -1,14 +1,14 @@
 import { withFacts } from "../../desired/edit/node-facts.ts";
-import { overlay } from "../../desired/edit/overlay.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { nodeFile, roleManifest } from "../../desired/layout.ts";
 import { type NodeWork, nodeWork } from "../../engine/node/node-work.ts";
 import { observeNode } from "../../engine/node/observe-node.ts";
 import { type MachineReading, readMachine } from "../../engine/node/read-machine.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
-import { nameFrom, nodeText } from "../../importers/machine/node-text.ts";
+import { importedNodeYaml, toValidName } from "../../importers/machine/node-text.ts";
 import {
-  type Missed,
+  type OmittedMachineItem,
   type ProposedResource,
   type ProposedRole,
   proposedRole,
@@ -19,10 +19,10 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderImportedNode } from "../../render/repository/imported-node.ts";
 import { machineFacts } from "../../shell/machine-facts.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
-import { validity } from "../repository/validate.ts";
+import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
@@ -57,7 +57,7 @@ export async function runImportNode(
   run.progress.event({ kind: "begin", task: "ask", nodes: [wanted.address] });
   const machine = await readMachine(first.target, run.transport);
   if (machine.kind === "failure") return unread(machine.outcome, machine.message);
-  const name = wanted.name ?? nameFrom(machine.survey.hostname.split(".")[0] ?? "");
+  const name = wanted.name ?? toValidName(machine.survey.hostname.split(".")[0] ?? "");
   const role = wanted.role ?? name;
   const isShared = wanted.role !== null && files.read(roleManifest(role)) !== undefined;
   const taken = [nodeFile(name), ...(isShared ? [] : [roleManifest(role)])].find(
@@ -84,7 +84,7 @@ export async function runImportNode(
     guard,
     () => ({ writes: writesOf(resources) }),
     ({ ok, generation, writes, diagnostics }) => {
-      if (!ok) return validity(generation, diagnostics);
+      if (!ok) return validationResult(generation, diagnostics);
       const changed = writes.map(({ path }) => path);
       return {
         exitCode: EXIT.ok,
@@ -94,7 +94,7 @@ export async function runImportNode(
           changed,
           node: name,
           resources: resources.map(({ id }) => id),
-          left_out: missed.map((entry) => fields(entry, "what", "reason", "detail")),
+          left_out: missed.map((entry) => pickJsonFields(entry, "what", "reason", "detail")),
         },
         text: (paint) =>
           renderImportedNode({ name, role, isShared, isForeign, generation, changed, resources, missed }, paint),
@@ -110,7 +110,7 @@ const NO_GROUP = "server";
 function nodeWrite(wanted: ImportedMachine, name: string, machine: MachineReading | null): FileWrite {
   const { address, port, user, jump } = wanted;
   const { id = "", version = "" } = machine?.survey.release ?? {};
-  const text = nodeText({
+  const text = importedNodeYaml({
     name,
     address,
     port,
@@ -138,7 +138,7 @@ async function workOf(
   { name, role }: NodeAndRole,
   run: RunContext,
 ): Promise<NodeWork | CommandResult> {
-  const state = loadState(overlay(files, writes));
+  const state = loadState(overlayWrites(files, writes));
   if ("exitCode" in state) return state;
   const node = state.nodes.find((one) => one.name === name);
   if (node === undefined) throw new Error(`the node ${name} was written and is not there`);
@@ -152,7 +152,7 @@ async function stillDiffering(
   writes: readonly FileWrite[],
   names: NodeAndRole,
   run: RunContext,
-): Promise<readonly Missed[] | CommandResult> {
+): Promise<readonly OmittedMachineItem[] | CommandResult> {
   const work = await workOf(files, writes, names, run);
   if ("exitCode" in work) return work;
   // Pretend to adopt the node, because another fleet may manage it and reading it is harmless.

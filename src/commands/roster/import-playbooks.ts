@@ -12,8 +12,8 @@ import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderPlaybookImport } from "../../render/repository/imported-playbooks.ts";
 import { inventoryNotes } from "../../render/repository/inventory.ts";
-import { fields, type JsonObject } from "../json/fields.ts";
-import { validity } from "../repository/validate.ts";
+import { type JsonObject, pickJsonFields } from "../json/fields.ts";
+import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
@@ -27,7 +27,7 @@ interface ImportRequest extends PlaybookRequest {
 export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest): Promise<CommandResult> {
   const inventoryFiles = inventoryWithVaultNames(request.inventory, request.source.readVault);
   let report: PlaybookReport | undefined;
-  const wish = (files: DesiredFiles): EditRequest => {
+  const edit = (files: DesiredFiles): EditRequest => {
     const fleet = readFleet(files);
     if (fleet.value === null) return { diagnostics: fleet.diagnostics };
     const inventory = importInventory(inventoryFiles, fleet.value.value.defaults, request.classes);
@@ -35,8 +35,8 @@ export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest
     report = { ...result.report, notes: [...inventoryNotes(inventory), ...result.report.notes] };
     return result.writes.length === 0 ? { diagnostics: [] } : result;
   };
-  return runEdit(editor, { generation: request.generation }, wish, ({ ok, generation, writes, diagnostics }) => {
-    if (report === undefined || diagnostics.length > 0) return validity(generation, diagnostics);
+  return runEdit(editor, { generation: request.generation }, edit, ({ ok, generation, writes, diagnostics }) => {
+    if (report === undefined || diagnostics.length > 0) return validationResult(generation, diagnostics);
     const imported = report;
     const changed = writes.map(({ path }) => path);
     return {
@@ -51,10 +51,10 @@ function reportJson(report: PlaybookReport): JsonObject {
   return {
     roles: report.roles,
     tasks: report.tasks.map((task) =>
-      fields(task, "name", "module", "kind", "status", "file", "line", "reason", "instead"),
+      pickJsonFields(task, "name", "module", "kind", "status", "file", "line", "reason", "instead"),
     ),
-    templates: report.templates.map((template) => fields(template, "file", "translated")),
-    secrets: report.secrets.map((secret) => fields(secret, "name", "source")),
-    notes: report.notes.map((note) => fields(note, "file", "line", "reason", "instead")),
+    templates: report.templates.map((template) => pickJsonFields(template, "file", "translated")),
+    secrets: report.secrets.map((secret) => pickJsonFields(secret, "name", "source")),
+    notes: report.notes.map((note) => pickJsonFields(note, "file", "line", "reason", "instead")),
   };
 }

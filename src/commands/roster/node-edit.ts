@@ -4,7 +4,7 @@ import { addNode, removeNode, renameNode, setNode, withHostKeys } from "../../de
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { edited, runEdit } from "./edit-result.ts";
+import { editCommandResult, runEdit } from "./edit-result.ts";
 
 /**
  * An edit of one node. `words` are changes such as `key=value`, `key=` or `list+=item`, parsed by `parseNodeChanges`.
@@ -38,7 +38,7 @@ export async function runNodeRemove(
     "rollcall plan",
     `rollcall node leave ${name}   # after the merge: what was applied stays, rollcall's own files go`,
   ];
-  return runEdit(editor, { generation }, withHostKeys(removeNode(name)), (outcome) => edited(outcome, next));
+  return runEdit(editor, { generation }, withHostKeys(removeNode(name)), (outcome) => editCommandResult(outcome, next));
 }
 
 /** Runs `node rename`, which keeps the old name as an alias. */
@@ -49,17 +49,17 @@ export async function runNodeRename(
   const next = [
     `rollcall plan   # its units are verified again under the new name; what is as declared is not touched`,
   ];
-  return runEdit(editor, { generation }, renameNode(from, to), (outcome) => edited(outcome, next));
+  return runEdit(editor, { generation }, renameNode(from, to), (outcome) => editCommandResult(outcome, next));
 }
 
 async function withChanges(
   editor: DesiredEditor,
   { words, generation, next }: Omit<NodeEdit, "name"> & { readonly next?: readonly string[] },
-  wish: (changes: readonly NodeChange[]) => (files: DesiredFiles) => EditRequest,
+  edit: (changes: readonly NodeChange[]) => (files: DesiredFiles) => EditRequest,
 ): Promise<CommandResult> {
   const changes = parseNodeChanges(words);
   if ("code" in changes) return refused(changes, EXIT.usage);
-  return runEdit(editor, { generation }, wish(changes), (outcome) => edited(outcome, next));
+  return runEdit(editor, { generation }, edit(changes), (outcome) => editCommandResult(outcome, next));
 }
 
 /** The flags of `node add` and `node set`, which are converted to the changes of a {@link NodeEdit}. */
@@ -95,7 +95,7 @@ const SCALAR_FLAGS = [
   ["state", "state"],
 ] as const satisfies readonly (readonly [keyof NodeFlags, string])[];
 
-export function wordsOf(flags: NodeFlags): readonly string[] {
+export function changesFromFlags(flags: NodeFlags): readonly string[] {
   const scalars = SCALAR_FLAGS.flatMap(([flag, key]) => (flags[flag] === undefined ? [] : `${key}=${flags[flag]}`));
   return [
     ...scalars,

@@ -2,19 +2,19 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { withFacts } from "../../desired/edit/node-facts.ts";
 import { nodeFile } from "../../desired/layout.ts";
 import { nodeWork } from "../../engine/node/node-work.ts";
-import { accepted } from "../../engine/node/observe-node.ts";
+import { validateObservation } from "../../engine/node/observe-node.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { visible } from "../../render/text/printable.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
 import { MACHINE_FACTS, machineFacts } from "../../shell/machine-facts.ts";
-import { fields } from "../json/fields.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
-import { validity } from "../repository/validate.ts";
+import { validationResult } from "../repository/validate.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
@@ -58,21 +58,21 @@ export async function runNodeFacts(
   run.progress.event({ kind: "begin", task: "ask", nodes: chosen.map(({ name }) => name) });
   const nodes = await inParallel(chosen, run.parallel, (node) => readFacts(state, node, run));
   const exitCode = nodes.some(({ error }) => error !== null) ? EXIT.notObserved : EXIT.ok;
-  const readings = nodes.map((reading) => fields(reading, "node", "facts", "changed", "error"));
+  const readings = nodes.map((reading) => pickJsonFields(reading, "node", "facts", "changed", "error"));
   const lines = nodes.map(textOfReading).join("");
   const outdated = nodes.filter(({ changed }) => Object.keys(changed).length > 0);
   if (!write || outdated.length === 0) {
     const next = outdated.length === 0 ? "" : `next: ${["rollcall node facts", ...names, "--write"].join(" ")}\n`;
     return { exitCode, document: { nodes: readings, changed: [] }, text: () => lines + next };
   }
-  const wish = (files: DesiredFiles): { writes: FileWrite[] } => ({
+  const edit = (files: DesiredFiles): { writes: FileWrite[] } => ({
     writes: outdated.map(({ node, changed }) => ({
       path: nodeFile(node),
       text: withFacts(new TextDecoder().decode(files.read(nodeFile(node))?.bytes()), changed),
     })),
   });
-  return runEdit(editor, { generation }, wish, ({ ok, generation: next, writes, diagnostics }) => {
-    if (!ok) return validity(next, diagnostics);
+  return runEdit(editor, { generation }, edit, ({ ok, generation: next, writes, diagnostics }) => {
+    if (!ok) return validationResult(next, diagnostics);
     const changed = writes.map(({ path }) => path);
     return {
       exitCode,
@@ -84,7 +84,7 @@ export async function runNodeFacts(
 
 async function readFacts(state: DesiredState, node: Node, { transport }: RunContext): Promise<FactsReading> {
   const work = nodeWork(state, node, null, { valueOf: () => null, hash: () => "" });
-  const answer = accepted(work, await transport.observe(work.target, MACHINE_FACTS));
+  const answer = validateObservation(work, await transport.observe(work.target, MACHINE_FACTS));
   if (answer.kind === "failure")
     return { node: node.name, facts: {}, changed: {}, error: `${answer.outcome}: ${answer.message}` };
   const facts = machineFacts(answer.facts);
@@ -95,7 +95,7 @@ async function readFacts(state: DesiredState, node: Node, { transport }: RunCont
 }
 
 function textOfReading({ node, facts, changed, error }: FactsReading): string {
-  if (error !== null) return `${node}: ${visible(error)}\n`;
+  if (error !== null) return `${node}: ${escapeUnprintable(error)}\n`;
   const lines = Object.entries(facts).map(
     ([name, value]) => `  ${name}: ${value}${name in changed ? "  (new)" : ""}\n`,
   );

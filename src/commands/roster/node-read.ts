@@ -2,7 +2,7 @@ import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts"
 import { renderNode, renderNodeList } from "../../render/board/nodes.ts";
 import { nodeJson } from "../json/nodes.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
-import { type CommandResult, EXIT, meant, refused } from "../result.ts";
+import { type CommandResult, didYouMeanHint, EXIT, refused } from "../result.ts";
 
 /** Runs `node list`, which prints one line per node without contacting any. */
 export async function runNodeList(ports: BoardPorts): Promise<CommandResult> {
@@ -17,7 +17,7 @@ export async function runNodeShow(ports: BoardPorts, name: string): Promise<Comm
   if ("exitCode" in nodes) return nodes;
   const found = nodes.find(({ node, aliases }) => node === name || aliases.includes(name));
   if (found === undefined) {
-    const hint = meant(
+    const hint = didYouMeanHint(
       name,
       nodes.map(({ node }) => node),
       "rollcall node list",

@@ -1,12 +1,12 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import {
+  type Authorship,
   addUnitStatementEdit,
   adoptNode,
   claimUnit,
   forgetAdoption,
   markDown,
   markUp,
-  type Speaker,
   type UnitStatement,
   withdrawStatement,
 } from "../../desired/edit/node-statements.ts";
@@ -26,7 +26,7 @@ export interface UnitStatementFlags {
   readonly remove: boolean;
 }
 
-interface UnitStatementEdit extends UnitStatementFlags, Speaker {
+interface UnitStatementEdit extends UnitStatementFlags, Authorship {
   readonly name: string;
   readonly unit: string;
 }
@@ -50,7 +50,7 @@ export async function runUnitStatement(
 
 const digestOf = (unit: string, state: DesiredState) => declarationOf(unit, state)?.digest;
 
-interface DownEdit extends Speaker {
+interface DownEdit extends Authorship {
   readonly name: string;
   readonly reason: string;
   readonly recheck: string;
@@ -73,7 +73,7 @@ export async function runNodeUp(
   return runEdit(editor, { generation }, markUp(name));
 }
 
-interface AdoptEdit extends Speaker {
+interface AdoptEdit extends Authorship {
   readonly name: string;
   readonly reason: string;
   readonly generation: number | null;

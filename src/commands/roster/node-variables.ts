@@ -1,16 +1,16 @@
 import { readDraft } from "../../desired/draft.ts";
 import { ExpansionError } from "../../desired/expansion/expansion-error.ts";
-import type { Layer, Scope } from "../../desired/expansion/scope.ts";
-import { Scopes } from "../../desired/expansion/scopes.ts";
+import type { VariableLayer, VariableScope } from "../../desired/expansion/scope.ts";
+import { VariableScopeFactory } from "../../desired/expansion/scopes.ts";
 import { roleNamesOf } from "../../desired/roles/roles-of.ts";
 import { compareText } from "../../kit/compare-text.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Paint } from "../../render/text/colour.ts";
-import { visible } from "../../render/text/printable.ts";
-import { shownSecrets } from "../../templates/jinja/secret-marks.ts";
-import type { Value } from "../../templates/jinja/value.ts";
-import { fields, type JsonObject } from "../json/fields.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
+import { displaySecretMarks } from "../../templates/jinja/secret-marks.ts";
+import type { TemplateValue } from "../../templates/jinja/value.ts";
+import { type JsonObject, pickJsonFields } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT } from "../result.ts";
@@ -20,7 +20,7 @@ interface ShownVariable {
   readonly name: string;
   /** The role to which this value is limited, or null if it applies to the whole node. */
   readonly role: string | null;
-  readonly value: Value;
+  readonly value: TemplateValue;
   readonly error: string | null;
   readonly file: string;
   readonly line: number;
@@ -37,7 +37,7 @@ export function runVars(files: DesiredFiles, name: string): CommandResult {
   if (invalid !== null && "exitCode" in invalid) return invalid;
   const node = draft.nodes.find(({ stem, value }) => stem === name || value.aliases.includes(name));
   if (node === undefined) return refuseUnknownNode(name, [...draft.names.nodes]);
-  const scopes = new Scopes(draft);
+  const scopes = new VariableScopeFactory(draft);
   const names = roleNamesOf(node.value, draft.names.roles);
   const common = variablesOf(scopes.of(node, null), null);
   const ofRoles = draft.roles
@@ -61,9 +61,9 @@ export function runVars(files: DesiredFiles, name: string): CommandResult {
   };
 }
 
-function variablesOf(scope: Scope, role: string | null): ShownVariable[] {
+function variablesOf(scope: VariableScope, role: string | null): ShownVariable[] {
   return scope.names.flatMap((name) => {
-    const placeOf = ({ source }: Layer): { file: string; line: number } => ({
+    const placeOf = ({ source }: VariableLayer): { file: string; line: number } => ({
       file: source.file,
       line: source.locate(["vars", name], "key").line,
     });
@@ -72,7 +72,7 @@ function variablesOf(scope: Scope, role: string | null): ShownVariable[] {
     const result =
       found instanceof ExpansionError
         ? { value: null, error: found.message }
-        : { value: JSON.parse(shownSecrets(JSON.stringify(found))), error: null };
+        : { value: JSON.parse(displaySecretMarks(JSON.stringify(found))), error: null };
     return place === undefined ? [] : { name, role, ...result, ...place, replaces };
   });
 }
@@ -83,12 +83,12 @@ function lineOf({ name, role, value, error, file, line, replaces }: ShownVariabl
     ...(role === null ? [] : [`in role ${role}`]),
     ...replaces.map((one) => `replaces ${one.file}:${one.line}`),
   ];
-  return `${name} = ${error === null ? visible(JSON.stringify(value)) : paint.red(visible(error))}  ${paint.dim(`# ${notes.join(", ")}`)}\n`;
+  return `${name} = ${error === null ? escapeUnprintable(JSON.stringify(value)) : paint.red(escapeUnprintable(error))}  ${paint.dim(`# ${notes.join(", ")}`)}\n`;
 }
 
 function variableJson(variable: ShownVariable): JsonObject {
   return {
-    ...fields(variable, "name", "role", "value", "error", "file", "line"),
-    replaces: variable.replaces.map((layer) => fields(layer, "file", "line")),
+    ...pickJsonFields(variable, "name", "role", "value", "error", "file", "line"),
+    replaces: variable.replaces.map((layer) => pickJsonFields(layer, "file", "line")),
   };
 }

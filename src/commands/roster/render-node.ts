@@ -7,12 +7,12 @@ import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { bindResource } from "../../resources/marked-secrets.ts";
-import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
-import { nodeScope } from "../../templates/node-scope.ts";
+import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import { roleOnNode } from "../../units/role.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
-import { EXIT, meant, refused } from "../result.ts";
+import { didYouMeanHint, EXIT, refused } from "../result.ts";
 
 const BY_REFERENCE: SecretValues = { valueOf: secretPlaceholder, hash: () => "hidden" };
 
@@ -33,7 +33,7 @@ export function runRender(files: DesiredFiles, name: string, only: string | unde
       {
         code: "unknown-role",
         message: `${node.name} does not have the role ${only}`,
-        hint: meant(only, names, `its roles: ${names.join(", ") || "none"}`),
+        hint: didYouMeanHint(only, names, `its roles: ${names.join(", ") || "none"}`),
       },
       EXIT.refused,
     );
@@ -47,7 +47,11 @@ export function runRender(files: DesiredFiles, name: string, only: string | unde
 
 export function refuseUnknownNode(name: string, names: readonly string[]): CommandResult {
   return refused(
-    { code: "unknown-node", message: `there is no node ${name}`, hint: meant(name, names, "rollcall node list") },
+    {
+      code: "unknown-node",
+      message: `there is no node ${name}`,
+      hint: didYouMeanHint(name, names, "rollcall node list"),
+    },
     EXIT.refused,
   );
 }
@@ -59,7 +63,7 @@ function described({ name, resources, rendering }: Role, node: Node): object {
     health: resources.flatMap(({ spec }) => (isHealthCheck(spec) ? [spec.check] : [])),
     resources: resources
       .filter(({ spec }) => !isHealthCheck(spec))
-      .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeScope(node) }))
+      .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeTemplateScope(node) }))
       .map(({ spec, content }) => ({
         ...spec,
         template: undefined,
@@ -70,6 +74,6 @@ function described({ name, resources, rendering }: Role, node: Node): object {
 
 function shownContent(content: FileContent): object {
   const { size, sha256 } = content;
-  if (size > LONGEST_OUTPUT || content.bytes().includes(0)) return { size, sha256 };
+  if (size > MAX_TEMPLATE_OUTPUT || content.bytes().includes(0)) return { size, sha256 };
   return { content: new TextDecoder().decode(content.bytes()) };
 }

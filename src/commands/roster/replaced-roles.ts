@@ -1,7 +1,7 @@
 import { readDraft } from "../../desired/draft.ts";
-import { overlay } from "../../desired/edit/overlay.ts";
-import { type ReplacedRoles, withRoles } from "../../desired/edit/revert-role.ts";
-import { namesOfNow } from "../../desired/former-names.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { type ReplacedRoles, withRestoredRoles } from "../../desired/edit/revert-role.ts";
+import { currentNamesByAlias } from "../../desired/former-names.ts";
 import { BASE_ROLE } from "../../desired/roles/roles-of.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
@@ -12,7 +12,7 @@ import type { Ports } from "../ports.ts";
 /** The maximum number of commits to inspect. Anything older is treated as a single change. */
 const MAX = 100;
 
-interface Taking {
+interface RevertContext {
   readonly now: DesiredFiles;
   /** The writes that the revert would make so far. */
   readonly writes: readonly FileWrite[];
@@ -28,13 +28,13 @@ interface Taking {
  * Extends a revert so that nodes that lose the unit get back the roles it replaced: those removed by the commit that
  * added it, and those still applied there (docs/decisions/038).
  */
-export async function withReplacedRoles(taking: Taking, ports: Pick<Ports, "repository" | "history">) {
-  const { now, writes, having, observedState, before } = taking;
-  const after = overlay(now, writes);
+export async function withReplacedRoles(revertContext: RevertContext, ports: Pick<Ports, "repository" | "history">) {
+  const { now, writes, having, observedState, before } = revertContext;
+  const after = overlayWrites(now, writes);
   const staying = new Set(having(after));
   const losing = new Set(having(now).filter((node) => !staying.has(node)));
   if (losing.size === 0) return writes;
-  const replaced = await leftWith(losing, taking, ports);
+  const replaced = await leftWith(losing, revertContext, ports);
   const { nodes, names } = readDraft(after);
   const { states } = withCurrentNodeNames(
     observedState,
@@ -52,17 +52,17 @@ export async function withReplacedRoles(taking: Taking, ports: Pick<Ports, "repo
     const roles = new Set([...(known?.roles ?? []), ...there]);
     if (roles.size > 0) replaced.set(stem, { roles: [...roles], had: known?.had ?? before });
   }
-  return withRoles(writes, replaced, now);
+  return withRestoredRoles(writes, replaced, now);
 }
 
 /** Returns, for each node, the roles that it lost in the commit that gave it the unit. */
 async function leftWith(
   losing: ReadonlySet<string>,
-  { now, having, since }: Taking,
+  { now, having, since }: RevertContext,
   { repository, history }: Pick<Ports, "repository" | "history">,
 ): Promise<Map<string, ReplacedRoles>> {
   const replaced = new Map<string, ReplacedRoles>();
-  const renamed = namesOfNow(readDraft(now).nodes.map(({ value }) => value));
+  const renamed = currentNamesByAlias(readDraft(now).nodes.map(({ value }) => value));
   const nameOf = (node: string) => renamed.get(node) ?? node;
   const rolesIn = (files: DesiredFiles) =>
     new Map(readDraft(files).nodes.map(({ stem, value }) => [nameOf(stem), value.roles]));

@@ -5,14 +5,14 @@ import { ownerOf, rolloutId, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { EarlierState } from "../../units/contract.ts";
+import type { UnitReverter } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import type { Ports } from "../ports.ts";
 
 type HistoryPorts = Pick<Ports, "repository" | "history">;
 
 /** The reason why `revert UNIT` cannot tell what to restore, and the candidate commits, newest first. */
-export interface Ambiguity {
+export interface RevertAmbiguity {
   readonly why: string;
   readonly commits: readonly string[];
 }
@@ -46,7 +46,7 @@ async function* changesOf(
 export interface RevertedUnit {
   readonly unit: string;
   readonly name: string;
-  readonly earlier: EarlierState;
+  readonly earlier: UnitReverter;
   readonly observedState: ObservedState;
 }
 
@@ -54,11 +54,11 @@ export interface RevertedUnit {
  * Detects a role whose last change came from a variable or a group, in which case restoring its own files would not
  * help.
  */
-export async function changedOutside(
+export async function findOutsideChange(
   { unit, name, earlier }: RevertedUnit,
   now: DesiredFiles,
   ports: HistoryPorts,
-): Promise<Ambiguity | null> {
+): Promise<RevertAmbiguity | null> {
   const { roles, groups } = readDraft(now);
   const isGiven = groups.some(({ value }) => value.roles.includes(ownerOf(unit)));
   if (!isGiven && !roles.some(({ stem, value }) => stem === ownerOf(unit) && value.syntax === "jinja")) return null;
@@ -82,11 +82,11 @@ export async function changedOutside(
 }
 
 /** Refuses to restore a version that was itself reverted, or one that has only ever failed. */
-export async function doubtfulVersion(
+export async function findDoubtfulVersion(
   { unit, name, earlier, observedState }: RevertedUnit,
   { now, then, commit }: { readonly now: DesiredFiles; readonly then: DesiredFiles; readonly commit: string },
   ports: HistoryPorts,
-): Promise<Ambiguity | null> {
+): Promise<RevertAmbiguity | null> {
   const digest = earlier.digest(name, then);
   const [current, restored] = [earlier.content(name, now), earlier.content(name, then)];
   if (digest === null || current === null || current === restored) return null;
@@ -112,11 +112,11 @@ export async function doubtfulVersion(
  * Detects nodes for which it is unclear which role the reverted unit replaced. Only a one-for-one swap in a single
  * commit is clear. `restored` maps each node to its roles after the revert.
  */
-export async function doubtfulReplacement(
+export async function findDoubtfulReplacement(
   { unit, name, earlier }: RevertedUnit,
   restored: ReadonlyMap<string, readonly string[]>,
   ports: HistoryPorts,
-): Promise<Ambiguity | null> {
+): Promise<RevertAmbiguity | null> {
   const open = new Set(restored.keys());
   const broughtBy = new Map<string, string>();
   const rolesIn = (files: DesiredFiles): ReadonlyMap<string, readonly string[]> =>

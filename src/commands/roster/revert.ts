@@ -1,25 +1,25 @@
 import { readDraft } from "../../desired/draft.ts";
 import type { EditOutcome, EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
-import { overlay } from "../../desired/edit/overlay.ts";
-import { type RevertConflict, undoing } from "../../desired/edit/revert-commit.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { planCommitRevert, type RevertConflict } from "../../desired/edit/revert-commit.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
-import { problemOf } from "../../desired/problem-at.ts";
+import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { lastCompletedBefore } from "../../plan/rollout/last-completed.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderRevert } from "../../render/repository/revert.ts";
-import { kindOf } from "../../units/kinds.ts";
+import { unitKindOf } from "../../units/kinds.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
 import type { Ports } from "../ports.ts";
-import { validity } from "../repository/validate.ts";
-import { type CommandResult, EXIT, meant, type Refusal, refused } from "../result.ts";
+import { validationResult } from "../repository/validate.ts";
+import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 import { withReplacedRoles } from "./replaced-roles.ts";
-import type { Ambiguity, RevertedUnit } from "./revert-ambiguity.ts";
-import { changedOutside, doubtfulReplacement, doubtfulVersion } from "./revert-ambiguity.ts";
+import type { RevertAmbiguity, RevertedUnit } from "./revert-ambiguity.ts";
+import { findDoubtfulReplacement, findDoubtfulVersion, findOutsideChange } from "./revert-ambiguity.ts";
 
 type RevertPorts = Pick<Ports, "repository" | "history" | "editor" | "store">;
 
@@ -65,7 +65,7 @@ export async function runRevert(ports: RevertPorts, { what, generation }: Revert
   return runEdit(
     ports.editor,
     guard,
-    (tree) => wish(tree, now, writes),
+    (tree) => editIfUnchanged(tree, now, writes),
     (outcome) => answerOf(outcome, prepared, hasRemote),
   );
 }
@@ -75,13 +75,13 @@ function unchanged(now: DesiredFiles): EditOutcome {
 }
 
 /** Returns the writes unless one of their files has changed since the revert was prepared. */
-function wish(tree: DesiredFiles, seen: DesiredFiles, writes: readonly FileWrite[]): EditRequest {
+function editIfUnchanged(tree: DesiredFiles, seen: DesiredFiles, writes: readonly FileWrite[]): EditRequest {
   const moved = writes.filter(({ path }) => tree.read(path)?.sha256 !== seen.read(path)?.sha256);
   if (moved.length === 0) return { writes };
   const message = "it changed while the revert was prepared";
   return {
     diagnostics: moved.map(({ path }) =>
-      problemOf(path, { code: "changed-meanwhile", message, hint: "Run it again." }),
+      fileDiagnostic(path, { code: "changed-meanwhile", message, hint: "Run it again." }),
     ),
   };
 }
@@ -95,7 +95,7 @@ async function ofCommit(ports: RevertPorts, now: DesiredFiles, ref: string): Pro
   const after = await repository.at(commit.id);
   const before = commit.firstParent === null ? NO_FILES : await repository.at(commit.firstParent);
   if (after === undefined || before === undefined) return shallow(commit.firstParent ?? commit.id);
-  const { writes, merges, conflicts, empty } = undoing(before, after, now);
+  const { writes, merges, conflicts, empty } = planCommitRevert(before, after, now);
   if (empty) return { ...nothingChanged(commit.id), exitCode: EXIT.failed };
   const merged: FileWrite[] = [];
   const clashes: RevertConflict[] = [...conflicts];
@@ -114,13 +114,13 @@ const NO_FILES: DesiredFiles = { origin: "before the first commit", paths: [], r
 
 async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Promise<Prepared | Refused> {
   const name = parseUnit(unit)?.name ?? unit;
-  const earlier = kindOf(unit)?.earlier ?? null;
+  const earlier = unitKindOf(unit)?.earlier ?? null;
   if (earlier === null) return { ...notAState(name), exitCode: EXIT.failed };
   if ((await ports.repository.status()).head === null) return { ...NO_HISTORY, exitCode: EXIT.failed };
   const { observed, live } = await ports.store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
   const observedState = readObservedState(observed, live);
   const reverted = { unit, name, earlier, observedState };
-  const elsewhere = await changedOutside(reverted, now, ports);
+  const elsewhere = await findOutsideChange(reverted, now, ports);
   if (elsewhere !== null) return ambiguous(elsewhere);
   const source = await sourceOf(ports, now, reverted);
   if ("code" in source) return source;
@@ -130,21 +130,21 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   if (restored.kind === "by-hand") return conflicted([restored]);
   if (source.isFirst) return { ...restored, from: source };
   const having = (files: DesiredFiles) => earlier.nodes(name, files);
-  const taking = { now, writes: restored.writes, having, observedState, since: source.commit, before: then };
-  const writes = await withReplacedRoles(taking, ports);
-  const after = overlay(now, writes);
+  const revertContext = { now, writes: restored.writes, having, observedState, since: source.commit, before: then };
+  const writes = await withReplacedRoles(revertContext, ports);
+  const after = overlayWrites(now, writes);
   const staying = new Set(having(after));
   const losing = new Set(having(now).filter((node) => !staying.has(node)));
   const roles = new Map(
     readDraft(after).nodes.flatMap(({ stem, value }) => (losing.has(stem) ? [[stem, value.roles] as const] : [])),
   );
   const doubt =
-    (await doubtfulVersion(reverted, { now, then, commit: source.commit }, ports)) ??
-    (await doubtfulReplacement(reverted, roles, ports));
+    (await findDoubtfulVersion(reverted, { now, then, commit: source.commit }, ports)) ??
+    (await findDoubtfulReplacement(reverted, roles, ports));
   return doubt === null ? { ...restored, writes, from: source } : ambiguous(doubt);
 }
 
-function ambiguous({ why, commits }: Ambiguity): Refused {
+function ambiguous({ why, commits }: RevertAmbiguity): Refused {
   const ids = commits.map((commit) => commit.slice(0, 12));
   return {
     code: "revert-ambiguous",
@@ -181,7 +181,7 @@ function backTo(unit: string, commit: string): string {
 
 function answerOf(outcome: EditOutcome, { from, alsoDue = [] }: Prepared, hasRemote: boolean): CommandResult {
   const { ok, generation, writes, diagnostics } = outcome;
-  if (!ok) return validity(generation, diagnostics);
+  if (!ok) return validationResult(generation, diagnostics);
   const changed = writes.map(({ path }) => path);
   const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(from, hasRemote)];
   return {
@@ -204,7 +204,7 @@ function nextCommands({ commit: id, subject }: Source, hasRemote: boolean): read
 
 function unknown(what: string, now: DesiredFiles): Refused {
   const roles = now.paths.flatMap((path) => /^host-roles\/([^/]+)\.yaml$/.exec(path)?.[1] ?? []);
-  const hint = meant(
+  const hint = didYouMeanHint(
     what,
     roles.map((role) => unitId("role", role)),
     "name a commit, or a role as role:<name>; fetch a commit first",

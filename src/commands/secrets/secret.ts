@@ -1,5 +1,5 @@
 import type { EditGuard } from "../../desired/edit/guarded-edit.ts";
-import { Refused } from "../../kit/expected-error.ts";
+import { RefusedError } from "../../kit/expected-error.ts";
 import {
   managedSecret,
   RECIPIENTS_FILE,
@@ -13,7 +13,7 @@ import {
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
-import { visible } from "../../render/text/printable.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { quote } from "../../shell/text.ts";
 import { declarationsOf } from "../../units/index.ts";
@@ -21,7 +21,7 @@ import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT } from "../result.ts";
-import { edited, runEdit } from "../roster/edit-result.ts";
+import { editCommandResult, runEdit } from "../roster/edit-result.ts";
 
 export interface SecretPorts extends Pick<Ports, "repository" | "editor"> {
   readonly cipher: SecretCipher;
@@ -44,9 +44,9 @@ export async function runSecretKeygen(
     editor,
     guard,
     (files) => ({ writes: [{ path: RECIPIENTS_FILE, text: `${recipientsText(files).trimEnd()}\n${recipient}\n` }] }),
-    (outcome) => edited(outcome, next),
+    (outcome) => editCommandResult(outcome, next),
   );
-  const note = `private key: ${visible(file)} (keep a copy: secrets cannot be read without one)\n`;
+  const note = `private key: ${escapeUnprintable(file)} (keep a copy: secrets cannot be read without one)\n`;
   return {
     ...result,
     document: { ...(result.document as object), key_file: file, recipient },
@@ -62,7 +62,7 @@ export async function runSecretSet(
   guard: EditGuard,
 ): Promise<CommandResult> {
   if (!SECRET_NAME.test(name))
-    throw new Refused({
+    throw new RefusedError({
       code: "invalid-value",
       message: "a secret's name has only letters, digits, _ and -",
       hint: "give the name as the argument, and the value on standard input",
@@ -143,7 +143,7 @@ function recipientsText(files: DesiredFiles): string {
 function recipientsOf(files: DesiredFiles): readonly string[] {
   const recipients = recipientsIn(recipientsText(files));
   if (recipients.length === 0)
-    throw new Refused({
+    throw new RefusedError({
       code: "no-key",
       message: `${RECIPIENTS_FILE} has no public key`,
       hint: "rollcall secret keygen",

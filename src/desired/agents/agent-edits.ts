@@ -3,15 +3,15 @@ import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { EditRequest } from "../edit/guarded-edit.ts";
 import { NODE_KEY_ORDER } from "../edit/node-change.ts";
-import { refuse, uneditable, unknownNode } from "../edit/node-edits.ts";
+import { refuseEdit, refuseUneditableFile, unknownNodeProblem } from "../edit/node-edits.ts";
 import { addRecord, removeRecord } from "../edit/yaml-records.ts";
-import type { NewText } from "../edit/yaml-text.ts";
+import type { EditedYamlText } from "../edit/yaml-text.ts";
 import { nodeFile } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
-import { flowText, type NestedChange, nestedValue, setNested } from "./yaml-nested.ts";
+import { applyNestedChange, type NestedChange, setNestedYamlValue, toFlowYaml } from "./yaml-nested.ts";
 
 type AgentValue = { readonly [key: string]: YamlValue };
 
@@ -49,17 +49,17 @@ export function editAgent(node: string, agent: string, verb: AgentEditKind, chan
   return (files: DesiredFiles): EditRequest => {
     const path = nodeFile(node);
     const content = files.read(path);
-    if (content === undefined) return refuse(path, unknownNode(node, files));
+    if (content === undefined) return refuseEdit(path, unknownNodeProblem(node, files));
     const { source, diagnostics } = readYaml(path, content);
     if (source === null) return { diagnostics };
     const agents = Array.isArray(source.value.agents) ? (source.value.agents as readonly AgentValue[]) : [];
     const index = agents.findIndex(({ name }) => name === agent);
-    if ((verb === "add") !== (index === -1)) return refuse(path, misnamed(node, agent, verb, agents));
-    const after = changes.reduce(nestedValue, agents[index] ?? { name: agent });
+    if ((verb === "add") !== (index === -1)) return refuseEdit(path, misnamed(node, agent, verb, agents));
+    const after = changes.reduce(applyNestedChange, agents[index] ?? { name: agent });
     const text = changedText(source.text, agent, verb, changes, after);
     const wanted = verb === "add" ? [...agents, after] : agents.toSpliced(index, 1, ...(verb === "set" ? [after] : []));
     if (text !== null && agentsIn(path, text) === stableJson(wanted)) return { writes: [{ path, text }] };
-    return uneditable(path);
+    return refuseUneditableFile(path);
   };
 }
 
@@ -69,10 +69,13 @@ function changedText(
   verb: AgentEditKind,
   changes: readonly NestedChange[],
   after: AgentValue,
-): NewText {
-  if (verb === "add") return addRecord(text, LIST.key, flowText(after), NODE_KEY_ORDER);
+): EditedYamlText {
+  if (verb === "add") return addRecord(text, LIST.key, toFlowYaml(after), NODE_KEY_ORDER);
   if (verb === "remove") return removeRecord(text, LIST, agent);
-  return changes.reduce<NewText>((sofar, one) => (sofar === null ? null : setNested(sofar, LIST, agent, one)), text);
+  return changes.reduce<EditedYamlText>(
+    (sofar, one) => (sofar === null ? null : setNestedYamlValue(sofar, LIST, agent, one)),
+    text,
+  );
 }
 
 function agentsIn(path: string, text: string): string {

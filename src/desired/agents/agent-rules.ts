@@ -4,41 +4,49 @@ import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { envProblems } from "../../resources/env/env-problems.ts";
 import type { Agent } from "../desired-state.ts";
 import type { DraftEntry } from "../draft.ts";
-import { at, type Rule } from "../rules/rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
 
 /** Validates what the agent schema cannot express: plaintext secrets, duplicate names and forbidden accounts. */
-export const agents: Rule = ({ nodes, fleet }) => {
+export const validateAgents: ValidationRule = ({ nodes, fleet }) => {
   const shared = fleet?.value.agents.user ?? "agents";
   return nodes.flatMap((node) =>
     node.value.agents.flatMap((agent, index) => [
-      ...repeated(node, agent, index),
-      ...environment(node, agent, index),
+      ...checkDuplicateName(node, agent, index),
+      ...checkEnvironment(node, agent, index),
       ...launchLine(node, agent, index),
-      ...login(node, agent, index),
+      ...checkAccount(node, agent, index),
       ...readableSecrets(node, agent, index, shared),
     ]),
   );
 };
 
-function repeated(node: DraftEntry<NodeFile>, { name }: Agent, index: number): Diagnostic[] {
+function checkDuplicateName(node: DraftEntry<NodeFile>, { name }: Agent, index: number): Diagnostic[] {
   if (node.value.agents.findIndex((one) => one.name === name) === index) return [];
   const message = `there is already an agent ${name} on this node`;
   return [
-    at(node, ["agents", index, "name"], { code: "repeated-name", message, hint: "Rename or remove one of the two." }),
+    diagnosticAtEntry(node, ["agents", index, "name"], {
+      code: "repeated-name",
+      message,
+      hint: "Rename or remove one of the two.",
+    }),
   ];
 }
 
-function environment(node: DraftEntry<NodeFile>, { env }: Agent, index: number): Diagnostic[] {
+function checkEnvironment(node: DraftEntry<NodeFile>, { env }: Agent, index: number): Diagnostic[] {
   const problems = envProblems({ path: "/etc/rollcall/agents/x", vars: env, state: "present" });
   const place = (key: string) => ["agents", index, "env", ...(key === "vars" ? [] : [key.slice("vars.".length)])];
   return [
-    ...problems.map(({ key, ...problem }) => at(node, place(key), problem)),
+    ...problems.map(({ key, ...problem }) => diagnosticAtEntry(node, place(key), problem)),
     ...Object.keys(env)
       .filter((name) => name.startsWith("ROLLCALL_"))
       .map((name) => {
         const message = `${name} is reserved: names of variables must not start with ROLLCALL_`;
-        return at(node, place(`vars.${name}`), { code: "reserved-variable", message, hint: "Choose another name." });
+        return diagnosticAtEntry(node, place(`vars.${name}`), {
+          code: "reserved-variable",
+          message,
+          hint: "Choose another name.",
+        });
       }),
   ];
 }
@@ -50,13 +58,19 @@ function launchLine(node: DraftEntry<NodeFile>, { launch }: Agent, index: number
   const message = `the launch line seems to hold a secret: ${found.reason}`;
   const hint =
     "Put it into env: as { secret_ref: … }, name the variable here, and rotate it: it is in the git history now.";
-  return [at(node, ["agents", index, "launch", "command"], { code: "inline-secret", message, hint })];
+  return [diagnosticAtEntry(node, ["agents", index, "launch", "command"], { code: "inline-secret", message, hint })];
 }
 
-function login(node: DraftEntry<NodeFile>, { user }: Agent, index: number): Diagnostic[] {
+function checkAccount(node: DraftEntry<NodeFile>, { user }: Agent, index: number): Diagnostic[] {
   if (user !== "root" && user !== TERMINALS_USER) return [];
   const message = `an agent cannot run as ${user}, who can read and type into every other agent`;
-  return [at(node, ["agents", index, "user"], { code: "agent-user", message, hint: "Name a login of its own." })];
+  return [
+    diagnosticAtEntry(node, ["agents", index, "user"], {
+      code: "agent-user",
+      message,
+      hint: "Name a login of its own.",
+    }),
+  ];
 }
 
 /**
@@ -68,7 +82,7 @@ function readableSecrets(node: DraftEntry<NodeFile>, agent: Agent, index: number
   const others = node.value.agents.filter((one) => one.name !== agent.name && (one.user ?? shared) === user);
   if (others.length === 0) return [];
   return [
-    at(node, ["agents", index, "env"], {
+    diagnosticAtEntry(node, ["agents", index, "env"], {
       code: "shared-secret",
       severity: "warning",
       message: `${others.map(({ name }) => name).join(", ")} can read the secrets of ${agent.name}: they run as ${user} too`,

@@ -6,7 +6,7 @@ import { addRecord, removeRecord } from "../edit/yaml-records.ts";
 import { fileKind } from "../layout.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
-import { flowText } from "./yaml-nested.ts";
+import { toFlowYaml } from "./yaml-nested.ts";
 
 /** Returns the paths of the node files that declare an agent with this name. */
 export function filesOfAgent(name: string, files: DesiredFiles): readonly string[] {
@@ -27,7 +27,7 @@ export function restoredAgents(name: string, then: DesiredFiles, now: DesiredFil
     const without =
       text === null || present === undefined ? text : removeRecord(text, { key: "agents", id: "name" }, name);
     const restored =
-      without === null || old === undefined ? without : addRecord(without, "agents", flowText(old), NODE_KEY_ORDER);
+      without === null || old === undefined ? without : addRecord(without, "agents", toFlowYaml(old), NODE_KEY_ORDER);
     if (restored === null) return null;
     writes.push({ path, text: restored });
   }

@@ -3,26 +3,35 @@ import { COMPOSE_OPTIONS } from "../yaml/compose.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { NODE_KEY_ORDER, type NodeChange } from "./node-change.ts";
 import { putRecord, removeRecord } from "./yaml-records.ts";
-import { addItem, type NewText, plain, removeFrom, removeKey, replaceList, setEntry, setScalar } from "./yaml-text.ts";
+import {
+  addYamlListItem,
+  type EditedYamlText,
+  formatYamlString,
+  removeKey,
+  removeYamlEntry,
+  replaceList,
+  setScalar,
+  setYamlMapEntry,
+} from "./yaml-text.ts";
 
 type NodeValue = { readonly [key: string]: YamlValue };
 
 /** Returns the YAML text of a new node file, with each map and list on one line. */
 export function newNodeText(name: string, changes: readonly NodeChange[]): string {
-  const text = changedNodeText(`name: ${plain(name)}\n`, changes);
+  const text = changedNodeText(`name: ${formatYamlString(name)}\n`, changes);
   if (text === null) throw new Error("the node's file could not be extended");
   return text;
 }
 
 /** Applies changes in order to a node file's text. Returns null if the formatting cannot be preserved. */
-export function changedNodeText(text: string, changes: readonly NodeChange[]): NewText {
-  return changes.reduce<NewText>((sofar, change) => (sofar === null ? null : applyOne(sofar, change)), text);
+export function changedNodeText(text: string, changes: readonly NodeChange[]): EditedYamlText {
+  return changes.reduce<EditedYamlText>((sofar, change) => (sofar === null ? null : applyOne(sofar, change)), text);
 }
 
 /**
  * Applies a change to a node file's parsed value. Callers compare the result with the edited text to verify the edit.
  */
-export function changedValue(value: NodeValue, change: NodeChange): NodeValue {
+export function applyNodeChange(value: NodeValue, change: NodeChange): NodeValue {
   const { [change.key]: old, ...others } = value;
   const with_ = (next: YamlValue | undefined): NodeValue =>
     next === undefined ? others : { ...value, [change.key]: next };
@@ -65,7 +74,7 @@ function orNothing(list: readonly YamlValue[]): readonly YamlValue[] | undefined
   return list.length === 0 ? undefined : list;
 }
 
-function applyOne(text: string, change: NodeChange): NewText {
+function applyOne(text: string, change: NodeChange): EditedYamlText {
   const { key } = change;
   switch (change.do) {
     case "set":
@@ -75,13 +84,13 @@ function applyOne(text: string, change: NodeChange): NewText {
     case "list":
       return change.items.length === 0 ? removeKey(text, key) : setList(text, key, change.items, NODE_KEY_ORDER);
     case "add-item":
-      return addItem(text, key, change.item, NODE_KEY_ORDER);
+      return addYamlListItem(text, key, change.item, NODE_KEY_ORDER);
     case "remove-item":
-      return removeFrom(text, key, change.item);
+      return removeYamlEntry(text, key, change.item);
     case "set-entry":
-      return setEntry(text, key, change.entry, change.value, NODE_KEY_ORDER);
+      return setYamlMapEntry(text, key, change.entry, change.value, NODE_KEY_ORDER);
     case "remove-entry":
-      return removeFrom(text, key, change.entry);
+      return removeYamlEntry(text, key, change.entry);
     case "put-record":
       return putRecord(text, { key, id: "unit" }, change.record, NODE_KEY_ORDER);
     case "remove-record":
@@ -90,15 +99,21 @@ function applyOne(text: string, change: NodeChange): NewText {
 }
 
 /** Sets a top-level list. Items that keep their order are left in place, which preserves their comments. */
-function setList(text: string, key: string, wanted: readonly string[], order: readonly string[]): NewText {
+function setList(text: string, key: string, wanted: readonly string[], order: readonly string[]): EditedYamlText {
   const old = listAt(text, key);
   const left = old?.filter((item) => wanted.includes(item)) ?? [];
   const kept = left.length > 0 && left.every((item, index) => wanted[index] === item);
   if (!kept) return replaceList(text, key, wanted, order);
   const gone = (old ?? []).filter((item) => !wanted.includes(item));
-  const shorter = gone.reduce<NewText>((sofar, item) => (sofar === null ? null : removeFrom(sofar, key, item)), text);
+  const shorter = gone.reduce<EditedYamlText>(
+    (sofar, item) => (sofar === null ? null : removeYamlEntry(sofar, key, item)),
+    text,
+  );
   const added = wanted.slice(left.length);
-  return added.reduce<NewText>((sofar, item) => (sofar === null ? null : addItem(sofar, key, item, order)), shorter);
+  return added.reduce<EditedYamlText>(
+    (sofar, item) => (sofar === null ? null : addYamlListItem(sofar, key, item, order)),
+    shorter,
+  );
 }
 
 function listAt(text: string, key: string): readonly string[] | undefined {

@@ -7,8 +7,8 @@ import { FLEET_FILE } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";
 import { problemAt } from "../problem-at.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
-import { keptIdentity } from "./fleet-identity.ts";
-import { overlay } from "./overlay.ts";
+import { ensureFleetIdentity } from "./fleet-identity.ts";
+import { overlayWrites } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /**
@@ -53,7 +53,7 @@ export function nextGeneration(current: number, { generation, above, branchPoint
 export function guardedEdit(
   files: DesiredFiles,
   guard: EditGuard,
-  wish: (files: DesiredFiles, freshId: string) => EditRequest,
+  edit: (files: DesiredFiles, freshId: string) => EditRequest,
   freshId: string,
 ): EditOutcome {
   const { generation } = guard;
@@ -62,22 +62,22 @@ export function guardedEdit(
   if (generation !== null && generation !== current.generation) {
     return refusal(current.generation, [stale(current, generation)]);
   }
-  const wished = wish(files, freshId);
-  if ("diagnostics" in wished) return refusal(current.generation, wished.diagnostics);
-  const changes = wished.writes.filter((write) => !isAlready(files, write));
-  if (changes.length === 0 && wished.writes.length > 0) {
+  const request = edit(files, freshId);
+  if ("diagnostics" in request) return refusal(current.generation, request.diagnostics);
+  const changes = request.writes.filter((write) => !isAlready(files, write));
+  if (changes.length === 0 && request.writes.length > 0) {
     return { ok: true, generation: current.generation, writes: [], diagnostics: [] };
   }
   const next = nextGeneration(current.generation, guard);
   const fleet = textOf(changes.find(({ path }) => path === FLEET_FILE)?.text ?? current.source.text);
   // An edit that only increments the generation must not add an identity.
-  const named = changes.length === 0 ? fleet : keptIdentity(fleet, current.source.value.fleet, freshId);
+  const named = changes.length === 0 ? fleet : ensureFleetIdentity(fleet, current.source.value.fleet, freshId);
   const bumped = named === null ? null : setScalar(named, "generation", String(next), []);
   if (bumped === null) return refusal(current.generation, [unwritable(current.source)]);
   const writes = [{ path: FLEET_FILE, text: bumped }, ...changes.filter(({ path }) => path !== FLEET_FILE)].filter(
     (write) => !isAlready(files, write),
   );
-  const after = loadDesired(overlay(files, writes)).diagnostics;
+  const after = loadDesired(overlayWrites(files, writes)).diagnostics;
   const fresh = hasErrors(after) ? newErrors(loadDesired(files).diagnostics, after) : [];
   if (fresh.length > 0) return refusal(current.generation, fresh);
   return { ok: true, generation: next, writes, diagnostics: [] };

@@ -4,7 +4,7 @@ import { readRoleEntry } from "../draft.ts";
 import { changedPaths, generationOf } from "../generation-fence.ts";
 import { FLEET_FILE, fileKind, roleManifest } from "../layout.ts";
 import { roleContentDigest } from "../roles/role-digest.ts";
-import { overlay } from "./overlay.ts";
+import { overlayWrites } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /**
@@ -12,7 +12,7 @@ import { setScalar } from "./yaml-text.ts";
  * is reverted to older content.
  */
 export function incrementVersions(files: DesiredFiles, writes: readonly FileWrite[]): readonly FileWrite[] {
-  const after = overlay(files, writes);
+  const after = overlayWrites(files, writes);
   return rolesIn(writes.map(({ path }) => path)).reduce<readonly FileWrite[]>((sofar, name) => {
     const [old, now] = [readRoleEntry(files, name).value, readRoleEntry(after, name).value];
     if (old === null || now === null) return sofar;
@@ -30,7 +30,7 @@ export function incrementVersions(files: DesiredFiles, writes: readonly FileWrit
  * Returns the writes that set each role's `version` above that of every base in which the role differs, and never below
  * any base.
  */
-export function missingVersions(bases: readonly DesiredFiles[], files: DesiredFiles): readonly FileWrite[] {
+export function missingVersionIncrements(bases: readonly DesiredFiles[], files: DesiredFiles): readonly FileWrite[] {
   return rolesIn(bases.flatMap((base) => changedPaths(base, files))).flatMap((name) => {
     const now = readRoleEntry(files, name).value;
     if (now === null) return [];
@@ -43,7 +43,7 @@ export function missingVersions(bases: readonly DesiredFiles[], files: DesiredFi
 }
 
 /** Returns the writes that set the generation and role versions in `files` to those of `base`. */
-export function numbersOf(base: DesiredFiles, files: DesiredFiles): readonly FileWrite[] {
+export function copyCountersFromBase(base: DesiredFiles, files: DesiredFiles): readonly FileWrite[] {
   const [old, now] = [generationOf(base), generationOf(files)];
   const roles = rolesIn(changedPaths(base, files)).map((name) => ({
     path: roleManifest(name),

@@ -1,6 +1,6 @@
 import { FLEET_FILE, roleManifest } from "../layout.ts";
 import { exampleFleet } from "./example-fleet.ts";
-import { plain } from "./yaml-text.ts";
+import { formatYamlString } from "./yaml-text.ts";
 
 /**
  * Returns the files of a new, valid fleet repository that is safe to apply. `authority` is the public key of the SSH
@@ -22,7 +22,7 @@ export function newFleetFiles(
 
 const fleet = (id: string, home: string | null) => `version: 2
 # Which fleet this is. A copy of this repository needs an identity of its own: rollcall fleet identity --new
-fleet: { id: ${plain(id)}${home === null ? "" : `, home: ${plain(home)}`} }
+fleet: { id: ${formatYamlString(id)}${home === null ? "" : `, home: ${formatYamlString(home)}`} }
 # Every change must increment this. Editing commands do so; after a manual edit, run: rollcall generation bump
 generation: 1
 # How rollcall logs in. The account needs sudo without a password; become: none for root.

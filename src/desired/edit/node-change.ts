@@ -1,5 +1,5 @@
 import type { ProblemText } from "../problem-at.ts";
-import { nearest } from "../schema/nearest.ts";
+import { findClosestName } from "../schema/nearest.ts";
 
 /** The conventional order of the keys in a node file, which decides where new keys are inserted. */
 export const NODE_KEY_ORDER = [
@@ -88,7 +88,7 @@ function listChange(key: string, sign: string | undefined, value: string): NodeC
 }
 
 function unknownField(word: string, key: string): ProblemText {
-  const meant = nearest(key, FIELDS);
+  const meant = findClosestName(key, FIELDS);
   const hint = meant === undefined || meant === key ? `Fields are ${FIELDS.join(", ")}.` : `Did you mean ${meant}?`;
   return { code: "invalid-change", message: `${JSON.stringify(word)} is not a field that can be set`, hint };
 }

@@ -1,19 +1,19 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { hostName, renamedHost } from "../../kit/ssh/host-names.ts";
+import { knownHostName, renameKnownHost } from "../../kit/ssh/host-names.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { name as nodeName } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
-import { KNOWN_HOSTS, nodeFile, nodesIn } from "../layout.ts";
+import { KNOWN_HOSTS, nodeFile, nodeNamesInPaths } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";
-import { type ProblemText, problemAt, problemOf } from "../problem-at.ts";
+import { fileDiagnostic, type ProblemText, problemAt } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
-import { changedNodeText, changedValue, newNodeText } from "./edit-node.ts";
+import { applyNodeChange, changedNodeText, newNodeText } from "./edit-node.ts";
 import type { EditRequest } from "./guarded-edit.ts";
 import type { NodeChange } from "./node-change.ts";
-import { overlay } from "./overlay.ts";
+import { overlayWrites } from "./overlay.ts";
 
 /** Returns the edit for `node add`, which creates a new node file. */
 export function addNode(name: string, changes: readonly NodeChange[]): (files: DesiredFiles) => EditRequest {
@@ -21,11 +21,15 @@ export function addNode(name: string, changes: readonly NodeChange[]): (files: D
     const path = nodeFile(name);
     if (!nodeName.safeParse(name).success) {
       const hint = "Use a-z 0-9 . _ -and start with a letter or digit.";
-      return refuse(path, { code: "invalid-name", message: `${JSON.stringify(name)} cannot be a node's name`, hint });
+      return refuseEdit(path, {
+        code: "invalid-name",
+        message: `${JSON.stringify(name)} cannot be a node's name`,
+        hint,
+      });
     }
     if (files.read(path) === undefined) return { writes: [{ path, text: newNodeText(name, changes) }] };
     const hint = `Change it: rollcall node set ${name} KEY=VALUE. Or choose another name.`;
-    return refuse(path, { code: "node-exists", message: `there is already a node ${name}`, hint });
+    return refuseEdit(path, { code: "node-exists", message: `there is already a node ${name}`, hint });
   };
 }
 
@@ -34,14 +38,14 @@ export function setNode(name: string, changes: readonly NodeChange[]): (files: D
   return (files) => {
     const path = nodeFile(name);
     const content = files.read(path);
-    if (content === undefined) return refuse(path, unknownNode(name, files));
+    if (content === undefined) return refuseEdit(path, unknownNodeProblem(name, files));
     const { source, diagnostics } = readYaml(path, content);
     if (source === null) return { diagnostics };
     const text = changedNodeText(source.text, changes);
-    const wanted = changes.reduce(changedValue, source.value);
+    const wanted = changes.reduce(applyNodeChange, source.value);
     const after = text === null ? null : readYaml(path, textContent(text)).source;
     if (text === null || after === null || stableJson(after.value) !== stableJson(wanted)) {
-      return uneditable(path);
+      return refuseUneditableFile(path);
     }
     return { writes: [{ path, text }] };
   };
@@ -51,7 +55,7 @@ export function setNode(name: string, changes: readonly NodeChange[]): (files: D
 export function removeNode(name: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
-    if (files.read(path) === undefined) return refuse(path, unknownNode(name, files));
+    if (files.read(path) === undefined) return refuseEdit(path, unknownNodeProblem(name, files));
     const through = readDraft(files).nodes.filter(({ value }) => value.jump === name);
     if (through.length === 0) return { writes: [{ path, text: null }] };
     const hint = "Give it another jump host: rollcall node set NODE jump=OTHER. Or remove it too.";
@@ -82,11 +86,11 @@ export function renameNode(from: string, to: string): (files: DesiredFiles) => E
     ])(files);
     if ("diagnostics" in renamed) return renamed;
     const through = readDraft(files).nodes.filter(({ value }) => value.jump === from);
-    const wishes = through.map(({ stem }) => setNode(stem, [{ do: "set", key: "jump", value: to }])(files));
-    const refused = wishes.find((wish) => "diagnostics" in wish);
+    const requests = through.map(({ stem }) => setNode(stem, [{ do: "set", key: "jump", value: to }])(files));
+    const refused = requests.find((request) => "diagnostics" in request);
     if (refused !== undefined) return refused;
     const [moved] = renamed.writes;
-    const jumps = wishes.flatMap((wish) => ("writes" in wish ? wish.writes : []));
+    const jumps = requests.flatMap((request) => ("writes" in request ? request.writes : []));
     return {
       writes: [{ path: nodeFile(to), text: moved?.text ?? null }, ...jumps, { path: nodeFile(from), text: null }],
     };
@@ -98,38 +102,38 @@ export function renameNode(from: string, to: string): (files: DesiredFiles) => E
  */
 export function withHostKeys(edit: (files: DesiredFiles) => EditRequest): (files: DesiredFiles) => EditRequest {
   return (files) => {
-    const wish = edit(files);
+    const request = edit(files);
     const known = files.read(KNOWN_HOSTS);
-    if ("diagnostics" in wish || known === undefined) return wish;
-    const [before, after] = [hostsOf(files), hostsOf(overlay(files, wish.writes))];
+    if ("diagnostics" in request || known === undefined) return request;
+    const [before, after] = [hostsOf(files), hostsOf(overlayWrites(files, request.writes))];
     const needed = new Set(after.values());
     const text = new TextDecoder().decode(known.bytes());
     const gone = [...before].filter(([, host]) => !needed.has(host));
-    const next = gone.reduce((sofar, [node, host]) => renamedHost(sofar, host, after.get(node) ?? null), text);
-    return next === text ? wish : { writes: [...wish.writes, { path: KNOWN_HOSTS, text: next }] };
+    const next = gone.reduce((sofar, [node, host]) => renameKnownHost(sofar, host, after.get(node) ?? null), text);
+    return next === text ? request : { writes: [...request.writes, { path: KNOWN_HOSTS, text: next }] };
   };
 }
 
 /** Maps each node's name to its host name in known_hosts. */
 function hostsOf(files: DesiredFiles): ReadonlyMap<string, string> {
   const nodes = loadDesired(files).state?.nodes ?? [];
-  return new Map(nodes.map(({ name, address, port }) => [name, hostName(address, port)]));
+  return new Map(nodes.map(({ name, address, port }) => [name, knownHostName(address, port)]));
 }
 
-export function refuse(path: string, problem: ProblemText): { readonly diagnostics: readonly Diagnostic[] } {
-  return { diagnostics: [problemOf(path, problem)] };
+export function refuseEdit(path: string, problem: ProblemText): { readonly diagnostics: readonly Diagnostic[] } {
+  return { diagnostics: [fileDiagnostic(path, problem)] };
 }
 
-export function uneditable(path: string) {
+export function refuseUneditableFile(path: string) {
   const hint = `Change ${path} by hand and run rollcall generation bump.`;
   const message = "the file is written in a form that rollcall cannot edit";
-  return refuse(path, { code: "edit-not-possible", message, hint });
+  return refuseEdit(path, { code: "edit-not-possible", message, hint });
 }
 
-export function unknownNode(name: string, files: DesiredFiles): ProblemText {
+export function unknownNodeProblem(name: string, files: DesiredFiles): ProblemText {
   const hint = didYouMean(
     name,
-    nodesIn(files.paths),
+    nodeNamesInPaths(files.paths),
     `Add it: rollcall node add ${name} --class CLASS --address ADDRESS.`,
   );
   return { code: "unknown-node", message: `there is no node ${name}`, hint };

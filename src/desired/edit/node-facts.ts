@@ -1,17 +1,19 @@
 import { parseDocument } from "yaml";
 import type { Facts } from "../../model/node/declared-facts.ts";
-import { hasKey, type NewText, plain, rootOf, setEntry } from "./yaml-text.ts";
+import { type EditedYamlText, formatYamlString, hasKey, parseYamlRoot, setYamlMapEntry } from "./yaml-text.ts";
 
 /** A node's file with these facts set. Comments and the other lines stay as they are. */
 export function withFacts(text: string, facts: Facts): string {
   const entries = Object.entries(facts);
   if (entries.length === 0) return text;
-  if (!hasKey(text, "facts") && rootOf(text)?.flow !== true) {
-    const lines = entries.map(([name, value]) => `  ${name}: ${typeof value === "number" ? value : plain(value)}\n`);
+  if (!hasKey(text, "facts") && parseYamlRoot(text)?.flow !== true) {
+    const lines = entries.map(
+      ([name, value]) => `  ${name}: ${typeof value === "number" ? value : formatYamlString(value)}\n`,
+    );
     return `${text.replace(/\n?$/, "\n")}facts:\n${lines.join("")}`;
   }
-  const edited = entries.reduce<NewText>(
-    (result, [name, value]) => result && setEntry(result, "facts", name, String(value), []),
+  const edited = entries.reduce<EditedYamlText>(
+    (result, [name, value]) => result && setYamlMapEntry(result, "facts", name, String(value), []),
     text,
   );
   if (edited !== null) return edited;

@@ -2,18 +2,18 @@ import { unitId } from "../../model/unit.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DesiredState } from "../desired-state.ts";
 import { readDraft } from "../draft.ts";
-import { manifestOf, nodeFile, unitOfFile } from "../layout.ts";
+import { manifestPathOfUnit, nodeFile, unitOfFile } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { EditRequest } from "./guarded-edit.ts";
 import type { NodeChange } from "./node-change.ts";
-import { refuse, setNode } from "./node-edits.ts";
+import { refuseEdit, setNode } from "./node-edits.ts";
 
 type Edit = (files: DesiredFiles) => EditRequest;
 
 /** The author and time (RFC 3339, UTC) of an operator's statement. The caller supplies both, so edits stay pure. */
-export interface Speaker {
+export interface Authorship {
   readonly by: string;
   readonly at: string;
 }
@@ -23,15 +23,15 @@ export interface Speaker {
  * replaces the previous statement of its kind.
  */
 export type UnitStatement =
-  | ({ readonly kind: "decline"; readonly unit: string; readonly reason: string } & Speaker)
-  | ({ readonly kind: "claim"; readonly unit: string; readonly digest: string; readonly note: string } & Speaker);
+  | ({ readonly kind: "decline"; readonly unit: string; readonly reason: string } & Authorship)
+  | ({ readonly kind: "claim"; readonly unit: string; readonly digest: string; readonly note: string } & Authorship);
 
 const LISTS = { decline: "declines", claim: "claims" } as const;
 
 export function addUnitStatementEdit(name: string, { kind, ...record }: UnitStatement): Edit {
   return (files) => {
     const problem = files.read(nodeFile(name)) === undefined ? null : unknownUnit(record.unit, name, files);
-    if (problem !== null) return refuse(nodeFile(name), problem);
+    if (problem !== null) return refuseEdit(nodeFile(name), problem);
     return setNode(name, [{ do: "put-record", key: LISTS[kind], record }])(files);
   };
 }
@@ -42,24 +42,24 @@ export function addUnitStatementEdit(name: string, { kind, ...record }: UnitStat
  */
 export function claimUnit(
   name: string,
-  claim: { readonly unit: string; readonly note: string } & Speaker,
+  claim: { readonly unit: string; readonly note: string } & Authorship,
   /** Returns the digest of a declared unit, or undefined if the unit is unknown or a draft. */
   digestOf: (unit: string, state: DesiredState) => string | undefined,
   /** The files on the main branch. Defaults to the files being edited. */
   merged?: DesiredFiles,
 ): Edit {
   return (files) => {
-    const { unit, ...said } = claim;
+    const { unit, ...statement } = claim;
     const { state } = loadDesired(merged ?? files);
     const digest = state === null ? undefined : digestOf(unit, state);
     if (digest !== undefined)
-      return addUnitStatementEdit(name, { kind: "claim", unit, digest: digest.slice(0, 12), ...said })(files);
+      return addUnitStatementEdit(name, { kind: "claim", unit, digest: digest.slice(0, 12), ...statement })(files);
     const problem = unknownUnit(unit, name, files) ?? {
       code: "unit-not-merged",
       message: `main does not declare ${unit} yet, so there is nothing to claim`,
       hint: "Merge it first.",
     };
-    return refuse(nodeFile(name), problem);
+    return refuseEdit(nodeFile(name), problem);
   };
 }
 
@@ -67,9 +67,9 @@ export function claimUnit(
 export function withdrawStatement(name: string, kind: UnitStatement["kind"], unit: string): Edit {
   return (files) => {
     const node = readDraft(files).nodes.find(({ stem }) => stem === name);
-    const said = node?.value[LISTS[kind]].some((one) => one.unit === unit) ?? false;
-    const problem = node === undefined || said ? null : unknownUnit(unit, name, files);
-    if (problem !== null) return refuse(nodeFile(name), problem);
+    const statement = node?.value[LISTS[kind]].some((one) => one.unit === unit) ?? false;
+    const problem = node === undefined || statement ? null : unknownUnit(unit, name, files);
+    if (problem !== null) return refuseEdit(nodeFile(name), problem);
     return setNode(name, [{ do: "remove-record", key: LISTS[kind], unit }])(files);
   };
 }
@@ -77,7 +77,10 @@ export function withdrawStatement(name: string, kind: UnitStatement["kind"], uni
 /**
  * Returns the edit for `node down`, which marks a node as unreachable. `recheck` is the test for whether it is back.
  */
-export function markDown(name: string, verdict: { readonly reason: string; readonly recheck: string } & Speaker): Edit {
+export function markDown(
+  name: string,
+  verdict: { readonly reason: string; readonly recheck: string } & Authorship,
+): Edit {
   const { reason, recheck, by, at } = verdict;
   return setNode(name, mapOf("down", { reason, recheck, by, since: at }));
 }
@@ -89,7 +92,7 @@ export function markUp(name: string): Edit {
 /**
  * Returns the edit for `node adopt`, which takes a node over from another fleet. Repeating it updates the timestamp.
  */
-export function adoptNode(name: string, { reason, by, at }: { readonly reason: string } & Speaker): Edit {
+export function adoptNode(name: string, { reason, by, at }: { readonly reason: string } & Authorship): Edit {
   return setNode(name, mapOf("adopt", { reason, by, at }));
 }
 
@@ -113,7 +116,7 @@ function unitsOf(files: DesiredFiles): readonly string[] {
   const agents = readDraft(files).nodes.flatMap(({ value }) => value.agents.map(({ name }) => unitId("agent", name)));
   const declared = files.paths.flatMap((path) => {
     const unit = unitOfFile(path);
-    return unit !== null && manifestOf(unit) === path ? [unit] : [];
+    return unit !== null && manifestPathOfUnit(unit) === path ? [unit] : [];
   });
   return [...declared, ...new Set(agents)];
 }

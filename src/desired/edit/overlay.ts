@@ -5,7 +5,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 
 /** Returns a view of the files as they would be after the writes. */
-export function overlay(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
+export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
   const written = new Map(writes.map(({ path, text }) => [path, text === null ? undefined : contentOf(text)]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);

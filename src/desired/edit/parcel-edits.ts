@@ -2,13 +2,13 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
 import { FLEET_FILE, fileKind, parcelDirectory, parcelManifest, registrationFile } from "../layout.ts";
-import { starterFiles, starterPatch, starterUpgrade } from "../parcels/starter.ts";
+import { newCommandParcelFiles, newPatchManifest, newUpgradeManifest } from "../parcels/starter.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { parcelId } from "../schema/parcel.ts";
 import type { EditRequest } from "./guarded-edit.ts";
-import { refuse } from "./node-edits.ts";
-import type { Speaker } from "./node-statements.ts";
+import { refuseEdit } from "./node-edits.ts";
+import type { Authorship } from "./node-statements.ts";
 import { putRecord } from "./yaml-records.ts";
 
 /** The kind of draft that `parcel new` creates: a command, a patch round, converted files or a service upgrade. */
@@ -24,16 +24,16 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
     const path = parcelManifest(id);
     if (!parcelId.safeParse(id).success) {
       const hint = "Use 2 to 64 letters, digits, dots, dashes or underscores, such as 2026-11-timeout-30.";
-      return refuse(path, { code: "invalid-name", message: `${JSON.stringify(id)} cannot be a parcel's id`, hint });
+      return refuseEdit(path, { code: "invalid-name", message: `${JSON.stringify(id)} cannot be a parcel's id`, hint });
     }
     if (files.paths.some((one) => one.startsWith(parcelDirectory(id)))) {
       const hint = "Choose another id: a parcel happens once.";
-      return refuse(path, { code: "parcel-exists", message: `there is already a parcel ${id}`, hint });
+      return refuseEdit(path, { code: "parcel-exists", message: `there is already a parcel ${id}`, hint });
     }
     if (draft.kind === "converted") return { writes: draft.writes };
-    if (draft.kind === "patch") return { writes: [{ path, text: starterPatch(id) }] };
+    if (draft.kind === "patch") return { writes: [{ path, text: newPatchManifest(id) }] };
     if (draft.kind === "upgrade") return upgradeDraft(id, draft.profile, files);
-    const { manifest, payload } = starterFiles(id, readDraft(files).nodes[0]?.stem ?? "all");
+    const { manifest, payload } = newCommandParcelFiles(id, readDraft(files).nodes[0]?.stem ?? "all");
     const example = { path: `${parcelDirectory(id)}payload/example.conf`, text: payload };
     return { writes: [{ path, text: manifest }, example] };
   };
@@ -46,37 +46,37 @@ function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): Ed
   const profile = asked ?? (profiles.length === 1 ? profiles[0] : undefined);
   const found = draft.profiles.find(({ stem }) => stem === profile);
   if (profile !== undefined && found !== undefined)
-    return { writes: [{ path, text: starterUpgrade(id, profile, found.value) }] };
+    return { writes: [{ path, text: newUpgradeManifest(id, profile, found.value) }] };
   const message = profile === undefined ? "an upgrade needs a profile" : `there is no profile ${profile}`;
   const hint =
     profiles.length === 0
       ? "Describe the service in roster/profiles/NAME.yaml; docs/upgrades.md has an example."
       : `Add --profile ${profiles.join(" or --profile ")}.`;
-  return refuse(path, { code: "unknown-profile", message, hint });
+  return refuseEdit(path, { code: "unknown-profile", message, hint });
 }
 
 /** Returns the edit for `parcel withdraw`. Nodes that have the parcel keep it, but no run applies it to others. */
 export function withdrawParcel(
   id: string,
-  word: { readonly reason: string } & Speaker,
+  withdrawal: { readonly reason: string } & Authorship,
 ): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = parcelManifest(id);
-    if (files.read(path) === undefined) return refuse(path, unknownParcel(id, files));
+    if (files.read(path) === undefined) return refuseEdit(path, unknownParcelProblem(id, files));
     if (files.read(registrationFile(id)) === undefined) {
       const hint = `Delete the directory ${parcelDirectory(id)} instead.`;
-      return refuse(path, {
+      return refuseEdit(path, {
         code: "unregistered",
         message: `the parcel ${id} is a draft: no run applies it before it is registered`,
         hint,
       });
     }
     const fleet = new TextDecoder().decode(files.read(FLEET_FILE)?.bytes() ?? new Uint8Array());
-    const { reason, by, at } = word;
+    const { reason, by, at } = withdrawal;
     const text = putRecord(fleet, { key: "withdrawn", id: "parcel" }, { parcel: id, reason, by, at }, []);
     if (text !== null) return { writes: [{ path: FLEET_FILE, text }] };
     const hint = "Write withdrawn: as a list with one record a line.";
-    return refuse(FLEET_FILE, {
+    return refuseEdit(FLEET_FILE, {
       code: "edit-not-possible",
       message: "withdrawn: is written in a way that this edit cannot keep",
       hint,
@@ -84,7 +84,7 @@ export function withdrawParcel(
   };
 }
 
-export function unknownParcel(id: string, files: DesiredFiles): ProblemText {
+export function unknownParcelProblem(id: string, files: DesiredFiles): ProblemText {
   const parcels = files.paths.map(fileKind).flatMap((file) => (file.kind === "parcel" ? file.name : []));
   const hint = didYouMean(id, parcels, `Begin it with: rollcall parcel new ${id}`);
   return { code: "unknown-parcel", message: `there is no parcel ${id}`, hint };

@@ -9,7 +9,7 @@ import { readYaml } from "../yaml/read-yaml.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /** The changes needed to revert one commit on top of the current files. */
-export interface Undoing {
+export interface CommitRevert {
   /**
    * Writes that restore files to their content before the commit. `generation` and role versions keep their current
    * values.
@@ -28,14 +28,14 @@ export interface RevertConflict {
 }
 
 /** Computes how to revert a commit. `before` and `after` are the files of its first parent and of the commit itself. */
-export function undoing(before: DesiredFiles, after: DesiredFiles, now: DesiredFiles): Undoing {
+export function planCommitRevert(before: DesiredFiles, after: DesiredFiles, now: DesiredFiles): CommitRevert {
   const changed = changedPaths(before, after);
   const writes: FileWrite[] = [];
   const merges: ({ path: string } & MergeTexts)[] = [];
   const conflicts: RevertConflict[] = [];
   for (const path of changed) {
-    const [old, base, ours] = levelled(path, [before.read(path), after.read(path), now.read(path)]);
-    const why = neverBack(path, old);
+    const [old, base, ours] = withEqualCounters(path, [before.read(path), after.read(path), now.read(path)]);
+    const why = whyNotRevertible(path, old);
     if (why !== null) conflicts.push({ path, why });
     else if (same(ours, old)) continue;
     else if (same(ours, base)) writes.push({ path, text: old });
@@ -45,7 +45,7 @@ export function undoing(before: DesiredFiles, after: DesiredFiles, now: DesiredF
   return { writes, merges, conflicts, empty: changed.length === 0 };
 }
 
-function neverBack(path: string, old: Uint8Array | null): string | null {
+function whyNotRevertible(path: string, old: Uint8Array | null): string | null {
   if (path.startsWith("parcels/")) return "parcels are never deleted";
   return path === FLEET_FILE && old === null ? "the fleet needs this file" : null;
 }
@@ -60,7 +60,7 @@ type Bytes = Uint8Array | null;
  * Returns the three versions of a file with the same `generation` or `version`, so that these counters cause no
  * conflict.
  */
-function levelled(path: string, contents: readonly (FileContent | undefined)[]): [Bytes, Bytes, Bytes] {
+function withEqualCounters(path: string, contents: readonly (FileContent | undefined)[]): [Bytes, Bytes, Bytes] {
   const [old = null, base = null, ours = null] = contents.map((content) => content?.bytes() ?? null);
   const kind = fileKind(path).kind;
   const key = kind === "fleet" ? "generation" : kind === "role" ? "version" : null;

@@ -4,7 +4,7 @@ import { readDraft, readRoleEntry } from "../draft.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { fileKind, roleManifest } from "../layout.ts";
 import { changedNodeText } from "./edit-node.ts";
-import { overlay } from "./overlay.ts";
+import { overlayWrites } from "./overlay.ts";
 
 /** Returns the writes that restore a role's manifest and files to their content in `then`. */
 export function restoredRole(name: string, then: DesiredFiles, now: DesiredFiles): readonly FileWrite[] {
@@ -35,7 +35,7 @@ export interface ReplacedRoles {
  * Adds writes that reassign the replaced roles to their nodes and restore deleted manifests. Node files that cannot be
  * edited are skipped.
  */
-export function withRoles(
+export function withRestoredRoles(
   writes: readonly FileWrite[],
   replaced: ReadonlyMap<string, ReplacedRoles>,
   now: DesiredFiles,
@@ -43,9 +43,9 @@ export function withRoles(
   const all = new Map(writes.map((write) => [write.path, write]));
   const lost = new Map([...replaced.values()].flatMap(({ roles, had }) => roles.map((one) => [one, had] as const)));
   for (const [role, had] of lost)
-    for (const name of retiredWith(role, had, now))
+    for (const name of findDeletedRoles(role, had, now))
       for (const write of restoredRole(name, had, now)) all.set(write.path, write);
-  for (const { stem, source } of readDraft(overlay(now, writes)).nodes) {
+  for (const { stem, source } of readDraft(overlayWrites(now, writes)).nodes) {
     const back = replaced.get(stem)?.roles.map((item) => ({ do: "add-item", key: "roles", item }) as const);
     const text = back === undefined ? null : changedNodeText(source.text, back);
     if (text !== null) all.set(source.file, { path: source.file, text });
@@ -54,7 +54,7 @@ export function withRoles(
 }
 
 /** Lists the role and its transitive requirements whose manifests have been deleted, dependencies first. */
-export function retiredWith(name: string, then: DesiredFiles, now: DesiredFiles): readonly string[] {
+export function findDeletedRoles(name: string, then: DesiredFiles, now: DesiredFiles): readonly string[] {
   const seen = new Set<string>();
   const visit = (role: string): readonly string[] => {
     if (seen.has(role) || now.read(roleManifest(role)) !== undefined) return [];

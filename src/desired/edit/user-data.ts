@@ -12,7 +12,7 @@ export interface FirstBoot extends Pick<Node, "name" | "user" | "become"> {
  * Returns cloud-init user-data that sets up the login account and the host key, and writes a file for each finished
  * boot stage. It contains no other credentials, no copy of the repository and no rollcall program.
  */
-export function userData({ name, user, become, opens, hostKey }: FirstBoot): string {
+export function renderCloudInitUserData({ name, user, become, opens, hostKey }: FirstBoot): string {
   const login = { name: user, ssh_authorized_keys: opens };
   const account = { ...login, primary_group: user, shell: "/bin/sh", lock_passwd: true };
   const users = ["default", user === "root" ? login : become === "none" ? account : { ...account, sudo: SUDO }];

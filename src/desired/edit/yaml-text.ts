@@ -18,7 +18,7 @@ import { COMPOSE_OPTIONS } from "../yaml/compose.ts";
  * The result of a YAML edit that preserves comments, quotes, key order and blank lines: the new text, or null if the
  * formatting cannot be preserved (for example, when the edit would delete a comment).
  */
-export type NewText = string | null;
+export type EditedYamlText = string | null;
 
 /** Keys whose values are written unquoted, as numbers or booleans. */
 const TYPED = new Set(["enabled", "generation", "port", "version", "waves.concurrent"]);
@@ -26,41 +26,52 @@ const TYPED = new Set(["enabled", "generation", "port", "version", "waves.concur
 type Ranged = { range?: [number, number, number] | null };
 
 /** Sets a top-level key to a scalar. A new key is inserted after the keys that precede it in `order`. */
-export function setScalar(text: string, key: string, value: string, order: readonly string[]): NewText {
-  const pair = pairOf(rootOf(text), key);
-  const written = TYPED.has(key) ? scalar(value) : plain(value);
+export function setScalar(text: string, key: string, value: string, order: readonly string[]): EditedYamlText {
+  const pair = findYamlPair(parseYamlRoot(text), key);
+  const written = TYPED.has(key) ? formatYamlScalar(value) : formatYamlString(value);
   return pair === undefined ? insertKey(text, key, written, order) : replaceValue(text, pair, value, written);
 }
 
 /** Sets a scalar in a top-level map, such as `labels.region`. */
-export function setEntry(text: string, key: string, entry: string, value: string, order: readonly string[]): NewText {
-  const outer = pairOf(rootOf(text), key);
-  const typed = TYPED.has(`${key}.${entry}`) ? scalar(value) : plain(value);
-  const written = `${plain(entry)}: ${typed}`;
+export function setYamlMapEntry(
+  text: string,
+  key: string,
+  entry: string,
+  value: string,
+  order: readonly string[],
+): EditedYamlText {
+  const outer = findYamlPair(parseYamlRoot(text), key);
+  const typed = TYPED.has(`${key}.${entry}`) ? formatYamlScalar(value) : formatYamlString(value);
+  const written = `${formatYamlString(entry)}: ${typed}`;
   if (outer === undefined) return insertKey(text, key, `{ ${written} }`, order);
   if (isShared(outer.value)) return null;
-  if (!isMap(outer.value)) return replaceNode(text, outer, `{ ${written} }`);
-  const pair = pairOf(outer.value, entry);
+  if (!isMap(outer.value)) return replaceYamlNode(text, outer, `{ ${written} }`);
+  const pair = findYamlPair(outer.value, entry);
   if (pair !== undefined) return replaceValue(text, pair, value, typed);
-  return outer.value.flow ? appendToFlow(text, outer.value, written) : appendLine(text, outer.value, written);
+  return outer.value.flow ? appendToFlowCollection(text, outer.value, written) : appendLine(text, outer.value, written);
 }
 
 /** Adds an item to a top-level list. */
-export function addItem(text: string, key: string, item: string, order: readonly string[]): NewText {
-  const outer = pairOf(rootOf(text), key);
-  if (outer === undefined) return insertKey(text, key, `[${plain(item)}]`, order);
+export function addYamlListItem(text: string, key: string, item: string, order: readonly string[]): EditedYamlText {
+  const outer = findYamlPair(parseYamlRoot(text), key);
+  if (outer === undefined) return insertKey(text, key, `[${formatYamlString(item)}]`, order);
   if (isShared(outer.value)) return null;
-  if (!isSeq(outer.value)) return replaceNode(text, outer, `[${plain(item)}]`);
+  if (!isSeq(outer.value)) return replaceYamlNode(text, outer, `[${formatYamlString(item)}]`);
   if (outer.value.items.some((old) => nameOf(old) === item)) return text;
   return outer.value.flow
-    ? appendToFlow(text, outer.value, plain(item))
-    : appendLine(text, outer.value, `- ${plain(item)}`);
+    ? appendToFlowCollection(text, outer.value, formatYamlString(item))
+    : appendLine(text, outer.value, `- ${formatYamlString(item)}`);
 }
 
 /** Replaces a top-level list with a single-line list. Used when adding and removing items is not enough. */
-export function replaceList(text: string, key: string, items: readonly string[], order: readonly string[]): NewText {
-  const written = `[${items.map(plain).join(", ")}]`;
-  const pair = pairOf(rootOf(text), key);
+export function replaceList(
+  text: string,
+  key: string,
+  items: readonly string[],
+  order: readonly string[],
+): EditedYamlText {
+  const written = `[${items.map(formatYamlString).join(", ")}]`;
+  const pair = findYamlPair(parseYamlRoot(text), key);
   if (pair === undefined) return insertKey(text, key, written, order);
   const from = rangeOf(pair.key)?.[1];
   const to = endOf(pair);
@@ -69,23 +80,23 @@ export function replaceList(text: string, key: string, items: readonly string[],
 }
 
 export function hasKey(text: string, key: string): boolean {
-  return pairOf(rootOf(text), key) !== undefined;
+  return findYamlPair(parseYamlRoot(text), key) !== undefined;
 }
 
-export function removeKey(text: string, key: string): NewText {
-  const root = rootOf(text);
-  const pair = pairOf(root, key);
+export function removeKey(text: string, key: string): EditedYamlText {
+  const root = parseYamlRoot(text);
+  const pair = findYamlPair(root, key);
   return root === null || pair === undefined ? text : removeLines(text, pair);
 }
 
 /** Removes an entry from a top-level map or list, and removes the key if that was its last entry. */
-export function removeFrom(text: string, key: string, what: string): NewText {
+export function removeYamlEntry(text: string, key: string, what: string): EditedYamlText {
   return removeWhere(text, key, (item) => nameOf(item) === what);
 }
 
 /** Removes the first item of a top-level collection that matches the predicate. */
-export function removeWhere(text: string, key: string, fits: (item: unknown) => boolean): NewText {
-  const outer = pairOf(rootOf(text), key);
+export function removeWhere(text: string, key: string, fits: (item: unknown) => boolean): EditedYamlText {
+  const outer = findYamlPair(parseYamlRoot(text), key);
   if (isShared(outer?.value)) return null;
   if (outer === undefined || !isCollection(outer.value)) return text;
   const index = outer.value.items.findIndex(fits);
@@ -94,7 +105,7 @@ export function removeWhere(text: string, key: string, fits: (item: unknown) => 
 }
 
 /** Removes an item from a collection that has several. Removing the only item would leave a null value. */
-export function removeItem(text: string, { items, flow }: YAMLMap | YAMLSeq, index: number): NewText {
+export function removeItem(text: string, { items, flow }: YAMLMap | YAMLSeq, index: number): EditedYamlText {
   return flow ? removeFromFlow(text, items, index) : removeLines(text, items[index]);
 }
 
@@ -108,39 +119,39 @@ function nameOf(item: unknown): string | undefined {
   return isScalar(node) ? String(node.value) : undefined;
 }
 
-export function rootOf(text: string): YAMLMap | null {
+export function parseYamlRoot(text: string): YAMLMap | null {
   const { contents } = parseDocument(text, COMPOSE_OPTIONS);
   return isMap(contents) ? contents : null;
 }
 
-export function pairOf(map: YAMLMap | null, key: string): Pair | undefined {
+export function findYamlPair(map: YAMLMap | null, key: string): Pair | undefined {
   return map?.items.find((pair) => isScalar(pair.key) && pair.key.value === key);
 }
 
 /** Formats a string as a YAML scalar, quoted if any YAML parser could read it as another type. */
-export function plain(value: string): string {
+export function formatYamlString(value: string): string {
   const safe = /^[A-Za-z_/][\w./-]*$/.test(value) || /^\d+(\.\d+){3}$/.test(value);
   const word = /^(y|yes|n|no|on|off|null|true|false)$/i.test(value);
   return safe && !word ? value : JSON.stringify(value);
 }
 
 /** Formats a YAML scalar, leaving positive integers and booleans unquoted. The schema rejects invalid values later. */
-export function scalar(value: string): string {
-  return /^([1-9]\d{0,14}|true|false)$/.test(value) ? value : plain(value);
+export function formatYamlScalar(value: string): string {
+  return /^([1-9]\d{0,14}|true|false)$/.test(value) ? value : formatYamlString(value);
 }
 
 /** Replaces the value of a YAML pair and keeps the old value's quoting style. */
-export function replaceValue(text: string, pair: Pair, value: string, written: string): NewText {
+export function replaceValue(text: string, pair: Pair, value: string, written: string): EditedYamlText {
   const { value: node } = pair;
-  if (!isScalar(node)) return replaceNode(text, pair, written);
+  if (!isScalar(node)) return replaceYamlNode(text, pair, written);
   if (node.value === value) return text;
   if (node.type === Scalar.QUOTE_SINGLE && !/[\n\r]/.test(value)) {
-    return replaceNode(text, pair, `'${value.replaceAll("'", "''")}'`);
+    return replaceYamlNode(text, pair, `'${value.replaceAll("'", "''")}'`);
   }
-  return replaceNode(text, pair, node.type === Scalar.QUOTE_DOUBLE ? JSON.stringify(value) : written);
+  return replaceYamlNode(text, pair, node.type === Scalar.QUOTE_DOUBLE ? JSON.stringify(value) : written);
 }
 
-export function replaceNode(text: string, pair: Pair, written: string): NewText {
+export function replaceYamlNode(text: string, pair: Pair, written: string): EditedYamlText {
   const range = rangeOf(pair.value);
   if (range === undefined || isShared(pair.value)) return null;
   const [from, to] = range;
@@ -154,8 +165,8 @@ export function replaceNode(text: string, pair: Pair, written: string): NewText 
   return text.slice(0, from) + before + written + after + text.slice(to);
 }
 
-export function insertKey(text: string, key: string, written: string, order: readonly string[]): NewText {
-  const root = rootOf(text);
+export function insertKey(text: string, key: string, written: string, order: readonly string[]): EditedYamlText {
+  const root = parseYamlRoot(text);
   if (root === null || root.flow) return null;
   const before = new Set(order.slice(0, order.indexOf(key)));
   const after = root.items.findLast((pair) => before.has(nameOf(pair) ?? "")) ?? root.items.at(-1);
@@ -164,7 +175,7 @@ export function insertKey(text: string, key: string, written: string, order: rea
   return insertLine(text, lineEnd(text, after), `${indentAt(text, start)}${key}: ${written}`);
 }
 
-export function appendLine(text: string, collection: YAMLMap | YAMLSeq, written: string): NewText {
+export function appendLine(text: string, collection: YAMLMap | YAMLSeq, written: string): EditedYamlText {
   const first = collection.items[0];
   const last = collection.items.at(-1);
   const start = rangeOf(isPair(first) ? first.key : collection)?.[0];
@@ -172,7 +183,7 @@ export function appendLine(text: string, collection: YAMLMap | YAMLSeq, written:
   return insertLine(text, lineEnd(text, last), indentAt(text, start) + written);
 }
 
-export function appendToFlow(text: string, collection: YAMLMap | YAMLSeq, written: string): NewText {
+export function appendToFlowCollection(text: string, collection: YAMLMap | YAMLSeq, written: string): EditedYamlText {
   const range = rangeOf(collection);
   const last = collection.items.at(-1);
   if (range === undefined) return null;
@@ -186,7 +197,7 @@ export function appendToFlow(text: string, collection: YAMLMap | YAMLSeq, writte
   return end === undefined ? null : `${text.slice(0, end)}, ${written}${text.slice(end)}`;
 }
 
-function removeFromFlow(text: string, items: readonly unknown[], index: number): NewText {
+function removeFromFlow(text: string, items: readonly unknown[], index: number): EditedYamlText {
   const isLast = index === items.length - 1;
   const from = isLast ? endOf(items[index - 1]) : startOf(items[index]);
   const to = isLast ? endOf(items[index]) : startOf(items[index + 1]);
@@ -195,7 +206,7 @@ function removeFromFlow(text: string, items: readonly unknown[], index: number):
 }
 
 /** Removes the lines of a pair or item, including its trailing comment. Comments above it are kept. */
-function removeLines(text: string, item: unknown): NewText {
+function removeLines(text: string, item: unknown): EditedYamlText {
   const start = startOf(item);
   if (start === undefined) return null;
   const lineStart = text.lastIndexOf("\n", start - 1) + 1;

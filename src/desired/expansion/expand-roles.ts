@@ -1,38 +1,38 @@
-import { cached, Identities } from "../../kit/cached.ts";
+import { cached, IdentityKeys } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { RoleRendering } from "../desired-state.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
-import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
+import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { unknownSelectors } from "../rules/known-names.ts";
 import { nodesByRole } from "../rules/rule.ts";
-import { checkAgainst } from "../schema/check.ts";
+import { validateAgainstSchema } from "../schema/check.ts";
 import { roleSchema } from "../schema/role.ts";
-import { selects } from "../selectors.ts";
-import { attempt, ExpansionError, NodeDiagnostics } from "./expansion-error.ts";
+import { selectorMatchesNode } from "../selectors.ts";
+import { catchExpansionError, ExpansionError, NodeDiagnostics } from "./expansion-error.ts";
 import { ResourceTemplate } from "./resource-template.ts";
-import type { Scope } from "./scope.ts";
-import { Scopes } from "./scopes.ts";
-import { writtenForm } from "./written-form.ts";
+import { toSchemaInput } from "./schema-input.ts";
+import type { VariableScope } from "./scope.ts";
+import { VariableScopeFactory } from "./scopes.ts";
 
 /** A Jinja role rendered for a set of nodes, with its resources and health checks fully expanded. */
-export interface Variant {
+export interface RoleVariant {
   readonly role: DraftEntry<RoleFile>;
   readonly rendering: RoleRendering;
 }
 
-export interface Expansion {
+export interface RoleExpansion {
   /** The rendered roles, by role name and then node name. A node is omitted if the role fails to render for it. */
-  readonly variants: ReadonlyMap<string, ReadonlyMap<string, Variant>>;
+  readonly variants: ReadonlyMap<string, ReadonlyMap<string, RoleVariant>>;
   /** Paths of the files that were read as templates. */
   readonly usedFiles: readonly string[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /** Expands every role with `syntax: jinja` for each of its nodes. No later layer sees a variable, a loop or a condition. */
-export function expandRoles(draft: Draft): Expansion {
-  const scopes = new Scopes(draft);
+export function expandRoles(draft: FleetDraft): RoleExpansion {
+  const scopes = new VariableScopeFactory(draft);
   const problems = new NodeDiagnostics();
   // An invalid file may define variables, so rendering without it would report every use of them as a further error.
   const isReadable =
@@ -46,10 +46,10 @@ export function expandRoles(draft: Draft): Expansion {
 
 function expandRole(
   role: DraftEntry<RoleFile>,
-  draft: Draft,
-  scopes: Scopes,
+  draft: FleetDraft,
+  scopes: VariableScopeFactory,
   problems: NodeDiagnostics,
-): ReadonlyMap<string, Variant> {
+): ReadonlyMap<string, RoleVariant> {
   const templates = (role.value.unexpanded?.resources ?? []).map(
     (written, index) => new ResourceTemplate(role, index, written, draft.files, scopes.renderer),
   );
@@ -59,16 +59,16 @@ function expandRole(
       ...unknownSelectors(role, index, template.only ?? [], draft),
     ]),
   );
-  const identities = new Identities();
-  const distinct = new Map<string, Variant>();
-  const byNode = new Map<string, Variant>();
+  const identities = new IdentityKeys();
+  const distinct = new Map<string, RoleVariant>();
+  const byNode = new Map<string, RoleVariant>();
   const healthLists = new Map<unknown, RoleFile["health"]>();
   for (const node of nodesByRole(draft).get(role.stem) ?? []) {
     const scope = scopes.of(node, role);
     const { resources, diagnostics } = expandResources(templates, scope, (only) =>
-      only.some((selector) => selects(selector, node.value, draft.names.roles)),
+      only.some((selector) => selectorMatchesNode(selector, node.value, draft.names.roles)),
     );
-    const health = attempt(() => expandHealth(role, scope, healthLists));
+    const health = catchExpansionError(() => expandHealth(role, scope, healthLists));
     if (health instanceof ExpansionError) diagnostics.push(...health.diagnostics);
     problems.add(diagnostics, node.stem);
     if (hasErrors(diagnostics)) continue;
@@ -101,15 +101,15 @@ function expandRole(
 
 function expandResources(
   templates: readonly ResourceTemplate[],
-  scope: Scope,
+  scope: VariableScope,
   isSelected: (only: readonly string[]) => boolean,
-): { resources: PlacedResource[]; diagnostics: Diagnostic[] } {
-  const resources: PlacedResource[] = [];
+): { resources: IndexedResource[]; diagnostics: Diagnostic[] } {
+  const resources: IndexedResource[] = [];
   const diagnostics: Diagnostic[] = [];
   const aliases = new Map<string, readonly string[]>();
-  const firstById = new Map<string, PlacedResource>();
+  const firstById = new Map<string, IndexedResource>();
   // Lists from different variables often overlap, so an exact repetition counts once.
-  const isNew = (resource: PlacedResource): boolean => {
+  const isNew = (resource: IndexedResource): boolean => {
     const { spec, content } = resource.declared;
     const first = firstById.get(spec.id)?.declared;
     if (first === undefined) firstById.set(spec.id, resource);
@@ -119,7 +119,8 @@ function expandResources(
   };
   for (const template of templates) {
     const { only, alias } = template;
-    const expanded = only === undefined || isSelected(only) ? attempt(() => template.expand(scope, aliases)) : [];
+    const expanded =
+      only === undefined || isSelected(only) ? catchExpansionError(() => template.expand(scope, aliases)) : [];
     if (expanded instanceof ExpansionError) {
       diagnostics.push(...expanded.diagnostics);
       continue;
@@ -132,15 +133,15 @@ function expandResources(
 
 function expandHealth(
   { value, source }: DraftEntry<RoleFile>,
-  scope: Scope,
+  scope: VariableScope,
   cache: Map<unknown, RoleFile["health"]>,
 ): RoleFile["health"] {
   const origin = { source, path: ["health"] };
   const rendered = scope.evaluate(value.unexpanded?.health ?? [], origin);
   return cached(cache, rendered, () => {
-    const checked = checkAgainst(
+    const checked = validateAgainstSchema(
       roleSchema.shape.health,
-      writtenForm(rendered, origin, ["health"]),
+      toSchemaInput(rendered, origin, ["health"]),
       source,
       origin.path,
     );

@@ -13,7 +13,7 @@ export interface SourceOrigin {
   readonly path: YamlPath;
 }
 
-export function below({ source, path }: SourceOrigin, step: string | number): SourceOrigin {
+export function childOrigin({ source, path }: SourceOrigin, step: string | number): SourceOrigin {
   return { source, path: [...path, step] };
 }
 
@@ -36,7 +36,7 @@ export class ExpansionError extends Error {
  * Creates an `ExpansionError` at `origin`. `place` narrows the position to a line of a template file or of the inline
  * text.
  */
-export function errorAt(
+export function expansionErrorAt(
   { source, path }: SourceOrigin,
   { code, message, hint, severity = "error" }: ProblemText,
   place?: TemplatePlace,
@@ -48,7 +48,7 @@ export function errorAt(
   return new ExpansionError([isBlock ? { ...found, line: found.line + place.line, column: 1 } : found]);
 }
 
-export function attempt<Result>(task: () => Result): Result | ExpansionError {
+export function catchExpansionError<Result>(task: () => Result): Result | ExpansionError {
   try {
     return task();
   } catch (error) {

@@ -1,29 +1,29 @@
-import { cached, Identities } from "../../kit/cached.ts";
+import { cached, IdentityKeys } from "../../kit/cached.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Globals } from "../../templates/jinja/engine.ts";
-import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import type { TemplateGlobals } from "../../templates/jinja/engine.ts";
+import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import type { TemplateSource } from "../../templates/jinja/template.ts";
 import { Template } from "../../templates/jinja/template.ts";
 import { limitError, syntaxError, TemplateError } from "../../templates/jinja/template-error.ts";
-import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList } from "../../templates/jinja/value.ts";
 import { roleFilesDirectory } from "../layout.ts";
 
 /** Compiles each template once, and renders it once for each distinct set of the values that it reads. */
-export class Renderer {
+export class TemplateRenderer {
   readonly #files: DesiredFiles;
-  readonly #nodesOf: (selectors: readonly string[]) => Value;
+  readonly #nodesOf: (selectors: readonly string[]) => TemplateValue;
   readonly #templates = new Map<string, Template | TemplateError>();
-  readonly #results = new Map<string, Value>();
+  readonly #results = new Map<string, TemplateValue>();
   /** Templates that exceeded a limit. They are not rendered again for other nodes. */
   readonly #runaways = new Map<Template, TemplateError>();
-  readonly #identities = new Identities();
-  readonly #shared = new Map<string, Value>();
-  #nodeLists: ValueMap = {};
+  readonly #identities = new IdentityKeys();
+  readonly #shared = new Map<string, TemplateValue>();
+  #nodeLists: TemplateValueMap = {};
 
-  constructor(files: DesiredFiles, nodesOf: (selectors: readonly string[]) => Value) {
+  constructor(files: DesiredFiles, nodesOf: (selectors: readonly string[]) => TemplateValue) {
     this.#files = files;
     this.#nodesOf = nodesOf;
   }
@@ -76,12 +76,12 @@ export class Renderer {
    * Interns a list or map: collections with equal members become one object, so that renderings can be cached by
    * identity.
    */
-  shared<Collection extends ValueMap | readonly Value[]>(collection: Collection): Collection {
+  shared<Collection extends TemplateValueMap | readonly TemplateValue[]>(collection: Collection): Collection {
     const key = this.#identities.keyOf([isList(collection), ...Object.entries(collection).flat()]);
     return cached(this.#shared, key, () => collection) as Collection;
   }
 
-  render(template: Template, values: Globals): Value {
+  render(template: Template, values: TemplateGlobals): TemplateValue {
     const runaway = this.#runaways.get(template);
     if (runaway !== undefined) throw runaway;
     try {
@@ -94,7 +94,7 @@ export class Renderer {
     }
   }
 
-  #render(template: Template, values: Globals): Value {
+  #render(template: Template, values: TemplateGlobals): TemplateValue {
     for (let round = 0; round < MAX_NODE_LISTS; round++) {
       const rendering = template.render({ ...values, _nodes: this.#nodeLists });
       if ("value" in rendering) return rendering.value;
@@ -108,7 +108,7 @@ export class Renderer {
 const MAX_NODE_LISTS = 200;
 
 function templateSource(content: FileContent, file: string): TemplateSource {
-  if (content.size > LONGEST_OUTPUT) throw limitError("is larger than 4 MiB");
+  if (content.size > MAX_TEMPLATE_OUTPUT) throw limitError("is larger than 4 MiB");
   const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(content.bytes());
   if (sameBytes(new TextEncoder().encode(text), content.bytes())) return { text, file };
   throw syntaxError("a template must be UTF-8 text", { file, line: 1 }, "Save it as UTF-8, or remove template: true.");

@@ -1,23 +1,29 @@
-import { cached, Identities } from "../../kit/cached.ts";
+import { cached, IdentityKeys } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
-import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
-import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
-import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
+import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { readResource, readShippedResource } from "../roles/read-role.ts";
 import { withSecretMarks } from "../secret-marks.ts";
-import { attempt, below, ExpansionError, errorAt, type SourceOrigin } from "./expansion-error.ts";
-import type { Renderer } from "./renderer.ts";
-import { isConstant, type Scope } from "./scope.ts";
-import { writtenForm } from "./written-form.ts";
+import {
+  catchExpansionError,
+  childOrigin,
+  ExpansionError,
+  expansionErrorAt,
+  type SourceOrigin,
+} from "./expansion-error.ts";
+import type { TemplateRenderer } from "./renderer.ts";
+import { toSchemaInput } from "./schema-input.ts";
+import { isConstantValue, type VariableScope } from "./scope.ts";
 
 const MAX_ITEMS = 5000;
 
@@ -30,17 +36,23 @@ export class ResourceTemplate {
   readonly #index: number;
   readonly #origin: SourceOrigin;
   readonly #files: DesiredFiles;
-  readonly #renderer: Renderer;
-  readonly #fields: ValueMap;
-  readonly #loop: Value | undefined;
+  readonly #renderer: TemplateRenderer;
+  readonly #fields: TemplateValueMap;
+  readonly #loop: TemplateValue | undefined;
   readonly #conditions: readonly string[];
-  readonly #content: Value | undefined;
+  readonly #content: TemplateValue | undefined;
   readonly #isTemplate: boolean;
-  readonly #identities = new Identities();
-  readonly #checked = new Map<string, readonly PlacedResource[]>();
-  readonly #rendered = new Map<string, PlacedResource>();
+  readonly #identities = new IdentityKeys();
+  readonly #checked = new Map<string, readonly IndexedResource[]>();
+  readonly #rendered = new Map<string, IndexedResource>();
 
-  constructor(role: DraftEntry<RoleFile>, index: number, written: ValueMap, files: DesiredFiles, renderer: Renderer) {
+  constructor(
+    role: DraftEntry<RoleFile>,
+    index: number,
+    written: TemplateValueMap,
+    files: DesiredFiles,
+    renderer: TemplateRenderer,
+  ) {
     const { for_each, when = [], only, template, content, ...fields } = written;
     this.#role = role;
     this.#index = index;
@@ -55,7 +67,7 @@ export class ResourceTemplate {
     this.#isTemplate = template === true;
     this.only = only as readonly string[] | undefined;
     this.alias = String(fields.id ?? `${fields.type}:${fields.path ?? fields.name}`);
-    const sharesId = for_each !== undefined && isConstant(fields.id ?? null);
+    const sharesId = for_each !== undefined && isConstantValue(fields.id ?? null);
     this.#fields = sharesId ? { ...fields, id: null } : fields;
   }
 
@@ -71,18 +83,18 @@ export class ResourceTemplate {
     const { diagnostics } = readResource(
       this.#role.source,
       this.#index,
-      writtenForm({ ...this.#fields, content }, this.#origin),
+      toSchemaInput({ ...this.#fields, content }, this.#origin),
     );
     return [
       ...problems,
       ...diagnostics.filter(
-        ({ code }) => code === "unknown-key" || code === "unknown-resource-type" || isConstant(this.#fields),
+        ({ code }) => code === "unknown-key" || code === "unknown-resource-type" || isConstantValue(this.#fields),
       ),
     ];
   }
 
-  #compileAll(value: Value): void {
-    if (isConstant(value)) return;
+  #compileAll(value: TemplateValue): void {
+    if (isConstantValue(value)) return;
     if (typeof value === "string") this.#renderer.value(value);
     else for (const member of Object.values(value ?? [])) this.#compileAll(member);
   }
@@ -99,7 +111,8 @@ export class ResourceTemplate {
       compile();
       return [];
     } catch (error) {
-      if (error instanceof TemplateError) return errorAt(below(this.#origin, key), error, error.place).diagnostics;
+      if (error instanceof TemplateError)
+        return expansionErrorAt(childOrigin(this.#origin, key), error, error.place).diagnostics;
       throw error;
     }
   }
@@ -108,52 +121,54 @@ export class ResourceTemplate {
    * Expands the entry for one node: runs its loop and conditions, renders it and validates the result. `aliases` maps
    * earlier entries to the ids of their instances.
    */
-  expand(scope: Scope, aliases: ReadonlyMap<string, readonly string[]>): readonly PlacedResource[] {
-    const items = attempt(() => this.#items(scope));
+  expand(scope: VariableScope, aliases: ReadonlyMap<string, readonly string[]>): readonly IndexedResource[] {
+    const items = catchExpansionError(() => this.#items(scope));
     if (items instanceof ExpansionError) {
       // As in Ansible, `when: sites is defined` may guard a loop over `sites`.
-      if (items.isUndefined && attempt(() => this.#holds(scope, undefined)) === false) return [];
+      if (items.isUndefined && catchExpansionError(() => this.#conditionsHold(scope, undefined)) === false) return [];
       throw items;
     }
     let size = 0;
     return items.flatMap((item) => {
-      const resources = this.#holds(scope, item) ? this.#instance(scope, item, aliases) : [];
+      const resources = this.#conditionsHold(scope, item) ? this.#instance(scope, item, aliases) : [];
       if (this.#isTemplate) size += resources.reduce((sum, { declared }) => sum + (declared.content?.size ?? 0), 0);
-      if (size > 8 * LONGEST_OUTPUT)
-        throw errorAt(this.#origin, limitError("produces more than 32 MiB for all items together"));
+      if (size > 8 * MAX_TEMPLATE_OUTPUT)
+        throw expansionErrorAt(this.#origin, limitError("produces more than 32 MiB for all items together"));
       return resources;
     });
   }
 
-  #items(scope: Scope): readonly (Value | undefined)[] {
+  #items(scope: VariableScope): readonly (TemplateValue | undefined)[] {
     if (this.#loop === undefined) return [undefined];
-    const origin = below(this.#origin, "for_each");
+    const origin = childOrigin(this.#origin, "for_each");
     const value = scope.evaluate(this.#loop, origin);
     const items = isMap(value)
       ? Object.entries(value).map(([key, member]) => this.#renderer.shared({ key, value: member }))
       : value;
     if (!isList(items))
-      throw errorAt(
+      throw expansionErrorAt(
         origin,
         typeError(
           `for_each needs a list or a map, found ${typeName(value)}`,
           'Write a list, or "{{ name }}" with the name of one.',
         ),
       );
-    if (items.length > MAX_ITEMS) throw errorAt(origin, limitError(`loops over more than ${MAX_ITEMS} items`));
+    if (items.length > MAX_ITEMS) throw expansionErrorAt(origin, limitError(`loops over more than ${MAX_ITEMS} items`));
     return items;
   }
 
-  #holds(scope: Scope, item: Value | undefined): boolean {
-    return this.#conditions.every((condition) => scope.evaluate(condition, below(this.#origin, "when"), item) === true);
+  #conditionsHold(scope: VariableScope, item: TemplateValue | undefined): boolean {
+    return this.#conditions.every(
+      (condition) => scope.evaluate(condition, childOrigin(this.#origin, "when"), item) === true,
+    );
   }
 
   #instance(
-    scope: Scope,
-    item: Value | undefined,
+    scope: VariableScope,
+    item: TemplateValue | undefined,
     aliases: ReadonlyMap<string, readonly string[]>,
-  ): readonly PlacedResource[] {
-    const rendered = scope.evaluate(this.#fields, this.#origin, item) as ValueMap;
+  ): readonly IndexedResource[] {
+    const rendered = scope.evaluate(this.#fields, this.#origin, item) as TemplateValueMap;
     // `restart_on`, `reload_on` and `run_on` refer to other entries, so each id is replaced by the ids of that entry's
     // instances.
     const fields = mapValues(rendered, (value, key) =>
@@ -176,32 +191,36 @@ export class ResourceTemplate {
     });
   }
 
-  #inlineContent(scope: Scope, item: Value | undefined): Value {
+  #inlineContent(scope: VariableScope, item: TemplateValue | undefined): TemplateValue {
     const content = this.#content ?? null;
-    const origin = below(this.#origin, "content");
+    const origin = childOrigin(this.#origin, "content");
     if (typeof content !== "string") return scope.evaluate(content, origin, item);
     if (!this.#isTemplate || !hasJinja(content)) return content;
     return scope.render(() => this.#renderer.content(textContent(content), "", this.#role.stem), origin, item);
   }
 
-  #renderedFile({ spec, content }: Declared, scope: Scope, item: Value | undefined): string | null {
+  #renderedFile(
+    { spec, content }: DeclaredResource,
+    scope: VariableScope,
+    item: TemplateValue | undefined,
+  ): string | null {
     if (content === null || !("source" in spec)) return null;
     const role = this.#role.stem;
     return String(
       scope.render(
         () => this.#renderer.content(content, `${roleFilesDirectory(role)}${spec.source}`, role),
-        below(this.#origin, "source"),
+        childOrigin(this.#origin, "source"),
         item,
       ),
     );
   }
 
-  #check(fields: ValueMap): readonly PlacedResource[] {
+  #check(fields: TemplateValueMap): readonly IndexedResource[] {
     const { source, stem } = this.#role;
     const { value, diagnostics } = readShippedResource(
       source,
       this.#index,
-      writtenForm(fields, this.#origin),
+      toSchemaInput(fields, this.#origin),
       stem,
       this.#files,
     );

@@ -1,23 +1,23 @@
-import { cached, Identities } from "../../kit/cached.ts";
-import type { Declared } from "../../resources/contract.ts";
+import { cached, IdentityKeys } from "../../kit/cached.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
 import type { NodeFile } from "../schema/node.ts";
-import type { Expansion } from "./expand-roles.ts";
+import type { RoleExpansion } from "./expand-roles.ts";
 
 /**
  * Splits the fleet into drafts for resource validation: one for nodes without Jinja roles, and one for each set of
  * nodes with equivalent expanded roles. Rendered content is compared only where two roles declare the same resource, so
  * nodes that differ only in template output are validated once.
  */
-export function resourceViews(draft: Draft, { variants }: Expansion): readonly Draft[] {
+export function draftsForResourceRules(draft: FleetDraft, { variants }: RoleExpansion): readonly FleetDraft[] {
   const plain = new Map(draft.roles.filter(({ value }) => value.syntax !== "jinja").map((role) => [role.stem, role]));
   if (plain.size === draft.roles.length) return [draft];
   const expanded = [...variants.values()].flatMap((byNode) => [...new Set(byNode.values())].map(({ role }) => role));
   const disputed = disputedClaims([...plain.values(), ...expanded]);
-  const identities = new Identities();
+  const identities = new IdentityKeys();
   const shapes = new Map(
     expanded.map((role) => {
       const parts = role.value.resources.flatMap(({ declared }) => [
@@ -50,6 +50,6 @@ function disputedClaims(roles: readonly DraftEntry<RoleFile>[]): ReadonlySet<str
   );
 }
 
-function claimsOf({ spec }: Declared): readonly string[] {
+function claimsOf({ spec }: DeclaredResource): readonly string[] {
   return resourceType(spec.type).claims(spec);
 }

@@ -2,21 +2,27 @@ import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { FACT_NAMES } from "../../model/node/declared-facts.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
-import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { containsSecret, secretMark } from "../../templates/jinja/secret-marks.ts";
 import type { Template } from "../../templates/jinja/template.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
-import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, mapValues } from "../../templates/jinja/value.ts";
 import type { DraftEntry } from "../draft.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { attempt, below, ExpansionError, errorAt, type SourceOrigin } from "./expansion-error.ts";
-import type { Renderer } from "./renderer.ts";
+import {
+  catchExpansionError,
+  childOrigin,
+  ExpansionError,
+  expansionErrorAt,
+  type SourceOrigin,
+} from "./expansion-error.ts";
+import type { TemplateRenderer } from "./renderer.ts";
 
 /** A file that defines `vars`: a role, fleet.yaml, a group or a node. */
-export type Layer = DraftEntry<{ readonly vars: ValueMap }>;
+export type VariableLayer = DraftEntry<{ readonly vars: TemplateValueMap }>;
 
 type Reads = readonly (readonly string[])[];
 
@@ -24,22 +30,22 @@ const NODE_KEYS = ["name", "address", "class", "os", "labels", "groups", "roles"
 const LONGEST_CHAIN = 100;
 
 /** The variables of one node for one role. Each value is rendered lazily, on first use. */
-export class Scope {
+export class VariableScope {
   /** The variables that were read, with their unrendered values. */
-  readonly usedVariables = new Map<string, Value>();
+  readonly usedVariables = new Map<string, TemplateValue>();
   readonly usedFacts: Record<string, string | number> = {};
   readonly #node: NodeFile;
-  readonly #layers: readonly Layer[];
-  readonly #renderer: Renderer;
+  readonly #layers: readonly VariableLayer[];
+  readonly #renderer: TemplateRenderer;
   readonly #isPeer: boolean;
-  readonly #values = new Map<string, Value | ExpansionError>();
+  readonly #values = new Map<string, TemplateValue | ExpansionError>();
   readonly #chain: string[] = [];
 
   /**
    * Later layers override earlier layers. `isPeer` is set for nodes returned by `nodes()`, which expose neither secrets
    * nor values that call `nodes()`.
    */
-  constructor(node: NodeFile, layers: readonly Layer[], renderer: Renderer, isPeer = false) {
+  constructor(node: NodeFile, layers: readonly VariableLayer[], renderer: TemplateRenderer, isPeer = false) {
     this.#node = node;
     this.#layers = layers;
     this.#renderer = renderer;
@@ -51,17 +57,17 @@ export class Scope {
   }
 
   /** Returns the layers that set a variable, in order of increasing precedence. */
-  layersWith(name: string): readonly Layer[] {
+  layersWith(name: string): readonly VariableLayer[] {
     return this.#layers.filter(({ value }) => Object.hasOwn(value.vars, name));
   }
 
-  variable(name: string): Value | ExpansionError | undefined {
+  variable(name: string): TemplateValue | ExpansionError | undefined {
     const layer = this.layersWith(name).at(-1);
     if (layer === undefined) return undefined;
     const origin = { source: layer.source, path: ["vars", name] };
     if (this.#chain.includes(name) || this.#chain.length > LONGEST_CHAIN) {
       const cycle = [...this.#chain.slice(this.#chain.indexOf(name)), name].join(" → ");
-      return errorAt(origin, {
+      return expansionErrorAt(origin, {
         code: "variable-cycle",
         message: `variables refer to each other without end: ${cycle}`,
         hint: "A value replaces that of an earlier layer and cannot read it. Use a second name.",
@@ -71,30 +77,31 @@ export class Scope {
       const written = layer.value.vars[name] ?? null;
       this.usedVariables.set(name, written);
       this.#chain.push(name);
-      const value = attempt(() => this.evaluate(written, origin));
+      const value = catchExpansionError(() => this.evaluate(written, origin));
       this.#chain.pop();
       return value;
     });
   }
 
   /** Renders every string in a YAML value, and replaces each `secret_ref` with a placeholder for the secret. */
-  evaluate(value: Value, origin: SourceOrigin, item?: Value): Value {
-    if (isConstant(value)) return value;
+  evaluate(value: TemplateValue, origin: SourceOrigin, item?: TemplateValue): TemplateValue {
+    if (isConstantValue(value)) return value;
     if (typeof value === "string") return this.render(() => this.#renderer.value(value), origin, item);
-    const inner = (member: Value, step: string | number): Value => this.evaluate(member, below(origin, step), item);
-    const result = isList(value) ? value.map(inner) : mapValues(value as ValueMap, inner);
-    if (sizeOf(result) > LONGEST_OUTPUT) throw errorAt(origin, limitError("produces more than 4 MiB"));
+    const inner = (member: TemplateValue, step: string | number): TemplateValue =>
+      this.evaluate(member, childOrigin(origin, step), item);
+    const result = isList(value) ? value.map(inner) : mapValues(value as TemplateValueMap, inner);
+    if (sizeOf(result) > MAX_TEMPLATE_OUTPUT) throw expansionErrorAt(origin, limitError("produces more than 4 MiB"));
     if (isList(result) || result.secret_ref === undefined) return this.#renderer.shared(result);
     const reference = secretRef.safeParse(result.secret_ref);
     if (reference.success && Object.keys(result).length === 1) return secretMark(secretRefText(reference.data));
-    throw errorAt(origin, {
+    throw expansionErrorAt(origin, {
       code: "invalid-value",
       message: "this is not a reference to a secret",
       hint: 'Write { secret_ref: "env:NAME" }, or use file:PATH or age:PATH.',
     });
   }
 
-  render(compile: () => Template, origin: SourceOrigin, item?: Value): Value {
+  render(compile: () => Template, origin: SourceOrigin, item?: TemplateValue): TemplateValue {
     try {
       const template = compile();
       const values = [...groupBy(template.reads, ([name = ""]) => name)].map(([name, reads]) => [
@@ -108,11 +115,11 @@ export class Scope {
   }
 
   /** Returns the complete value of the `node` template variable. */
-  describe(): ValueMap {
+  describe(): TemplateValueMap {
     return this.#nodeValue([["node"]]);
   }
 
-  #global(name: string, reads: Reads): Value | undefined {
+  #global(name: string, reads: Reads): TemplateValue | undefined {
     if (name === "node") return this.#nodeValue(reads);
     if (name === "vars") return this.#variables(reads, 1);
     if (name === "facts") return this.#facts(reads, 1);
@@ -121,7 +128,7 @@ export class Scope {
   }
 
   /** A variable that reads an undefined name is undefined itself, as in Ansible. Other errors are reported at once. */
-  #read(name: string): Value | undefined {
+  #read(name: string): TemplateValue | undefined {
     const value = this.variable(name);
     if (!(value instanceof ExpansionError)) return value;
     if (value.isUndefined) return undefined;
@@ -135,15 +142,15 @@ export class Scope {
     reads: Reads,
     depth: number,
     all: () => readonly string[],
-    get: (key: string, isNamed: boolean) => Value | undefined,
-  ): ValueMap {
+    get: (key: string, isNamed: boolean) => TemplateValue | undefined,
+  ): TemplateValueMap {
     const named = reads.flatMap((path) => path[depth] ?? []);
     const keys = named.length < reads.length ? all() : named;
     const entries = keys.map((key) => [key, get(key, named.includes(key))]);
     return this.#renderer.shared(Object.fromEntries(entries.filter(([, value]) => value !== undefined)));
   }
 
-  #variables(reads: Reads, depth: number): ValueMap {
+  #variables(reads: Reads, depth: number): TemplateValueMap {
     return this.#pick(
       reads,
       depth,
@@ -155,7 +162,7 @@ export class Scope {
     );
   }
 
-  #facts(reads: Reads, depth: number): ValueMap {
+  #facts(reads: Reads, depth: number): TemplateValueMap {
     const facts = new Map(Object.entries(this.#node.facts));
     const picked = this.#pick(
       reads,
@@ -167,7 +174,7 @@ export class Scope {
     return picked;
   }
 
-  #nodeValue(reads: Reads): ValueMap {
+  #nodeValue(reads: Reads): TemplateValueMap {
     return this.#pick(
       reads,
       1,
@@ -185,11 +192,11 @@ export class Scope {
 
   #explained(error: TemplateError, origin: SourceOrigin): ExpansionError {
     const { subject, code, message, place } = error;
-    if (subject === undefined) return errorAt(origin, error, place);
+    if (subject === undefined) return expansionErrorAt(origin, error, place);
     const path: string[] = subject.match(/\w+/g) ?? [];
     const fact = path.includes("facts") ? path[path.indexOf("facts") + 1] : undefined;
     if (FACT_NAMES.some((name) => name === fact))
-      return errorAt(
+      return expansionErrorAt(
         origin,
         {
           code: "missing-fact",
@@ -206,17 +213,17 @@ export class Scope {
       fact === undefined
         ? didYouMean(name, cause === undefined ? this.names : [], error.hint)
         : `The facts are ${FACT_NAMES.join(", ")}.`;
-    return errorAt(origin, { code, message, hint }, place);
+    return expansionErrorAt(origin, { code, message, hint }, place);
   }
 }
 
 const constants = new WeakMap<object, boolean>();
 
 /** Returns whether a value contains no Jinja and no secret reference, and is therefore the same on every node. */
-export function isConstant(value: Value): boolean {
+export function isConstantValue(value: TemplateValue): boolean {
   if (typeof value === "string") return !hasJinja(value);
   if (typeof value !== "object" || value === null) return true;
-  return cached(constants, value, () => !("secret_ref" in value) && Object.values(value).every(isConstant));
+  return cached(constants, value, () => !("secret_ref" in value) && Object.values(value).every(isConstantValue));
 }
 
 const sizes = new WeakMap<object, number>();
@@ -225,7 +232,7 @@ const sizes = new WeakMap<object, number>();
  * Estimates a value's serialized size. Nested lists that share members are small in memory but can be huge when written
  * out.
  */
-function sizeOf(value: Value): number {
+function sizeOf(value: TemplateValue): number {
   if (typeof value !== "object" || value === null) return String(value).length + 8;
   return cached(sizes, value, () => Object.values(value).reduce((sum: number, member) => sum + sizeOf(member), 8));
 }

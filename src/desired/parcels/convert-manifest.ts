@@ -3,8 +3,8 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import { parcelDirectory, parcelManifest } from "../layout.ts";
-import { problemAt, problemOf } from "../problem-at.ts";
-import { checkAgainst } from "../schema/check.ts";
+import { fileDiagnostic, problemAt } from "../problem-at.ts";
+import { validateAgainstSchema } from "../schema/check.ts";
 import { upgradeSchema } from "../schema/parcel.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 
@@ -38,7 +38,7 @@ export function convertManifest(
     ...rest
   } = source.value;
   const keys = { id: wanted.id ?? upgrade_id, kind: "upgrade", profile: wanted.profile ?? chain_profile_id, ...rest };
-  const checked = checkAgainst(upgradeSchema, keys, source);
+  const checked = validateAgainstSchema(upgradeSchema, keys, source);
   if (checked.value === null) return { id: "", writes: [], diagnostics: checked.diagnostics };
   const { id, config_changes } = checked.value;
   const diagnostics: Diagnostic[] = [];
@@ -78,7 +78,7 @@ function unsupportedActions(path: string, text: string): readonly Diagnostic[] {
   return [...text.matchAll(ACTION)].flatMap(({ 0: whole, 1: action = "", index }) => {
     if (convertAction(action) !== null) return [];
     const lines = text.slice(0, index + whole.indexOf("{{")).split("\n");
-    const problem = problemOf(path, {
+    const problem = fileDiagnostic(path, {
       code: "malformed-tag",
       message: `${whole.trim()} cannot be converted`,
       hint: "Only {{ .name }} is supported. Replace conditions, loops and functions with a variable.",

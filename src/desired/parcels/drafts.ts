@@ -1,18 +1,18 @@
 import { registrationFile } from "../layout.ts";
-import { at, type Rule } from "../rules/rule.ts";
-import { parcelNames } from "./parcel-names.ts";
+import { diagnosticAtEntry, type ValidationRule } from "../rules/rule.ts";
+import { checkParcelReferences } from "./parcel-names.ts";
 
 /**
  * Validates draft parcels. Problems are only warnings until `register`, so a draft blocks nobody. Registered parcels
  * are skipped, because they are immutable while the nodes and roles that they name may be removed.
  */
-export const drafts: Rule = (draft) => {
+export const checkDraftParcels: ValidationRule = (draft) => {
   const withdrawn = new Set(draft.fleet?.value.withdrawn.map(({ parcel }) => parcel));
   return draft.parcels
     .filter(({ stem }) => !withdrawn.has(stem) && draft.files.read(registrationFile(stem)) === undefined)
     .flatMap((entry) => [
-      at(entry, ["id"], unregistered(entry.stem)),
-      ...parcelNames(entry, draft).map((finding) => ({ ...finding, severity: "warning" as const })),
+      diagnosticAtEntry(entry, ["id"], unregistered(entry.stem)),
+      ...checkParcelReferences(entry, draft).map((finding) => ({ ...finding, severity: "warning" as const })),
     ]);
 };
 

@@ -1,13 +1,13 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
-import { at } from "../rules/rule.ts";
-import type { Group, Parcel } from "./parcel.ts";
+import { diagnosticAtEntry } from "../rules/rule.ts";
+import type { Parcel, UpgradeGroupChange } from "./parcel.ts";
 
 /** Validates a group parcel against the upgrade parcels that it lists. */
-export function groupFit(
+export function checkGroupComponents(
   entry: DraftEntry<Parcel>,
-  { parcels, fleet }: Pick<Draft, "parcels" | "fleet">,
+  { parcels, fleet }: Pick<FleetDraft, "parcels" | "fleet">,
 ): readonly Diagnostic[] {
   const { change } = entry.value;
   if (change.kind !== "group") return [];
@@ -16,11 +16,11 @@ export function groupFit(
   return change.components.flatMap(({ name, version, upgrade }, index) => {
     const other = parcels.find(({ stem }) => stem === upgrade)?.value;
     const problem = fitProblem(other, { name, version, upgrade }) ?? inAnother(entry, upgrade, inForce);
-    return problem === null ? [] : at(entry, ["component_order", index, "upgrade"], problem);
+    return problem === null ? [] : diagnosticAtEntry(entry, ["component_order", index, "upgrade"], problem);
   });
 }
 
-function inAnother({ stem }: DraftEntry<Parcel>, upgrade: string, parcels: Draft["parcels"]): ProblemText | null {
+function inAnother({ stem }: DraftEntry<Parcel>, upgrade: string, parcels: FleetDraft["parcels"]): ProblemText | null {
   const other = parcels.find(
     ({ stem: id, value: { change } }) => id !== stem && change.kind === "group" && isPartOf(change, upgrade),
   );
@@ -30,13 +30,13 @@ function inAnother({ stem }: DraftEntry<Parcel>, upgrade: string, parcels: Draft
   return { code: "component-order", message, hint };
 }
 
-function isPartOf({ components }: Group, upgrade: string): boolean {
+function isPartOf({ components }: UpgradeGroupChange, upgrade: string): boolean {
   return components.some((one) => one.upgrade === upgrade);
 }
 
 function fitProblem(
   parcel: Parcel | undefined,
-  { name, version, upgrade }: Group["components"][number],
+  { name, version, upgrade }: UpgradeGroupChange["components"][number],
 ): ProblemText | null {
   if (parcel?.change.kind !== "upgrade")
     return {
@@ -56,7 +56,7 @@ function fitProblem(
 }
 
 /** Returns the profiles of a group's upgrades. The nodes with these profiles are the group's targets. */
-export function groupProfiles({ components }: Group, parcels: Draft["parcels"]): readonly string[] {
+export function groupProfiles({ components }: UpgradeGroupChange, parcels: FleetDraft["parcels"]): readonly string[] {
   const names = new Set(components.map(({ upgrade }) => upgrade));
   return parcels.flatMap(({ stem, value: { change } }) =>
     names.has(stem) && change.kind === "upgrade" ? [change.profile] : [],

@@ -2,10 +2,15 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import type { GroupKeys } from "../schema/parcel.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
-import type { Group } from "./parcel.ts";
-import { type Found, strategyProblems } from "./upgrade-rules.ts";
+import type { UpgradeGroupChange } from "./parcel.ts";
+import { type LocatedProblem, strategyProblems } from "./upgrade-rules.ts";
 
-export function groupOf({ failure_policy, strategy, desired_versions, component_order }: GroupKeys): Group {
+export function groupFromManifest({
+  failure_policy,
+  strategy,
+  desired_versions,
+  component_order,
+}: GroupKeys): UpgradeGroupChange {
   return {
     kind: "group",
     policy: failure_policy,
@@ -23,7 +28,7 @@ export function groupProblems(source: YamlSource, keys: GroupKeys): readonly Dia
   const { component_order: order, desired_versions: versions, strategy } = keys;
   const named = order.map(({ component }) => component);
   const upgrades = order.map(({ upgrade }) => upgrade);
-  const found: Found[] = order.flatMap(({ component, index, upgrade }, place): Found[] => [
+  const found: LocatedProblem[] = order.flatMap(({ component, index, upgrade }, place): LocatedProblem[] => [
     ...(index === place ? [] : [[["component_order", place, "index"], misplaced(index, place)] as const]),
     ...(versions[component] === undefined
       ? [[["component_order", place, "component"], missingVersion(component)] as const]
@@ -36,7 +41,9 @@ export function groupProblems(source: YamlSource, keys: GroupKeys): readonly Dia
       : [[["component_order", place, "component"], repeated(component)] as const]),
   ]);
   const forgotten = Object.keys(versions).filter((component) => !named.includes(component));
-  const uncovered = forgotten.map((component): Found => [["desired_versions", component], withoutPlace(component)]);
+  const uncovered = forgotten.map(
+    (component): LocatedProblem => [["desired_versions", component], withoutPlace(component)],
+  );
   const options = strategy === undefined ? [] : strategyProblems({ strategy });
   return [...found, ...uncovered, ...options].map(([path, problem]) => problemAt(source, path, "value", problem));
 }

@@ -1,4 +1,11 @@
-import { type NewText, plain, removeKey, rootOf, setEntry, setScalar } from "../edit/yaml-text.ts";
+import {
+  type EditedYamlText,
+  formatYamlString,
+  parseYamlRoot,
+  removeKey,
+  setScalar,
+  setYamlMapEntry,
+} from "../edit/yaml-text.ts";
 import { commandSchema } from "../schema/parcel.ts";
 import type { PayloadFile, Registration } from "./parcel.ts";
 
@@ -18,34 +25,35 @@ export function registeredManifest(
   text: string,
   { canary, concurrent, risk }: ManifestChanges,
   payload: readonly PayloadFile[],
-): NewText {
-  const edits: ((text: string) => NewText)[] = [
+): EditedYamlText {
+  const edits: ((text: string) => EditedYamlText)[] = [
     (old) => (risk === null ? old : setScalar(old, "risk", risk, ORDER)),
-    (old) => (canary === null ? old : setEntry(old, "waves", "canary", canary, ORDER)),
-    (old) => (concurrent === null ? old : setEntry(old, "waves", "concurrent", String(concurrent), ORDER)),
+    (old) => (canary === null ? old : setYamlMapEntry(old, "waves", "canary", canary, ORDER)),
+    (old) => (concurrent === null ? old : setYamlMapEntry(old, "waves", "concurrent", String(concurrent), ORDER)),
     (old) => withPayload(old, payload),
   ];
-  return edits.reduce<NewText>((sofar, edit) => (sofar === null ? null : edit(sofar)), text);
+  return edits.reduce<EditedYamlText>((sofar, edit) => (sofar === null ? null : edit(sofar)), text);
 }
 
 /** Regenerates the `payload` map at the end of the manifest, with one line per file. */
-function withPayload(text: string, payload: readonly PayloadFile[]): NewText {
+function withPayload(text: string, payload: readonly PayloadFile[]): EditedYamlText {
   // A flow-style manifest cannot have block lines appended.
-  if (payload.length > 0 && rootOf(text)?.flow === true) return null;
+  if (payload.length > 0 && parseYamlRoot(text)?.flow === true) return null;
   const rest = removeKey(text, "payload");
   if (rest === null || payload.length === 0) return rest;
-  const lines = payload.map(({ name, content }) => `  ${plain(name)}: sha256:${content.sha256}\n`);
+  const lines = payload.map(({ name, content }) => `  ${formatYamlString(name)}: sha256:${content.sha256}\n`);
   return `${rest.replace(/\n*$/, "\n")}payload:\n${lines.join("")}`;
 }
 
 export function registrationText({ generation, by, at, targets, escapes }: Registration): string {
   const bypassed = escapes.map(
-    ({ gate, reason, by: who }) => `  - { gate: ${plain(gate)}, reason: ${plain(reason)}, by: ${plain(who)} }\n`,
+    ({ gate, reason, by: who }) =>
+      `  - { gate: ${formatYamlString(gate)}, reason: ${formatYamlString(reason)}, by: ${formatYamlString(who)} }\n`,
   );
   return [
     "# Written by `rollcall register`.\n",
-    `generation: ${generation}\nby: ${plain(by)}\nat: ${plain(at)}\n`,
-    `targets:\n${targets.map((name) => `  - ${plain(name)}\n`).join("")}`,
+    `generation: ${generation}\nby: ${formatYamlString(by)}\nat: ${formatYamlString(at)}\n`,
+    `targets:\n${targets.map((name) => `  - ${formatYamlString(name)}\n`).join("")}`,
     bypassed.length === 0 ? "" : `escapes:\n${bypassed.join("")}`,
   ].join("");
 }

@@ -3,14 +3,14 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { fileKind, parcelDirectory, parcelManifest, registrationFile, signatureFile } from "../layout.ts";
-import { problemOf } from "../problem-at.ts";
-import { restoreCommand } from "./read-parcel.ts";
+import { fileDiagnostic } from "../problem-at.ts";
+import { restoreParcelCommand } from "./read-parcel.ts";
 
 /**
  * Reports changes to parcels that are registered in the base. They are immutable because nodes may have run them. Only
  * the signature may be replaced, since signers change over time.
  */
-export function parcelFence(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
+export function checkParcelsImmutable(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   const changed = changedPaths(base, head, "parcels/");
   if (changed.length === 0) return [];
   const registered = base.paths.flatMap((path) => {
@@ -26,11 +26,11 @@ export function parcelFence(base: DesiredFiles, head: DesiredFiles): readonly Di
 }
 
 function restored(id: string, origin: string): string {
-  return `Run: ${restoreCommand(id, origin)} && rollcall generation bump`;
+  return `Run: ${restoreParcelCommand(id, origin)} && rollcall generation bump`;
 }
 
 function deleted(id: string, { origin }: DesiredFiles): Diagnostic {
-  return problemOf(parcelManifest(id), {
+  return fileDiagnostic(parcelManifest(id), {
     code: "parcel-deleted",
     message: `the parcel ${id} is registered in ${origin} and cannot be deleted, only withdrawn`,
     hint: restored(id, origin),
@@ -40,7 +40,7 @@ function deleted(id: string, { origin }: DesiredFiles): Diagnostic {
 function changedFile(id: string, path: string, base: DesiredFiles, head: DesiredFiles): Diagnostic {
   const now = head.read(path);
   const what = now === undefined ? "was deleted" : base.read(path) === undefined ? "was added" : "was changed";
-  const problem = problemOf(path, {
+  const problem = fileDiagnostic(path, {
     code: "parcel-immutable",
     message: `${path.slice(parcelDirectory(id).length)} ${what}, but the parcel ${id} is registered in ${base.origin} and never changes; another change needs a new one`,
     hint: restored(id, base.origin),

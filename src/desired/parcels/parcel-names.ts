@@ -1,27 +1,27 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { parseUnit, type UnitId, unitId } from "../../model/unit.ts";
 import { TARGET_GATES } from "../../registration/index.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
-import { nearest } from "../schema/nearest.ts";
+import { findClosestName } from "../schema/nearest.ts";
 import type { YamlPath } from "../yaml/place.ts";
-import { groupFit } from "./group-fit.ts";
+import { checkGroupComponents } from "./group-fit.ts";
 import type { Parcel } from "./parcel.ts";
-import { targetFacts } from "./targets.ts";
-import { upgradeFit } from "./upgrade-fit.ts";
+import { resolveParcelTargets } from "./targets.ts";
+import { checkUpgradeAgainstFleet } from "./upgrade-fit.ts";
 
 /** Checks that the targets, canary and other units that a parcel refers to exist. */
-export function parcelNames(entry: DraftEntry<Parcel>, draft: Draft): readonly Diagnostic[] {
-  const facts = targetFacts(entry.value, draft);
+export function checkParcelReferences(entry: DraftEntry<Parcel>, draft: FleetDraft): readonly Diagnostic[] {
+  const facts = resolveParcelTargets(entry.value, draft);
   const targets = TARGET_GATES.flatMap(({ name, check }) =>
     check(facts).map(({ at: path, ...text }) => at(entry, path, { code: name, ...text })),
   );
   return [
     ...targets,
     ...unknownUnits(entry, draft),
-    ...circle(entry, draft),
-    ...upgradeFit(entry, draft),
-    ...groupFit(entry, draft),
+    ...checkAfterCycle(entry, draft),
+    ...checkUpgradeAgainstFleet(entry, draft),
+    ...checkGroupComponents(entry, draft),
   ];
 }
 
@@ -32,12 +32,12 @@ function at({ source, value }: DraftEntry<Parcel>, path: YamlPath, problem: Prob
 }
 
 /** Reports unknown units in a parcel's `after` and `supersedes` lists. */
-function unknownUnits(entry: DraftEntry<Parcel>, { names }: Draft) {
+function unknownUnits(entry: DraftEntry<Parcel>, { names }: FleetDraft) {
   const parcels = [...names.parcels].filter((id) => id !== entry.stem).map((id) => unitId("parcel", id));
   const units: readonly string[] = [...[...names.roles].map((role) => unitId("role", role)), ...parcels];
   const find = (key: string, index: number, unit: UnitId, written: string, known: readonly string[]) => {
     if (known.includes(unit) || parseUnit(unit)?.kind === "agent") return [];
-    const near = nearest(unit, known);
+    const near = findClosestName(unit, known);
     const shown = near !== undefined && written !== unit ? parseUnit(near)?.name : near;
     const hint = shown === undefined ? `Correct the name, or remove it from ${key}.` : `Did you mean ${shown}?`;
     return [
@@ -51,7 +51,7 @@ function unknownUnits(entry: DraftEntry<Parcel>, { names }: Draft) {
 }
 
 /** Reports drafts in a parcel's `after` list. Drafts are never applied, so the parcel would wait forever. */
-export function draftsBefore(entry: DraftEntry<Parcel>, { parcels }: Draft): readonly Diagnostic[] {
+export function checkDraftDependencies(entry: DraftEntry<Parcel>, { parcels }: FleetDraft): readonly Diagnostic[] {
   return entry.value.after.flatMap((unit, index) => {
     const other = parcels.find(({ stem }) => unitId("parcel", stem) === unit);
     if (other === undefined || other.value.registration !== null) return [];
@@ -61,7 +61,7 @@ export function draftsBefore(entry: DraftEntry<Parcel>, { parcels }: Draft): rea
 }
 
 /** Reports cycles in `after`, which would make the parcels wait for each other forever. */
-function circle(entry: DraftEntry<Parcel>, { parcels }: Draft) {
+function checkAfterCycle(entry: DraftEntry<Parcel>, { parcels }: FleetDraft) {
   const afterOf = new Map<string, readonly string[]>(
     parcels.map(({ stem, value }) => [unitId("parcel", stem), value.after]),
   );

@@ -1,6 +1,6 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { Artifact } from "../../model/upgrade-operation.ts";
-import type { VerifyReader } from "../../resources/procedure/verify.ts";
+import type { BuiltinCheck } from "../../resources/procedure/verify.ts";
 import type { CommandKeys, GroupKeys, StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
 
 /** A one-time change to each target node, as declared in `parcels/<id>/`. */
@@ -12,7 +12,7 @@ export interface Parcel {
    * instead.
    */
   readonly selectors: readonly string[];
-  readonly change: ParcelSteps | Patch | Upgrade | Group;
+  readonly change: ParcelSteps | Patch | Upgrade | UpgradeGroupChange;
   /** The files under `payload/` (or `templates/` for an upgrade), sorted by relative path. */
   readonly files: readonly PayloadFile[];
   readonly risk: "risky" | "safe";
@@ -37,7 +37,7 @@ export interface ParcelSteps {
   readonly kind: "command";
   readonly shell: CommandKeys["shell"];
   readonly apply: string;
-  readonly verify: string | VerifyReader;
+  readonly verify: string | BuiltinCheck;
   readonly rollback: string | null;
   readonly backup: readonly string[];
   readonly onFailure: CommandKeys["on_failure"];
@@ -74,7 +74,7 @@ export interface Upgrade {
 }
 
 /** A parcel with `kind: group`, which runs several upgrades in sequence. */
-export interface Group {
+export interface UpgradeGroupChange {
   readonly kind: "group";
   readonly policy: GroupKeys["failure_policy"];
   readonly strategy: StrategyKeys | null;

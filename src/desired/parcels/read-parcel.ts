@@ -1,9 +1,9 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { standInProblem } from "../git-pointer.ts";
+import { gitPlaceholderProblem } from "../git-pointer.ts";
 import { parcelDirectory, registrationFile } from "../layout.ts";
-import { problemAt, problemOf } from "../problem-at.ts";
-import { type Checked, checkAgainst } from "../schema/check.ts";
+import { fileDiagnostic, problemAt } from "../problem-at.ts";
+import { type ValidationResult, validateAgainstSchema } from "../schema/check.ts";
 import {
   type CommandKeys,
   commandSchema,
@@ -15,31 +15,31 @@ import {
   upgradeSchema,
 } from "../schema/parcel.ts";
 import { readYaml, type YamlSource } from "../yaml/read-yaml.ts";
-import { groupOf, groupProblems } from "./group.ts";
+import { groupFromManifest, groupProblems } from "./group.ts";
 import type { Parcel, PayloadFile, Registration } from "./parcel.ts";
-import { upgradeOf } from "./upgrade.ts";
+import { upgradeFromManifest } from "./upgrade.ts";
 import { upgradeProblems } from "./upgrade-rules.ts";
 
 /** Reads and validates a parcel directory: its manifest, its payload and its registration. */
-export function readParcel(source: YamlSource, id: string, files: DesiredFiles): Checked<Parcel> {
+export function readParcel(source: YamlSource, id: string, files: DesiredFiles): ValidationResult<Parcel> {
   const manifest = readManifest(source);
   const registration = readRegistration(id, files);
   const diagnostics = [...manifest.diagnostics, ...registration.diagnostics];
   const content = files.read(source.file);
   if (manifest.value === null || content === undefined) return { value: null, diagnostics };
-  const shipped = shippedFiles(id, files, source);
+  const shipped = listParcelFiles(id, files, source);
   const directory = `${parcelDirectory(id)}${DIRECTORIES[manifest.value.kind]}`;
-  diagnostics.push(...ownProblems(source, manifest.value, shipped), ...standIns(directory, shipped));
+  diagnostics.push(...ownProblems(source, manifest.value, shipped), ...placeholderProblems(directory, shipped));
   if (registration.value !== null) diagnostics.push(...changedFiles(source, manifest.value, shipped));
   const read = { digest: content.sha256, files: shipped, registration: registration.value, refusal: null };
   return { value: parcelOf(manifest.value, read), diagnostics };
 }
 
 /** Reports payload files that git stores as Git LFS or git-crypt placeholders. */
-function standIns(directory: string, shipped: readonly PayloadFile[]): readonly Diagnostic[] {
+function placeholderProblems(directory: string, shipped: readonly PayloadFile[]): readonly Diagnostic[] {
   return shipped.flatMap(({ name, content }) => {
-    const problem = standInProblem(`${directory}/${name}`, content);
-    return problem === null ? [] : [problemOf(`${directory}/${name}`, problem)];
+    const problem = gitPlaceholderProblem(`${directory}/${name}`, content);
+    return problem === null ? [] : [fileDiagnostic(`${directory}/${name}`, problem)];
   });
 }
 
@@ -47,7 +47,7 @@ function writtenKind({ value }: Pick<YamlSource, "value">): unknown {
   return typeof value === "object" && value !== null && "kind" in value ? value.kind : "command";
 }
 
-function readManifest(source: YamlSource): Checked<ParcelKeys> {
+function readManifest(source: YamlSource): ValidationResult<ParcelKeys> {
   const { value } = source;
   const kind = writtenKind(source);
   if ("upgrade_id" in value) {
@@ -58,10 +58,10 @@ function readManifest(source: YamlSource): Checked<ParcelKeys> {
     };
     return { value: null, diagnostics: [problemAt(source, ["upgrade_id"], "key", problem)] };
   }
-  if (kind === "upgrade") return checkAgainst(upgradeSchema, value, source);
-  if (kind === "patch") return checkAgainst(patchSchema, value, source);
-  if (kind === "group") return checkAgainst(groupSchema, value, source);
-  if (kind === "command" || typeof kind !== "string") return checkAgainst(commandSchema, value, source);
+  if (kind === "upgrade") return validateAgainstSchema(upgradeSchema, value, source);
+  if (kind === "patch") return validateAgainstSchema(patchSchema, value, source);
+  if (kind === "group") return validateAgainstSchema(groupSchema, value, source);
+  if (kind === "command" || typeof kind !== "string") return validateAgainstSchema(commandSchema, value, source);
   const message = `there is no kind ${JSON.stringify(kind)} of parcel`;
   const hint = `Write ${PARCEL_KINDS.join(" or ")}.`;
   return { value: null, diagnostics: [problemAt(source, ["kind"], "value", { code: "unknown-kind", message, hint })] };
@@ -95,7 +95,7 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
       ...shared,
       title: keys.title ?? `${keys.binary_name} ${keys.target_version}`,
       selectors: [`profile:${keys.profile}`],
-      change: upgradeOf(keys),
+      change: upgradeFromManifest(keys),
       risk: "risky",
       canary: null,
       concurrent: false,
@@ -111,7 +111,7 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
           .map((one) => one.join(" "))
           .join(", "),
       selectors: [],
-      change: groupOf(keys),
+      change: groupFromManifest(keys),
       risk: "risky",
       canary: null,
       concurrent: false,
@@ -149,13 +149,13 @@ function stepsOf({
   return { ...steps, rollback: rollback ?? null, onFailure: on_failure, runAs: run_as ?? null, confirm };
 }
 
-function readRegistration(id: string, files: DesiredFiles): Checked<Registration> {
+function readRegistration(id: string, files: DesiredFiles): ValidationResult<Registration> {
   const path = registrationFile(id);
   const content = files.read(path);
   if (content === undefined) return { value: null, diagnostics: [] };
   const { source, diagnostics } = readYaml(path, content);
   if (source === null) return { value: null, diagnostics };
-  const checked = checkAgainst(registrationSchema, source.value, source);
+  const checked = validateAgainstSchema(registrationSchema, source.value, source);
   return { value: checked.value, diagnostics: [...diagnostics, ...checked.diagnostics] };
 }
 
@@ -168,7 +168,7 @@ const DIRECTORIES = {
 } as const satisfies Record<ParcelKeys["kind"], string>;
 
 /** Returns a parcel's payload or template files. The `kind` in `manifest` decides which directory is read. */
-export function shippedFiles(
+export function listParcelFiles(
   id: string,
   files: DesiredFiles,
   manifest: Pick<YamlSource, "value">,
@@ -181,7 +181,7 @@ export function shippedFiles(
 }
 
 /** Returns the git command that restores a parcel's directory from a commit and removes untracked files. */
-export function restoreCommand(id: string, commit: string): string {
+export function restoreParcelCommand(id: string, commit: string): string {
   const directory = parcelDirectory(id);
   return `git restore --staged --worktree --source ${commit} -- ${directory} && git clean -fdq ${directory}`;
 }
@@ -201,7 +201,7 @@ function changedFiles(
     const message = `${DIRECTORIES[kind]}/${name} ${what} since the parcel was registered`;
     // Restoring from the registration commit works whether or not the change has been committed.
     const registration = `$(git log -1 --format=%h -- ${registrationFile(id)})`;
-    const hint = `Before the merge: rollcall register ${id}; after it: ${restoreCommand(id, registration)}`;
+    const hint = `Before the merge: rollcall register ${id}; after it: ${restoreParcelCommand(id, registration)}`;
     return [problemAt(source, ["payload"], "key", { code: "payload-changed", message, hint })];
   });
 }

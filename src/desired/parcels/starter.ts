@@ -1,9 +1,12 @@
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
-import { plain } from "../edit/yaml-text.ts";
-import { type Profile, programOf } from "../schema/profile.ts";
+import { formatYamlString } from "../edit/yaml-text.ts";
+import { type Profile, upgradeTargetOf } from "../schema/profile.ts";
 
 /** Returns the files of a new command parcel: a working example that is harmless if registered unchanged. */
-export function starterFiles(id: string, target: string): { readonly manifest: string; readonly payload: string } {
+export function newCommandParcelFiles(
+  id: string,
+  target: string,
+): { readonly manifest: string; readonly payload: string } {
   return { manifest: manifest(id, target), payload: "greeting = hello\n" };
 }
 
@@ -11,11 +14,11 @@ const manifest = (
   id: string,
   target: string,
 ) => `# A change that happens once on each target. Then run: rollcall register ${id}
-id: ${plain(id)}
+id: ${formatYamlString(id)}
 title: Install the example settings
 
 # Nodes, or class:NAME, role:NAME, label:KEY=VALUE, all.
-targets: [${plain(target)}]
+targets: [${formatYamlString(target)}]
 
 # Exits 0 exactly where the change is in place. It runs first, and again after apply.
 verify: cmp "$PAYLOAD/example.conf" /etc/example.conf
@@ -34,27 +37,31 @@ risk: risky
  * Returns the manifest of a new upgrade parcel for a profile. The user must fill in the URL and checksum before
  * registering it.
  */
-export function starterUpgrade(id: string, profile: string, runs: Pick<Profile, "runtime" | "install_target">): string {
-  const program = programOf(runs).replace(/^.*\//, "");
+export function newUpgradeManifest(
+  id: string,
+  profile: string,
+  runs: Pick<Profile, "runtime" | "install_target">,
+): string {
+  const program = upgradeTargetOf(runs).replace(/^.*\//, "");
   return `# A new version of a running service. Then run: rollcall register ${id}
-id: ${plain(id)}
+id: ${formatYamlString(id)}
 title: Upgrade ${profile}
 kind: upgrade
-profile: ${plain(profile)}
+profile: ${formatYamlString(profile)}
 
 # What the service says of itself afterwards.
 target_version: v1.0.0
 ${runtimeOf(runs.runtime).draft(program)}
-binary_name: ${plain(program)}
+binary_name: ${formatYamlString(program)}
 
 # rolling: some at a time. canary: one first, then the others. all_at_once.
 strategy: { type: rolling, batch_size: 1 }
 `;
 }
 
-export function starterPatch(id: string): string {
+export function newPatchManifest(id: string): string {
   return `# Installs package updates once, on a canary first. Then run: rollcall register ${id}
-id: ${plain(id)}
+id: ${formatYamlString(id)}
 title: Package updates
 kind: patch
 targets: [all]

@@ -6,7 +6,7 @@ import type { Parcel } from "./parcel.ts";
  * Returns the text that a parcel's signature covers: the digests of the manifest and payload, and the fleet id. The
  * fleet's home is omitted so that the repository can move.
  */
-export function parcelStatement({ id, digest, files }: Pick<Parcel, "id" | "digest" | "files">, fleet: Fleet): string {
+export function parcelTextToSign({ id, digest, files }: Pick<Parcel, "id" | "digest" | "files">, fleet: Fleet): string {
   const payload = files.map(({ name, content }) => `${content.sha256}  ${name}\n`).join("");
   const lines = [
     "rollcall parcel, version 1",

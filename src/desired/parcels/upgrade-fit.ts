@@ -1,26 +1,26 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
-import { provides, resourceType } from "../../resources/index.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
 import type { PathSpec } from "../../resources/paths/path-owner.ts";
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { parcelDirectory, profileFile } from "../layout.ts";
-import { type ProblemText, problemOf } from "../problem-at.ts";
-import { at, nodesByRole, type Rule } from "../rules/rule.ts";
+import { fileDiagnostic, type ProblemText } from "../problem-at.ts";
+import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { type Profile, programOf } from "../schema/profile.ts";
+import { type Profile, upgradeTargetOf } from "../schema/profile.ts";
 import type { YamlPath } from "../yaml/place.ts";
-import { configScope } from "./config-scope.ts";
-import { groupFit } from "./group-fit.ts";
+import { upgradeTemplateScope } from "./config-scope.ts";
+import { checkGroupComponents } from "./group-fit.ts";
 import type { Parcel, Upgrade } from "./parcel.ts";
 
 /**
  * Validates the newest registered upgrade of each profile. The upgrade is immutable, so changes to profiles, roles or
  * nodes that conflict with it are errors.
  */
-export const registeredUpgrades: Rule = (draft) => {
+export const checkRegisteredUpgrades: ValidationRule = (draft) => {
   const withdrawn = new Set(draft.fleet?.value.withdrawn.map(({ parcel }) => parcel));
   const newest = new Map<string, DraftEntry<Parcel>>();
   for (const entry of draft.parcels) {
@@ -30,10 +30,12 @@ export const registeredUpgrades: Rule = (draft) => {
     if (registration.generation >= other) newest.set(change.profile, entry);
   }
   const upgrades = [...newest].flatMap(([profile, entry]) =>
-    draft.names.profiles.has(profile) ? upgradeFit(entry, draft) : at(entry, ["profile"], unknownProfile(profile)),
+    draft.names.profiles.has(profile)
+      ? checkUpgradeAgainstFleet(entry, draft)
+      : diagnosticAtEntry(entry, ["profile"], unknownProfile(profile)),
   );
   const groups = draft.parcels.filter(({ stem, value }) => value.registration !== null && !withdrawn.has(stem));
-  return [...upgrades, ...groups.flatMap((entry) => groupFit(entry, draft))];
+  return [...upgrades, ...groups.flatMap((entry) => checkGroupComponents(entry, draft))];
 };
 
 function unknownProfile(name: string): ProblemText {
@@ -42,22 +44,22 @@ function unknownProfile(name: string): ProblemText {
 }
 
 /** Validates an upgrade against its profile, its target nodes and their roles. */
-export function upgradeFit(entry: DraftEntry<Parcel>, draft: Draft): readonly Diagnostic[] {
+export function checkUpgradeAgainstFleet(entry: DraftEntry<Parcel>, draft: FleetDraft): readonly Diagnostic[] {
   const { change } = entry.value;
   if (change.kind !== "upgrade") return [];
   const profile = draft.profiles.find(({ stem }) => stem === change.profile)?.value;
   if (profile === undefined) return [];
   const nodes = draft.nodes.filter(({ value }) => value.profiles.includes(change.profile));
   return [
-    ...program(change, profile).map((problem) => at(entry, ["binary_name"], problem)),
-    ...addresses(change, profile).map((problem) => at(entry, ["target_url"], problem)),
+    ...program(change, profile).map((problem) => diagnosticAtEntry(entry, ["binary_name"], problem)),
+    ...addresses(change, profile).map((problem) => diagnosticAtEntry(entry, ["target_url"], problem)),
     ...change.configs.flatMap((_config, index) => templates(entry, change, index, profile, nodes)),
-    ...owners(change, profile, nodes, draft).map(({ path, problem }) => at(entry, path, problem)),
+    ...owners(change, profile, nodes, draft).map(({ path, problem }) => diagnosticAtEntry(entry, path, problem)),
   ];
 }
 
 function program({ program: name }: Upgrade, profile: Profile): ProblemText[] {
-  const target = programOf(profile);
+  const target = upgradeTargetOf(profile);
   const own = target.slice(target.lastIndexOf("/") + 1);
   if (own === name) return [];
   const message = `binary_name is ${name}, but the profile ${profile.profile} runs ${target}`;
@@ -87,10 +89,10 @@ function templates(
   if (file === undefined) return [];
   const found = new Map<string, { readonly problem: Diagnostic; readonly nodes: string[] }>();
   for (const node of nodes) {
-    const rendered = renderTemplate(file.content.bytes(), configScope(node.value, profile, overrides));
+    const rendered = renderTemplate(file.content.bytes(), upgradeTemplateScope(node.value, profile, overrides));
     for (const { line, column, ...text } of rendered.kind === "problems" ? rendered.problems : []) {
       const known = found.get(`${line}:${column}`);
-      const problem = { ...problemOf(`${parcelDirectory(stem)}templates/${template}`, text), line, column };
+      const problem = { ...fileDiagnostic(`${parcelDirectory(stem)}templates/${template}`, text), line, column };
       if (known === undefined) found.set(`${line}:${column}`, { problem, nodes: [node.stem] });
       else known.nodes.push(node.stem);
     }
@@ -107,9 +109,14 @@ interface Disputed {
 }
 
 /** Reports roles that manage a path which the upgrade also writes, because the role would restore the old file. */
-function owners(change: Upgrade, profile: Profile, nodes: readonly DraftEntry<NodeFile>[], draft: Draft): Disputed[] {
+function owners(
+  change: Upgrade,
+  profile: Profile,
+  nodes: readonly DraftEntry<NodeFile>[],
+  draft: FleetDraft,
+): Disputed[] {
   const own = [
-    ...(change.artifacts.length === 0 ? [] : [{ path: ["binary_name"], file: programOf(profile) }]),
+    ...(change.artifacts.length === 0 ? [] : [{ path: ["binary_name"], file: upgradeTargetOf(profile) }]),
     ...change.configs.map(({ path: file }, index) => ({ path: ["config_changes", index, "path"], file })),
   ];
   const names = new Set(nodes.map(({ stem }) => stem));
@@ -120,7 +127,7 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly DraftEntry<No
     return role.value.resources.flatMap(({ declared: { spec } }) =>
       own.flatMap(({ path, file }): Disputed[] => {
         const whose = `the role ${role.stem} (${spec.id}) of ${abbreviateList(shared)}`;
-        const problem = dispute(spec, file, whose, `In host-roles/${role.stem}.yaml`);
+        const problem = ownershipConflict(spec, file, whose, `In host-roles/${role.stem}.yaml`);
         return problem === null ? [] : [{ path, problem }];
       }),
     );
@@ -131,8 +138,8 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly DraftEntry<No
  * Returns the conflict between a role's resource and a file of the upgrade, or null. `place` is the opening phrase of
  * the hint.
  */
-function dispute(spec: ResourceSpec, file: string, whose: string, place: string): ProblemText | null {
-  const why = provides(spec, "directory") ? openDirectory(spec as PathSpec, file) : null;
+function ownershipConflict(spec: ResourceSpec, file: string, whose: string, place: string): ProblemText | null {
+  const why = resourceProvides(spec, "directory") ? openDirectory(spec as PathSpec, file) : null;
   if (why !== null) {
     const message = `no upgrade replaces ${file}: its directory ${why}, as ${whose} declares`;
     const hint = `${place} give the directory to root alone, and the service another one for what it writes.`;

@@ -4,11 +4,11 @@ import type { StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { PayloadFile } from "./parcel.ts";
-import { digestIn } from "./upgrade.ts";
+import { parseImageDigest } from "./upgrade.ts";
 
 const WAVES = { type: "waves" } as const satisfies StrategyKeys;
 
-export type Found = readonly [at: YamlPath, problem: ProblemText];
+export type LocatedProblem = readonly [at: YamlPath, problem: ProblemText];
 
 /** Returns all problems that can be found in an upgrade manifest without reading other fleet files. */
 export function upgradeProblems(
@@ -27,7 +27,12 @@ export function upgradeProblems(
   return found.map(([at, problem]) => problemAt(source, at, "value", problem));
 }
 
-function versions({ source_version: from = [], target_version: to, config_changes, target_url }: UpgradeKeys): Found[] {
+function versions({
+  source_version: from = [],
+  target_version: to,
+  config_changes,
+  target_url,
+}: UpgradeKeys): LocatedProblem[] {
   if (!from.includes(to) || (config_changes.length > 0 && target_url === undefined)) return [];
   const message = `source_version and target_version both have ${to}`;
   const hint =
@@ -35,7 +40,7 @@ function versions({ source_version: from = [], target_version: to, config_change
   return [[["target_version"], { code: "same-version", message, hint }]];
 }
 
-function artifact({ target_url: url, target_checksum: checksum, config_changes }: UpgradeKeys): Found[] {
+function artifact({ target_url: url, target_checksum: checksum, config_changes }: UpgradeKeys): LocatedProblem[] {
   if (url === undefined && checksum !== undefined)
     return [[["target_checksum"], withoutUrl("a checksum needs the address of its file")]];
   if (url === undefined && config_changes.length === 0)
@@ -50,7 +55,7 @@ function artifact({ target_url: url, target_checksum: checksum, config_changes }
       "Write the digest in the address alone. The id of an image is not its digest, which docker pull prints.";
     return [[["target_url"], { code: "two-checksums", message, hint }]];
   }
-  if (typeof url === "string" && checksum === undefined && digestIn(url) === undefined) {
+  if (typeof url === "string" && checksum === undefined && parseImageDigest(url) === undefined) {
     const message = "target_checksum is missing: without it any file would be installed";
     return [[["target_url"], { code: "missing-checksum", message, hint: "Add target_checksum: sha256:…" }]];
   }
@@ -61,9 +66,9 @@ function artifact({ target_url: url, target_checksum: checksum, config_changes }
   return [];
 }
 
-function archive({ target_url: url = {}, archive_member }: UpgradeKeys): Found[] {
+function archive({ target_url: url = {}, archive_member }: UpgradeKeys): LocatedProblem[] {
   const urls = typeof url === "string" ? [url] : Object.values(url).map((one) => one.url);
-  if (archive_member === undefined || urls.some((one) => digestIn(one) === undefined)) return [];
+  if (archive_member === undefined || urls.some((one) => parseImageDigest(one) === undefined)) return [];
   return [
     [
       ["archive_member"],
@@ -73,7 +78,7 @@ function archive({ target_url: url = {}, archive_member }: UpgradeKeys): Found[]
 }
 
 function isOther(url: string, checksum: string): boolean {
-  const digest = digestIn(url);
+  const digest = parseImageDigest(url);
   return digest !== undefined && checksum !== `sha256:${digest}`;
 }
 
@@ -81,7 +86,7 @@ function withoutUrl(message: string): ProblemText {
   return { code: "missing-key", message, hint: "Add target_url: and its value." };
 }
 
-function breaking(keys: UpgradeKeys): Found[] {
+function breaking(keys: UpgradeKeys): LocatedProblem[] {
   const { state_compatibility, recovery_plan, acknowledge_state_risk, strategy = WAVES } = keys;
   const at = ["state_compatibility", "migration_type"];
   const type = state_compatibility.migration_type;
@@ -106,11 +111,11 @@ function breaking(keys: UpgradeKeys): Found[] {
   );
 }
 
-function configs({ config_changes }: UpgradeKeys, templates: readonly PayloadFile[]): Found[] {
+function configs({ config_changes }: UpgradeKeys, templates: readonly PayloadFile[]): LocatedProblem[] {
   const names = new Set(templates.map(({ name }) => name));
   const paths = config_changes.map(({ path }) => path);
-  return config_changes.flatMap(({ path, template }, index): Found[] => {
-    const found: Found[] = [];
+  return config_changes.flatMap(({ path, template }, index): LocatedProblem[] => {
+    const found: LocatedProblem[] = [];
     if (!names.has(template)) {
       const message = `there is no file templates/${template}`;
       found.push([["config_changes", index, "template"], { code: "missing-template", message, hint: "Add it." }]);
@@ -131,8 +136,8 @@ const OPTIONS = {
 } as const;
 
 /** Rejects options that the chosen strategy ignores, because the author presumably relies on them. */
-export function strategyProblems({ strategy = WAVES }: Pick<UpgradeKeys, "strategy">): Found[] {
-  return Object.entries(OPTIONS).flatMap(([key, types]): Found[] => {
+export function strategyProblems({ strategy = WAVES }: Pick<UpgradeKeys, "strategy">): LocatedProblem[] {
+  return Object.entries(OPTIONS).flatMap(([key, types]): LocatedProblem[] => {
     const isUnused =
       strategy[key as keyof typeof OPTIONS] !== undefined && !types.some((type) => type === strategy.type);
     if (!isUnused) return [];

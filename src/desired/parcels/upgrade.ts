@@ -3,7 +3,7 @@ import { ARCHITECTURES, isArchive } from "../../resources/upgrade/artifact.ts";
 import type { UpgradeKeys } from "../schema/parcel.ts";
 import type { Upgrade } from "./parcel.ts";
 
-export function upgradeOf(keys: UpgradeKeys): Upgrade {
+export function upgradeFromManifest(keys: UpgradeKeys): Upgrade {
   const { profile, binary_name, target_version, state_compatibility, config_changes, strategy } = keys;
   return {
     kind: "upgrade",
@@ -30,7 +30,7 @@ export function upgradeOf(keys: UpgradeKeys): Upgrade {
 function artifactsOf({ target_url: url, target_checksum: checksum }: UpgradeKeys): readonly Artifact[] {
   if (url === undefined) return [];
   if (typeof url === "string") {
-    const sha256 = checksum === undefined ? digestIn(url) : hexOf(checksum);
+    const sha256 = checksum === undefined ? parseImageDigest(url) : hexOf(checksum);
     return sha256 === undefined ? [] : [{ architecture: "any", url, sha256 }];
   }
   return ARCHITECTURES.flatMap((architecture) => {
@@ -40,7 +40,7 @@ function artifactsOf({ target_url: url, target_checksum: checksum }: UpgradeKeys
 }
 
 /** Extracts the SHA-256 from a container image reference that ends in `@sha256:…`. */
-export function digestIn(url: string): string | undefined {
+export function parseImageDigest(url: string): string | undefined {
   return /@sha256:([0-9a-f]{64})$/.exec(url)?.[1];
 }
 

@@ -1,9 +1,9 @@
-import { cached, Identities } from "../../kit/cached.ts";
+import { cached, IdentityKeys } from "../../kit/cached.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { healthSpec } from "../../resources/health-check.ts";
 import type { Role } from "../desired-state.ts";
-import type { Variant } from "../expansion/expand-roles.ts";
+import type { RoleVariant } from "../expansion/expand-roles.ts";
 import type { RoleFile } from "./read-role.ts";
 import { roleDigest } from "./role-digest.ts";
 import { withSecretRevisions } from "./secret-revisions.ts";
@@ -13,7 +13,7 @@ const cache = new WeakMap<RoleFile, Role>();
 
 export function assembleRole(
   file: RoleFile,
-  variants: ReadonlyMap<string, Variant> | undefined,
+  variants: ReadonlyMap<string, RoleVariant> | undefined,
   files: DesiredFiles,
 ): Role {
   const role = cached(cache, file, () => ({
@@ -30,8 +30,8 @@ export function assembleRole(
     resources: resourcesOf(file),
     digest: roleDigest(file),
   }));
-  const revised = new Map<Declared, Declared>();
-  const revise = (resource: Declared): Declared =>
+  const revised = new Map<DeclaredResource, DeclaredResource>();
+  const revise = (resource: DeclaredResource): DeclaredResource =>
     cached(revised, resource, () => withSecretRevisions(resource, files));
   if (variants !== undefined) return withVariants(role, variants, revise);
   return role.resources.every((resource) => revise(resource) === resource)
@@ -39,9 +39,9 @@ export function assembleRole(
     : { ...role, resources: role.resources.map(revise) };
 }
 
-const healthCache = new WeakMap<RoleFile["health"], readonly Declared[]>();
+const healthCache = new WeakMap<RoleFile["health"], readonly DeclaredResource[]>();
 
-function resourcesOf({ role, resources, health }: RoleFile): readonly Declared[] {
+function resourcesOf({ role, resources, health }: RoleFile): readonly DeclaredResource[] {
   const checks = cached(healthCache, health, () =>
     health.map((check) => ({ role, spec: healthSpec(check), content: null })),
   );
@@ -50,23 +50,24 @@ function resourcesOf({ role, resources, health }: RoleFile): readonly Declared[]
 
 function withVariants(
   role: Role,
-  variants: ReadonlyMap<string, Variant>,
-  revise: (resource: Declared) => Declared,
+  variants: ReadonlyMap<string, RoleVariant>,
+  revise: (resource: DeclaredResource) => DeclaredResource,
 ): Role {
   const lists = new Map(
     [...new Set(variants.values())].map((variant) => [variant, resourcesOf(variant.role.value).map(revise)]),
   );
-  const uses = new Map<Declared, number>();
+  const uses = new Map<DeclaredResource, number>();
   for (const variant of variants.values())
     for (const resource of lists.get(variant) ?? []) uses.set(resource, (uses.get(resource) ?? 0) + 1);
-  const marked = (resource: Declared): Declared => (uses.get(resource) === 1 ? { ...resource, isOwn: true } : resource);
+  const marked = (resource: DeclaredResource): DeclaredResource =>
+    uses.get(resource) === 1 ? { ...resource, isOwn: true } : resource;
   const roles = new Map(
     [...lists].map(([variant, resources]) => [
       variant,
       { ...role, resources: resources.map(marked), rendering: variant.rendering },
     ]),
   );
-  const identities = new Identities();
+  const identities = new IdentityKeys();
   const distinct = new Map(
     [...uses.keys()].map((resource) => [identities.keyOf([resource.spec, resource.marked?.join()]), resource]),
   );

@@ -4,16 +4,16 @@ import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 
 /** Returns a resource's declaration in the form that is hashed into digests. */
-export function digestedSpec(spec: ResourceSpec): Readonly<Record<string, unknown>> {
+export function specForDigest(spec: ResourceSpec): Readonly<Record<string, unknown>> {
   const { alwaysHashed = [], schema } = resourceType(spec.type);
-  return digestForm(alwaysHashed, schema, spec);
+  return omitDefaultsForDigest(alwaysHashed, schema, spec);
 }
 
 /**
  * Drops keys that have their default value, unless they are in `alwaysHashed`. Otherwise a release that adds a key
  * would change the digests of unchanged files, roll out every role again and invalidate claims.
  */
-export function digestForm(
+export function omitDefaultsForDigest(
   alwaysHashed: readonly string[],
   schema: z.ZodType,
   value: object,

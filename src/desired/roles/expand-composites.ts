@@ -1,4 +1,4 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -45,7 +45,7 @@ export function expandComposites<Placed extends { readonly spec: ResourceSpec }>
         return [];
       }
       const { id, confirm, restarts, reloads } = resource.spec;
-      addTo(partsOf, id, data.id);
+      addToGroup(partsOf, id, data.id);
       return { ...resource, spec: { ...data, ...stated({ confirm, restarts, reloads }) } };
     });
   });

@@ -1,16 +1,16 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Declared, ResourceType } from "../../resources/contract.ts";
+import type { DeclaredResource, ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
-import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { mapValues } from "../../templates/jinja/value.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import { problemAt } from "../problem-at.ts";
-import { type Checked, checkAgainst } from "../schema/check.ts";
+import { type ValidationResult, validateAgainstSchema } from "../schema/check.ts";
 import { didYouMean } from "../schema/nearest.ts";
-import { expansionKeys, type RoleKeys, roleSchema } from "../schema/role.ts";
-import { typed, withTypedVariables } from "../schema/variables.ts";
-import { shippedContent } from "../shipped-content.ts";
+import { expansionKeysSchema, type RoleKeys, roleSchema } from "../schema/role.ts";
+import { inferScalarTypes, withTypedVariables } from "../schema/variables.ts";
+import { readResourceContent } from "../shipped-content.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
@@ -19,7 +19,7 @@ import { expandComposites } from "./expand-composites.ts";
 /** A parsed role manifest, with the content of the files that its resources use. */
 export interface RoleFile extends Omit<RoleKeys, "resources"> {
   /** The resources that passed validation. */
-  readonly resources: readonly PlacedResource[];
+  readonly resources: readonly IndexedResource[];
   /** False if an invalid resource was omitted, in which case a reference to a missing resource may still be correct. */
   readonly complete: boolean;
   /**
@@ -27,17 +27,17 @@ export interface RoleFile extends Omit<RoleKeys, "resources"> {
    * are empty.
    */
   readonly unexpanded?: {
-    readonly resources: readonly ValueMap[];
-    readonly health: Value;
+    readonly resources: readonly TemplateValueMap[];
+    readonly health: TemplateValue;
     /** The digest of each file of the role, by path, because a template may name any of them. */
     readonly files?: Readonly<Record<string, string | undefined>>;
   };
 }
 
-export interface PlacedResource {
+export interface IndexedResource {
   /** The resource's index in the manifest's `resources` list. */
   readonly index: number;
-  readonly declared: Declared;
+  readonly declared: DeclaredResource;
 }
 
 const TYPES = new Map<string, ResourceType>(
@@ -46,12 +46,12 @@ const TYPES = new Map<string, ResourceType>(
 
 /** A role manifest without the content of its files. It is plain JSON and depends only on the manifest's text. */
 export interface RoleManifest extends Omit<RoleFile, "resources"> {
-  readonly resources: readonly (Pick<PlacedResource, "index"> & Pick<Declared, "spec" | "only">)[];
+  readonly resources: readonly (Pick<IndexedResource, "index"> & Pick<DeclaredResource, "spec" | "only">)[];
 }
 
-export function readManifest(source: YamlSource): Checked<RoleManifest> {
+export function readManifest(source: YamlSource): ValidationResult<RoleManifest> {
   if (source.value.syntax === "jinja") return readJinjaManifest(source);
-  const top = checkAgainst(roleSchema, source.value, source);
+  const top = validateAgainstSchema(roleSchema, source.value, source);
   const diagnostics: Diagnostic[] = [...top.diagnostics];
   const written = source.value.resources;
   const list: readonly YamlValue[] = Array.isArray(written) ? written : [];
@@ -64,18 +64,18 @@ export function readManifest(source: YamlSource): Checked<RoleManifest> {
   return { value: { ...top.value, resources, complete: resources.length === list.length }, diagnostics };
 }
 
-function readJinjaManifest(source: YamlSource): Checked<RoleManifest> {
+function readJinjaManifest(source: YamlSource): ValidationResult<RoleManifest> {
   const { health = [], ...keys } = source.value;
-  const top = withTypedVariables(checkAgainst(roleSchema, keys, source), source);
+  const top = withTypedVariables(validateAgainstSchema(roleSchema, keys, source), source);
   if (top.value === null) return { ...top, value: null };
   const read = top.value.resources.map((value, index) =>
-    checkAgainst(expansionKeys, value as YamlValue, source, ["resources", index]),
+    validateAgainstSchema(expansionKeysSchema, value as YamlValue, source, ["resources", index]),
   );
   const diagnostics = read.flatMap((one) => one.diagnostics);
   if (diagnostics.length > 0) return { value: null, diagnostics };
   const resources = read.map(({ value }, index) =>
-    mapValues(value as ValueMap, (field, key) =>
-      key === "for_each" ? typed(field, source, ["resources", index, key]) : field,
+    mapValues(value as TemplateValueMap, (field, key) =>
+      key === "for_each" ? inferScalarTypes(field, source, ["resources", index, key]) : field,
     ),
   );
   return { value: { ...top.value, resources: [], complete: false, unexpanded: { resources, health } }, diagnostics };
@@ -88,7 +88,7 @@ export function readShippedResource(
   value: YamlValue,
   role: string,
   files: DesiredFiles,
-): { readonly value: readonly PlacedResource[]; readonly diagnostics: readonly Diagnostic[] } {
+): { readonly value: readonly IndexedResource[]; readonly diagnostics: readonly Diagnostic[] } {
   const read = readResource(source, index, value);
   const shipped = shippedResources([read.value ?? []].flat(), source, role, files);
   return { value: shipped.resources, diagnostics: [...read.diagnostics, ...shipped.diagnostics] };
@@ -111,18 +111,18 @@ export function readResource(
   source: YamlSource,
   index: number,
   value: YamlValue,
-): Checked<RoleManifest["resources"][number]> {
+): ValidationResult<RoleManifest["resources"][number]> {
   const path = ["resources", index];
   const type = typeOf(source, path, value);
   if ("code" in type) return { value: null, diagnostics: [type] };
-  const { value: written, diagnostics } = checkAgainst(type.schema, value, source, path);
+  const { value: written, diagnostics } = validateAgainstSchema(type.schema, value, source, path);
   if (written === null) return { value: null, diagnostics: diagnostics.map((one) => withAnsibleHint(one, type.type)) };
-  const { only, ...spec } = written as typeof written & Pick<Declared, "only">;
+  const { only, ...spec } = written as typeof written & Pick<DeclaredResource, "only">;
   return { value: { index, spec, ...(only === undefined ? {} : { only }) }, diagnostics: [] };
 }
 
 /** Caches the roles that refer to no files, so that several desired states can share them. */
-const alone = new WeakMap<RoleManifest, RoleFile>();
+const rolesWithoutFiles = new WeakMap<RoleManifest, RoleFile>();
 
 /**
  * Attaches the content of a role's files to its manifest. `role` names the directory under host-roles/ that holds them.
@@ -133,7 +133,7 @@ export function withShippedFiles(
   role: string,
   files: DesiredFiles,
 ): { readonly value: RoleFile; readonly diagnostics: readonly Diagnostic[] } {
-  const known = alone.get(manifest);
+  const known = rolesWithoutFiles.get(manifest);
   if (known !== undefined) return { value: known, diagnostics: [] };
   const { resources, diagnostics } = shippedResources(manifest.resources, source, role, files);
   const value = { ...manifest, resources, complete: manifest.complete && diagnostics.length === 0 };
@@ -144,7 +144,7 @@ export function withShippedFiles(
       .map((path) => [path, files.read(path)?.sha256]);
     return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
   }
-  if (manifest.resources.every(({ spec }) => !("source" in spec))) alone.set(manifest, value);
+  if (manifest.resources.every(({ spec }) => !("source" in spec))) rolesWithoutFiles.set(manifest, value);
   return { value, diagnostics };
 }
 
@@ -153,13 +153,13 @@ function shippedResources(
   source: YamlSource,
   role: string,
   files: DesiredFiles,
-): { readonly resources: readonly PlacedResource[]; readonly diagnostics: readonly Diagnostic[] } {
+): { readonly resources: readonly IndexedResource[]; readonly diagnostics: readonly Diagnostic[] } {
   const diagnostics: Diagnostic[] = [];
   const expanded = expandComposites(written, role, files, ({ index }, problem) =>
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
   );
-  const resources = expanded.flatMap(({ index, spec, only }): PlacedResource[] => {
-    const { content, problem } = shippedContent(spec, role, files);
+  const resources = expanded.flatMap(({ index, spec, only }): IndexedResource[] => {
+    const { content, problem } = readResourceContent(spec, role, files);
     if (problem === null)
       return [{ index, declared: { role, spec, content, ...(only === undefined ? {} : { only }) } }];
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem));

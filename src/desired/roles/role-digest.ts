@@ -1,7 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { roleSchema } from "../schema/role.ts";
-import { digestedSpec, digestForm } from "./digest-form.ts";
+import { omitDefaultsForDigest, specForDigest } from "./digest-form.ts";
 import type { RoleFile } from "./read-role.ts";
 
 /** Release 0.1.0 hashed these keys even with their defaults. Never add one, or change one of the defaults. */
@@ -26,8 +26,8 @@ function digested({ resources, complete: _complete, ...manifest }: RoleFile) {
   );
   files.sort((a, b) => (String(a.source) < String(b.source) ? -1 : 1));
   return {
-    ...digestForm(ALWAYS_HASHED, roleSchema, manifest),
-    resources: resources.map(({ declared: { spec, only } }) => ({ ...digestedSpec(spec), only })),
+    ...omitDefaultsForDigest(ALWAYS_HASHED, roleSchema, manifest),
+    resources: resources.map(({ declared: { spec, only } }) => ({ ...specForDigest(spec), only })),
     files,
   };
 }

@@ -10,7 +10,7 @@ import { roleContentDigest } from "./role-digest.ts";
  * Reports roles whose content differs from the base without a greater `version`, since operators identify a role by
  * name and version. Formatting changes and invalid roles are ignored.
  */
-export function roleVersions(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
+export function checkRoleVersions(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   return [...new Set(changedPaths(base, head).flatMap(roleOf))].flatMap((role) => {
     const [before, now] = [readRoleEntry(base, role).value?.value, readRoleEntry(head, role).value];
     if (!before?.complete || !now?.value.complete || now.value.version > before.version) return [];

@@ -1,11 +1,11 @@
 import { managedSecret, revisionOf, secretFile } from "../../model/secret/managed-secret.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Declared } from "../../resources/contract.ts";
-import { mapTexts, secretRefsOf } from "../../resources/marked-secrets.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { mapResourceStrings, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { secretMark } from "../../templates/jinja/secret-marks.ts";
 
 /** Adds the revision to each reference to a managed secret. Other resources are returned as they are. */
-export function withSecretRevisions(resource: Declared, files: DesiredFiles): Declared {
+export function withSecretRevisions(resource: DeclaredResource, files: DesiredFiles): DeclaredResource {
   if (!secretRefsOf(resource).some(managedSecret)) return resource;
   const pinned = (reference: string): string => {
     const name = managedSecret(reference)?.name;
@@ -13,7 +13,7 @@ export function withSecretRevisions(resource: Declared, files: DesiredFiles): De
     return content === undefined ? reference : `age:${name}@${revisionOf(content.sha256)}`;
   };
   const { marked } = resource;
-  const converted = mapTexts(resource, (text, key) =>
+  const converted = mapResourceStrings(resource, (text, key) =>
     key === "secret_ref"
       ? pinned(text)
       : (marked ?? []).reduce((result, one) => result.replaceAll(secretMark(one), secretMark(pinned(one))), text),

@@ -1,15 +1,15 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
 import { didYouMean } from "../schema/nearest.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** Checks that a role's canary is one of its nodes, and that the role is rolled out in waves. */
-export const canaries: Rule = (draft) =>
+export const checkCanaries: ValidationRule = (draft) =>
   draft.roles.flatMap((entry) => [...notATarget(draft, entry), ...withoutWaves(entry)]);
 
-function notATarget(draft: Draft, role: DraftEntry<RoleFile>): Diagnostic[] {
+function notATarget(draft: FleetDraft, role: DraftEntry<RoleFile>): Diagnostic[] {
   const { canary } = role.value.rollout;
   if (canary === undefined) return [];
   const node = draft.nodes.find(({ stem }) => stem === canary);
@@ -24,7 +24,7 @@ function notATarget(draft: Draft, role: DraftEntry<RoleFile>): Diagnostic[] {
     draft.nodes.filter(targets).map(({ stem }) => stem),
     "Name a node that has this role, or remove canary:.",
   );
-  return [at(role, ["rollout", "canary"], { code: "canary-not-a-target", message: why, hint })];
+  return [diagnosticAtEntry(role, ["rollout", "canary"], { code: "canary-not-a-target", message: why, hint })];
 }
 
 function withoutWaves(role: DraftEntry<RoleFile>): Diagnostic[] {
@@ -32,7 +32,7 @@ function withoutWaves(role: DraftEntry<RoleFile>): Diagnostic[] {
   const key = rollout.canary !== undefined ? "canary" : rollout.concurrent === true ? "concurrent" : null;
   if (risk === "risky" || key === null) return [];
   return [
-    at(role, ["rollout", key], {
+    diagnosticAtEntry(role, ["rollout", key], {
       code: "canary-of-safe",
       severity: "warning",
       message: `a role with risk: safe goes to all its nodes in one wave, so ${key} has no effect`,

@@ -3,21 +3,21 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
-import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
-import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
+import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
+import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
 
 interface Claim {
   readonly what: string;
   readonly role: DraftEntry<RoleFile>;
-  readonly resource: PlacedResource;
+  readonly resource: IndexedResource;
 }
 
 /**
  * Checks that two roles of a node do not declare the same path, unit or package differently, and that no role declares
  * one twice. Nodes are examined only for declarations that differ.
  */
-export const conflicts: Rule = (draft) => {
+export const checkResourceConflicts: ValidationRule = (draft) => {
   const claims = draft.roles.flatMap((role) =>
     role.value.resources.flatMap((resource) => {
       const { spec } = resource.declared;
@@ -30,22 +30,23 @@ export const conflicts: Rule = (draft) => {
   return disputed.flatMap((group) => toCompare(group).flatMap(([first, second]) => conflict(first, second, draft)));
 };
 
-function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
+function conflict(first: Claim, second: Claim, draft: FleetDraft): Diagnostic[] {
   const nodesWith = nodesByRole(draft);
   const both = [first.resource.declared, second.resource.declared] as const;
   const having = nodesWith.get(first.role.stem) ?? [];
   if (first.role === second.role) {
-    const isApart = both.every(({ only }) => only !== undefined) && meetOn(both, having, draft).length === 0;
+    const isApart =
+      both.every(({ only }) => only !== undefined) && nodesWithBothResources(both, having, draft).length === 0;
     return isApart ? [] : sameRole(first, second);
   }
   const [{ spec: one }, { spec: other }] = both;
   if (one.type === other.type && resourceType(one.type).agrees?.(one, other) === true) return [];
   const others = new Set(nodesWith.get(second.role.stem));
   const shared = having.filter((node) => others.has(node));
-  const nodes = meetOn(both, shared, draft).map(({ stem }) => stem);
+  const nodes = nodesWithBothResources(both, shared, draft).map(({ stem }) => stem);
   if (nodes.length === 0) return [];
   return [
-    at(second.role, ["resources", second.resource.index], {
+    diagnosticAtEntry(second.role, ["resources", second.resource.index], {
       code: "conflicting-resources",
       message: `${second.what} is declared differently by the role ${first.role.stem} (${first.resource.declared.spec.id}), and ${abbreviateList(nodes)} ${nodes.length === 1 ? "has" : "have"} both roles`,
       hint: "Declare it in one role that the other requires, or the same in both.",
@@ -53,12 +54,12 @@ function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
   ];
 }
 
-/** Reports a duplicate declaration within one role. `resourceIds` reports resources that share an id. */
+/** Reports a duplicate declaration within one role. `checkResourceIds` reports resources that share an id. */
 function sameRole(first: Claim, second: Claim): Diagnostic[] {
   const { id } = first.resource.declared.spec;
   if (first.resource === second.resource || second.resource.declared.spec.id === id) return [];
   return [
-    at(second.role, ["resources", second.resource.index], {
+    diagnosticAtEntry(second.role, ["resources", second.resource.index], {
       code: "conflicting-resources",
       message: `${second.what} is already declared by ${id} in this role`,
       hint: "Remove one of the two.",
@@ -69,7 +70,7 @@ function sameRole(first: Claim, second: Claim): Diagnostic[] {
 /**
  * Returns a comparison key for a resource's desired state, ignoring its id, its triggers and the source of its content.
  */
-function declaration({ declared: { spec, content } }: PlacedResource): string {
+function declaration({ declared: { spec, content } }: IndexedResource): string {
   return stableJson({
     ...spec,
     id: null,

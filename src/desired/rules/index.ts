@@ -1,84 +1,84 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { agents } from "../agents/agent-rules.ts";
-import type { Draft } from "../draft.ts";
-import type { Expansion } from "../expansion/expand-roles.ts";
-import { resourceViews } from "../expansion/resource-views.ts";
-import { exposedSecrets } from "../exposed-secrets.ts";
-import { drafts } from "../parcels/drafts.ts";
-import { registeredUpgrades } from "../parcels/upgrade-fit.ts";
-import { aliases } from "./aliases.ts";
-import { canaries } from "./canaries.ts";
-import { conflicts } from "./conflicts.ts";
-import { healthChecks } from "./health-checks.ts";
-import { jumps } from "./jumps.ts";
-import { readableHostKeys } from "./known-hosts.ts";
-import { knownNames, knownSelectors } from "./known-names.ts";
-import { machines } from "./machines.ts";
-import { emptyGroups, groupConflicts } from "./node-groups.ts";
-import { ownNames } from "./own-names.ts";
-import { repeatedNames } from "./repeated-names.ts";
-import { requirements, requiresCycles, rolloutOrder } from "./requirements.ts";
-import { resourceIds } from "./resource-ids.ts";
-import { listedSecrets, resourceProblems } from "./resource-problems.ts";
+import { validateAgents } from "../agents/agent-rules.ts";
+import type { FleetDraft } from "../draft.ts";
+import type { RoleExpansion } from "../expansion/expand-roles.ts";
+import { draftsForResourceRules } from "../expansion/resource-views.ts";
+import { checkPlaintextSecrets } from "../exposed-secrets.ts";
+import { checkDraftParcels } from "../parcels/drafts.ts";
+import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
+import { checkAliases } from "./aliases.ts";
+import { checkCanaries } from "./canaries.ts";
+import { checkResourceConflicts } from "./conflicts.ts";
+import { validateHealthChecks } from "./health-checks.ts";
+import { checkJumpHosts } from "./jumps.ts";
+import { checkKnownHostsSyntax } from "./known-hosts.ts";
+import { checkOnlySelectors, checkReferencedNames } from "./known-names.ts";
+import { checkUniqueMachineIds } from "./machines.ts";
+import { checkEmptyGroups, checkGroupConflicts } from "./node-groups.ts";
+import { checkNamesMatchFiles } from "./own-names.ts";
+import { checkDuplicateNames } from "./repeated-names.ts";
+import { checkRequiresCycles, checkRoleRequirements, checkRolloutOrder } from "./requirements.ts";
+import { checkResourceIds } from "./resource-ids.ts";
+import { checkResourcesByType, checkSecretsAreListed } from "./resource-problems.ts";
 import {
-  auditChecks,
-  editedFiles,
-  notifiedUnits,
-  opposedEdits,
-  pathsBelowLinks,
-  purgedContent,
+  checkConflictingEdits,
+  checkEditsOfManagedFiles,
+  checkPathsBelowLinks,
+  checkPurgedDirectories,
+  checkRestartTargets,
+  validateReadOnlyChecks,
 } from "./resource-references.ts";
-import type { Rule } from "./rule.ts";
-import { drainHosts, stageMembers } from "./stages.ts";
-import { templates } from "./templates.ts";
-import { unloadedNetwork } from "./unloaded-network.ts";
-import { unrenderedJinja } from "./unrendered-jinja.ts";
-import { unusedFiles } from "./unused-files.ts";
+import type { ValidationRule } from "./rule.ts";
+import { checkDrainSelectors, checkStageMembers } from "./stages.ts";
+import { checkTemplateVariables } from "./templates.ts";
+import { checkNetworkReload } from "./unloaded-network.ts";
+import { checkUnrenderedJinja } from "./unrendered-jinja.ts";
+import { checkUnusedFiles } from "./unused-files.ts";
 
 /** The cross-file validation rules. To add a rule, write it in its own file and list it here. */
-const RULES: readonly Rule[] = [
-  ownNames,
-  knownNames,
-  repeatedNames,
-  readableHostKeys,
-  agents,
-  aliases,
-  canaries,
-  jumps,
-  machines,
-  requiresCycles,
-  requirements,
-  rolloutOrder,
-  knownSelectors,
-  templates,
-  stageMembers,
-  drainHosts,
-  groupConflicts,
-  emptyGroups,
-  unrenderedJinja,
-  exposedSecrets,
-  drafts,
-  registeredUpgrades,
+const RULES: readonly ValidationRule[] = [
+  checkNamesMatchFiles,
+  checkReferencedNames,
+  checkDuplicateNames,
+  checkKnownHostsSyntax,
+  validateAgents,
+  checkAliases,
+  checkCanaries,
+  checkJumpHosts,
+  checkUniqueMachineIds,
+  checkRequiresCycles,
+  checkRoleRequirements,
+  checkRolloutOrder,
+  checkOnlySelectors,
+  checkTemplateVariables,
+  checkStageMembers,
+  checkDrainSelectors,
+  checkGroupConflicts,
+  checkEmptyGroups,
+  checkUnrenderedJinja,
+  checkPlaintextSecrets,
+  checkDraftParcels,
+  checkRegisteredUpgrades,
 ];
 
 /** The validation rules for resources. They receive drafts in which Jinja roles are already expanded. */
-const RESOURCE_RULES: readonly Rule[] = [
-  healthChecks,
-  resourceIds,
-  resourceProblems,
-  listedSecrets,
-  conflicts,
-  notifiedUnits,
-  editedFiles,
-  opposedEdits,
-  pathsBelowLinks,
-  purgedContent,
-  auditChecks,
-  unloadedNetwork,
+const RESOURCE_RULES: readonly ValidationRule[] = [
+  validateHealthChecks,
+  checkResourceIds,
+  checkResourcesByType,
+  checkSecretsAreListed,
+  checkResourceConflicts,
+  checkRestartTargets,
+  checkEditsOfManagedFiles,
+  checkConflictingEdits,
+  checkPathsBelowLinks,
+  checkPurgedDirectories,
+  validateReadOnlyChecks,
+  checkNetworkReload,
 ];
 
-export function checkRules(draft: Draft, expansion: Expansion): readonly Diagnostic[] {
-  const [plain = [], ...expanded] = resourceViews(draft, expansion).map((view) =>
+export function checkRules(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
+  const [plain = [], ...expanded] = draftsForResourceRules(draft, expansion).map((view) =>
     RESOURCE_RULES.flatMap((rule) => rule(view)),
   );
   const placeOf = ({ file, key, code, hint }: Diagnostic): string => `${file} ${key} ${code} ${hint}`;
@@ -89,6 +89,6 @@ export function checkRules(draft: Draft, expansion: Expansion): readonly Diagnos
     ...expansion.diagnostics,
     ...plain,
     ...further.values(),
-    ...unusedFiles(draft, expansion),
+    ...checkUnusedFiles(draft, expansion),
   ];
 }

@@ -2,18 +2,18 @@ import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** The longest allowed chain of jump hosts. Each hop is a connection tunnelled through the previous hop. */
 const MAX_HOPS = 8;
 
 /** Checks that every `jump` names another node of the roster and that the jump hosts form no cycle. */
-export const jumps: Rule = ({ nodes, names }) => {
+export const checkJumpHosts: ValidationRule = ({ nodes, names }) => {
   const byName = new Map(nodes.map((entry) => [entry.stem, entry]));
   return nodes.flatMap((entry) => {
     if (entry.value.jump === null) return [];
     const problem = jumpProblem(entry, entry.value.jump, byName, names.nodes);
-    return problem === null ? [] : at(entry, ["jump"], problem);
+    return problem === null ? [] : diagnosticAtEntry(entry, ["jump"], problem);
   });
 };
 

@@ -1,13 +1,13 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { parcelManifest, profileFile } from "../layout.ts";
-import { resolve } from "../parcels/targets.ts";
+import { resolveNodeSelector } from "../parcels/targets.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** Checks that every role, profile, node and parcel that a fleet file refers to exists. */
-export const knownNames: Rule = ({ fleet, nodes, groups, roles, names }) => {
+export const checkReferencedNames: ValidationRule = ({ fleet, nodes, groups, roles, names }) => {
   const role = (name: string) => unknown("role", name, names.roles, `host-roles/${name}.yaml`);
   const node = (name: string) => unknown("node", name, names.nodes, `roster/nodes/${name}.yaml`);
   const profile = (name: string) => unknown("profile", name, names.profiles, profileFile(name));
@@ -22,11 +22,15 @@ export const knownNames: Rule = ({ fleet, nodes, groups, roles, names }) => {
     ...roles.flatMap((entry) => each(entry, "mutually_exclusive", entry.value.mutually_exclusive, role)),
     ...(fleet?.value.drift.ignore ?? []).flatMap(({ host }, index) => {
       const problem = node(host);
-      return fleet === null || problem === null ? [] : at(fleet, ["drift", "ignore", index, "host"], problem);
+      return fleet === null || problem === null
+        ? []
+        : diagnosticAtEntry(fleet, ["drift", "ignore", index, "host"], problem);
     }),
     ...(fleet?.value.withdrawn ?? []).flatMap(({ parcel }, index) => {
       const problem = unknown("parcel", parcel, names.parcels, parcelManifest(parcel));
-      return fleet === null || problem === null ? [] : at(fleet, ["withdrawn", index, "parcel"], problem);
+      return fleet === null || problem === null
+        ? []
+        : diagnosticAtEntry(fleet, ["withdrawn", index, "parcel"], problem);
     }),
   ];
 };
@@ -35,7 +39,7 @@ export const knownNames: Rule = ({ fleet, nodes, groups, roles, names }) => {
  * Checks the selectors in each resource's `only`. An unknown class or label is just a warning, because its last node
  * may be removed before the resource is.
  */
-export const knownSelectors: Rule = (draft) =>
+export const checkOnlySelectors: ValidationRule = (draft) =>
   draft.roles.flatMap((role) =>
     role.value.resources.flatMap(({ index, declared: { only = [] } }) => unknownSelectors(role, index, only, draft)),
   );
@@ -44,13 +48,17 @@ export function unknownSelectors(
   role: DraftEntry<unknown>,
   index: number,
   only: readonly string[],
-  draft: Draft,
+  draft: FleetDraft,
 ): readonly Diagnostic[] {
   return only.flatMap((selector, place) => {
-    const { problem } = resolve(selector, draft);
+    const { problem } = resolveNodeSelector(selector, draft);
     if (problem === null) return [];
     const severity = /^(class|label):/.test(selector) ? "warning" : "error";
-    return at(role, ["resources", index, "only", place], { code: "unknown-target", severity, ...problem });
+    return diagnosticAtEntry(role, ["resources", index, "only", place], {
+      code: "unknown-target",
+      severity,
+      ...problem,
+    });
   });
 }
 
@@ -76,7 +84,7 @@ function each(
 ): Diagnostic[] {
   return list.flatMap((name, index) => {
     const problem = check(name);
-    return problem === null ? [] : at(entry, [key, index], problem);
+    return problem === null ? [] : diagnosticAtEntry(entry, [key, index], problem);
   });
 }
 

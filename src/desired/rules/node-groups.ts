@@ -5,13 +5,13 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { NodeGroup } from "../schema/group.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /**
  * Reports groups of equal priority that set a variable or fact differently, unless the node or a higher group overrides
  * it.
  */
-export const groupConflicts: Rule = ({ groups, nodes }) => {
+export const checkGroupConflicts: ValidationRule = ({ groups, nodes }) => {
   const byName = new Map(groups.map((group) => [group.stem, group]));
   const alike = groupBy(
     nodes.filter(({ value }) => value.groups.length > 1),
@@ -42,7 +42,7 @@ function disagreements(
       .filter(({ source }) => !Object.keys(source.value[key] ?? {}).includes(name))
       .map(({ stem }) => stem);
     if (affected.length === 0) return [];
-    return at(last.group, [key, name], {
+    return diagnosticAtEntry(last.group, [key, name], {
       code: "group-conflict",
       message: `the groups ${other.group.stem} and ${last.group.stem} set ${name} differently for ${abbreviateList(affected)}`,
       hint: "Give one of them a higher priority:, or set it on the node.",
@@ -50,12 +50,12 @@ function disagreements(
   });
 }
 
-export const emptyGroups: Rule = ({ groups, nodes }) => {
+export const checkEmptyGroups: ValidationRule = ({ groups, nodes }) => {
   const used = new Set(nodes.flatMap(({ value }) => value.groups));
   return groups
     .filter(({ stem }) => !used.has(stem))
     .map((group) =>
-      at(group, ["match"], {
+      diagnosticAtEntry(group, ["match"], {
         code: "empty-group",
         severity: "warning",
         message: `the group ${group.stem} has no node`,

@@ -1,12 +1,12 @@
 import { nodeFile, profileFile } from "../layout.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** Checks that the name declared in each file matches the file name, which other files use to refer to it. */
-export const ownNames: Rule = ({ nodes, profiles, roles, parcels }) => [
+export const checkNamesMatchFiles: ValidationRule = ({ nodes, profiles, roles, parcels }) => [
   ...nodes
     .filter(({ stem, value }) => value.name !== stem)
     .map((entry) =>
-      at(entry, ["name"], {
+      diagnosticAtEntry(entry, ["name"], {
         code: "node-name",
         message: `name is ${entry.value.name}, but the file is named ${entry.stem}`,
         hint: `Write name: ${entry.stem}, or rename the file to ${nodeFile(entry.value.name)}.`,
@@ -15,7 +15,7 @@ export const ownNames: Rule = ({ nodes, profiles, roles, parcels }) => [
   ...profiles
     .filter(({ stem, value }) => value.profile !== stem)
     .map((entry) =>
-      at(entry, ["profile"], {
+      diagnosticAtEntry(entry, ["profile"], {
         code: "profile-name",
         message: `profile is ${entry.value.profile}, but the file is named ${entry.stem}`,
         hint: `Write profile: ${entry.stem}, or rename the file to ${profileFile(entry.value.profile)}.`,
@@ -24,7 +24,7 @@ export const ownNames: Rule = ({ nodes, profiles, roles, parcels }) => [
   ...roles
     .filter(({ stem, value }) => value.role !== stem)
     .map((entry) =>
-      at(entry, ["role"], {
+      diagnosticAtEntry(entry, ["role"], {
         code: "role-name",
         message: `role is ${entry.value.role}, but the file is named ${entry.stem}`,
         hint: `Write role: ${entry.stem}, or rename the file to host-roles/${entry.value.role}.yaml.`,
@@ -33,7 +33,7 @@ export const ownNames: Rule = ({ nodes, profiles, roles, parcels }) => [
   ...parcels
     .filter(({ stem, value }) => value.id !== stem)
     .map((entry) =>
-      at(entry, ["id"], {
+      diagnosticAtEntry(entry, ["id"], {
         code: "parcel-id",
         message: `the parcel is called ${entry.value.id}, but its directory is called ${entry.stem}`,
         hint: `Write id: ${entry.stem}, or rename the directory.`,

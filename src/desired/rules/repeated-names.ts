@@ -1,9 +1,9 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DraftEntry } from "../draft.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** Reports duplicates in lists of names, which usually result from a bad merge. */
-export const repeatedNames: Rule = ({ nodes, roles }) => [
+export const checkDuplicateNames: ValidationRule = ({ nodes, roles }) => [
   ...nodes.flatMap((entry) => [
     ...repeated(entry, "roles", entry.value.roles),
     ...repeated(entry, "aliases", entry.value.aliases),
@@ -19,7 +19,7 @@ function repeated(entry: DraftEntry<unknown>, key: string, names: readonly strin
   return names.flatMap((name, index) =>
     names.indexOf(name) === index
       ? []
-      : at(entry, [key, index], {
+      : diagnosticAtEntry(entry, [key, index], {
           code: "repeated-name",
           message: `${name} is already in this list`,
           hint: "Remove one of the two.",

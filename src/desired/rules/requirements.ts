@@ -1,19 +1,19 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { ownerOf } from "../../model/unit.ts";
-import type { Draft, DraftEntry } from "../draft.ts";
+import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** Reports cycles in `requires`, which would leave the apply order undefined. */
-export const requiresCycles: Rule = ({ roles }) => {
+export const checkRequiresCycles: ValidationRule = ({ roles }) => {
   const byName = new Map(roles.map((entry) => [entry.stem, entry]));
   return roles.flatMap((entry) => {
-    const circle = circleFrom(entry.stem, (name) => byName.get(name)?.value.requires ?? []);
+    const circle = findCycleFrom(entry.stem, (name) => byName.get(name)?.value.requires ?? []);
     if (circle === null) return [];
-    return at(entry, ["requires", entry.value.requires.indexOf(circle[1] ?? "")], {
+    return diagnosticAtEntry(entry, ["requires", entry.value.requires.indexOf(circle[1] ?? "")], {
       code: "requires-cycle",
       message: `requires forms a loop: ${circle.join(" → ")}`,
       hint: "Remove one of them from requires.",
@@ -22,7 +22,7 @@ export const requiresCycles: Rule = ({ roles }) => {
 };
 
 /** Checks that `rollout.after` names existing roles and forms no cycle together with `requires`. */
-export const rolloutOrder: Rule = ({ roles, names }) => {
+export const checkRolloutOrder: ValidationRule = ({ roles, names }) => {
   const earlier = new Map(
     roles.map(({ stem, value }) => [stem, [...value.requires, ...(value.rollout.after ?? []).map(ownerOf)]]),
   );
@@ -30,14 +30,14 @@ export const rolloutOrder: Rule = ({ roles, names }) => {
     (entry.value.rollout.after ?? []).map(ownerOf).flatMap((other, index) => {
       const path = ["rollout", "after", index];
       if (!names.roles.has(other))
-        return at(entry, path, {
+        return diagnosticAtEntry(entry, path, {
           code: "unknown-role",
           message: `there is no role ${other}`,
           hint: didYouMean(other, [...names.roles], "Remove it from after."),
         });
-      const circle = circleFrom(entry.stem, (name) => (name === entry.stem ? [other] : (earlier.get(name) ?? [])));
+      const circle = findCycleFrom(entry.stem, (name) => (name === entry.stem ? [other] : (earlier.get(name) ?? [])));
       if (circle === null) return [];
-      return at(entry, path, {
+      return diagnosticAtEntry(entry, path, {
         code: "after-cycle",
         message: `these roles wait for each other: ${circle.join(" → ")}`,
         hint: "Remove one of them from after or requires.",
@@ -47,7 +47,7 @@ export const rolloutOrder: Rule = ({ roles, names }) => {
 };
 
 /** Returns the shortest dependency path from a role back to itself, or null if there is no cycle. */
-function circleFrom(start: string, earlierThan: (role: string) => readonly string[]): readonly string[] | null {
+function findCycleFrom(start: string, earlierThan: (role: string) => readonly string[]): readonly string[] | null {
   const cameFrom = new Map<string, string>();
   const queue = [start];
   for (const name of queue) {
@@ -69,7 +69,7 @@ function wayTo(last: string, start: string, cameFrom: ReadonlyMap<string, string
 }
 
 /** Checks that each node has the roles that its roles require, and no roles that exclude each other. */
-export const requirements: Rule = (draft) => {
+export const checkRoleRequirements: ValidationRule = (draft) => {
   const tied = draft.roles.filter(({ value }) => value.requires.length + value.mutually_exclusive.length > 0);
   if (tied.length === 0) return [];
   const byName = new Map(tied.map((entry) => [entry.stem, entry.value]));
@@ -85,7 +85,7 @@ export const requirements: Rule = (draft) => {
 };
 
 function missing(
-  draft: Draft,
+  draft: FleetDraft,
   entry: DraftEntry<NodeFile>,
   name: string,
   role: RoleFile,
@@ -110,9 +110,10 @@ function excluded(
   byName: ReadonlyMap<string, RoleFile>,
 ): Diagnostic[] {
   // If both roles exclude each other, only the alphabetically first role reports it.
-  const said = (other: string) => other < name && (byName.get(other)?.mutually_exclusive.includes(name) ?? false);
+  const isReportedByOther = (other: string) =>
+    other < name && (byName.get(other)?.mutually_exclusive.includes(name) ?? false);
   return role.mutually_exclusive
-    .filter((other) => there.has(other) && other !== name && !said(other))
+    .filter((other) => there.has(other) && other !== name && !isReportedByOther(other))
     .map((other) =>
       atRole(entry, name, {
         code: "mutually-exclusive",
@@ -123,7 +124,11 @@ function excluded(
 }
 
 /** Creates a diagnostic at a role's position in the node's `roles`, or at the key itself for the implicit base role. */
-function atRole(entry: DraftEntry<NodeFile>, role: string, problem: Parameters<typeof at>[2]): Diagnostic {
+function atRole(
+  entry: DraftEntry<NodeFile>,
+  role: string,
+  problem: Parameters<typeof diagnosticAtEntry>[2],
+): Diagnostic {
   const index = entry.value.roles.indexOf(role);
-  return at(entry, index === -1 ? ["roles"] : ["roles", index], problem);
+  return diagnosticAtEntry(entry, index === -1 ? ["roles"] : ["roles", index], problem);
 }

@@ -1,17 +1,17 @@
 import { RESOURCE_TYPES } from "../../model/node/drift-item.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
-import type { PlacedResource } from "../roles/read-role.ts";
-import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
+import type { IndexedResource } from "../roles/read-role.ts";
+import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
 
 /**
  * Checks that resource ids are unique within a role, because drift reports, `restart_on` and markers refer to them. Two
  * resources may share an id if `only` keeps them on different nodes.
  */
-export const resourceIds: Rule = (draft) => {
+export const checkResourceIds: ValidationRule = (draft) => {
   let nodes: ReturnType<typeof nodesByRole> | null = null;
   return draft.roles.flatMap((entry) => {
-    const known = new Map<string, PlacedResource[]>();
+    const known = new Map<string, IndexedResource[]>();
     return entry.value.resources.flatMap((resource) => {
       const { spec } = resource.declared;
       const { id } = spec;
@@ -24,11 +24,11 @@ export const resourceIds: Rule = (draft) => {
       const before = others.find(({ declared }) => {
         if (declared.only === undefined || resource.declared.only === undefined) return true;
         nodes ??= nodesByRole(draft);
-        return meetOn([declared, resource.declared], nodes.get(entry.stem) ?? [], draft).length > 0;
+        return nodesWithBothResources([declared, resource.declared], nodes.get(entry.stem) ?? [], draft).length > 0;
       });
       others.push(resource);
       if (before === undefined) return misleading();
-      return at(entry, ["resources", resource.index, "id"], {
+      return diagnosticAtEntry(entry, ["resources", resource.index, "id"], {
         code: "duplicate-id",
         message: `the id ${id} is already used by resource ${before.index + 1} of this role`,
         hint: "Remove one of the two, give one an id: of its own, or say with only: which nodes each is for.",
@@ -37,8 +37,8 @@ export const resourceIds: Rule = (draft) => {
   });
 };
 
-function misled(entry: Parameters<typeof at>[0], index: number, spec: ResourceSpec) {
-  return at(entry, ["resources", index, "id"], {
+function misled(entry: Parameters<typeof diagnosticAtEntry>[0], index: number, spec: ResourceSpec) {
+  return diagnosticAtEntry(entry, ["resources", index, "id"], {
     code: "misleading-id",
     message: `the id ${spec.id} names another thing than ${resourceName(spec, spec)}`,
     hint: "Leave it out, or choose one that does not begin with a type.",

@@ -5,7 +5,7 @@ import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import type { YamlPath } from "../yaml/place.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /**
  * Diagnostic codes that are suppressed when a role has invalid resources, because the omitted resources may be the
@@ -14,25 +14,25 @@ import { at, type Rule } from "./rule.ts";
 const ABOUT_MISSING_SIBLINGS = new Set(["broken-unit-file", "unknown-resource"]);
 
 /** Runs each resource type's own validation on the resources of that type. */
-export const resourceProblems: Rule = ({ roles }) =>
+export const checkResourcesByType: ValidationRule = ({ roles }) =>
   roles.flatMap((entry) => {
     const { resources, complete } = entry.value;
-    if (sound.has(entry.value)) return [];
+    if (validRoles.has(entry.value)) return [];
     const siblings = resources.map(({ declared }) => declared);
     const problems = resources.flatMap(({ index, declared }) =>
       resourceType(declared.spec.type)
         .problems(declared, siblings)
         .filter(({ code }) => complete || !ABOUT_MISSING_SIBLINGS.has(code))
         .map(({ key, ...problem }) =>
-          at(entry, ["resources", index, ...(key === "" ? [] : key.split(".").map(step))], problem),
+          diagnosticAtEntry(entry, ["resources", index, ...(key === "" ? [] : key.split(".").map(step))], problem),
         ),
     );
-    if (problems.length === 0) sound.add(entry.value);
+    if (problems.length === 0) validRoles.add(entry.value);
     return problems;
   });
 
 /** Caches the roles that passed this rule, because several desired states share them. */
-const sound = new WeakSet<RoleFile>();
+const validRoles = new WeakSet<RoleFile>();
 
 /** Converts a numeric segment of a dotted key, as in `restart_on.0`, to a list index. */
 function step(part: string): string | number {
@@ -43,7 +43,7 @@ function step(part: string): string | number {
  * Checks that fleet.yaml lists every secret that a `secret_ref` names, so that a role cannot read arbitrary data on the
  * controller.
  */
-export const listedSecrets: Rule = ({ fleet, nodes, roles, files }) => {
+export const checkSecretsAreListed: ValidationRule = ({ fleet, nodes, roles, files }) => {
   if (fleet === null) return [];
   const { env, folder } = fleet.value.secrets;
   const problemOf = (reference: string): ProblemText | null => {
@@ -65,11 +65,11 @@ export const listedSecrets: Rule = ({ fleet, nodes, roles, files }) => {
   const found = (entry: DraftEntry<unknown>, references: readonly Referred[]) =>
     references.flatMap(({ reference, place }) => {
       const problem = problemOf(reference);
-      return problem === null ? [] : at(entry, place, problem);
+      return problem === null ? [] : diagnosticAtEntry(entry, place, problem);
     });
   return [
     ...nodes.flatMap((entry) =>
-      entry.value.agents.length === 0 ? [] : found(entry, referencesIn(entry.value.agents, ["agents"])),
+      entry.value.agents.length === 0 ? [] : found(entry, findSecretReferences(entry.value.agents, ["agents"])),
     ),
     ...roles.flatMap((entry) => found(entry, referencesOf(entry.value))),
   ];
@@ -81,7 +81,7 @@ function referencesOf(role: RoleFile): readonly Referred[] {
   const references =
     referred.get(role) ??
     role.resources.flatMap(({ index, declared }) => [
-      ...referencesIn(declared.spec, ["resources", index]),
+      ...findSecretReferences(declared.spec, ["resources", index]),
       ...(declared.marked ?? []).map((reference) => ({ reference, place: ["resources", index] })),
     ]);
   referred.set(role, references);
@@ -97,12 +97,12 @@ interface Referred {
   readonly place: YamlPath;
 }
 
-export function referencesIn(value: unknown, path: YamlPath): readonly Referred[] {
+export function findSecretReferences(value: unknown, path: YamlPath): readonly Referred[] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
     const place = [...path, Array.isArray(value) ? Number(key) : key];
     return key === "secret_ref" && typeof inner === "string"
       ? [{ reference: inner, place }]
-      : referencesIn(inner, place);
+      : findSecretReferences(inner, place);
   });
 }

@@ -1,17 +1,17 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import type { Declared } from "../../resources/contract.ts";
-import { provides, resourceType } from "../../resources/index.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
-import { judgeStep } from "../../shell-analysis/proof.ts";
+import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
-import type { Draft } from "../draft.ts";
-import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
+import type { FleetDraft } from "../draft.ts";
+import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
 
 /**
  * Checks that `restarts` and `reloads` name a systemd unit that is declared as started on every node with the resource.
  */
-export const notifiedUnits: Rule = (draft) => {
+export const checkRestartTargets: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) =>
@@ -24,7 +24,7 @@ export const notifiedUnits: Rule = (draft) => {
           );
           const lacking = nodesOf(declared).filter((node) => !having.has(node));
           if (lacking.length === 0 || draft.roles.some(({ value }) => !value.complete)) return [];
-          return at(entry, ["resources", index, key, place], {
+          return diagnosticAtEntry(entry, ["resources", index, key, place], {
             code: "unknown-resource",
             message: `no role of ${abbreviateList(lacking)} declares ${name} as started`,
             hint: `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node.`,
@@ -36,7 +36,7 @@ export const notifiedUnits: Rule = (draft) => {
 };
 
 /** Reports edits to a file whose whole content is also declared, because every apply would overwrite the edit. */
-export const editedFiles: Rule = (draft) => {
+export const checkEditsOfManagedFiles: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
@@ -46,7 +46,7 @@ export const editedFiles: Rule = (draft) => {
         .filter((other) => declaredPath(other) === path && ownsContent(other))
         .find((other) => shareNode(other, declared, nodesOf));
       if (owner === undefined) return [];
-      return at(entry, ["resources", index, "path"], {
+      return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "conflicting-resources",
         message: `the role ${owner.role} declares the whole content of ${path}`,
         hint: "Make the change there, or give that file create_only: true.",
@@ -56,7 +56,7 @@ export const editedFiles: Rule = (draft) => {
 };
 
 /** Reports two edits of one file that undo each other, because the node would never converge. */
-export const opposedEdits: Rule = (draft) => {
+export const checkConflictingEdits: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const edits = draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
@@ -73,7 +73,7 @@ export const opposedEdits: Rule = (draft) => {
         .filter((other) => !other.claims.some((claim) => claims.includes(claim)) && other.wanted.some(displaces))
         .find((other) => shareNode(other.declared, declared, nodesOf))?.declared;
       if (opposed === undefined) return [];
-      return at(entry, ["resources", index], {
+      return diagnosticAtEntry(entry, ["resources", index], {
         code: "conflicting-resources",
         message: `this would replace or delete what ${opposed.spec.id} of the role ${opposed.role} writes`,
         hint: "Make match more specific, or keep only one of the two.",
@@ -86,7 +86,7 @@ export const opposedEdits: Rule = (draft) => {
  * Reports paths below a managed symlink. If the link changes, the plan and the rollback would see a different file than
  * the change.
  */
-export const pathsBelowLinks: Rule = (draft) => {
+export const checkPathsBelowLinks: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const links = everyResource(draft).flatMap((link) => {
     const path = declaredPath(link);
@@ -99,7 +99,7 @@ export const pathsBelowLinks: Rule = (draft) => {
       const path = declaredPath(declared) ?? "";
       const above = links.find(({ link, prefix }) => path.startsWith(prefix) && shareNode(link, declared, nodesOf));
       if (above === undefined) return [];
-      return at(entry, ["resources", index, "path"], {
+      return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "conflicting-resources",
         message: `${path} leads through ${above.link.spec.id} of the role ${above.link.role}`,
         hint: `Write the real path: ${above.target}/${path.slice(above.prefix.length)}`,
@@ -112,7 +112,7 @@ export const pathsBelowLinks: Rule = (draft) => {
  * Reports `purge` on the directory of an archive or checkout. No resource declares those files, so all would be
  * deleted.
  */
-export const purgedContent: Rule = (draft) => {
+export const checkPurgedDirectories: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const fillers = everyResource(draft).filter(
     (one) => resourceType(one.spec.type).fillsPath?.(one.spec) === true && isDeclaredPresent(one),
@@ -124,7 +124,7 @@ export const purgedContent: Rule = (draft) => {
         (one) => declaredPath(one) === declaredPath(declared) && shareNode(one, declared, nodesOf),
       );
       if (filler === undefined) return [];
-      return at(entry, ["resources", index, "purge"], {
+      return diagnosticAtEntry(entry, ["resources", index, "purge"], {
         code: "conflicting-resources",
         message: `purge would delete the files of ${filler.spec.id} of the role ${filler.role}`,
         hint: "Remove purge. The files of a previous archive or commit are deleted without it.",
@@ -134,14 +134,14 @@ export const purgedContent: Rule = (draft) => {
 };
 
 /** Checks that commands such as `unless` can fail and do not change the node, because audits run them. */
-export const auditChecks: Rule = ({ roles }) =>
+export const validateReadOnlyChecks: ValidationRule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared: { spec } }) =>
       Object.entries(resourceType(spec.type).auditChecks?.(spec) ?? {}).flatMap(([key, text]) => {
-        const { provable, reason, hint } = judgeStep({ text, field: "verify", shell: "sh" });
+        const { provable, reason, hint } = analyzeShellStep({ text, field: "verify", shell: "sh" });
         return provable
           ? []
-          : at(entry, ["resources", index, key], {
+          : diagnosticAtEntry(entry, ["resources", index, key], {
               code: "check-unprovable",
               message: `this cannot be a check: ${reason}`,
               hint,
@@ -150,28 +150,28 @@ export const auditChecks: Rule = ({ roles }) =>
     ),
   );
 
-function everyResource({ roles }: Draft): readonly Declared[] {
+function everyResource({ roles }: FleetDraft): readonly DeclaredResource[] {
   return roles.flatMap(({ value }) => value.resources.map(({ declared }) => declared));
 }
 
-function nodeFinder(draft: Draft): (resource: Declared) => readonly string[] {
+function nodeFinder(draft: FleetDraft): (resource: DeclaredResource) => readonly string[] {
   let byRole: ReturnType<typeof nodesByRole> | undefined;
   return (resource) => {
     byRole ??= nodesByRole(draft);
-    return meetOn([resource, resource], byRole.get(resource.role) ?? [], draft).map(({ stem }) => stem);
+    return nodesWithBothResources([resource, resource], byRole.get(resource.role) ?? [], draft).map(({ stem }) => stem);
   };
 }
 
-function shareNode(one: Declared, other: Declared, nodesOf: ReturnType<typeof nodeFinder>): boolean {
+function shareNode(one: DeclaredResource, other: DeclaredResource, nodesOf: ReturnType<typeof nodeFinder>): boolean {
   const nodes = new Set(nodesOf(one));
   return nodesOf(other).some((node) => nodes.has(node));
 }
 
-function startsUnit({ spec }: Declared, name: string): boolean {
+function startsUnit({ spec }: DeclaredResource, name: string): boolean {
   return resourceType(spec.type).unit?.(spec).name === name && "state" in spec && spec.state === "started";
 }
 
-function ownsContent({ spec, content }: Declared): boolean {
+function ownsContent({ spec, content }: DeclaredResource): boolean {
   const isCreatedOnly = "create_only" in spec && spec.create_only === true;
-  return provides(spec, "file") && (content !== null || "vars" in spec) && !isCreatedOnly;
+  return resourceProvides(spec, "file") && (content !== null || "vars" in spec) && !isCreatedOnly;
 }

@@ -1,16 +1,16 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { resolve } from "../parcels/targets.ts";
+import { resolveNodeSelector } from "../parcels/targets.ts";
 import { stageOf } from "../stage-of.ts";
-import { at, nodesByRole, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
 
 /** Validates the stages. Each must have a node, because an empty stage would let changes through untested. */
-export const stageMembers: Rule = ({ fleet, nodes, names }) => {
+export const checkStageMembers: ValidationRule = ({ fleet, nodes, names }) => {
   if (fleet === null || nodes.length < names.nodes.size) return [];
   const { stages } = fleet.value;
   const used = new Set(stages.length === 0 ? [] : nodes.map(({ value }) => stageOf(value, stages, names.roles)));
   return stages.flatMap(({ name, match }, index) => {
     const problem = (message: string, hint: string): Diagnostic =>
-      at(fleet, ["stages", index], { code: "invalid-stage", message, hint });
+      diagnosticAtEntry(fleet, ["stages", index], { code: "invalid-stage", message, hint });
     if (stages.findIndex((other) => other.name === name) < index)
       return problem(`there are two stages named ${name}`, "Rename one.");
     if (match.length === 0 && index < stages.length - 1)
@@ -19,14 +19,14 @@ export const stageMembers: Rule = ({ fleet, nodes, names }) => {
   });
 };
 
-export const drainHosts: Rule = (draft) =>
+export const checkDrainSelectors: ValidationRule = (draft) =>
   draft.roles.flatMap((role) => {
-    const resolved = (role.value.drain?.on ?? []).map((selector) => resolve(selector, draft));
+    const resolved = (role.value.drain?.on ?? []).map((selector) => resolveNodeSelector(selector, draft));
     const problem = resolved.find((one) => one.problem !== null)?.problem;
-    if (problem) return at(role, ["drain", "on"], { code: "unknown-target", ...problem });
+    if (problem) return diagnosticAtEntry(role, ["drain", "on"], { code: "unknown-target", ...problem });
     const hasHost = resolved[0]?.fits.some((node) => resolved.every(({ fits }) => fits.includes(node))) ?? true;
     if (hasHost || !nodesByRole(draft).has(role.stem)) return [];
-    return at(role, ["drain", "on"], {
+    return diagnosticAtEntry(role, ["drain", "on"], {
       code: "unknown-target",
       severity: "warning",
       message: "no node fits all of these selectors, so nothing is drained",

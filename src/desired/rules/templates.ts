@@ -1,23 +1,23 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { nodeScope } from "../../templates/node-scope.ts";
+import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
-import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
+import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
 
 /**
  * Renders each file with `template: true` for every node that gets it, so that undefined variables are found at
  * validation. Each problem is reported once, with the affected nodes.
  */
-export const templates: Rule = (draft) => {
+export const checkTemplateVariables: ValidationRule = (draft) => {
   return draft.roles.flatMap((role) => {
     const placed = role.value.resources.filter(({ declared }) => isTemplate(declared.spec));
     const having = placed.length === 0 ? [] : (nodesByRole(draft).get(role.stem) ?? []);
     return placed.flatMap((resource) =>
-      findings(role, resource, meetOn([resource.declared, resource.declared], having, draft)),
+      findings(role, resource, nodesWithBothResources([resource.declared, resource.declared], having, draft)),
     );
   });
 };
@@ -37,14 +37,14 @@ interface Finding {
 
 function findings(
   role: DraftEntry<RoleFile>,
-  resource: PlacedResource,
+  resource: IndexedResource,
   nodes: readonly DraftEntry<NodeFile>[],
 ): Diagnostic[] {
   const { spec, content } = resource.declared;
   if (content === null) return [];
   const found = new Map<string, Finding>();
   for (const node of nodes) {
-    const rendered = renderTemplate(content.bytes(), nodeScope(node.value));
+    const rendered = renderTemplate(content.bytes(), nodeTemplateScope(node.value));
     for (const problem of rendered.kind === "problems" ? rendered.problems : []) {
       const key = `${problem.line}:${problem.column}:${problem.code}`;
       const known = found.get(key);
@@ -61,14 +61,14 @@ function findings(
  */
 function placed(
   role: DraftEntry<RoleFile>,
-  resource: PlacedResource,
+  resource: IndexedResource,
   source: string | null,
   finding: Finding,
 ): Diagnostic {
   const { code, line, column, hint, nodes } = finding;
   const message = code === "undefined-variable" ? `${finding.message} for ${abbreviateList(nodes)}` : finding.message;
   const key = ["resources", resource.index, source === null ? "content" : "source"];
-  const where = at(role, key, { code, message, hint });
+  const where = diagnosticAtEntry(role, key, { code, message, hint });
   if (source !== null) return { ...where, file: roleFilesDirectory(role.stem) + source, line, column };
   return { ...where, message: `line ${line}, column ${column} of the text: ${message}` };
 }

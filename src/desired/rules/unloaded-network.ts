@@ -1,5 +1,5 @@
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 const NETWORK_FILE = /^\/etc\/(network\/interfaces|netplan\/|systemd\/network\/|NetworkManager\/|sysconfig\/network)/;
 
@@ -7,7 +7,7 @@ const NETWORK_FILE = /^\/etc\/(network\/interfaces|netplan\/|systemd\/network\/|
  * rollcall loads changed settings of sshd and firewalls by itself. Reloading the network interrupts traffic, so a role
  * has to ask for that.
  */
-export const unloadedNetwork: Rule = ({ roles }) =>
+export const checkNetworkReload: ValidationRule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const path = declaredPath(declared) ?? "";
@@ -16,7 +16,7 @@ export const unloadedNetwork: Rule = ({ roles }) =>
         listed(other.declared.spec, "restart_on", "reload_on", "run_on"),
       );
       if (triggers.includes(declared.spec.id) || listed(declared.spec, "restarts", "reloads").length > 0) return [];
-      return at(entry, ["resources", index, "path"], {
+      return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "not-loaded",
         severity: "warning",
         message: `nothing loads ${path}, so a mistake in it would lock rollcall out at the next boot, without a rollback`,

@@ -2,16 +2,16 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import type { YamlPath } from "../yaml/place.ts";
-import { at, type Rule } from "./rule.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /**
  * Warns about Jinja in a role without `syntax: jinja`. Such text is copied literally, which surprises Ansible users.
  */
-export const unrenderedJinja: Rule = ({ roles }) =>
+export const checkUnrenderedJinja: ValidationRule = ({ roles }) =>
   roles.flatMap((role) => {
     if (role.value.syntax === "jinja") return unmarkedTemplates(role);
     const warn = (path: YamlPath, message: string): Diagnostic =>
-      at(role, path, {
+      diagnosticAtEntry(role, path, {
         code: "jinja-not-enabled",
         severity: "warning",
         message,
@@ -44,7 +44,7 @@ function unmarkedTemplates(role: DraftEntry<RoleFile>): readonly Diagnostic[] {
     const isInline = typeof content === "string" && /\{[{%][-+]?\s*[A-Za-z_('"]/.test(content);
     const isShipped = typeof source === "string" && source.endsWith(".j2");
     if (template !== undefined || !(isInline || isShipped)) return [];
-    return at(role, ["resources", index, isInline ? "content" : "source"], {
+    return diagnosticAtEntry(role, ["resources", index, isInline ? "content" : "source"], {
       code: "jinja-not-enabled",
       severity: "warning",
       message: "this looks like a template, but reaches the node as text",

@@ -1,12 +1,15 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
-import type { Draft } from "../draft.ts";
-import type { Expansion } from "../expansion/expand-roles.ts";
+import type { FleetDraft } from "../draft.ts";
+import type { RoleExpansion } from "../expansion/expand-roles.ts";
 import { fileKind, roleFilesDirectory } from "../layout.ts";
-import { problemOf } from "../problem-at.ts";
+import { fileDiagnostic } from "../problem-at.ts";
 
 /** Warns about files under a role's `files/` directory that no resource uses. */
-export const unusedFiles = ({ files, roles, names }: Draft, { usedFiles }: Expansion): readonly Diagnostic[] => {
+export const checkUnusedFiles = (
+  { files, roles, names }: FleetDraft,
+  { usedFiles }: RoleExpansion,
+): readonly Diagnostic[] => {
   const shipped = files.paths.filter(
     (path) => path.startsWith("host-roles/") && path.includes("/files/") && !usedFiles.includes(path),
   );
@@ -30,7 +33,7 @@ export const unusedFiles = ({ files, roles, names }: Draft, { usedFiles }: Expan
     const message = names.roles.has(file.role)
       ? `no resource of the role ${file.role} names this file`
       : `there is no role ${file.role}, so nothing ships this file`;
-    return problemOf(path, {
+    return fileDiagnostic(path, {
       code: "unused-file",
       severity: "warning",
       message,

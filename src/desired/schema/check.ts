@@ -6,7 +6,7 @@ import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { didYouMean } from "./nearest.ts";
 
-export interface Checked<Value> {
+export interface ValidationResult<Value> {
   readonly value: Value | null;
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -15,12 +15,12 @@ export interface Checked<Value> {
  * Validates a value against a zod schema and converts the issues to diagnostics with line numbers. `at` is the value's
  * path in the file.
  */
-export function checkAgainst<Value>(
+export function validateAgainstSchema<Value>(
   schema: z.ZodType<Value>,
   value: YamlValue,
   source: YamlSource,
   at: YamlPath = [],
-): Checked<Value> {
+): ValidationResult<Value> {
   const result = schema.safeParse(value);
   if (result.success) return { value: result.data, diagnostics: [] };
   const diagnostics = result.error.issues
@@ -61,7 +61,7 @@ function findings(issue: z.core.$ZodIssue, schema: z.ZodType, root: YamlValue): 
       path,
       part: "value",
       message: `${mayBeSecret(path) ? "this" : quoted(written)} ${issue.message}`,
-      hint: MEND,
+      hint: FIX_VALUE_HINT,
     },
   ];
 }
@@ -70,7 +70,7 @@ function mayBeSecret(path: YamlPath): boolean {
   return path.some((step) => step === "env" || step === "vars" || step === "secret_ref");
 }
 
-const MEND = "Fix the value. The manual's key reference gives its type.";
+const FIX_VALUE_HINT = "Fix the value. The manual's key reference gives its type.";
 
 function unknownKey(key: string, path: YamlPath, known: readonly string[]): Finding {
   const list = known.length === 0 ? "No keys are allowed here." : `Valid keys: ${known.join(", ")}.`;
@@ -125,7 +125,7 @@ function unionFinding(
   }
   const deeper = { ...inner, path: [...path, ...inner.path] } as z.core.$ZodIssue;
   const [finding] = findings(deeper, schema, root);
-  return finding ?? { code: "invalid-value", path, part: "value", message: inner.message, hint: MEND };
+  return finding ?? { code: "invalid-value", path, part: "value", message: inner.message, hint: FIX_VALUE_HINT };
 }
 
 /** Returns the keys that a schema allows at a path, or an empty list if it allows any key there. */

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { problemAt } from "../problem-at.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
-import type { Checked } from "./check.ts";
+import type { ValidationResult } from "./check.ts";
 
 type Path = readonly (string | number)[];
 
@@ -14,15 +14,23 @@ export const IGNORED_FLEET_KEYS: readonly (readonly [key: string, entry?: string
   ["agents", "heartbeat_interval"],
 ];
 
-export function withFleetDeprecations<Value>(checked: Checked<Value>, source: YamlSource): Checked<Value> {
-  const paths = IGNORED_FLEET_KEYS.map((path) => path as Path).filter((path) => valueAt(source, path) !== undefined);
+export function withFleetDeprecations<Value>(
+  checked: ValidationResult<Value>,
+  source: YamlSource,
+): ValidationResult<Value> {
+  const paths = IGNORED_FLEET_KEYS.map((path) => path as Path).filter(
+    (path) => yamlValueAtPath(source, path) !== undefined,
+  );
   return withWarnings(
     checked,
     paths.map((path) => warning(source, path, `${path.join(".")} is deprecated and has no effect`, "Remove it.")),
   );
 }
 
-export function withNodeDeprecations<Value>(checked: Checked<Value>, source: YamlSource): Checked<Value> {
+export function withNodeDeprecations<Value>(
+  checked: ValidationResult<Value>,
+  source: YamlSource,
+): ValidationResult<Value> {
   const warnings: Diagnostic[] = [];
   const warn = (path: Path, what: string, hint: string): void => {
     warnings.push(warning(source, path, `${what} is deprecated`, hint));
@@ -31,7 +39,7 @@ export function withNodeDeprecations<Value>(checked: Checked<Value>, source: Yam
     warn(["enabled"], "enabled", 'It still works. To skip a node for a while: rollcall node down NODE --reason "…"');
   if ("state" in source.value) warn(["state"], "state", "It still works. To retire a node: rollcall node remove NODE");
   for (const claim of itemPaths(source, "claims"))
-    if (valueAt(source, [...claim, "digest"]) === undefined)
+    if (yamlValueAtPath(source, [...claim, "digest"]) === undefined)
       warn(
         claim,
         "a claim without a digest",
@@ -39,13 +47,13 @@ export function withNodeDeprecations<Value>(checked: Checked<Value>, source: Yam
       );
   for (const agent of itemPaths(source, "agents")) {
     const path = [...agent, "launch", "restart"];
-    if (valueAt(source, path) === "no") warn(path, "restart: no", "Write restart: never.");
+    if (yamlValueAtPath(source, path) === "no") warn(path, "restart: no", "Write restart: never.");
   }
   return withWarnings(checked, warnings);
 }
 
 /** Returns the raw YAML value at a path, or undefined if there is none. */
-export function valueAt({ value }: Pick<YamlSource, "value">, path: Path): unknown {
+export function yamlValueAtPath({ value }: Pick<YamlSource, "value">, path: Path): unknown {
   return path.reduce<unknown>((inner, step) => (inner as Record<string | number, unknown> | undefined)?.[step], value);
 }
 
@@ -59,7 +67,10 @@ function warning(source: YamlSource, path: Path, message: string, hint: string):
   return problemAt(source, path, "key", { code: "deprecated", severity: "warning", message, hint });
 }
 
-function withWarnings<Value>(checked: Checked<Value>, warnings: readonly Diagnostic[]): Checked<Value> {
+function withWarnings<Value>(
+  checked: ValidationResult<Value>,
+  warnings: readonly Diagnostic[],
+): ValidationResult<Value> {
   return warnings.length === 0 || checked.value === null
     ? checked
     : { ...checked, diagnostics: [...checked.diagnostics, ...warnings] };

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { parseDuration } from "../../kit/duration.ts";
-import { NOTICES } from "../../model/document/cloud-event.ts";
+import { NOTIFICATION_TYPES } from "../../model/document/cloud-event.ts";
 import { NODE_TRANSPORTS } from "../../model/node/node.ts";
 import {
   absolutePath,
@@ -16,9 +16,9 @@ import {
 import { secretRef, secretRefText, secretVariable } from "../../model/secret/secret-ref.ts";
 import type { Fleet } from "../desired-state.ts";
 import { parcelId } from "./parcel.ts";
-import { fleetRollout } from "./rollout.ts";
+import { fleetRolloutSchema } from "./rollout.ts";
 import { stagesSchema } from "./stages.ts";
-import { variables } from "./variables.ts";
+import { variablesSchema } from "./variables.ts";
 
 /** The schema of a git branch name, following the rules of `git check-ref-format`. */
 const branch = z
@@ -102,7 +102,7 @@ const fleetKeys = z.strictObject({
     .describe(
       "For fleets of more than 10,000 nodes: larger waves are split into GitHub jobs of about this many nodes.",
     ),
-  rollout: fleetRollout,
+  rollout: fleetRolloutSchema,
   drift: z
     .strictObject({
       heal: boolean.prefault("false").describe("Whether `reconcile` also repairs drift."),
@@ -136,7 +136,7 @@ const fleetKeys = z.strictObject({
         .strictObject({ secret_ref: secretRef })
         .describe("The URL of a [webhook](monitoring.md), as a secret reference."),
       on: z
-        .array(z.enum(NOTICES))
+        .array(z.enum(NOTIFICATION_TYPES))
         .default(["paused", "failed", "completed", "incident"])
         .describe("The events to send."),
     })
@@ -156,7 +156,7 @@ const fleetKeys = z.strictObject({
     .meta({ readOnly: true })
     .describe("Written by `rollcall migrate`, and needed to read older commits and nodes. Do not edit it."),
   stages: stagesSchema,
-  vars: variables.describe("[Variables](variables.md) of all nodes. They replace the defaults of roles."),
+  vars: variablesSchema.describe("[Variables](variables.md) of all nodes. They replace the defaults of roles."),
   withdrawn: z
     .array(z.strictObject({ parcel: parcelId, reason: text, by: text, at: moment }))
     .default([])

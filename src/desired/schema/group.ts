@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { name, text, wholeNumber } from "../../model/scalar.ts";
-import { declaredFacts, variables } from "./variables.ts";
+import { declaredFactsSchema, variablesSchema } from "./variables.ts";
 
 /** `roster/groups/<name>.yaml`: roles, variables and facts that several nodes share. */
 export const nodeGroupSchema = z.strictObject({
@@ -21,8 +21,8 @@ export const nodeGroupSchema = z.strictObject({
     .prefault("0")
     .describe("Where two groups of a node disagree, the higher one wins. Equal priorities make that an error."),
   roles: z.array(name).default([]).describe("Roles of every member, in addition to those that the node lists."),
-  vars: variables.describe("Variables of the members. They replace those of roles and of the fleet."),
-  facts: declaredFacts,
+  vars: variablesSchema.describe("Variables of the members. They replace those of roles and of the fleet."),
+  facts: declaredFactsSchema,
 });
 
 export type NodeGroup = z.output<typeof nodeGroupSchema>;

@@ -1,7 +1,7 @@
 /**
  * Returns the candidate closest to a misspelled name, or undefined if each differs in more than a third of its letters.
  */
-export function nearest(written: string, candidates: readonly string[]): string | undefined {
+export function findClosestName(written: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined;
   let bestDistance = Number.POSITIVE_INFINITY;
   const plain = (name: string) => name.toLowerCase().replaceAll("-", "_");
@@ -17,7 +17,7 @@ export function nearest(written: string, candidates: readonly string[]): string 
 
 /** Returns a "Did you mean …?" hint, or `otherwise` if no candidate is close. */
 export function didYouMean(written: string, candidates: readonly string[], otherwise: string): string {
-  const near = nearest(written, candidates);
+  const near = findClosestName(written, candidates);
   return near === undefined ? otherwise : `Did you mean ${near}?`;
 }
 

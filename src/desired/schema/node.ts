@@ -14,7 +14,7 @@ import {
 } from "../../model/scalar.ts";
 import type { Fleet, Node } from "../desired-state.ts";
 import { agentSchema } from "./agent.ts";
-import { declaredFacts, variables } from "./variables.ts";
+import { declaredFactsSchema, variablesSchema } from "./variables.ts";
 
 /** The schema of the digest prefix that ties a claim to one version of a unit. */
 const unitDigest = z.string().regex(/^[0-9a-f]{12,64}$/, "must be at least the first 12 digits of the unit's digest");
@@ -36,10 +36,10 @@ const nodeKeys = z.strictObject({
   roles: z.array(name).default([]).describe("Its roles in addition to `host`, in apply order."),
   profiles: z.array(name).default([]).describe("Kinds of services it runs, for upgrades: `roster/profiles/NAME.yaml`."),
   labels: z.record(name, text).default({}).describe("For selectors: `label:region=eu`."),
-  vars: variables.describe(
+  vars: variablesSchema.describe(
     "Its [variables](variables.md). They replace those of roles, the fleet and groups. A role without `syntax: jinja` reads them as `{{ node.vars.NAME }}`.",
   ),
-  facts: declaredFacts,
+  facts: declaredFactsSchema,
   machine_id: sha256.optional().describe("SHA-256 of its /etc/machine-id: another machine at its address is refused."),
   enabled: boolean.optional().meta({ deprecated: true }),
   state: z.enum(["active", "retired"]).optional().meta({ deprecated: true }),
@@ -73,7 +73,7 @@ export type NodeFile = Omit<Node, "port" | "user" | "become" | "transport"> & {
 /** The schema of `roster/nodes/<name>.yaml`. */
 export const nodeSchema = nodeKeys.transform(toNodeFile);
 
-export function withDefaults(node: NodeFile, defaults: Fleet["defaults"]): Node {
+export function withFleetDefaults(node: NodeFile, defaults: Fleet["defaults"]): Node {
   return {
     ...node,
     port: node.port ?? defaults.port,

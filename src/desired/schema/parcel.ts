@@ -11,7 +11,7 @@ import {
   text,
   unitIdSchema,
 } from "../../model/scalar.ts";
-import { stepText, verifyReader } from "../../resources/procedure/verify.ts";
+import { builtinCheckSchema, shellScriptSchema } from "../../resources/procedure/verify.ts";
 import { ARCHITECTURES } from "../../resources/upgrade/artifact.ts";
 import { variableNamesSchema } from "./profile.ts";
 
@@ -63,13 +63,13 @@ export const commandSchema = z.strictObject({
     .describe(
       "Nodes, or selectors: all, class:NAME, role:NAME, label:KEY=VALUE. `register` resolves and freezes them.",
     ),
-  apply: stepText.describe(
+  apply: shellScriptSchema.describe(
     "Makes the change. It runs only where verify fails, as root unless run_as names an account.",
   ),
   verify: z
-    .union([stepText, verifyReader])
+    .union([shellScriptSchema, builtinCheckSchema])
     .describe("A shell command or built-in check that passes only if the change is in place."),
-  rollback: stepText.optional().describe("Undoes the change. Required for a risky parcel."),
+  rollback: shellScriptSchema.optional().describe("Undoes the change. Required for a risky parcel."),
   backup: z
     .array(absolutePath)
     .default([])

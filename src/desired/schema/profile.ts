@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { absolutePath, duration, name, positiveInteger } from "../../model/scalar.ts";
-import { stepText } from "../../resources/procedure/verify.ts";
+import { shellScriptSchema } from "../../resources/procedure/verify.ts";
 import { RUNTIMES, runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { ACTION_NAMES } from "../../resources/upgrade/upgrade-spec.ts";
 
@@ -13,7 +13,7 @@ export const variableNamesSchema = z
   .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _"), z.string())
   .default({});
 
-const command = z.strictObject({ command: stepText });
+const command = z.strictObject({ command: shellScriptSchema });
 
 /** The schema of `roster/profiles/<id>.yaml`, which describes how to upgrade one kind of service. */
 export const profileSchema = z
@@ -68,6 +68,6 @@ export const profileSchema = z
 export type Profile = z.output<typeof profileSchema>;
 
 /** Returns the binary's path or the container's name that upgrades of this profile replace. */
-export function programOf({ runtime, install_target }: Pick<Profile, "runtime" | "install_target">): string {
+export function upgradeTargetOf({ runtime, install_target }: Pick<Profile, "runtime" | "install_target">): string {
   return runtimeOf(runtime).programOf(runtime) ?? install_target ?? "";
 }

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { duration } from "../../model/scalar.ts";
 import type { ResourceType } from "../../resources/contract.ts";
-import { forEditors } from "./json-schemas.ts";
+import { adaptSchemaForEditors } from "./json-schemas.ts";
 
 /** The documentation of one key of a resource or fleet file. */
 export interface ResourceField {
@@ -30,7 +30,7 @@ interface Property {
   readonly items?: Property;
 }
 
-const OPTIONS = { io: "input", target: "draft-7", override: forEditors } as const;
+const OPTIONS = { io: "input", target: "draft-7", override: adaptSchemaForEditors } as const;
 
 /** Lists the keys of a resource type for documentation, in schema order and without `type`. */
 export function resourceFields(type: Pick<ResourceType, "schema">): readonly ResourceField[] {

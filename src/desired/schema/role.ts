@@ -1,11 +1,11 @@
 import * as z from "zod";
 import { boolean, name, positiveInteger, text } from "../../model/scalar.ts";
-import { onlyFor } from "../../resources/common-keys.ts";
+import { onlySelectorsSchema } from "../../resources/common-keys.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
-import { stepText, verifyReader } from "../../resources/procedure/verify.ts";
-import { rolloutOverrides } from "./rollout.ts";
+import { builtinCheckSchema, shellScriptSchema } from "../../resources/procedure/verify.ts";
+import { roleRolloutSchema } from "./rollout.ts";
 import { drainSchema } from "./stages.ts";
-import { variables } from "./variables.ts";
+import { variablesSchema } from "./variables.ts";
 
 const ROLE_KEYS = {
   role: name.describe(
@@ -39,11 +39,11 @@ const ROLE_KEYS = {
     .describe(
       "jinja: resource fields, `health` and content with `template: true` are [Jinja2](templates.md), and resources take `when` and `for_each`.",
     ),
-  vars: variables.describe("Defaults of its [variables](variables.md)."),
-  rollout: rolloutOverrides,
+  vars: variablesSchema.describe("Defaults of its [variables](variables.md)."),
+  rollout: roleRolloutSchema,
   drain: drainSchema,
   health: z
-    .array(z.union([stepText, ...verifyReader.options]))
+    .array(z.union([shellScriptSchema, ...builtinCheckSchema.options]))
     .default([])
     .describe(
       "Checks that the service works, each a shell command or one of the forms of a parcel's `verify`. A change that makes one fail is rolled back.",
@@ -59,7 +59,7 @@ export const roleSchema = z.strictObject({ ...ROLE_KEYS, resources: z.array(z.un
 /**
  * The schema of the keys that control a resource's Jinja expansion: conditions, loops, templating and node selectors.
  */
-export const expansionKeys = z.looseObject({
+export const expansionKeysSchema = z.looseObject({
   when: z
     .union([text, z.array(text)])
     .optional()
@@ -69,7 +69,7 @@ export const expansionKeys = z.looseObject({
     .optional()
     .describe("One resource for each `item` of a list. A map gives `item.key` and `item.value`."),
   template: boolean.optional().describe("Render the content."),
-  only: onlyFor,
+  only: onlySelectorsSchema,
 });
 
 export type RoleKeys = z.output<typeof roleSchema>;
@@ -77,7 +77,7 @@ export type RoleKeys = z.output<typeof roleSchema>;
 type Records = readonly [z.core.$ZodTypeDiscriminable, ...z.core.$ZodTypeDiscriminable[]];
 
 /** The complete role schema, including all resource types, used to generate the JSON Schema. */
-export const wholeRoleSchema = z.strictObject({
+export const completeRoleSchema = z.strictObject({
   ...ROLE_KEYS,
   // The cast is safe because every resource schema has a literal `type`, which the catalogue's type cannot express.
   resources: z

@@ -34,7 +34,7 @@ const MEANING = {
 };
 
 /** The schema of `rollout` in fleet.yaml, with the default values. */
-export const fleetRollout = z
+export const fleetRolloutSchema = z
   .strictObject({
     parallel: positiveInteger.prefault("50").describe(MEANING.parallel),
     failure_threshold: fraction.prefault("0.2").describe(MEANING.failure_threshold),
@@ -61,7 +61,7 @@ export const fleetRollout = z
   .prefault({});
 
 /** The schema of a role's `rollout`, which overrides the fleet's settings. */
-export const rolloutOverrides = z
+export const roleRolloutSchema = z
   .strictObject({
     parallel: positiveInteger.optional().describe(MEANING.parallel),
     failure_threshold: fraction.optional().describe(MEANING.failure_threshold),

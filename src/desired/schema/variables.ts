@@ -1,21 +1,21 @@
 import * as z from "zod";
 import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import { positiveInteger, text } from "../../model/scalar.ts";
-import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
-import type { Checked } from "./check.ts";
+import type { ValidationResult } from "./check.ts";
 
 const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _");
 
 /** The schema of `vars` in a role, fleet.yaml, a group or a node. */
-export const variables = z
+export const variablesSchema = z
   .record(variableName, z.unknown())
-  .transform((written) => written as ValueMap)
+  .transform((written) => written as TemplateValueMap)
   .prefault({});
 
-export const declaredFacts = z
+export const declaredFactsSchema = z
   .strictObject({
     os_family: text.describe("`debian`, `redhat`, `suse`, or the distribution itself."),
     distribution: text.describe("`ID` of /etc/os-release, such as `ubuntu`."),
@@ -35,11 +35,11 @@ export const declaredFacts = z
   .describe("What templates may know about the machine. `rollcall node facts --write` fills them in.");
 
 /** Converts unquoted `true`, `false` and decimal integers to booleans and numbers. All other scalars stay strings. */
-export function typed(value: Value, source: YamlSource, path: YamlPath): Value {
-  if (isList(value)) return value.map((item, index) => typed(item, source, [...path, index]));
-  if (isMap(value)) return mapValues(value, (item, key) => typed(item, source, [...path, key]));
+export function inferScalarTypes(value: TemplateValue, source: YamlSource, path: YamlPath): TemplateValue {
+  if (isList(value)) return value.map((item, index) => inferScalarTypes(item, source, [...path, index]));
+  if (isMap(value)) return mapValues(value, (item, key) => inferScalarTypes(item, source, [...path, key]));
   if (typeof value !== "string" || !/^(true|false|0|-?[1-9]\d{0,14})$/.test(value)) return value;
-  return isQuoted(value, source, path) ? value : (JSON.parse(value) as Value);
+  return isQuoted(value, source, path) ? value : (JSON.parse(value) as TemplateValue);
 }
 
 function isQuoted(value: string, source: YamlSource, path: YamlPath): boolean {
@@ -49,11 +49,11 @@ function isQuoted(value: string, source: YamlSource, path: YamlPath): boolean {
   return /["'|>]/.test(source.text.split("\n", line).at(-1)?.[column - 1] ?? "");
 }
 
-export function withTypedVariables<File extends { readonly vars: ValueMap }>(
-  checked: Checked<File>,
+export function withTypedVariables<File extends { readonly vars: TemplateValueMap }>(
+  checked: ValidationResult<File>,
   source: YamlSource,
-): Checked<File> {
+): ValidationResult<File> {
   const { value } = checked;
   if (value === null || source.value.vars === undefined) return checked;
-  return { ...checked, value: { ...value, vars: typed(value.vars, source, ["vars"]) } };
+  return { ...checked, value: { ...value, vars: inferScalarTypes(value.vars, source, ["vars"]) } };
 }

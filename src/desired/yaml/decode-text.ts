@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { utf8 } from "../../kit/text.ts";
+import { decodeUtf8 } from "../../kit/text.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import { placeFinder } from "./place.ts";
+import { createPositionFinder } from "./place.ts";
 
 /**
  * Decodes a fleet file as UTF-8, strips a byte order mark, and reports oversized files, invalid encoding and CR line
@@ -20,7 +20,7 @@ export function decodeText(
   }
   const bytes = content.bytes();
   const marked = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
-  const text = utf8(marked ? bytes.subarray(3) : bytes);
+  const text = decodeUtf8(marked ? bytes.subarray(3) : bytes);
   if (text === undefined) {
     const hint = "Save it as UTF-8.";
     return {
@@ -37,6 +37,6 @@ function carriageReturn(file: string, text: string): readonly Diagnostic[] {
   if (at === -1) return [];
   const message = "the file has CR line ends, and YAML reads each CRLF as LF, also in content";
   const hint = "Save it with LF line ends, and keep `* text=auto eol=lf` in .gitattributes.";
-  const place = placeFinder(text)(at);
+  const place = createPositionFinder(text)(at);
   return [{ code: "carriage-return", severity: "warning", file, ...place, key: "", message, hint }];
 }

@@ -5,7 +5,7 @@ import { COMPOSE_OPTIONS } from "./compose.ts";
 export type YamlPath = readonly (string | number)[];
 
 /** A 1-based position in a file. Columns count UTF-16 code units, as editors and GitHub annotations do. */
-export interface Place {
+export interface TextPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -14,7 +14,7 @@ export interface Place {
  * Returns a function that converts offsets to lines and columns. The line table is built lazily, because most files
  * never need it.
  */
-export function placeFinder(text: string): (offset: number) => Place {
+export function createPositionFinder(text: string): (offset: number) => TextPosition {
   let starts: readonly number[] | undefined;
   return (offset) => {
     starts ??= lineStarts(text);
@@ -39,7 +39,7 @@ function lineStarts(text: string): number[] {
  * Returns a function that finds the offset of a key or value by its path, falling back to the nearest ancestor. The
  * text is parsed lazily, so valid files keep no syntax tree in memory.
  */
-export function offsetFinder(text: string): (path: YamlPath, part: "key" | "value") => number {
+export function createOffsetFinder(text: string): (path: YamlPath, part: "key" | "value") => number {
   let root: Node | null | undefined;
   return (path, part) => {
     if (root === undefined) {
@@ -79,7 +79,7 @@ function startOf(node: unknown): number | undefined {
  * Returns the path of the innermost pair or item that contains an offset. `beginning` decides whether a node that
  * starts exactly there counts: an alias does, but a syntax error belongs to the preceding key.
  */
-export function pathAt(root: unknown, offset: number, beginning: "inside" | "outside"): YamlPath {
+export function yamlPathAtOffset(root: unknown, offset: number, beginning: "inside" | "outside"): YamlPath {
   const path: (string | number)[] = [];
   const last = beginning === "inside" ? offset : offset - 1;
   let node: unknown = root;

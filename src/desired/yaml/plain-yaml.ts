@@ -26,7 +26,7 @@ type Items = { [key: string]: YamlValue };
  * collections, simple scalars and `|` blocks. Returns undefined for anything else, or anything that needs a diagnostic,
  * so that the package handles it.
  */
-export function readPlain(text: string): { readonly [key: string]: YamlValue } | undefined {
+export function parseSimpleYaml(text: string): { readonly [key: string]: YamlValue } | undefined {
   if (UNUSUAL.test(text) || !text.endsWith("\n")) return undefined;
   try {
     return new Lines(text.slice(0, -1).split("\n")).root();

@@ -5,10 +5,16 @@ import { LEXICAL_ADVICE, syntaxHint, VALUE_ADVICE } from "./advice.ts";
 import { expandAliases } from "./aliases.ts";
 import { COMPOSE_OPTIONS } from "./compose.ts";
 import { decodeText } from "./decode-text.ts";
-import { offsetFinder, type Place, pathAt, placeFinder, type YamlPath } from "./place.ts";
-import { readPlain } from "./plain-yaml.ts";
+import {
+  createOffsetFinder,
+  createPositionFinder,
+  type TextPosition,
+  type YamlPath,
+  yamlPathAtOffset,
+} from "./place.ts";
+import { parseSimpleYaml } from "./plain-yaml.ts";
 import { type LexicalFinding, MAX_DEPTH, tokenize, type YamlTokens } from "./tokens.ts";
-import { toValue, type YamlValue } from "./values.ts";
+import { type YamlValue, yamlTreeToValue } from "./values.ts";
 
 /** A parsed YAML file that can map key paths back to positions. */
 export interface YamlSource {
@@ -17,10 +23,10 @@ export interface YamlSource {
   /** The parsed content, whose root is always a map. */
   readonly value: { readonly [key: string]: YamlValue };
   /** Returns the position of a key or value, or of its nearest ancestor if it is missing. */
-  locate(path: YamlPath, part: "key" | "value"): Place;
+  locate(path: YamlPath, part: "key" | "value"): TextPosition;
 }
 
-export interface YamlReading {
+export interface YamlParseResult {
   /** The parsed file, or null if parsing failed and schema validation must be skipped. */
   readonly source: YamlSource | null;
   readonly diagnostics: readonly Diagnostic[];
@@ -41,16 +47,16 @@ type Problem = Pick<Diagnostic, "code" | "message" | "hint"> & Partial<Pick<Diag
 type Report = (problem: Problem, offset: number, path: () => YamlPath) => void;
 
 /** Caches parse results by content, so that a file shared by several commits and the working tree is parsed once. */
-const readings = new WeakMap<FileContent, { readonly file: string; readonly reading: YamlReading }>();
+const readings = new WeakMap<FileContent, { readonly file: string; readonly reading: YamlParseResult }>();
 
 /**
  * Parses a fleet YAML file and returns all its diagnostics. Every scalar stays a string, size and depth are limited,
  * and tags, directives and multiple documents are rejected.
  */
-export function readYaml(file: string, content: FileContent): YamlReading {
+export function readYaml(file: string, content: FileContent): YamlParseResult {
   const known = readings.get(content);
   if (known?.file === file) return known.reading;
-  const reading = readUncached(file, content);
+  const reading = readYamlUncached(file, content);
   readings.set(content, { file, reading });
   return reading;
 }
@@ -58,7 +64,7 @@ export function readYaml(file: string, content: FileContent): YamlReading {
 /**
  * A `YamlSource` for a valid file that parses the file again on demand, so that no parse result has to stay in memory.
  */
-export class LaterSource implements YamlSource {
+export class LazyYamlSource implements YamlSource {
   readonly file: string;
   readonly content: FileContent;
 
@@ -75,7 +81,7 @@ export class LaterSource implements YamlSource {
     return this.#source().value;
   }
 
-  locate(path: YamlPath, part: "key" | "value"): Place {
+  locate(path: YamlPath, part: "key" | "value"): TextPosition {
     return this.#source().locate(path, part);
   }
 
@@ -87,23 +93,23 @@ export class LaterSource implements YamlSource {
 }
 
 /** Parses a fleet YAML file like `readYaml`, but without caching the result. */
-export function readUncached(file: string, content: FileContent): YamlReading {
+export function readYamlUncached(file: string, content: FileContent): YamlParseResult {
   const diagnostics: Diagnostic[] = [];
   const decoded = decodeText(file, content, MAX_YAML_SIZE);
   diagnostics.push(...decoded.diagnostics);
   if (decoded.text === null) return { source: null, diagnostics };
   const text = decoded.text;
-  const place = placeFinder(text);
+  const place = createPositionFinder(text);
   let left = 0;
   const report: Report = (problem, offset, path) => {
     if (diagnostics.length < MAX_FINDINGS)
       diagnostics.push({ severity: "error", ...problem, file, ...place(offset), key: path().join(".") });
     else left++;
   };
-  const value = readPlain(text) ?? compose(text, place, tokenize(text), report);
+  const value = parseSimpleYaml(text) ?? compose(text, place, tokenize(text), report);
   if (left > 0) diagnostics.push(moreFindings(file, left));
   if (value === null) return { source: null, diagnostics };
-  const offset = offsetFinder(text);
+  const offset = createOffsetFinder(text);
   return { source: { file, text, value, locate: (path, part) => place(offset(path, part)) }, diagnostics };
 }
 
@@ -117,7 +123,7 @@ const ROOT = (): YamlPath => [];
 
 function compose(
   text: string,
-  place: (offset: number) => Place,
+  place: (offset: number) => TextPosition,
   tokens: YamlTokens,
   report: Report,
 ): YamlSource["value"] | null {
@@ -153,7 +159,7 @@ function compose(
 }
 
 function rootValue(document: Document, lexical: readonly LexicalFinding[], report: Report): YamlSource["value"] | null {
-  const { value, findings } = toValue(document.contents);
+  const { value, findings } = yamlTreeToValue(document.contents);
   if (value === "") {
     const hint = "Write its keys, or delete the file.";
     report({ code: "empty-document", message: "the file is empty", hint }, 0, ROOT);
@@ -181,7 +187,7 @@ function rootValue(document: Document, lexical: readonly LexicalFinding[], repor
 /** Reports the parser's errors and warnings, and returns the offsets of the errors. */
 function reportSyntax(
   text: string,
-  place: (offset: number) => Place,
+  place: (offset: number) => TextPosition,
   document: Document,
   report: Report,
 ): ReadonlySet<number> {
@@ -197,12 +203,14 @@ function reportSyntax(
     lines.add(line);
     const [words = ""] = text.slice(pos[0] - column + 1, pos[0] + 1000).split("\n", 1);
     const problem = { code: "yaml-syntax", message: `not YAML: ${message}`, hint: syntaxHint(code, words) };
-    report(problem, pos[0], () => pathAt(document.contents, pos[0], "outside"));
+    report(problem, pos[0], () => yamlPathAtOffset(document.contents, pos[0], "outside"));
   }
   for (const { code, message, pos } of document.warnings) {
     if (code === "TAG_RESOLVE_FAILED" || code === "BAD_ALIAS" || code === "BAD_DIRECTIVE") continue;
     const hint = "Fix the syntax or quote the value.";
-    report({ code: "yaml-warning", message, hint }, pos[0], () => pathAt(document.contents, pos[0], "outside"));
+    report({ code: "yaml-warning", message, hint }, pos[0], () =>
+      yamlPathAtOffset(document.contents, pos[0], "outside"),
+    );
   }
   return broken;
 }
@@ -216,7 +224,9 @@ function reportLexical(
   for (const { kind, source, offset } of findings) {
     if (broken.has(offset)) continue;
     const { message, ...advice } = LEXICAL_ADVICE[kind];
-    report({ ...advice, message: message(source) }, offset, () => pathAt(document.contents, offset, "inside"));
+    report({ ...advice, message: message(source) }, offset, () =>
+      yamlPathAtOffset(document.contents, offset, "inside"),
+    );
   }
 }
 

@@ -22,7 +22,7 @@ export const SHELL_KEYS = new Set(["apply", "command", "rollback", "run", "verif
 /**
  * Converts a YAML syntax tree to plain values, and reports constructs that the library accepts but fleet files forbid.
  */
-export function toValue(root: unknown): { value: YamlValue; findings: readonly ValueFinding[] } {
+export function yamlTreeToValue(root: unknown): { value: YamlValue; findings: readonly ValueFinding[] } {
   const findings: ValueFinding[] = [];
   const value = convert(root, [], findings);
   return { value, findings };

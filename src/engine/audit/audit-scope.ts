@@ -18,7 +18,7 @@ export interface AuditScope {
 }
 
 /** Whether the audit's results were saved to observed state. The error codes are stable. */
-export type Recorded =
+export type AuditSaveResult =
   | { readonly ok: true }
   /** Saving was skipped on purpose, which is not an error. */
   | { readonly ok: null; readonly why: string }

@@ -1,5 +1,5 @@
 import { addressesOf } from "../../desired/node-address.ts";
-import { Refused, Trouble } from "../../kit/expected-error.ts";
+import { ExpectedError, RefusedError } from "../../kit/expected-error.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { LockHolder } from "../../model/observed/lock-record.ts";
@@ -8,52 +8,52 @@ import { mergedReport } from "../../observed/merge-report.ts";
 import { nextHeartbeat } from "../../observed/next-heartbeat.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { applyChange, type Doubt, doubtfulMarkers, workingCopy } from "../../observed/recorded-change.ts";
+import { applyChange, doubtfulMarkers, type MarkerDoubt, workingCopy } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type UnreachableNode, unreachableNodes } from "../../plan/fleet/unreachable-nodes.ts";
-import { type NodeAtWork, nodesAtWork } from "../../plan/rollout/nodes-at-work.ts";
+import { type BusyNode, findBusyNodes } from "../../plan/rollout/busy-nodes.ts";
 import { type AuditFindings, auditFindings } from "../../plan/status/audit-findings.ts";
 import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
 import { delayAlerts } from "../../plan/status/delay-alerts.ts";
-import { withoutSetAside } from "../../plan/status/set-aside.ts";
+import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
-import { heldAgainst, newReport } from "../node/node-report.ts";
+import { buildNodeReport, withComparedMarkers } from "../node/node-report.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { observeFleet } from "../node/observe-fleet.ts";
 import { driftReport } from "../node/observe-node.ts";
-import { keyMustOpenSome } from "../node/refused-key.ts";
+import { assertSshKeyAccepted } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { checkOutcome } from "../run/check.ts";
-import type { AuditScope, Recorded } from "./audit-scope.ts";
+import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
 import { publishAudit } from "./publish-audit.ts";
-import { type AuditedVerdict, recheckVerdicts } from "./recheck-down-nodes.ts";
+import { type RecheckedDownNode, recheckDownNodes } from "./recheck-down-nodes.ts";
 
 export interface AuditResult extends AuditFindings {
   /** The nodes that were skipped because a run is changing them. */
-  readonly atWork: readonly NodeAtWork[];
+  readonly atWork: readonly BusyNode[];
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
   readonly unreachable: readonly UnreachableNode[];
-  readonly verdicts: readonly AuditedVerdict[];
+  readonly verdicts: readonly RecheckedDownNode[];
   /** The status of each unit after the audit, in rollout order, as the board will show it. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
-  readonly recorded: Recorded;
+  readonly recorded: AuditSaveResult;
 }
 
 /**
  * Checks the given nodes for drift and compares the findings with observed state. It changes no node and takes no lock.
  */
 export async function audit(all: readonly NodeWork[], run: RunContext, scope: AuditScope): Promise<AuditResult> {
-  const { observedState, observed, trouble, holder } = await recordOf(scope);
+  const { observedState, observed, trouble, holder } = await loadObservedState(scope);
   const newer = newerStateRefusal(observedState, scope.state.fleet.observedBranch);
-  if (newer !== null) throw new Refused(newer);
-  const busy = new Map(nodesAtWork(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
+  if (newer !== null) throw new RefusedError(newer);
+  const busy = new Map(findBusyNodes(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
   // Skip nodes that a run is changing, since they could falsely appear drifted or unreachable.
   const works = all
     .filter(({ node }) => !busy.has(node.name))
@@ -74,10 +74,10 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     run.progress.event({ kind: "finished", node: outcome.node, outcome: outcome.outcome });
     outcomes.push(outcome);
     reports.push(driftReport(observed, run, { dryRun: true }));
-    const look = heldAgainst(newReport(observed, run.secrets), observedState);
-    nodeReports.set(outcome.node, mergedReport(observedState.reports.get(outcome.node), look));
+    const newNodeReport = withComparedMarkers(buildNodeReport(observed, run.secrets), observedState);
+    nodeReports.set(outcome.node, mergedReport(observedState.reports.get(outcome.node), newNodeReport));
   }
-  keyMustOpenSome(outcomes);
+  assertSshKeyAccepted(outcomes);
   const found = auditFindings(scope.state, observedState, nodeReports, run.clock.now());
   const { findings, counts } = delayAlerts(
     found,
@@ -85,18 +85,18 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     [...nodeReports.keys()],
     scope.state.fleet.drift.alertAfter ?? 1,
   );
-  const verdicts = await recheckVerdicts(works, { observedState, outcomes, main: scope.main, run });
+  const verdicts = await recheckDownNodes(works, { observedState, outcomes, main: scope.main, run });
   const heartbeats = heartbeatsOf(outcomes, { observedState, verdicts, startedAt, run, counts });
   const asked = works.map(({ node }) => node);
   const doubts = doubtsOf(nodeReports, observedState, addressesOf(scope.state.nodes));
   const seen = {
     ...observedState,
-    ...overlaid(observedState, nodeReports, heartbeats),
+    ...withAuditResults(observedState, nodeReports, heartbeats),
     states: statesAfter(observedState, doubts),
   };
   const { units } = currentPlan(scope.state, seen, run.clock.now());
   return {
-    ...withoutSetAside({ reports, outcomes }, scope.state, run.clock.now()),
+    ...withoutExcludedFindings({ reports, outcomes }, scope.state, run.clock.now()),
     ...findings,
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),
     verdicts,
@@ -118,7 +118,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
   };
 }
 
-function overlaid(
+function withAuditResults(
   { reports, heartbeats }: ObservedState,
   nodeReports: ReadonlyMap<string, NodeReport>,
   beats: ReadonlyMap<string, Heartbeat>,
@@ -131,7 +131,7 @@ function doubtsOf(
   reports: ReadonlyMap<string, NodeReport>,
   observedState: ObservedState,
   addresses: ReadonlyMap<string, string>,
-): readonly Doubt[] {
+): readonly MarkerDoubt[] {
   const known = workingCopy(observedState);
   return [...reports.values()].flatMap(({ node: visited, address, items }) =>
     [...new Set(items.map(unitOfItem))].flatMap((unit) =>
@@ -140,7 +140,7 @@ function doubtsOf(
   );
 }
 
-function statesAfter(observedState: ObservedState, doubts: readonly Doubt[]): ObservedState["states"] {
+function statesAfter(observedState: ObservedState, doubts: readonly MarkerDoubt[]): ObservedState["states"] {
   if (doubts.length === 0) return observedState.states;
   const known = workingCopy(observedState);
   for (const doubt of doubts) applyChange(known, doubt);
@@ -148,10 +148,10 @@ function statesAfter(observedState: ObservedState, doubts: readonly Doubt[]): Ob
 }
 
 /** Reads observed state. If the store is unreachable, the audit continues with an empty state and saves nothing. */
-async function recordOf({ store, state }: Pick<AuditScope, "store" | "state">): Promise<{
+async function loadObservedState({ store, state }: Pick<AuditScope, "store" | "state">): Promise<{
   observedState: ObservedState;
   observed: ObservedFiles;
-  trouble: Extract<Recorded, { ok: false }> | null;
+  trouble: Extract<AuditSaveResult, { ok: false }> | null;
   holder: LockHolder | null;
 }> {
   const none = { observedState: EMPTY_OBSERVED_STATE, observed: NO_FILES, holder: null };
@@ -165,16 +165,16 @@ async function recordOf({ store, state }: Pick<AuditScope, "store" | "state">): 
       holder,
     };
   } catch (error) {
-    if (!(error instanceof Trouble)) throw error;
+    if (!(error instanceof ExpectedError)) throw error;
     const { code, message, hint } = error;
     return { ...none, trouble: { ok: false, code, message, hint } };
   }
 }
 
-interface Seen {
+interface HeartbeatInput {
   readonly counts: DriftCounts;
   readonly observedState: ObservedState;
-  readonly verdicts: readonly AuditedVerdict[];
+  readonly verdicts: readonly RecheckedDownNode[];
   readonly startedAt: string;
   readonly run: RunContext;
 }
@@ -182,7 +182,7 @@ interface Seen {
 /** Builds a heartbeat for each node that the audit tried to contact. Skipped nodes get none. */
 function heartbeatsOf(
   outcomes: readonly NodeOutcome[],
-  { observedState, verdicts, startedAt, run, counts }: Seen,
+  { observedState, verdicts, startedAt, run, counts }: HeartbeatInput,
 ): ReadonlyMap<string, Heartbeat> {
   const attempted = outcomes.filter(({ outcome }) => outcome !== "skipped" && outcome !== "unsupported-os");
   return new Map(

@@ -1,22 +1,22 @@
 import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
-import { HEARTBEATS, liveReportPath } from "../../model/observed/observed-layout.ts";
-import { isOvertaken } from "../../observed/next-heartbeat.ts";
+import { HEARTBEATS_FILE, liveReportPath } from "../../model/observed/observed-layout.ts";
+import { hasNewerTimestamp } from "../../observed/next-heartbeat.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { overlaid } from "../../observed/overlaid-files.ts";
+import { filesWithWrites } from "../../observed/overlaid-files.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { type Doubt, doubtWrites } from "../../observed/recorded-change.ts";
-import { forgotten, heartbeatsText, nodeReportText } from "../../observed/stored-files.ts";
+import { type MarkerDoubt, markerDoubtWrites } from "../../observed/recorded-change.ts";
+import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "../../observed/stored-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import type { RunContext } from "../node/run-context.ts";
-import type { AuditScope, Recorded } from "./audit-scope.ts";
+import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
 import { driftWrites } from "./record-drift.ts";
 
 /** The audit results to write to observed state. */
-interface Audited {
+interface AuditResults {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly reports: ReadonlyMap<string, NodeReport>;
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly MarkerDoubt[];
   readonly states: ObservedState["states"];
   /** The files of observed state when the audit began. */
   readonly observed: ObservedFiles;
@@ -31,8 +31,8 @@ interface Audited {
  */
 export async function publishAudit(
   { state, store, main }: AuditScope,
-  { heartbeats, reports, doubts, states, observed, startedAt, run }: Audited,
-): Promise<Recorded> {
+  { heartbeats, reports, doubts, states, observed, startedAt, run }: AuditResults,
+): Promise<AuditSaveResult> {
   if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
   if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
   const known = new Set(state.nodes.map(({ name }) => name));
@@ -41,42 +41,42 @@ export async function publishAudit(
   const drift = (files: ObservedFiles) =>
     new Map([
       ...driftWrites(files, reports.values(), state, { ...finder, states, now: run.clock.now() }),
-      ...doubtWrites(files, doubts),
+      ...markerDoubtWrites(files, doubts),
     ]);
-  if (live.kind === "failed" || live.kind === "lock-lost" || drift(observed).size === 0) return recordedBy(live);
+  if (live.kind === "failed" || live.kind === "lock-lost" || drift(observed).size === 0) return toSaveResult(live);
   const edit = (files: ObservedFiles) => {
     const writes = drift(files);
-    const pages = writes.size === 0 ? [] : main.pages(readObservedState(overlaid(files, writes), live.files));
+    const pages = writes.size === 0 ? [] : main.pages(readObservedState(filesWithWrites(files, writes), live.files));
     return new Map([...writes, ...pages]);
   };
-  return recordedBy(await store.record(edit, { message: "observe: drift on nodes changed", lock: null }));
+  return toSaveResult(await store.record(edit, { message: "observe: drift on nodes changed", lock: null }));
 }
 
-function recordedBy(answer: WriteResult): Recorded {
+function toSaveResult(answer: WriteResult): AuditSaveResult {
   if (answer.kind === "recorded" || answer.kind === "unchanged") return { ok: true };
   if (answer.kind === "lock-lost") throw new Error("an audit takes no lock and cannot lose one");
   const { code, message, hint } = answer;
   return { ok: false, code, message, hint };
 }
 
-interface Published extends Pick<Audited, "heartbeats" | "reports"> {
+interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "reports"> {
   readonly known: ReadonlySet<string>;
   readonly now: Date;
 }
 
 /** Merges the audit's results into the current live files. If two runs contacted a node, the later attempt wins. */
-function liveWrites(live: ObservedFiles, { known, heartbeats, reports, now }: Published): ObservedWrites {
+function liveWrites(live: ObservedFiles, { known, heartbeats, reports, now }: LiveUpdate): ObservedWrites {
   const before = readObservedState(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));
   const writes = new Map<string, string | null>();
   for (const [node, heartbeat] of heartbeats) {
     const other = before.heartbeats.get(node);
-    if (other !== undefined && isOvertaken(heartbeat.attempted_at, other.attempted_at, now)) continue;
+    if (other !== undefined && hasNewerTimestamp(heartbeat.attempted_at, other.attempted_at, now)) continue;
     merged.set(node, heartbeat);
     const report = reports.get(node);
     if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));
   }
-  writes.set(HEARTBEATS, heartbeatsText(merged));
-  for (const path of forgotten(live, known)) writes.set(path, null);
+  writes.set(HEARTBEATS_FILE, heartbeatsText(merged));
+  for (const path of pathsOfRemovedNodes(live, known)) writes.set(path, null);
   return writes;
 }

@@ -8,7 +8,7 @@ import type { RunContext } from "../node/run-context.ts";
 import type { AuditScope } from "./audit-scope.ts";
 
 /** The result of rechecking a node that an operator marked as down. */
-export interface AuditedVerdict {
+export interface RecheckedDownNode {
   readonly node: string;
   readonly reason: string;
   readonly by: string;
@@ -31,32 +31,32 @@ interface Context {
 }
 
 /** Rechecks every node that is marked as down, using either the audit's connection attempt or the node's probe. */
-export async function recheckVerdicts(
+export async function recheckDownNodes(
   works: readonly NodeWork[],
   context: Context,
-): Promise<readonly AuditedVerdict[]> {
+): Promise<readonly RecheckedDownNode[]> {
   const asked = works.filter(({ node }) => node.down !== null && node.inactive === undefined);
   return inParallel(asked, context.run.parallel, (work) => recheckOne(work, context));
 }
 
-async function recheckOne({ node }: NodeWork, context: Context): Promise<AuditedVerdict> {
+async function recheckOne({ node }: NodeWork, context: Context): Promise<RecheckedDownNode> {
   const { down, name } = node;
   if (down === null) throw new Error(`${name} has no verdict`);
   const { observedState, run } = context;
-  const said = await ask(node, down.recheck, context);
+  const recheckResult = await runRecheck(node, down.recheck, context);
   const before = observedState.heartbeats.get(name);
-  const after = said.asked === null ? before : withRecheck(before, said.asked);
+  const after = recheckResult.asked === null ? before : withRecheck(before, recheckResult.asked);
   const { standing } = downStatus(down, after, run.clock.now());
   if (standing === "none") throw new Error(`${name} has a verdict`);
   const { reason, by, since, recheck } = down;
-  return { node: name, reason, by, since, recheck, standing, ...said, hint: hintOf(name, standing) };
+  return { node: name, reason, by, since, recheck, standing, ...recheckResult, hint: hintOf(name, standing) };
 }
 
-async function ask(
+async function runRecheck(
   { name, address }: NodeWork["node"],
   recheck: string,
   { outcomes, main, run }: Context,
-): Promise<Pick<AuditedVerdict, "asked" | "message">> {
+): Promise<Pick<RecheckedDownNode, "asked" | "message">> {
   const at = run.clock.now().toISOString();
   if (recheck === "reachable") {
     const outcome = outcomes.find((one) => one.node === name);
@@ -85,7 +85,7 @@ function withRecheck(before: Heartbeat | undefined, recheck: NonNullable<Heartbe
   };
 }
 
-function hintOf(node: string, standing: AuditedVerdict["standing"]): string {
+function hintOf(node: string, standing: RecheckedDownNode["standing"]): string {
   if (standing === "down") return "";
   const up = `rollcall node up ${node}`;
   return standing === "recovered" ? up : `${up}, or rollcall node down ${node} --reason "…"`;

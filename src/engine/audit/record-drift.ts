@@ -4,18 +4,18 @@ import type { NodeReport, NodeState } from "../../model/observed/node-record.ts"
 import { nodeReportPath } from "../../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import {
-  driftEvents,
+  alreadyLoggedIn,
+  driftEventWrites,
   type FoundDrift,
-  foundDrift,
-  isHeldAgainst,
-  keysOf,
-  knownIn,
+  findDriftChanges,
+  joinedItemKeys,
+  wasComparedWithMarker,
 } from "../../observed/found-drift.ts";
 import { mergedReport } from "../../observed/merge-report.ts";
-import { reportIn, stateIn } from "../../observed/recorded-change.ts";
+import { readStoredNodeState, readStoredReport } from "../../observed/recorded-change.ts";
 import { isDrift, unitOfItem } from "../../observed/recorded-items.ts";
 import { nodeReportText } from "../../observed/stored-files.ts";
-import { unitModeOf } from "../../plan/status/set-aside.ts";
+import { unitModeOf } from "../../plan/status/excluded-findings.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 
 /**
@@ -40,40 +40,45 @@ export function driftWrites(
   },
 ): ObservedWrites {
   const writes = new Map<string, string | null>();
-  const news: FoundDrift[] = [];
-  const isKnown = knownIn(files, now);
+  const newDrift: FoundDrift[] = [];
+  const isKnown = alreadyLoggedIn(files, now);
   for (const report of reports) {
-    const [before, there] = [reportIn(files, report.node), stateIn(files, report.node) ?? states.get(report.node)];
-    const found = foundDrift(before, report, there?.markers ?? [], at);
+    const [before, nodeState] = [
+      readStoredReport(files, report.node),
+      readStoredNodeState(files, report.node) ?? states.get(report.node),
+    ];
+    const found = findDriftChanges(before, report, nodeState?.markers ?? [], at);
     const late = new Set(found.filter(isKnown).map(({ unit }) => unit));
     const own = found.filter(({ unit }) => !late.has(unit));
-    if (own.length === 0 && wasKnown(before, report, there, state)) continue;
-    news.push(...own);
-    const standing = new Map(there?.markers.map((marker) => [marker.unit as string, markerId(marker)]));
-    const isCompared = (unit: string) => !late.has(unit) && report.against[unit] === standing.get(unit);
+    if (own.length === 0 && wasKnown(before, report, nodeState, state)) continue;
+    newDrift.push(...own);
+    const currentMarkers = new Map(nodeState?.markers.map((marker) => [marker.unit as string, markerId(marker)]));
+    const isCompared = (unit: string) => !late.has(unit) && report.against[unit] === currentMarkers.get(unit);
     writes.set(nodeReportPath(report.node), nodeReportText(mergedReport(before, { report, isCompared })));
   }
-  return new Map([...writes, ...driftEvents(files, news, finder, now)]);
+  return new Map([...writes, ...driftEventWrites(files, newDrift, finder, now)]);
 }
 
 /** Returns whether observed state already has the same machine and drift as the new report. */
 function wasKnown(
   before: NodeReport | undefined,
   report: NodeReport,
-  there: NodeState | undefined,
+  nodeState: NodeState | undefined,
   state: DesiredState,
 ): boolean {
-  const machine = (before ?? there ?? report).machine_id;
-  return machine === report.machine_id && differing(before, there, state) === differing(report, there, state);
+  const machine = (before ?? nodeState ?? report).machine_id;
+  return machine === report.machine_id && driftKey(before, nodeState, state) === driftKey(report, nodeState, state);
 }
 
 /**
  * Returns a comparison key for a node's drift. Only units that are applied at their current version, or are in observe
  * mode, count.
  */
-function differing(report: NodeReport | undefined, there: NodeState | undefined, state: DesiredState): string {
+function driftKey(report: NodeReport | undefined, nodeState: NodeState | undefined, state: DesiredState): string {
   if (report === undefined) return "";
-  const applied = new Set<string>(there?.markers.flatMap((one) => (isHeldAgainst(report, one) ? [one.unit] : [])));
-  const isTelling = (unit: string) => applied.has(unit) || unitModeOf(unit, state) === "observe";
-  return keysOf(report.items.filter((item) => isDrift(item) && isTelling(unitOfItem(item))));
+  const applied = new Set<string>(
+    nodeState?.markers.flatMap((one) => (wasComparedWithMarker(report, one) ? [one.unit] : [])),
+  );
+  const isRelevant = (unit: string) => applied.has(unit) || unitModeOf(unit, state) === "observe";
+  return joinedItemKeys(report.items.filter((item) => isDrift(item) && isRelevant(unitOfItem(item))));
 }

@@ -5,7 +5,7 @@ import type { ContentComparison, ContentDiff } from "../../model/node/content-di
 import { NO_QUERIES, TEXT_LIMIT } from "../../model/node/node-query.ts";
 import { type ComparableContent, comparableContents } from "../../plan/drift/comparable-content.ts";
 import { compareContents, type SideLabels } from "../../plan/drift/content-comparison.ts";
-import { historyPath } from "../../plan/drift/secret-history.ts";
+import { secretHistoryPath } from "../../plan/drift/secret-history.ts";
 import { withoutSecrets } from "./masked.ts";
 import type { NodeObservation, ObservedNode } from "./observe-node.ts";
 import { whyFileWithheld } from "./program-output.ts";
@@ -33,7 +33,7 @@ async function diffsOf(observed: ObservedNode, run: RunContext, labels?: SideLab
   const wanted = wantedTexts(contents);
   const reading = await readTexts(
     observed,
-    labels?.isSimulated ? wanted : [...wanted, ...wanted.map(historyPath)],
+    labels?.isSimulated ? wanted : [...wanted, ...wanted.map(secretHistoryPath)],
     run,
   );
   return contents.map((content) => {
@@ -46,7 +46,7 @@ async function diffsOf(observed: ObservedNode, run: RunContext, labels?: SideLab
 }
 
 function whyHidden({ path, hidden }: ComparableContent, { texts }: Reading, { work }: ObservedNode): string | null {
-  if (texts.get(historyPath(path))) return "it has held secrets";
+  if (texts.get(secretHistoryPath(path))) return "it has held secrets";
   const text = texts.get(path);
   return hidden ?? (text ? whyFileWithheld(work, new TextDecoder().decode(text)) : null);
 }

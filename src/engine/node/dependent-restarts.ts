@@ -1,6 +1,6 @@
-import { type Changes, compareNode, type DriftEntry, type NodeComparison } from "../../plan/drift/drift.ts";
+import { compareNode, type DriftEntry, type NodeComparison, type PendingChanges } from "../../plan/drift/drift.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { NodeWork } from "./node-work.ts";
@@ -12,10 +12,10 @@ import type { NodeWork } from "./node-work.ts";
  * `changes` are the selected roles' changes. `watched` has the keys of services already restarted this way, which must
  * be running afterwards.
  */
-export function restartsBeside(
+export function dependentRestarts(
   work: NodeWork,
   compared: NodeComparison,
-  changes: Changes,
+  changes: PendingChanges,
   released: readonly DriftEntry[],
   watched: ReadonlySet<string>,
 ): readonly DriftEntry[] {
@@ -37,7 +37,7 @@ export function restartsBeside(
   );
 }
 
-function isUp(resource: Declared, { facts }: NodeComparison): boolean {
+function isUp(resource: DeclaredResource, { facts }: NodeComparison): boolean {
   return isService({ resource }) && resourceType(resource.spec.type).observe(resource, facts)?.active === true;
 }
 

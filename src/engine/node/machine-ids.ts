@@ -7,7 +7,7 @@ import type { Transport } from "../../ports/transport.ts";
  * Tracks the last known machine id of each node, so that one machine listed under two names is refused even when the
  * names are visited in different runs. Machine ids can be cloned, so a match counts only if the host keys match too.
  */
-export class Machines {
+export class MachineIdIndex {
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #ofNode = new Map<string, string>();
   readonly #names = new Map<string, Set<string>>();

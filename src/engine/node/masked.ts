@@ -20,12 +20,14 @@ function redacted(value: unknown, redact: Redact): unknown {
  * Failures that occur before the node sends any output. They are not masked, because the message contains the
  * known_hosts line to add.
  */
-const OURS: ReadonlySet<string> = new Set(["host-key-unknown", "host-key-changed"]);
+const HOST_KEY_FAILURES: ReadonlySet<string> = new Set(["host-key-unknown", "host-key-changed"]);
 
 /** Wraps a transport to mask secrets in failure messages, which may quote the node's output. */
 export function withMaskedFailures(transport: Transport, { redact }: Pick<Secrets, "redact">): Transport {
   const masked = <Answer extends { readonly kind: string }>(answer: Answer | NodeFailure): Answer | NodeFailure =>
-    "outcome" in answer && !OURS.has(answer.outcome) ? { ...answer, message: redact(answer.message) } : answer;
+    "outcome" in answer && !HOST_KEY_FAILURES.has(answer.outcome)
+      ? { ...answer, message: redact(answer.message) }
+      : answer;
   return {
     observe: async (...asked) => masked(await transport.observe(...asked)),
     change: async (...asked) => masked(await transport.change(...asked)),
@@ -36,19 +38,19 @@ export function withMaskedFailures(transport: Transport, { redact }: Pick<Secret
 }
 
 /** The maximum number of characters stored for the text of an event or outcome. */
-const MAX_WORDS = 4000;
+const MAX_TEXT_LENGTH = 4000;
 
 /**
  * Masks and truncates the `message` and `reason` of an event or outcome before it is stored. Names, digests and codes
  * are public and stay unmasked, because a secret may be a common word such as `postgres`.
  */
-export function recordedWords<Value extends object>(value: Value, secrets: Pick<Secrets, "redact">): Value {
-  const said = Object.entries(value).flatMap(([key, text]) =>
+export function withRedactedText<Value extends object>(value: Value, secrets: Pick<Secrets, "redact">): Value {
+  const redactedFields = Object.entries(value).flatMap(([key, text]) =>
     (key === "message" || key === "reason") && typeof text === "string"
-      ? [[key, secrets.redact(text).slice(0, MAX_WORDS)]]
+      ? [[key, secrets.redact(text).slice(0, MAX_TEXT_LENGTH)]]
       : [],
   );
-  return { ...value, ...Object.fromEntries(said) };
+  return { ...value, ...Object.fromEntries(redactedFields) };
 }
 
 /** Masks secrets in the values of a drift item, and keeps the fields that identify the resource. */

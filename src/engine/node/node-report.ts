@@ -7,8 +7,8 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { versionSaid } from "../../resources/upgrade/running-version.ts";
-import { versionIn } from "../../resources/upgrade/version-text.ts";
+import { readReportedVersion } from "../../resources/upgrade/running-version.ts";
+import { extractVersion } from "../../resources/upgrade/version-text.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { itemWithoutSecrets } from "./masked.ts";
 import type { ObservedNode } from "./observe-node.ts";
@@ -17,7 +17,7 @@ import type { ObservedNode } from "./observe-node.ts";
  * Adds to a report the ids of the markers that were current when the node was read. Units awaiting removal from the
  * node keep their earlier findings, because they may be assigned again.
  */
-export function heldAgainst(newReport: NewReport, { states }: Pick<ObservedState, "states">): NewReport {
+export function withComparedMarkers(newReport: NewReport, { states }: Pick<ObservedState, "states">): NewReport {
   const { report } = newReport;
   const markers = states.get(report.node)?.markers ?? [];
   const compared = markers.filter(({ unit }) => report.digests[unit] !== undefined);
@@ -33,7 +33,7 @@ export function heldAgainst(newReport: NewReport, { states }: Pick<ObservedState
  * Builds the report that is stored after checking a node, with all secrets masked. A role whose secret this run lacks
  * counts as compared only if it shows drift, because the run cannot confirm that it matches.
  */
-export function newReport({ work, facts, entries }: ObservedNode, secrets: Pick<Secrets, "redact">): NewReport {
+export function buildNodeReport({ work, facts, entries }: ObservedNode, secrets: Pick<Secrets, "redact">): NewReport {
   const { node, everyRole, roles, only } = work;
   const differing = new Set(entries.flatMap(({ item }) => (item.severity === "warn" ? [] : [unitOfItem(item)])));
   const lacking = new Set<string>(
@@ -42,7 +42,7 @@ export function newReport({ work, facts, entries }: ObservedNode, secrets: Pick<
   const isCompared = (unit: string) => !lacking.has(unit) && (only === null || only.has(ownerOf(unit)));
   const compared = everyRole.filter(({ unit }) => isCompared(unit));
   const versions = [...node.profiles].sort().flatMap((profile) => {
-    const version = versionIn(versionSaid({ profile }, facts)?.output ?? "");
+    const version = extractVersion(readReportedVersion({ profile }, facts)?.output ?? "");
     return version === null ? [] : [[profile, secrets.redact(version)] as const];
   });
   const report: NodeReport = {

@@ -4,11 +4,11 @@ import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/nod
 import type { Marker } from "../../model/observed/marker.ts";
 import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
-import type { Binding, Declared, SecretValues, VisitKind } from "../../resources/contract.ts";
+import type { DeclaredResource, ResourceBinding, SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
-import { nodeScope } from "../../templates/node-scope.ts";
-import type { Assignment, Conduct } from "../../units/contract.ts";
+import { nodeTemplateScope } from "../../templates/node-scope.ts";
+import type { ApplicableUnit, Assignment } from "../../units/contract.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import { versionChecks } from "../../units/services.ts";
 
@@ -28,7 +28,7 @@ export interface NodeWork {
    * All manifests in the repository, used to decide what happens to released resources. `only` names the selected
    * roles, or is null for all.
    */
-  readonly manifests: ReadonlyMap<string, Conduct>;
+  readonly manifests: ReadonlyMap<string, ApplicableUnit>;
   readonly only: ReadonlySet<string> | null;
   /**
    * The deleted roles whose resources are to be removed. Needed because 0.1.0 did not record `on_release` on the node.
@@ -84,7 +84,7 @@ export function appliedRoles({ everyRole, markers }: NodeWork): ReadonlySet<stri
 }
 
 /** Returns the roles that may contribute steps: the selected roles, and other roles whose services may restart. */
-export function rolesAtWork({ roles, beside }: Pick<NodeWork, "roles" | "beside">): readonly Assignment[] {
+export function affectedRoles({ roles, beside }: Pick<NodeWork, "roles" | "beside">): readonly Assignment[] {
   return beside.length === 0 ? roles : [...roles, ...beside];
 }
 
@@ -100,7 +100,7 @@ export function nodeWork(
   isAsked: (one: Assignment) => boolean = () => true,
 ): NodeWork {
   const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
-  const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeScope(node) }));
+  const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeTemplateScope(node) }));
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const queries = roles.flatMap((role) =>
     role.resources.map(({ spec }) => resourceType(spec.type).queries(spec, secrets)),
@@ -127,7 +127,7 @@ export function nodeWork(
     ]),
     confidential: isConfidential(roles),
   };
-  return only === null ? whole : workOn(whole, only);
+  return only === null ? whole : narrowToRoles(whole, only);
 }
 
 /** A Mac is contacted only for command parcels, and not for those that it declines or that were done by hand. */
@@ -140,7 +140,7 @@ function runsOn({ unit, resources }: Assignment, { os, claims, declines }: Node)
 }
 
 /** Narrows the work for a node to the named roles. */
-export function workOn(whole: NodeWork, only: ReadonlySet<string>): NodeWork {
+export function narrowToRoles(whole: NodeWork, only: ReadonlySet<string>): NodeWork {
   const roles = whole.roles.filter(({ name }) => only.has(name));
   const isApart = (role: Assignment) => role.independent === true && roles.every(({ independent }) => independent);
   const others = whole.roles.filter((role) => !roles.includes(role) && !isApart(role));
@@ -156,9 +156,9 @@ function isConfidential(roles: readonly Assignment[]): boolean {
  * Builds queries that read files without sending their secrets back to the controller. Edits by `line` and `block` need
  * the whole file, so those files are read this way only in read-only runs.
  */
-export function secretQueries(roles: readonly Conduct[], isReadOnly: boolean): NodeQueries {
+export function secretQueries(roles: readonly ApplicableUnit[], isReadOnly: boolean): NodeQueries {
   const all = roles.flatMap((role) => role.resources);
-  const pathOf = ({ spec }: Declared): string => resourceType(spec.type).shownPath?.(spec) ?? spec.id;
+  const pathOf = ({ spec }: DeclaredResource): string => resourceType(spec.type).shownPath?.(spec) ?? spec.id;
   const paths = new Set(all.filter((resource) => secretRefsOf(resource).length > 0).map(pathOf));
   if (paths.size === 0) return NO_QUERIES;
   const resources = all.filter((resource) => paths.has(pathOf(resource)));
@@ -170,7 +170,7 @@ export function secretQueries(roles: readonly Conduct[], isReadOnly: boolean): N
 }
 
 /** Adapts each resource's spec to the kind of visit. */
-export function workForVisit(work: NodeWork, visit: VisitKind): NodeWork {
+export function workForVisit(work: NodeWork, visit: VisitOptions): NodeWork {
   const roles = work.roles.map((role) => ({
     ...role,
     resources: role.resources.map((resource) => {
@@ -185,7 +185,7 @@ function hasServices({ resources }: Assignment): boolean {
   return resources.some(({ spec }) => resourceType(spec.type).unit !== undefined);
 }
 
-function bind(role: Assignment, binding: Binding): Assignment {
+function bind(role: Assignment, binding: ResourceBinding): Assignment {
   const resources = role.resources.map((resource) => bindResource(resource, binding));
   return { ...role, resources };
 }

@@ -1,5 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { NodeWork } from "./node-work.ts";
@@ -19,7 +19,7 @@ export async function observeFleet(works: readonly NodeWork[], run: RunContext):
     const alike = (machines.get(facts.identity.machineId) ?? []).filter(({ name }) => name !== work.node.name);
     const others = alike.filter((other) => run.transport.isSameHost(work.node, other));
     if (others.length === 0) return observation;
-    const outcome = duplicateMachine(
+    const outcome = duplicateMachineOutcome(
       work.node.name,
       others.map(({ name }) => name),
     );
@@ -34,13 +34,13 @@ function byMachine(observations: readonly NodeObservation[]): ReadonlyMap<string
   for (const observation of observations) {
     if (observation.kind === "left") continue;
     const { facts, work } = observation.observed;
-    if (facts.identity.machineId !== null) addTo(machines, facts.identity.machineId, work.node);
+    if (facts.identity.machineId !== null) addToGroup(machines, facts.identity.machineId, work.node);
   }
   return machines;
 }
 
 /** Builds the outcome for a node that is the same machine as the nodes named in `others`. */
-export function duplicateMachine(name: string, others: readonly string[]): NodeOutcome {
+export function duplicateMachineOutcome(name: string, others: readonly string[]): NodeOutcome {
   const message = `has the host key and the machine id of ${others.join(", ")}: one machine under two names, or a cloned disk; give each its own of both, or remove one node`;
   return { node: name, outcome: "duplicate-machine", message };
 }

@@ -4,12 +4,12 @@ import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts"
 import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { withOnRelease } from "../../model/node/owned-resource.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
+import { changesFromReleases, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
-import { type OwnedReading, releasedItems, releaseQueries } from "../../plan/drift/released.ts";
+import { classifyOwnedResources, type OwnedClassification, releaseQueries } from "../../plan/drift/released.ts";
 import { adoptCommand, authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
-import { restartsBeside } from "./dependent-restarts.ts";
+import { dependentRestarts } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
 import { appliedRoles, secretQueries } from "./node-work.ts";
@@ -23,7 +23,7 @@ export interface ObservedNode {
   readonly work: NodeWork;
   readonly facts: NodeFacts;
   /** The node's list of resources that rollcall manages, and which of them are no longer declared. */
-  readonly reading: OwnedReading;
+  readonly reading: OwnedClassification;
   readonly release: ReleaseDrift;
   /** The differences found. Released resources that still exist come first. */
   readonly entries: readonly DriftEntry[];
@@ -44,7 +44,7 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
     run.progress.event({ kind: "finished", node: work.node.name, outcome });
     return { kind: "left", outcome: { node: work.node.name, outcome, message } };
   };
-  const reason = reasonToLeave(work);
+  const reason = reasonToSkip(work);
   if (reason !== null) return left(reason.outcome, reason.message);
   run.progress.event({ kind: "observing", node: work.node.name });
   const startedAt = run.clock.now();
@@ -56,7 +56,7 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
   const observation = await observeAll({ ...work, queries }, run);
   if (observation.kind === "failure") return left(observation.outcome, observation.message);
   const { facts } = observation;
-  const compare = (): ObservedNode => observedNode(work, facts, startedAt, run.clock.now());
+  const compare = (): ObservedNode => compareWithFacts(work, facts, startedAt, run.clock.now());
   const first = compare();
   // The first comparison may contain output that turns out to be withheld.
   const observed = (await noteUnknownSecrets(first, run)) ? compare() : first;
@@ -65,16 +65,16 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
 }
 
 async function observeAll(work: NodeWork, run: RunContext): Promise<Observation> {
-  const first = accepted(work, await run.transport.observe(work.target, work.queries));
+  const first = validateObservation(work, await run.transport.observe(work.target, work.queries));
   if (first.kind === "failure" || releasedOn(work, first.facts).length === 0) return first;
-  return accepted(work, await run.transport.observe(work.target, queriesOf(work, first.facts)));
+  return validateObservation(work, await run.transport.observe(work.target, queriesWithReleased(work, first.facts)));
 }
 
 /**
  * Rejects an observation from the wrong machine, or from a node that another fleet manages. During a takeover, the
  * other fleet's list of managed resources is ignored.
  */
-export function accepted(work: NodeWork, observation: Observation): Observation {
+export function validateObservation(work: NodeWork, observation: Observation): Observation {
   if (observation.kind === "failure") return observation;
   const { node, fleet } = work;
   const { identity, authority, newerState } = observation.facts;
@@ -105,17 +105,17 @@ export function isTakeover({ work, facts }: Pick<ObservedNode, "work" | "facts">
 }
 
 /** Returns the queries for the node's roles and for its released resources. */
-export function queriesOf(work: NodeWork, facts: NodeFacts): NodeQueries {
+export function queriesWithReleased(work: NodeWork, facts: NodeFacts): NodeQueries {
   const released = releasedOn(work, facts);
   return released.length === 0 ? work.queries : mergeQueries([work.queries, releaseQueries(released)]);
 }
 
-function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedReading["released"] {
-  return releasedItems(facts.owned.resources, everyRole).released;
+function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedClassification["released"] {
+  return classifyOwnedResources(facts.owned.resources, everyRole).released;
 }
 
-/** Compares a node's facts with its roles. See {@link restartsBeside} for `watched`. */
-export function observedNode(
+/** Compares a node's facts with its roles. See {@link dependentRestarts} for `watched`. */
+export function compareWithFacts(
   work: NodeWork,
   answered: NodeFacts,
   startedAt: Date,
@@ -128,12 +128,12 @@ export function observedNode(
     (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
   );
   const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
-  const reading = releasedItems(facts.owned.resources, everyRole);
+  const reading = classifyOwnedResources(facts.owned.resources, everyRole);
   const scope = { host: node.name, roles: everyRole, manifests, only };
   const release = releaseDrift(reading.released, scope, facts, finishedAt);
   const compared = { host: node.name, facts, at: finishedAt, everyRole, appliedRoles: appliedRoles(work) };
-  const own = compareNode(work.roles, compared, changesBy(release.entries));
-  const beside = restartsBeside(work, compared, own.changes, release.entries, watched);
+  const own = compareNode(work.roles, compared, changesFromReleases(release.entries));
+  const beside = dependentRestarts(work, compared, own.changes, release.entries, watched);
   const entries = [...release.entries, ...own.entries, ...beside];
   return { work, facts, reading, release, entries, startedAt, finishedAt };
 }
@@ -159,7 +159,7 @@ export function driftReport(
   };
 }
 
-function reasonToLeave(work: NodeWork): { outcome: OutcomeCode; message: string } | null {
+function reasonToSkip(work: NodeWork): { outcome: OutcomeCode; message: string } | null {
   const { node } = work;
   if (node.inactive !== undefined) return { outcome: "skipped", message: `it is ${node.inactive} in its node file` };
   if (node.os === "macos" && work.everyRole.length === 0)

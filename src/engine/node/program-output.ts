@@ -1,5 +1,5 @@
 import { type NodeFacts, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
-import type { Undone } from "../../model/node/undone.ts";
+import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { UnknownValues } from "../../model/secret/earlier-secrets.ts";
 import { historyHash } from "../../plan/drift/secret-history.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -29,7 +29,7 @@ export function showableOutput(work: NodeWork, output: string): string {
 }
 
 /** Withholds unsafe program output from the result of a rollback, which quotes the program that failed. */
-export function showableUndo(work: NodeWork, undo: Undone | null): Undone | null {
+export function withShowableRollbackOutput(work: NodeWork, undo: RollbackOutcome | null): RollbackOutcome | null {
   return undo && { ...undo, why: showableOutput(work, undo.why) };
 }
 

@@ -1,5 +1,5 @@
 import { machineQueries } from "../../importers/machine/machine-queries.ts";
-import { namedPaths } from "../../importers/machine/named-paths.ts";
+import { findMentionedPaths } from "../../importers/machine/named-paths.ts";
 import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
@@ -15,7 +15,7 @@ export interface MachineReading {
 }
 
 /** The maximum depth to follow scripts that refer to other scripts. */
-const DEEPEST = 4;
+const MAX_SCRIPT_DEPTH = 4;
 
 /**
  * Reads a machine for import without changing it. It surveys the machine, follows the files that systemd units and
@@ -28,11 +28,11 @@ export async function readMachine(target: NodeTarget, transport: Transport): Pro
   if (survey === undefined) throw new Error("the transport left a question out");
   const texts = new Map<string, Uint8Array | null>();
   let unread: readonly string[] = [...survey.unitFiles, ...ACCOUNT_FILES];
-  for (let depth = 0; depth < DEEPEST && unread.length > 0; depth++) {
+  for (let depth = 0; depth < MAX_SCRIPT_DEPTH && unread.length > 0; depth++) {
     const named = await transport.observe(target, { ...NO_QUERIES, texts: unread });
     if (named.kind === "failure") return named;
     for (const path of unread) texts.set(path, named.facts.texts.get(path) ?? null);
-    unread = namedPaths({ texts }).filter((path) => !texts.has(path));
+    unread = findMentionedPaths({ texts }).filter((path) => !texts.has(path));
   }
   const all = await transport.observe(target, mergeQueries([machineQueries(survey, { texts }), MACHINE_FACTS]));
   return all.kind === "failure" ? all : { kind: "read", survey, facts: all.facts };

@@ -5,7 +5,7 @@ import type { Progress } from "../../ports/progress.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import type { Transport } from "../../ports/transport.ts";
 import type { Webhook } from "../../ports/webhook.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 
 /** The services and settings shared by all parts of a run. */
 export interface RunContext {
@@ -25,5 +25,5 @@ export interface RunContext {
   /** The webhook that receives events. If absent, no notifications are sent. */
   readonly webhook?: Webhook;
   /** Whether the run refuses something that a comparison of this resource needs. Only the live plan of a pull request does. */
-  readonly withholds?: (node: string, resource: Declared) => boolean;
+  readonly withholds?: (node: string, resource: DeclaredResource) => boolean;
 }

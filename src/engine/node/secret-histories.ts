@@ -1,8 +1,8 @@
 import { parseJson } from "../../kit/parse-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { answerTo, type ProbeQuery } from "../../model/node/probe.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import { historyPath } from "../../plan/drift/secret-history.ts";
+import { secretHistoryPath } from "../../plan/drift/secret-history.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 
 /** The hashes of the values that a resource has received for one secret, even if no role declares it now. */
@@ -39,16 +39,16 @@ done`,
  * trying `subjects` and parts of the resource id.
  */
 export function secretHistories(facts: NodeFacts, subjects: () => readonly string[]): readonly SecretHistory[] {
-  const lines = answerTo(SECRET_HISTORIES, facts);
+  const lines = probeAnswerLines(SECRET_HISTORIES, facts);
   if (lines.length === 0) return [];
-  const byFile = new Map(subjects().map((subject) => [historyPath(subject), subject]));
+  const byFile = new Map(subjects().map((subject) => [secretHistoryPath(subject), subject]));
   return lines.flatMap((line) => {
     const [, file = "", json = ""] = /^([\w/-]{1,100}) (.*)$/s.exec(line) ?? [];
     const { values } = Object(parseJson(json)) as { readonly values?: unknown };
     return Object.entries(Object(values)).flatMap(([key, hashes]) => {
       const [, resource, reference] = /^(.+) ((?:env|file|age):.+)$/s.exec(key.slice(0, 5000)) ?? [];
       if (resource === undefined || reference === undefined || !Array.isArray(hashes)) return [];
-      const subject = byFile.get(file) ?? subjectsIn(resource).find((one) => historyPath(one) === file) ?? null;
+      const subject = byFile.get(file) ?? subjectsIn(resource).find((one) => secretHistoryPath(one) === file) ?? null;
       return { file, resource, reference, subject, hashes: hashes.map(String) };
     });
   });

@@ -1,10 +1,10 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { historyHash, historySalt, subjectOf } from "../../plan/drift/secret-history.ts";
-import type { Declared } from "../../resources/contract.ts";
+import { historyHash, historySalt, historySubjectOf } from "../../plan/drift/secret-history.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
@@ -25,7 +25,7 @@ export async function noteUnknownSecrets(observed: ComparedNode, run: RunContext
   const earlier = work.earlierSecrets;
   if (earlier === undefined) return false;
   const histories = secretHistories(facts, () => [
-    ...work.everyRole.flatMap(({ resources }) => resources.map(subjectOf)),
+    ...work.everyRole.flatMap(({ resources }) => resources.map(historySubjectOf)),
     ...facts.owned.resources.flatMap(({ removal }) => removal?.path ?? []),
   ]);
   const noted = earlier.unknown.get(work.node.name);
@@ -35,7 +35,7 @@ export async function noteUnknownSecrets(observed: ComparedNode, run: RunContext
   for (const history of histories) {
     const salt = historySalt(history.subject ?? "", facts);
     const unknown = unknownHashes(history.hashes, salt, earlier.known);
-    for (const hash of unknown) addTo(hashes, salt, hash);
+    for (const hash of unknown) addToGroup(hashes, salt, hash);
     const isLastUnknown = unknown.includes(history.hashes.at(-1) ?? "");
     const why = unknown.length === 0 ? null : await whyStillHeld(history, isLastUnknown, observed, run);
     whyHeld ??= why;
@@ -62,7 +62,7 @@ async function whyStillHeld(
 ): Promise<string | null> {
   const { resource, reference, subject, file } = history;
   const { everyRole, markers } = observed.work;
-  const isUser = (one: Declared): boolean =>
+  const isUser = (one: DeclaredResource): boolean =>
     one.spec.id === resource && secretRefsOf(one).map(withoutRevision).includes(reference);
   const role = everyRole.find(({ resources }) => resources.some(isUser));
   if (role === undefined) {
@@ -83,18 +83,18 @@ async function isRemoved(
   if (subject === null) return false;
   // A subject that is not a path is a command, which had the secret only in its environment.
   if (!subject.startsWith("/")) return true;
-  const replacesIt = (one: Declared): boolean =>
-    subjectOf(one) === subject &&
+  const replacesIt = (one: DeclaredResource): boolean =>
+    historySubjectOf(one) === subject &&
     !isCreateOnly(one) &&
     (ownsFile(one) || !isDeclaredPresent(one) || (one.spec.id === resource && one.content !== null));
   if (work.roles.some(({ resources }) => resources.some(replacesIt)))
-    return !entries.some((entry) => entry.finding.severity !== "warn" && subjectOf(entry.resource) === subject);
+    return !entries.some((entry) => entry.finding.severity !== "warn" && historySubjectOf(entry.resource) === subject);
   const paths = [{ path: subject, hash: false, entries: false }];
   const answer = await run.transport.observe(work.target, { ...NO_QUERIES, paths });
   return answer.kind === "observed" && answer.facts.paths.get(subject)?.found === null;
 }
 
-function isCreateOnly({ spec }: Declared): boolean {
+function isCreateOnly({ spec }: DeclaredResource): boolean {
   return "create_only" in spec && spec.create_only === true;
 }
 

@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { readFleet } from "../../desired/draft.ts";
 import { ALLOWED_SIGNERS, signatureFile } from "../../desired/layout.ts";
 import type { Parcel } from "../../desired/parcels/parcel.ts";
-import { needsSignature, parcelStatement } from "../../desired/parcels/statement.ts";
+import { needsSignature, parcelTextToSign } from "../../desired/parcels/statement.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { type UnitId, unitId } from "../../model/unit.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -49,7 +49,7 @@ export async function signatureProblems(
   const faults = await inParallel(parcels, PARALLEL, async (parcel) => {
     const signature = files.read(signatureFile(parcel.id));
     if (signature === undefined) return unsigned(parcel);
-    const verdict = await verifier.verify(parcelStatement(parcel, state.fleet), signature.bytes(), signers);
+    const verdict = await verifier.verify(parcelTextToSign(parcel, state.fleet), signature.bytes(), signers);
     if (verdict.kind === "good") return null;
     return { code: "signature" as const, detail: verdict.detail, hint: verdict.hint ?? registerCommand(parcel) };
   });

@@ -5,7 +5,7 @@ import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
-import { DUE_REASONS } from "../../resources/due-restart.ts";
+import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 
@@ -16,7 +16,7 @@ export interface DeclaredState {
 }
 
 /** The version of a role that a node is known to have, and the drift seen since. */
-export interface RoleGround {
+export interface RoleBaseline {
   readonly role: string;
   /** The index of the desired state whose version of the role the node has. */
   readonly source: number;
@@ -34,26 +34,26 @@ export interface RoleGround {
  * Determines which version of each role a node has, from its marker or else from an audit against that version. Earlier
  * sources take precedence. Markers from a different machine are ignored.
  */
-export function roleGrounds(
+export function roleBaselines(
   node: string,
   sources: readonly DeclaredState[],
   observedState: ObservedState,
-): readonly RoleGround[] {
+): readonly RoleBaseline[] {
   const report = observedState.reports.get(node);
   const markers = validMarkers(node, observedState);
   if (report === undefined && markers.size === 0) return [];
   const left = leftHalfway(node, observedState);
-  const grounds = new Map<string, RoleGround>();
+  const baselines = new Map<string, RoleBaseline>();
   for (const [source, { state, nodes }] of sources.entries()) {
     const declared = nodes.get(node);
     for (const assignment of declared === undefined ? [] : assignmentsOf(declared, state)) {
       const { name, unit, unitDigest, digest } = assignment;
       const marker = markers.get(unit);
       const read = report?.digests[unit] === digest;
-      if (grounds.has(name) || (marker === undefined ? !read : marker.digest !== digest)) continue;
+      if (baselines.has(name) || (marker === undefined ? !read : marker.digest !== digest)) continue;
       const drift = driftOf(assignment, report);
       const halfway = marker === undefined && left.has(unit);
-      grounds.set(name, {
+      baselines.set(name, {
         role: name,
         source,
         digests: [unitDigest, assignment.anonymousDigest ?? digest],
@@ -63,16 +63,16 @@ export function roleGrounds(
       });
     }
   }
-  return [...grounds.values()].sort((a, b) => (a.role < b.role ? -1 : 1));
+  return [...baselines.values()].sort((a, b) => (a.role < b.role ? -1 : 1));
 }
 
 /** Returns a node's role assignments at the versions that it is known to have. */
-export function groundAssignments(
+export function baselineAssignments(
   node: string,
-  grounds: readonly RoleGround[],
+  baselines: readonly RoleBaseline[],
   sources: readonly DeclaredState[],
 ): readonly Assignment[] {
-  return grounds.flatMap(({ role, source: index }) => {
+  return baselines.flatMap(({ role, source: index }) => {
     const source = sources[index];
     const declared = source?.nodes.get(node);
     if (source === undefined || declared === undefined) return [];
@@ -102,7 +102,8 @@ function driftOf(assignment: Assignment, report: NodeReport | undefined): readon
  */
 function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to_apply: { params } }: RecordedItem) {
   const own = resources.find(({ spec }) => spec.type === resource.type && spec.id === resource.id);
-  const isDue = Array.isArray(params?.reasons) && params.reasons.some((reason) => DUE_REASONS.has(String(reason)));
+  const isDue =
+    Array.isArray(params?.reasons) && params.reasons.some((reason) => TRIGGERED_REASONS.has(String(reason)));
   const isOther = params?.sha256 !== undefined && own?.content?.sha256 !== params.sha256;
   return own !== undefined && !isDue && !isOther && stableJson(own.spec) === stableJson(declared);
 }
@@ -111,7 +112,7 @@ function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to
  * Clears the machine id and findings of the given nodes, because data from a replaced machine does not describe its
  * successor.
  */
-export function withoutMachines(observedState: ObservedState, nodes: ReadonlySet<string>): ObservedState {
+export function withoutMachineData(observedState: ObservedState, nodes: ReadonlySet<string>): ObservedState {
   if (nodes.size === 0) return observedState;
   const changed = <Value extends object>(known: ReadonlyMap<string, Value>, change: Partial<Value>) =>
     new Map([...known].map(([name, value]) => [name, nodes.has(name) ? { ...value, ...change } : value]));
@@ -134,12 +135,12 @@ export function validMarkers(node: string, observedState: ObservedState): Readon
     if (marker.machine_id !== machine) return [];
     if (marker.result === "converged") return [marker];
     const { proved } = marker;
-    return proved !== null && wentBack(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];
+    return proved !== null && wasRolledBack(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];
   });
   return new Map(valid.map((marker) => [marker.unit, marker]));
 }
 
-function wentBack(node: string, { unit, result, run_id }: Marker, { rollouts }: ObservedState): boolean {
+function wasRolledBack(node: string, { unit, result, run_id }: Marker, { rollouts }: ObservedState): boolean {
   if (result !== "differs") return false;
   const known =
     rolledBack.get(rollouts) ?? new Set([...rollouts].flatMap(([id, events]) => visitsRolledBack(id, events)));

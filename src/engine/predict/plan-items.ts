@@ -1,23 +1,23 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
-import { checkItems } from "../../plan/document/check-items.ts";
+import { healthCheckItems } from "../../plan/document/check-items.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { reviewedNodes } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
-import type { Declared, SecretValues } from "../../resources/contract.ts";
+import type { DeclaredResource, SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { withoutSecrets } from "../node/masked.ts";
 import { nodeWork } from "../node/node-work.ts";
-import { type ObservedNode, observedNode, observeNode } from "../node/observe-node.ts";
+import { compareWithFacts, type ObservedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type DeclaredState, groundAssignments, roleGrounds } from "./known-state.ts";
+import { baselineAssignments, type DeclaredState, roleBaselines } from "./known-state.ts";
 import { contentKey, readContents } from "./planned-contents.ts";
-import { predict } from "./predict.ts";
+import { predictNodes } from "./predict.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
-import { withPredicted } from "./withheld-resources.ts";
+import { withPredictedWithheldItems } from "./withheld-resources.ts";
 
 /** The planned changes, keyed by unit and then by node. */
 export type PlanItems = ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
@@ -29,7 +29,7 @@ export interface LiveReading {
 }
 
 /** Returns, for each node, the units that the next run will visit it for, in order. */
-export function visitsOf(plan: FleetPlan): ReadonlyMap<string, readonly ExpectedVisit[]> {
+export function expectedVisitsByNode(plan: FleetPlan): ReadonlyMap<string, readonly ExpectedVisit[]> {
   const visits = new Map<string, ExpectedVisit[]>();
   for (const unitPlan of plan.units) {
     const { unit } = unitPlan;
@@ -38,7 +38,7 @@ export function visitsOf(plan: FleetPlan): ReadonlyMap<string, readonly Expected
       release: { unit: unit.id, action: "release" },
     } as const;
     const actions = new Map(unit.targets.map(({ node, action }) => [node, action]));
-    for (const node of reviewedNodes(unitPlan)) addTo(visits, node, visit[actions.get(node) ?? "converge"]);
+    for (const node of reviewedNodes(unitPlan)) addToGroup(visits, node, visit[actions.get(node) ?? "converge"]);
   }
   return visits;
 }
@@ -54,7 +54,7 @@ export function olderCommits(
 ): readonly string[] {
   const counts = new Map<string, number>();
   for (const [node, expected] of visits) {
-    const known = new Set<string>(roleGrounds(node, sources, observedState).map(({ role }) => unitOfOwner(role)));
+    const known = new Set<string>(roleBaselines(node, sources, observedState).map(({ role }) => unitOfOwner(role)));
     const wanted = new Set(expected.map(({ unit }) => unit));
     for (const { unit, proved } of observedState.states.get(node)?.markers ?? []) {
       const commit = proved?.commit ?? null;
@@ -75,10 +75,13 @@ export async function planItems(
 ): Promise<{ readonly items: PlanItems; readonly asked: ReadonlyMap<string, string> }> {
   const read = live === null ? new Map<string, Reading>() : await readAll(visits, input, live);
   const unread = new Map([...visits].filter(([node]) => read.get(node)?.withheld.length !== 0));
-  const predictions = new Map(await predict(unread, input));
+  const predictions = new Map(await predictNodes(unread, input));
   for (const [node, { prediction, withheld }] of read) {
     const predicted = predictions.get(node);
-    predictions.set(node, predicted === undefined ? prediction : withPredicted(prediction, predicted, withheld));
+    predictions.set(
+      node,
+      predicted === undefined ? prediction : withPredictedWithheldItems(prediction, predicted, withheld),
+    );
   }
   const items = new Map<string, Map<string, readonly PlannedItem[]>>();
   for (const [node, prediction] of predictions) {
@@ -93,7 +96,7 @@ export async function planItems(
 interface Reading {
   readonly at: string;
   readonly prediction: NodePrediction;
-  readonly withheld: readonly Declared[];
+  readonly withheld: readonly DeclaredResource[];
 }
 
 async function readAll(
@@ -113,8 +116,8 @@ async function readAll(
     if (observation.kind === "left") return [];
     const { observed } = observation;
     const { facts, startedAt, finishedAt } = observed;
-    const alone = (role: string) => observedNode(workFor(new Set([role])), facts, startedAt, finishedAt).entries;
-    const applied = groundAssignments(name, roleGrounds(name, sources, observedState), sources).flatMap(
+    const alone = (role: string) => compareWithFacts(workFor(new Set([role])), facts, startedAt, finishedAt).entries;
+    const applied = baselineAssignments(name, roleBaselines(name, sources, observedState), sources).flatMap(
       (role) => role.resources,
     );
     const found = byUnit(observed, alone, expected, applied, await readContents(observation, run));
@@ -142,7 +145,7 @@ function byUnit(
   { entries, facts, work }: ObservedNode,
   alone: (role: string) => readonly DriftEntry[],
   expected: readonly ExpectedVisit[],
-  applied: readonly Declared[],
+  applied: readonly DeclaredResource[],
   contents: Awaited<ReturnType<typeof readContents>>,
 ): NodePrediction {
   const found = new Map<string, readonly PlannedItem[]>();
@@ -152,21 +155,25 @@ function byUnit(
     const visit = alone(role);
     const beside = visit.filter((entry) => entry.role.name !== role);
     const own = entries.filter((entry) => entry.role.name === role && !restarted.has(keyOf(entry)));
-    const again = visit.filter((entry) => entry.role.name === role && restarted.has(keyOf(entry))).flatMap(onceMore);
+    const again = visit
+      .filter((entry) => entry.role.name === role && restarted.has(keyOf(entry)))
+      .flatMap(asRepeatedRestart);
     for (const entry of beside) restarted.add(keyOf(entry));
     const items = [...own, ...again, ...beside]
       .filter(({ resource }) => !isHealthCheck(resource.spec))
       .map((entry) =>
         plannedItem(entry, { basis: "live", declaredBefore: true, facts, entries }, contents.get(keyOf(entry)) ?? null),
       );
-    const checks = work.roles.filter(({ name }) => name === role).flatMap((own) => checkItems(own, applied, items));
+    const checks = work.roles
+      .filter(({ name }) => name === role)
+      .flatMap((own) => healthCheckItems(own, applied, items));
     found.set(unit, [...items, ...checks]);
   }
   return found;
 }
 
 /** Reduces a service's entry to a repeated restart or reload, since the earlier visit handled its other changes. */
-function onceMore(entry: DriftEntry): DriftEntry[] {
+function asRepeatedRestart(entry: DriftEntry): DriftEntry[] {
   const { because, enable: _done, ...params } = entry.finding.params;
   if (!Array.isArray(because)) return [];
   const reasons = entry.finding.reasons.filter((reason) => reason === "restart-due" || reason === "reload-due");

@@ -5,7 +5,7 @@ import { ownerOf } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { PlanItems } from "./plan-items.ts";
-import { predict } from "./predict.ts";
+import { predictNodes } from "./predict.ts";
 import type { ExpectedVisit, PredictionInput } from "./prediction.ts";
 
 /**
@@ -25,7 +25,7 @@ export async function withPossibleItems(
     const others = possible.filter((one) => !certain.some(({ resource }) => resource === one.resource));
     if (others.length > 0) items.get(unit)?.set(node, [...certain, ...others]);
   };
-  for (const [node, prediction] of await predict(doubtful, { ...input, observedState: EMPTY_OBSERVED_STATE }))
+  for (const [node, prediction] of await predictNodes(doubtful, { ...input, observedState: EMPTY_OBSERVED_STATE }))
     for (const [unit, possible] of prediction) if (isInDoubt(node, unit, input)) add(unit, node, possible);
   for (const [node, own] of visits) {
     for (const { unit } of own.filter(({ action }) => action === "release")) {

@@ -8,25 +8,25 @@ import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { itemKey } from "../../observed/recorded-items.ts";
-import { checkItems } from "../../plan/document/check-items.ts";
+import { healthCheckItems } from "../../plan/document/check-items.ts";
 import { itemFromReport } from "../../plan/document/item-from-report.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
 import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simulated-needs.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
-import { releasedItems } from "../../plan/drift/released.ts";
+import { classifyOwnedResources } from "../../plan/drift/released.ts";
 import type { SimulatedMachine } from "../../ports/simulator.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
-import { valuesOf } from "../../simulation/from-report.ts";
+import { asReportedFields } from "../../simulation/from-report.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { type NodeWork, workOn } from "../node/node-work.ts";
-import { type NodeObservation, type ObservedNode, observedNode, observeNode } from "../node/observe-node.ts";
+import { type NodeWork, narrowToRoles } from "../node/node-work.ts";
+import { compareWithFacts, type NodeObservation, type ObservedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { convergeNode } from "../visit/converge-node.ts";
-import type { RoleGround } from "./known-state.ts";
-import { groundAssignments } from "./known-state.ts";
+import type { RoleBaseline } from "./known-state.ts";
+import { baselineAssignments } from "./known-state.ts";
 import { contentKey, simulatedContents } from "./planned-contents.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { simulatedRun, simulatedWork } from "./simulated-run.ts";
@@ -35,7 +35,7 @@ import { simulatedRun, simulatedWork } from "./simulated-run.ts";
 export interface NodeSimulationInput {
   readonly node: string;
   readonly visits: readonly ExpectedVisit[];
-  readonly grounds: readonly RoleGround[];
+  readonly grounds: readonly RoleBaseline[];
   /** Markers of applied versions that match no loaded desired state, so they cannot be replayed. */
   readonly left: readonly Marker[];
   /** Resources of the node's roles that already existed and were not created by rollcall. */
@@ -43,10 +43,10 @@ export interface NodeSimulationInput {
 }
 
 interface Known {
-  readonly grounds: ReadonlyMap<string, RoleGround>;
+  readonly grounds: ReadonlyMap<string, RoleBaseline>;
   /** The claims (paths, packages and so on) of all resources that were verified on the node. */
   readonly claimed: ReadonlySet<string>;
-  readonly applied: readonly Declared[];
+  readonly applied: readonly DeclaredResource[];
   /**
    * Differences that the simulator could not remove when recreating the node, keyed by {@link itemKey}. The plan omits
    * them.
@@ -70,26 +70,26 @@ export async function simulateNode(
 ): Promise<SimulatedNode | undefined> {
   const node = input.head.nodes.get(simulated.node);
   if (node === undefined) return undefined;
-  const before = groundAssignments(simulated.node, simulated.grounds, input.sources);
+  const before = baselineAssignments(simulated.node, simulated.grounds, input.sources);
   const owned = simulated.left.flatMap(leftBehind);
-  const gone = releasedItems(owned, []).released.flatMap((entry) => entry.gone ?? []);
+  const gone = classifyOwnedResources(owned, []).released.flatMap((entry) => entry.gone ?? []);
   const after = [...assignmentsOf(node, input.head.state), { resources: gone }];
   const machine = input.simulator.assume(simulatedPrerequisites({ name: node.name, machineId }, before, after));
   seedSimulation(machine.node, before, after);
   // An older desired state may list the node under a former name.
   const names = [...input.sources, input.head].flatMap(({ nodes }) => nodes.get(node.name)?.name ?? []);
   const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
-  const beyond = await makeAsProved(simulated, input, run);
+  const beyond = await applyKnownVersions(simulated, input, run);
   machine.owns(owned, simulated.adopted);
   for (const { resource, declared, observed } of simulated.grounds.flatMap(({ drift }) => drift))
     resourceType(resource.type).replay?.(
       machine.node,
-      valuesOf(declared),
-      observed === null ? null : valuesOf(observed),
+      asReportedFields(declared),
+      observed === null ? null : asReportedFields(observed),
     );
   const proved = [...before.flatMap((role) => role.resources), ...gone];
   const known = {
-    grounds: new Map(simulated.grounds.map((ground) => [ground.role, ground])),
+    grounds: new Map(simulated.grounds.map((baseline) => [baseline.role, baseline])),
     claimed: new Set(proved.flatMap(claimsOf)),
     applied: proved,
     beyond,
@@ -109,11 +109,11 @@ export async function predictNode(simulated: NodeSimulationInput, input: Predict
   let facts: NodeFacts | null = null;
   for (const [index, { unit }] of simulated.visits.entries()) {
     const role = ownerOf(unit);
-    const work = workOn(whole, new Set([role]));
+    const work = narrowToRoles(whole, new Set([role]));
     const observation: NodeObservation =
       facts === null
         ? await observeNode(work, run)
-        : { kind: "observed", observed: observedNode(work, facts, input.now, input.now) };
+        : { kind: "observed", observed: compareWithFacts(work, facts, input.now, input.now) };
     if (observation.kind === "left") continue;
     const contents = await simulatedContents(observation, run);
     prediction.set(unit, itemsOf(observation.observed, role, known, contents));
@@ -133,7 +133,7 @@ function leftBehind({ unit, proved }: Marker): OwnedResource[] {
 }
 
 /** Applies each role's known version to the simulated node, and returns the differences that remain. */
-async function makeAsProved(
+async function applyKnownVersions(
   { node, grounds }: NodeSimulationInput,
   { sources }: Pick<PredictionInput, "sources">,
   run: RunContext,
@@ -143,7 +143,7 @@ async function makeAsProved(
   for (const index of [...sources.keys()].reverse()) {
     const source = sources[index];
     const declared = source?.nodes.get(node);
-    const only = new Set(grounds.filter((ground) => ground.source === index).map(({ role }) => role));
+    const only = new Set(grounds.filter((baseline) => baseline.source === index).map(({ role }) => role));
     if (source === undefined || declared === undefined || only.size === 0) continue;
     const work = enforced(simulatedWork(source.state, declared, only));
     const applied = await applyAndObserve(await observeNode(work, run), run);
@@ -174,15 +174,15 @@ function itemsOf(
   known: Known,
   contents: Awaited<ReturnType<typeof simulatedContents>>,
 ): readonly PlannedItem[] {
-  const ground = known.grounds.get(role);
-  const drift = new Map((ground?.drift ?? []).map((item) => [itemKey(item), item]));
+  const baseline = known.grounds.get(role);
+  const drift = new Map((baseline?.drift ?? []).map((item) => [itemKey(item), item]));
   const items = entries
-    .filter((entry) => !isNoNews(entry, known.beyond.get(itemKey(entry.item))))
+    .filter((entry) => !isSimulatorArtifact(entry, known.beyond.get(itemKey(entry.item))))
     .map((entry) => {
       const seen = drift.has(itemKey(entry.item));
       const isOther = entry.role.name !== role;
       const basis =
-        seen && ground?.halfway !== true ? "audit" : ground === undefined && !isOther ? "unknown" : "desired";
+        seen && baseline?.halfway !== true ? "audit" : baseline === undefined && !isOther ? "unknown" : "desired";
       const declaredBefore = claimsOf(entry.resource).some((claim) => known.claimed.has(claim));
       const content = contents.get(contentKey(entry.role.name, entry.resource.spec.id)) ?? null;
       return withExample(
@@ -196,14 +196,18 @@ function itemsOf(
     own.resources.flatMap((resource) => {
       const key = declaredKey(own.name, resource);
       const item = shown.has(key) || isHealthCheck(resource.spec) ? undefined : drift.get(key);
-      return item === undefined ? [] : itemFromReport(item, resource, ground?.halfway === true, facts);
+      return item === undefined ? [] : itemFromReport(item, resource, baseline?.halfway === true, facts);
     }),
   );
-  return [...items, ...unseen, ...work.roles.flatMap((own) => checkItems(own, known.applied, items))];
+  return [...items, ...unseen, ...work.roles.flatMap((own) => healthCheckItems(own, known.applied, items))];
 }
 
 /** Names the node where the content has its name or address, since nodes that differ only in those share this item. */
-function withExample(item: PlannedItem, { isOwn, spec, content }: Declared, { name, address }: Node): PlannedItem {
+function withExample(
+  item: PlannedItem,
+  { isOwn, spec, content }: DeclaredResource,
+  { name, address }: Node,
+): PlannedItem {
   const isRendered = isOwn === true || ("template" in spec && spec.template === true);
   if (!isRendered || item.content === null) return item;
   const text =
@@ -212,7 +216,7 @@ function withExample(item: PlannedItem, { isOwn, spec, content }: Declared, { na
   return anonymize(text, { name, address }) === text ? item : { ...item, example: { name, address } };
 }
 
-function declaredKey(role: string, { spec }: Declared): string {
+function declaredKey(role: string, { spec }: DeclaredResource): string {
   return itemKey({ role, resource: { type: spec.type, id: spec.id } });
 }
 
@@ -220,9 +224,9 @@ function declaredKey(role: string, { spec }: Declared): string {
  * Returns whether a difference already existed before the change was simulated, which makes it an artifact of the
  * simulator.
  */
-function isNoNews(entry: DriftEntry, before: DriftEntry | undefined): boolean {
+function isSimulatorArtifact(entry: DriftEntry, before: DriftEntry | undefined): boolean {
   if (before === undefined || entry.finding.severity === "warn") return false;
-  const told = ({ finding, resource }: DriftEntry): string =>
+  const signatureOf = ({ finding, resource }: DriftEntry): string =>
     stableJson([finding.verb, finding.reasons, resource.spec, resource.content?.sha256 ?? null]);
-  return told(entry) === told(before);
+  return signatureOf(entry) === signatureOf(before);
 }

@@ -1,6 +1,6 @@
 import { ownerOf } from "../../model/unit.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { type RoleGround, roleGrounds, validMarkers } from "./known-state.ts";
+import { type RoleBaseline, roleBaselines, validMarkers } from "./known-state.ts";
 import { type NodeSimulationInput, predictNode } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 
@@ -8,7 +8,7 @@ import type { ExpectedVisit, NodePrediction, PredictionInput } from "./predictio
  * Predicts the changes to nodes without contacting them. Each node is simulated in its last known state, and the real
  * apply logic runs against it. Nodes with identical inputs share one simulation.
  */
-export async function predict(
+export async function predictNodes(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   input: PredictionInput,
 ): Promise<ReadonlyMap<string, NodePrediction>> {
@@ -33,7 +33,7 @@ export function nodeSimulationInput(
   visits: readonly ExpectedVisit[],
   { head, sources, observedState }: PredictionInput,
 ): { readonly key: string; readonly nodeSimulationInput: NodeSimulationInput } {
-  const grounds = roleGrounds(node, sources, observedState);
+  const grounds = roleBaselines(node, sources, observedState);
   const known = new Set(grounds.map(({ role }) => role));
   const markers = [...validMarkers(node, observedState).values()];
   const left = markers.filter(({ unit }) => !known.has(ownerOf(unit)));
@@ -63,11 +63,11 @@ export function nodeSimulationInput(
   const resources = left.map(({ unit, proved }) => [unit, proved?.resources]);
   // Plain JSON.stringify is stable here because each object is built in one place. Sorting keys for 10,000 nodes would
   // cost more than the plan itself.
-  const key = JSON.stringify([visits, wanted, moves, grounds.map(groundKey), resources, adopted]);
+  const key = JSON.stringify([visits, wanted, moves, grounds.map(baselineKey), resources, adopted]);
   return { key, nodeSimulationInput: { node, visits, grounds, left, adopted } };
 }
 
 /** Omits node names and timestamps, so that otherwise identical nodes get the same key. */
-function groundKey({ drift, ...ground }: RoleGround): unknown {
+function baselineKey({ drift, ...ground }: RoleBaseline): unknown {
   return { ...ground, drift: drift.map(({ host: _host, discovered_at: _at, ...item }) => item) };
 }

@@ -41,7 +41,7 @@ interface SimulatedRun {
  * Runs the real reconcile engine against a simulated fleet, starting from the current observed state. Nothing real is
  * changed. If the first run is killed, a second run resumes it.
  */
-export async function simulate(input: SimulationInput): Promise<Simulation> {
+export async function simulateReconcile(input: SimulationInput): Promise<Simulation> {
   const machines = await simulatedFleet(input);
   const clock = { now: () => input.now };
   const store = input.simulator.store(input.observed, input.live, clock);

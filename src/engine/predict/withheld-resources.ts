@@ -1,13 +1,13 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import type { NodePrediction } from "./prediction.ts";
 
 /** A resource that the run was not allowed to read would look different or broken, so it and what it triggers are taken from the prediction. */
-export function withPredicted(
+export function withPredictedWithheldItems(
   read: NodePrediction,
   predicted: NodePrediction,
-  withheld: readonly Declared[],
+  withheld: readonly DeclaredResource[],
 ): NodePrediction {
   const names = new Set(withheld.map(({ spec }) => resourceName(spec, spec)));
   const ids = new Set(withheld.map(({ spec }) => spec.id));

@@ -1,7 +1,7 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
-import type { UnitNext, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
@@ -32,7 +32,7 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   const { run, visited, recorder, stopCheck } = context;
   const { unit, next, rollout } = plan;
   const id = rolloutId(unit.id, unit.digest);
-  const nodes = nextNodes(plan);
+  const nodes = nextWaveNodes(plan);
   for (const node of nodes) visited.add(visitKey(unit.id, node));
   const number = knownWave(next, rollout) ?? formWaves(plan, context);
   const isStarted = (): boolean =>
@@ -51,7 +51,7 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
 }
 
 /** Returns the nodes of a unit's next wave that this run selected. */
-export function nextNodes({ asked, next }: StartingPlan): readonly string[] {
+export function nextWaveNodes({ asked, next }: StartingPlan): readonly string[] {
   const may = asked === null ? null : new Set(asked.attempt);
   return (next.waves[0] ?? []).filter((node) => may?.has(node) !== false);
 }
@@ -84,16 +84,16 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
  * Returns the next wave's number if the planned waves match what remains of the logged ones, or null if they differ.
  */
 function knownWave(
-  { targets, waves }: Pick<Extract<UnitNext, { kind: "start" }>, "targets" | "waves">,
+  { targets, waves }: Pick<Extract<NextUnitAction, { kind: "start" }>, "targets" | "waves">,
   rollout: Rollout | null,
 ): number | null {
   if (rollout === null) return null;
   const index = rollout.waves.findIndex((wave) => wave.includes(waves[0]?.[0] ?? ""));
-  return index >= 0 && stableJson(leftOf(rollout)) === stableJson([targets, waves]) ? index + 1 : null;
+  return index >= 0 && stableJson(remainingWaves(rollout)) === stableJson([targets, waves]) ? index + 1 : null;
 }
 
 /** Returns a rollout's targets and waves without the nodes that already succeeded. */
-function leftOf({ nodes, targets, waves }: Rollout): unknown {
+function remainingWaves({ nodes, targets, waves }: Rollout): unknown {
   const isOpen = (node: string) => nodes.get(node)?.state !== "succeeded";
   return [
     targets.filter(({ node }) => isOpen(node)),

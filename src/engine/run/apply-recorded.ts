@@ -11,13 +11,13 @@ import type { SecretValues } from "../../resources/contract.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
-import { withCopies } from "../visit/reported-copies.ts";
+import { withSavedCopies } from "../visit/reported-copies.ts";
 import { Visits } from "../visit/visits.ts";
 import { type HeldUnit, heldUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
 import { type ReconcileResult, reconcile } from "./reconcile.ts";
 import { failedUnits, type RetriedUnit, retryFailed } from "./retry-failed.ts";
 import type { RunRecorder } from "./run-recorder.ts";
-import type { Stop } from "./stop-check.ts";
+import type { RunStopReason } from "./stop-check.ts";
 
 export interface RecordedApplyRequest {
   readonly state: DesiredState;
@@ -51,7 +51,7 @@ export interface RecordedApply {
   /** The nodes that were skipped because they are marked as down. */
   readonly down: readonly string[];
   /** Why the run stopped early, or null if it finished. */
-  readonly stopped: Stop | null;
+  readonly stopped: RunStopReason | null;
   /** The nodes whose changes could not be saved to observed state. */
   readonly unrecorded: readonly string[];
 }
@@ -65,7 +65,7 @@ export async function applyRecorded(
   run: RunContext,
 ): Promise<RecordedApply | RefusedApply> {
   const { recorder, secrets, commit, actor, units } = request;
-  const state = withoutNamedVerdicts(request.state, request.named);
+  const state = withoutDownMarks(request.state, request.named);
   const missing = missingSecrets(state, secrets);
   const asked = new Set(request.nodes);
   const planWith = (wanted: PlanOptions): FleetPlan =>
@@ -84,7 +84,7 @@ export async function applyRecorded(
   );
   const refusal = refusedApply(request.nodes, planWith(options), planWith(everywhere));
   if (refusal !== null) {
-    if (commit !== null) await published(met, recorder);
+    if (commit !== null) await publishChecks(met, recorder);
     return refusal;
   }
   const down = request.nodes.filter((name) => isDown(name, state, recorder, run));
@@ -93,7 +93,7 @@ export async function applyRecorded(
   const turns = { visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
   const held = heldUnits(asked, planWith(options));
-  const after = checkFirst.map((name) => visits.lastLook(name, run));
+  const after = checkFirst.map((name) => visits.latestCheck(name, run));
   return {
     kind: "applied",
     reports: request.nodes.flatMap((name) => reportsOf(name, { before, after }, units)),
@@ -111,13 +111,13 @@ export async function applyRecorded(
 }
 
 /** Publishes the results of node checks, which remain valid even though the apply was refused. */
-async function published(checks: readonly NodeCheck[], recorder: RunRecorder): Promise<void> {
+async function publishChecks(checks: readonly NodeCheck[], recorder: RunRecorder): Promise<void> {
   for (const check of checks) recorder.recordCheck(check);
   await recorder.publish();
 }
 
 /** Clears the down mark of explicitly named nodes, so that they are tried. */
-function withoutNamedVerdicts(state: DesiredState, named: ReadonlySet<string>): DesiredState {
+function withoutDownMarks(state: DesiredState, named: ReadonlySet<string>): DesiredState {
   return { ...state, nodes: state.nodes.map((node) => (named.has(node.name) ? { ...node, down: null } : node)) };
 }
 
@@ -141,7 +141,7 @@ function reportsOf(
   });
 }
 
-interface Applied {
+interface ApplySummary {
   readonly result: ReconcileResult;
   readonly before: readonly NodeCheck[];
   readonly held: readonly HeldUnit[];
@@ -150,7 +150,7 @@ interface Applied {
 }
 
 /** Summarizes a node's outcome. A failure takes precedence over units that are held back, and those over success. */
-function outcomeOf(name: string, { result, before, held, down, state }: Applied): NodeOutcome {
+function outcomeOf(name: string, { result, before, held, down, state }: ApplySummary): NodeOutcome {
   if (down.includes(name)) {
     const reason = state.nodes.find((node) => node.name === name)?.down?.reason ?? "";
     return { node: name, outcome: "skipped", message: `marked down: "${reason}"; to try it anyway, name it` };
@@ -163,7 +163,7 @@ function outcomeOf(name: string, { result, before, held, down, state }: Applied)
   const own = result.outcomes.filter(({ node }) => node === name);
   const saved = own.flatMap((one) => one.saved ?? []);
   if (failed === undefined)
-    return withCopies(
+    return withSavedCopies(
       { node: name, outcome: waits.length > 0 ? "not-converged" : "converged", message: waits.join("; ") },
       saved,
     );

@@ -1,5 +1,5 @@
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import type { Cell } from "../../plan/status/cell.ts";
+import type { BoardCell } from "../../plan/status/cell.ts";
 
 /** A unit that is due on a node but was not applied there by this run. */
 export interface HeldUnit {
@@ -52,7 +52,10 @@ export function heldUnits(nodes: ReadonlySet<string>, plan: FleetPlan): readonly
 /** Pending reasons that come from the node's roster entry rather than from the rollout order. */
 const NOT_HELD: ReadonlySet<string> = new Set(["down", "disabled", "unsupported-os"]);
 
-function whyHeld({ next, asked }: UnitPlan, cell: Extract<Cell, { state: "pending" }>): Pick<HeldUnit, "why" | "hint"> {
+function whyHeld(
+  { next, asked }: UnitPlan,
+  cell: Extract<BoardCell, { state: "pending" }>,
+): Pick<HeldUnit, "why" | "hint"> {
   const refused = asked?.refused.find(({ node }) => node === cell.node);
   if (refused !== undefined) return { why: refused.why, hint: "" };
   if (next.kind === "stopped") return { why: `the rollout is ${next.state}: ${next.detail}`, hint: next.hint };

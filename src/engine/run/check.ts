@@ -6,7 +6,7 @@ import type { NodeWork } from "../node/node-work.ts";
 import { observeFleet } from "../node/observe-fleet.ts";
 import { driftReport, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { remarks } from "../visit/node-verdict.ts";
+import { describeNodeWarnings } from "../visit/determine-node-outcome.ts";
 
 export interface CheckResult {
   readonly reports: readonly DriftReport[];
@@ -19,7 +19,7 @@ export interface CheckResult {
  * Reports the drift of nodes without changing them. It takes one round trip per node, plus one if file diffs are
  * requested.
  */
-export async function check(
+export async function checkNodes(
   works: readonly NodeWork[],
   run: RunContext,
   options: { readonly diff?: boolean } = {},
@@ -47,7 +47,7 @@ export function checkOutcome(observed: ObservedNode): NodeOutcome {
   return {
     node: observed.work.node.name,
     outcome: isConverged(items) ? "converged" : "drift",
-    message: [runInProgress(observed), remarks(observed)].filter((part) => part !== "").join("; "),
+    message: [runInProgress(observed), describeNodeWarnings(observed)].filter((part) => part !== "").join("; "),
   };
 }
 

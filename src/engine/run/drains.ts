@@ -8,7 +8,7 @@ import type { DrainContext } from "./rollout-run.ts";
  * Takes a node out of service for these roles. If a drain command fails, the others are undone and the failure is
  * returned.
  */
-export async function drain(
+export async function drainNode(
   node: string,
   roles: readonly string[],
   context: DrainContext,
@@ -34,7 +34,7 @@ export async function drain(
  * Returns a drained node to service for each role that is healthy on it. Other roles stay recorded as drained. Returns
  * the first failure, or null.
  */
-export async function restore(node: string, context: DrainContext): Promise<string | null> {
+export async function restoreDrainedNode(node: string, context: DrainContext): Promise<string | null> {
   const { recorder, visits, run, state } = context;
   const markers = recorder.observedState.states.get(node)?.markers ?? [];
   const failures: string[] = [];

@@ -1,20 +1,23 @@
-import { inTurns } from "../../kit/in-turns.ts";
+import { inParallelByGroup } from "../../kit/in-parallel-by-group.ts";
 import { plural } from "../../kit/text.ts";
-import { type StartingPlan, sharedVisits, startingPlans } from "../../plan/fleet/attempts.ts";
+import { type StartingPlan, sharedVisitKey, startingPlans } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { turnsOf } from "../../plan/fleet/turns.ts";
-import { announceWave, nextNodes } from "./announce-wave.ts";
+import { waveConcurrency } from "../../plan/fleet/wave-concurrency.ts";
+import { announceWave, nextWaveNodes } from "./announce-wave.ts";
 import type { RolloutRun } from "./rollout-run.ts";
 import type { RunRecorder } from "./run-recorder.ts";
-import { RunningWave } from "./run-rollout.ts";
+import { RunningWave } from "./running-wave.ts";
 
 /** Selects the units whose waves run next: the first unit that is due, plus all units that can share its visits. */
-export function together(plans: readonly UnitPlan[], recorder: Pick<RunRecorder, "markerOn">): readonly StartingPlan[] {
+export function selectJointPlans(
+  plans: readonly UnitPlan[],
+  recorder: Pick<RunRecorder, "markerOn">,
+): readonly StartingPlan[] {
   const due = startingPlans(plans);
   const [first] = due;
   if (first === undefined) return [];
   const ids = new Set(due.map(({ unit }) => unit.id));
-  const visitsOf = (plan: StartingPlan) => sharedVisits(plan, ids, (node, unit) => recorder.markerOn(node, unit));
+  const visitsOf = (plan: StartingPlan) => sharedVisitKey(plan, ids, (node, unit) => recorder.markerOn(node, unit));
   const shared = visitsOf(first);
   return shared === null ? [first] : due.filter((plan) => plan === first || visitsOf(plan) === shared);
 }
@@ -26,8 +29,8 @@ export function together(plans: readonly UnitPlan[], recorder: Pick<RunRecorder,
 async function readFirst(plans: readonly StartingPlan[], context: RolloutRun): Promise<boolean> {
   const { read, visits, recorder, stopCheck, run } = context;
   const requiring = plans.filter(({ unit }) => unit.requires.length > 0);
-  const nodes = new Set(requiring.flatMap(nextNodes).filter((node) => !read.has(node)));
-  if (nodes.size === 0 || !(await stopCheck.mayGoOn())) return false;
+  const nodes = new Set(requiring.flatMap(nextWaveNodes).filter((node) => !read.has(node)));
+  if (nodes.size === 0 || !(await stopCheck.mayContinue())) return false;
   for (const node of nodes) read.add(node);
   for (const { node, newReport } of await visits.check([...nodes], run))
     if (newReport !== null) recorder.report(node, newReport);
@@ -61,20 +64,20 @@ async function runTogether(plans: readonly StartingPlan[], context: RolloutRun):
   if (first !== undefined && (await first.record("starts", others))) {
     for (const wave of waves) wave.applySignals();
     const units = waves.map(({ unit }) => unit);
-    const turns = turnsOf(units, run.parallel, (node) => visits.interrupts(units, node));
-    await inTurns(targets, turns, async ({ node }) => {
+    const turns = waveConcurrency(units, run.parallel, (node) => visits.interrupts(units, node));
+    await inParallelByGroup(targets, turns, async ({ node }) => {
       const own = parts.filter(({ wave, target }) => target.node === node && !wave.isHeld);
-      if (own.length === 0 || !(await stopCheck.mayGoOn())) return;
+      if (own.length === 0 || !(await stopCheck.mayContinue())) return;
       const visit = own.map((part) => {
         const { wave, target } = part;
         return { part, unit: wave.unit, target, attempt: wave.attemptOn(target) };
       });
-      const ended = await visits.carryOutTogether(visit, node, run);
+      const ended = await visits.applyTogether(visit, node, run);
       for (const one of visit) {
         const { part, target, attempt } = one;
         const { wave } = part;
         const done = ended?.get(one);
-        if (done === undefined && (wave.isHeld || !(await stopCheck.mayGoOn()))) continue;
+        if (done === undefined && (wave.isHeld || !(await stopCheck.mayContinue()))) continue;
         begun.add(part);
         if (done === undefined) await wave.visit(target);
         else wave.visited(target, attempt, done);
@@ -82,7 +85,7 @@ async function runTogether(plans: readonly StartingPlan[], context: RolloutRun):
       }
     });
     const read = new Set<string>();
-    for (const wave of waves) await wave.readAgain(read);
+    for (const wave of waves) await wave.recheckCanaries(read);
   }
   for (const wave of waves)
     wave.close(parts.flatMap((part) => (part.wave === wave && !begun.has(part) ? part.target : [])));

@@ -3,23 +3,23 @@ import type { DriftReport } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
-import { attemptsOf } from "../../plan/fleet/attempts.ts";
-import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { attemptedWaves } from "../../plan/fleet/attempts.ts";
+import type { FleetPlan, NextUnitAction, PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { finishedParcels, planFleet, visitKey } from "../../plan/fleet/planner.ts";
-import { type ReconciledUnit, unfinishedNodes, unitAfter } from "../../plan/fleet/unit-after.ts";
-import { groupsRolledBack } from "../../plan/groups/groups.ts";
+import { type ReconciledUnit, summarizeUnitAfterRun, unfinishedNodes } from "../../plan/fleet/unit-after.ts";
+import { groupRollbackSignals } from "../../plan/groups/groups.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
-import { courseOf, type UnitCourse } from "../../plan/rollout/progress.ts";
+import { type RolloutSummary, summarizeRollout } from "../../plan/rollout/summarize-rollout.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type HandedWave, handOut, isForOthers } from "../shards/hand-out.ts";
+import { shouldShardWave, startShardedWave, type WaveShardSet } from "../shards/sharded-wave.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import type { Visits } from "../visit/visits.ts";
-import { restore } from "./drains.ts";
-import { runWaves, together } from "./joint-waves.ts";
-import type { RolloutRun, Visit } from "./rollout-run.ts";
+import { restoreDrainedNode } from "./drains.ts";
+import { runWaves, selectJointPlans } from "./joint-waves.ts";
+import type { FinishedVisit, RolloutRun } from "./rollout-run.ts";
 import type { RunRecorder } from "./run-recorder.ts";
-import { type Stop, StopCheck } from "./stop-check.ts";
-import { endOwnerless, endSuperseded } from "./superseded.ts";
+import { type RunStopReason, StopCheck } from "./stop-check.ts";
+import { endSupersededRollouts, endUndeclaredRollouts } from "./superseded.ts";
 
 export interface ReconcileRequest {
   readonly state: DesiredState;
@@ -53,12 +53,12 @@ export interface ReconcileRequest {
    * Hands the first wave of more than `size` nodes to other jobs, and ends the run there. Without it, this process
    * applies every wave.
    */
-  readonly shards?: { readonly size: number; readonly take: (wave: HandedWave) => void };
+  readonly shards?: { readonly size: number; readonly take: (wave: WaveShardSet) => void };
   /**
    * The visits that the jobs of a sharded wave made. When this is set, the run only records their results and starts
    * nothing.
    */
-  readonly done?: readonly Visit[];
+  readonly done?: readonly FinishedVisit[];
 }
 
 export interface ReconcileResult {
@@ -68,11 +68,11 @@ export interface ReconcileResult {
   /** The status of every unit, in the order of the run. */
   readonly units: readonly ReconciledUnit[];
   /** The waves and node states of each rollout that this run worked on. */
-  readonly courses: readonly UnitCourse[];
+  readonly courses: readonly RolloutSummary[];
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
   readonly reports: readonly DriftReport[];
   /** Why the run ended early, or null if it finished. */
-  readonly stopped: Stop | null;
+  readonly stopped: RunStopReason | null;
   /** The nodes on which each unit is still due. */
   readonly unfinished: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
   /** Nodes that the run tried to reach and that did not answer. */
@@ -98,7 +98,7 @@ class Reconciliation {
   readonly #run: RunContext;
   readonly #stopCheck: StopCheck;
   readonly #startedAt: Date;
-  readonly #visits: Visit[];
+  readonly #visits: FinishedVisit[];
   /**
    * The {@link visitKey} of each unit and node visited so far. No pair is visited twice, which guarantees that the run
    * ends.
@@ -144,8 +144,8 @@ class Reconciliation {
     if (this.#marksReconciled) this.#markReconciled(reviews);
     if (commit !== null) {
       const { units, ownerless } = this.#plan();
-      for (const plan of units) endSuperseded(plan, recorder);
-      endOwnerless(ownerless, recorder);
+      for (const plan of units) endSupersededRollouts(plan, recorder);
+      endUndeclaredRollouts(ownerless, recorder);
     }
     if (recorder.revision === before) return true;
     const note = remark ? ` (${remark})` : "";
@@ -208,10 +208,10 @@ class Reconciliation {
     const { state, recorder } = this.#request;
     for (const { name: node } of state.nodes) {
       const marker = recorder.observedState.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
-      if (marker === undefined || !(await this.#stopCheck.mayGoOn())) continue;
-      if (this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptsOf(plan).flat().includes(node)))
+      if (marker === undefined || !(await this.#stopCheck.mayContinue())) continue;
+      if (this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptedWaves(plan).flat().includes(node)))
         continue;
-      const message = await restore(node, { ...this.#request, run: this.#run });
+      const message = await restoreDrainedNode(node, { ...this.#request, run: this.#run });
       if (message !== null)
         this.#visits.push({ unit: marker.unit, outcome: { node, outcome: "failed", message }, reports: [] });
     }
@@ -220,7 +220,7 @@ class Reconciliation {
   /** Checks the nodes and records what they report. Returns false if the run has to stop first. */
   async #checkNodes(names: readonly string[]): Promise<boolean> {
     if (names.length === 0) return true;
-    if (!(await this.#stopCheck.mayGoOn())) return false;
+    if (!(await this.#stopCheck.mayContinue())) return false;
     this.#run.progress.event({ kind: "begin", task: "check", nodes: names });
     const { recorder, visits } = this.#request;
     const checks = await visits.check(names, this.#run);
@@ -248,13 +248,13 @@ class Reconciliation {
       canaries: new Map(),
       stopCheck: this.#stopCheck,
       run: this.#run,
-      onNode: (visit: Visit): void => void this.#visits.push(visit),
+      onNode: (visit: FinishedVisit): void => void this.#visits.push(visit),
     };
     this.#announceNodes();
     for (;;) {
       const { units } = this.#plan();
       // An unmerged group must not roll back rollouts of main.
-      const rolledBackGroups = commit === null ? [] : groupsRolledBack(units);
+      const rolledBackGroups = commit === null ? [] : groupRollbackSignals(units);
       for (const { unit, digest, event } of rolledBackGroups) {
         recorder.append(unit, digest, event);
         // A rollback visits the nodes a second time.
@@ -275,9 +275,9 @@ class Reconciliation {
   ): Promise<"ended" | "unreachable" | "handed-out"> {
     const { shards } = this.#request;
     const [first] = plans;
-    if (shards === undefined || first === undefined || !isForOthers(first, shards.size, context.state))
+    if (shards === undefined || first === undefined || !shouldShardWave(first, shards.size, context.state))
       return (await runWaves(plans, context)) ? "ended" : "unreachable";
-    const wave = await handOut(first, shards.size, context);
+    const wave = await startShardedWave(first, shards.size, context);
     if (wave === null) return "ended";
     shards.take(wave);
     return "handed-out";
@@ -286,10 +286,10 @@ class Reconciliation {
   /** Selects the units whose waves run next, and ends the rollouts of their earlier versions. */
   #selectNextPlans(units: readonly UnitPlan[]): readonly StartingPlan[] {
     const { recorder, commit } = this.#request;
-    const plans = together(units, recorder);
+    const plans = selectJointPlans(units, recorder);
     for (const plan of plans) {
       this.#startedUnits.add(plan.unit.id);
-      if (commit !== null) endSuperseded(plan, recorder);
+      if (commit !== null) endSupersededRollouts(plan, recorder);
     }
     return plans;
   }
@@ -348,7 +348,13 @@ class Reconciliation {
     const { nodes, isExplicit: _isExplicit, ...asked } = options;
     // Drift that `apply NODE` leaves behind is not due: the next `reconcile` would not repair it.
     const everywhere = nodes === undefined ? options : { ...asked, heal: state.fleet.drift.heal };
-    const wanted = { ...everywhere, missingSecrets, silentStay: true, keepsHours: true, startedAt: this.#startedAt };
+    const wanted = {
+      ...everywhere,
+      missingSecrets,
+      assumesStillUnreachable: true,
+      keepsHours: true,
+      startedAt: this.#startedAt,
+    };
     return planFleet(state, recorder.observedState, this.#run.clock.now(), wanted);
   }
 
@@ -364,9 +370,9 @@ class Reconciliation {
       run_id: this.#run.runId,
       generation: state.fleet.generation,
       commit,
-      units: this.#fleetStatus().units.map(unitAfter),
+      units: this.#fleetStatus().units.map(summarizeUnitAfterRun),
       courses: plan.units.flatMap(({ unit, rollout }) =>
-        rollout !== null && this.#startedUnits.has(unit.id) ? [courseOf(rollout)] : [],
+        rollout !== null && this.#startedUnits.has(unit.id) ? [summarizeRollout(rollout)] : [],
       ),
       outcomes: this.#visits.map(({ unit, outcome }) => ({ unit, ...outcome })),
       reports: this.#visits.flatMap(({ reports }) => reports),
@@ -380,7 +386,7 @@ class Reconciliation {
   }
 }
 
-const YET_TO_BEGIN: ReadonlySet<UnitNext["kind"]> = new Set(["start", "waiting", "out-of-hours"]);
+const YET_TO_BEGIN: ReadonlySet<NextUnitAction["kind"]> = new Set(["start", "waiting", "out-of-hours"]);
 
 function isUnreachable(check: NodeCheck): check is NodeCheck & { readonly outcome: NodeOutcome } {
   return check.outcome !== null;

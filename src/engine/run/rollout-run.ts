@@ -4,7 +4,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { RunContext } from "../node/run-context.ts";
-import type { Applied, Visits } from "../visit/visits.ts";
+import type { AppliedVisit, Visits } from "../visit/visits.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import type { StopCheck } from "./stop-check.ts";
 
@@ -31,9 +31,9 @@ export interface RolloutRun {
   /** The result of `countSignals` at planning time, used to detect new signals. */
   readonly signalCount: number;
   /** The changes that this run made on canary nodes, keyed by unit. Later waves depend on them. */
-  readonly canaries: Map<string, readonly Applied[]>;
+  readonly canaries: Map<string, readonly AppliedVisit[]>;
   /** Called for each node once its outcome is known. */
-  readonly onNode: (visit: Visit) => void;
+  readonly onNode: (visit: FinishedVisit) => void;
 }
 
 /**
@@ -56,7 +56,7 @@ export interface RoundOverride {
   readonly reason: string;
 }
 
-export interface Visit {
+export interface FinishedVisit {
   readonly unit: string;
   readonly outcome: NodeOutcome;
   readonly reports: readonly DriftReport[];

@@ -4,11 +4,11 @@ import { ACCOUNT_FILES, accountOf } from "../../model/node/accounts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { writeKeyFile } from "../../resources/user/authorized-keys.ts";
-import type { KeyFile, Login } from "../../resources/user/login.ts";
-import { defaultKeyFile, loginOf, loginQuery } from "../../resources/user/login.ts";
+import type { KeyFile, SshLoginSettings } from "../../resources/user/login.ts";
+import { defaultKeyFile, loginQuery, readSshLoginSettings } from "../../resources/user/login.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { plainChange } from "../visit/plain-change.ts";
+import { applyUnrecordedSteps } from "../visit/apply-unrecorded-steps.ts";
 
 /** The new SSH key of the controller, and the keys that it replaces. */
 export interface KeyRotation {
@@ -28,7 +28,7 @@ export interface RotatedNode {
 }
 
 /** Two run contexts for the same nodes: one logs in with the old key and one with the new key. */
-export interface KeyRuns {
+export interface KeyRotationRuns {
   readonly old: RunContext;
   readonly new: RunContext;
 }
@@ -40,7 +40,7 @@ export interface KeyRuns {
 export async function rotateKey(
   works: readonly NodeWork[],
   rotation: KeyRotation,
-  runs: KeyRuns,
+  runs: KeyRotationRuns,
 ): Promise<readonly RotatedNode[]> {
   const [first, ...others] = works;
   if (first === undefined) return [];
@@ -52,7 +52,7 @@ export async function rotateKey(
   return inParallel(works, runs.new.parallel, (work) => withoutOldKey(work, rotation, runs));
 }
 
-async function withNewKey(work: NodeWork, rotation: KeyRotation, runs: KeyRuns): Promise<RotatedNode> {
+async function withNewKey(work: NodeWork, rotation: KeyRotation, runs: KeyRotationRuns): Promise<RotatedNode> {
   const { name } = work.node;
   const opens = async () => runs.new.transport.observe(work.target, NO_QUERIES);
   const finished = (answer: Awaited<ReturnType<typeof opens>>): RotatedNode => {
@@ -62,7 +62,7 @@ async function withNewKey(work: NodeWork, rotation: KeyRotation, runs: KeyRuns):
   };
   const before = await opens();
   if (before.kind === "observed") return finished(before);
-  const problem = await edited(work, runs.old, (lines, file, login) => {
+  const problem = await editAuthorizedKeys(work, runs.old, (lines, file, login) => {
     const old = [...login.own, ...login.shared].flatMap(({ keys }) => keys ?? []);
     const added = file === login.own[0] ? newLines(old, rotation) : [];
     return [...lines, ...added.filter((line) => !lines.includes(line))];
@@ -80,26 +80,26 @@ function newLines(lines: readonly string[], { added, removed }: KeyRotation): re
   return [...new Set(inherited.map((options) => formatAuthorizedKey({ ...key, options })))];
 }
 
-async function withoutOldKey(work: NodeWork, { removed }: KeyRotation, runs: KeyRuns): Promise<RotatedNode> {
-  const problem = await edited(work, runs.new, (lines) =>
+async function withoutOldKey(work: NodeWork, { removed }: KeyRotation, runs: KeyRotationRuns): Promise<RotatedNode> {
+  const problem = await editAuthorizedKeys(work, runs.new, (lines) =>
     lines.filter((line) => !line.split(/\s+/).some((word) => removed.includes(word))),
   );
-  const left = problem ?? (await stillOpen(work, runs.old));
+  const left = problem ?? (await checkOldKeyRejected(work, runs.old));
   return { node: work.node.name, state: left === null ? "rotated" : "both", message: left ?? "" };
 }
 
 /** Verifies that the old key is rejected, since sshd may also list it in another file. Returns the problem, or null. */
-async function stillOpen({ target }: NodeWork, { transport, runId }: RunContext): Promise<string | null> {
+async function checkOldKeyRejected({ target }: NodeWork, { transport, runId }: RunContext): Promise<string | null> {
   const answer = await transport.confirm(target, { units: [], runId, anew: true, forget: false });
   if (answer.kind !== "failure") return "the old key still opens it: sshd lists it in another file as well";
   return answer.outcome === "auth-failed" ? null : `whether the old key still opens it is unknown: ${answer.message}`;
 }
 
 /** Edits the authorized_keys files of the controller's login account. Returns an error message, or null on success. */
-async function edited(
+async function editAuthorizedKeys(
   { target }: NodeWork,
   run: RunContext,
-  edit: (lines: readonly string[], file: KeyFile, login: Login) => readonly string[],
+  edit: (lines: readonly string[], file: KeyFile, login: SshLoginSettings) => readonly string[],
 ): Promise<string | null> {
   const name = target.user;
   const accounts = await run.transport.observe(target, { ...NO_QUERIES, texts: [...ACCOUNT_FILES] });
@@ -115,7 +115,7 @@ async function edited(
     probes: [loginQuery(holder)],
   });
   if (seen.kind === "failure") return seen.message;
-  const login = loginOf(holder, seen.facts);
+  const login = readSshLoginSettings(holder, seen.facts);
   if (login.own.length === 0) return `sshd reads no key file that belongs to ${name} alone; see AuthorizedKeysFile`;
   // Never overwrite a file that could not be read, such as a symlink or an oversized file.
   const unread = login.own.find(({ keys }) => keys === null);
@@ -130,7 +130,7 @@ async function edited(
   });
   if (operations.length === 0) return null;
   const step: Step = { role: "key", resource: `user:${name}`, needs: [], operations };
-  const result = await plainChange(target, seen.facts, { steps: [step] }, run);
+  const result = await applyUnrecordedSteps(target, seen.facts, { steps: [step] }, run);
   if ("kind" in result) return result.message;
   const [done] = result;
   return done?.state === "done" ? null : run.secrets.redact(done?.detail || "the file was not written");

@@ -2,29 +2,29 @@ import type { Node } from "../../desired/desired-state.ts";
 import { addressesOf } from "../../desired/node-address.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import type { Reconciled } from "../../model/observed/node-record.ts";
+import type { ReconciledRevision } from "../../model/observed/node-record.ts";
 import { segmentPath } from "../../model/observed/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
-import { driftEvents, type FoundDrift, foundDrift } from "../../observed/found-drift.ts";
-import { LiveNotes } from "../../observed/live-branch.ts";
+import { driftEventWrites, type FoundDrift, findDriftChanges } from "../../observed/found-drift.ts";
+import { LiveBranchUpdates } from "../../observed/live-branch.ts";
 import { mergedReport, type NewReport } from "../../observed/merge-report.ts";
-import { type ObservedState, type Renamed, renamedNodes } from "../../observed/observed-state.ts";
-import { overlaid } from "../../observed/overlaid-files.ts";
-import type { ReadBefore } from "../../observed/read-cache.ts";
+import { type ObservedState, type RenamedNode, renamedNodes } from "../../observed/observed-state.ts";
+import { filesWithWrites } from "../../observed/overlaid-files.ts";
+import type { ParseCache } from "../../observed/read-cache.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import {
-  affectedIn,
   applyChange,
   changedFiles,
   doubtfulMarkers,
+  loadAffectedState,
   type RecordedChange,
   type WorkingState,
   workingCopy,
 } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
-import { forgotten } from "../../observed/stored-files.ts";
+import { pathsOfRemovedNodes } from "../../observed/stored-files.ts";
 import { type Notification, runNotifications } from "../../plan/rollout/notifications.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type {
@@ -35,8 +35,8 @@ import type {
   WriteResult,
 } from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
-import { recordedWords } from "../node/masked.ts";
-import { heldAgainst } from "../node/node-report.ts";
+import { withRedactedText } from "../node/masked.ts";
+import { withComparedMarkers } from "../node/node-report.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 
 /** The identity and settings of the run that a recorder writes for. */
@@ -58,7 +58,7 @@ export interface RecorderContext {
 }
 
 /** Matches every node. A run from another branch must not delete data of nodes that may still exist on main. */
-const EVERYBODY = { has: () => true };
+const ALL_NODES = { has: () => true };
 
 interface OwnLog {
   readonly unit: string;
@@ -76,11 +76,11 @@ interface OwnLog {
 export class RunRecorder {
   readonly #store: ObservedStore;
   readonly #context: RecorderContext;
-  readonly #live: LiveNotes;
+  readonly #live: LiveBranchUpdates;
   #liveFiles: ObservedFiles;
   readonly #addresses: ReadonlyMap<string, string>;
   /** Caches parsed files, because each flush rereads observed state and little of it changes. */
-  readonly #before: ReadBefore = new Map();
+  readonly #before: ParseCache = new Map();
   readonly #logs = new Map<string, OwnLog>();
   #changes: RecordedChange[] = [];
   #found: FoundDrift[] = [];
@@ -92,14 +92,14 @@ export class RunRecorder {
     this.#store = store;
     this.#context = context;
     this.#addresses = addressesOf(context.nodes);
-    this.#live = new LiveNotes(context.isMain ? this.#addresses : EVERYBODY);
+    this.#live = new LiveBranchUpdates(context.isMain ? this.#addresses : ALL_NODES);
     this.#liveFiles = live;
     this.#known = workingCopy(readObservedState(observed, live, this.#before));
     this.#flushedAt = context.clock.now();
     if (context.isMain) for (const one of renamedNodes(this.#known, context.nodes)) this.#rename(one);
   }
 
-  #rename(renamed: Renamed): void {
+  #rename(renamed: RenamedNode): void {
     const { node, report } = renamed;
     this.#change({ kind: "renamed", ...renamed });
     const heartbeat = report === null ? undefined : this.#known.heartbeats.get(report);
@@ -133,7 +133,7 @@ export class RunRecorder {
     const { runId, actor, clock, secrets } = this.#context;
     const event: NewRolloutEvent = {
       // The reason in a `run-ended` event is a fixed code, so it needs no redaction.
-      ...(body.event === "run-ended" ? body : recordedWords(body, secrets)),
+      ...(body.event === "run-ended" ? body : withRedactedText(body, secrets)),
       at: clock.now().toISOString(),
       run_id: runId,
       actor,
@@ -167,11 +167,11 @@ export class RunRecorder {
 
   /** Records the report of a node that was just read. */
   report(node: string, newReport: NewReport): void {
-    const held = heldAgainst(newReport, this.#known);
+    const held = withComparedMarkers(newReport, this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();
     const seen = mergedReport(reports.get(node), held);
-    this.#found.push(...foundDrift(reports.get(node), seen, states.get(node)?.markers ?? [], at));
+    this.#found.push(...findDriftChanges(reports.get(node), seen, states.get(node)?.markers ?? [], at));
     this.#change({ kind: "looked", node, newReport: held });
     this.#live.report(node, held);
     const address = this.#addresses.get(node) ?? "";
@@ -186,7 +186,7 @@ export class RunRecorder {
 
   /** Records the outcome of an attempt to contact a node. */
   heartbeat(outcome: NodeOutcome): void {
-    const clean = recordedWords(outcome, this.#context.secrets);
+    const clean = withRedactedText(outcome, this.#context.secrets);
     const before = this.#known.heartbeats.get(outcome.node);
     const at = this.#context.clock.now().toISOString();
     this.#revision += 1;
@@ -199,7 +199,7 @@ export class RunRecorder {
   }
 
   /** Records the commit that is being reconciled. Called when a run starts. */
-  reconciled(reconciled: Reconciled): void {
+  reconciled(reconciled: ReconciledRevision): void {
     this.#change({ kind: "reconciled", reconciled });
   }
 
@@ -256,7 +256,7 @@ export class RunRecorder {
   }
 
   #writes(files: ObservedFiles): ObservedWrites {
-    const affected = affectedIn(files, this.#changes);
+    const affected = loadAffectedState(files, this.#changes);
     for (const change of this.#changes) applyChange(affected, change);
     const writes = new Map<string, string | null>(changedFiles(affected));
     for (const { unit, digest, events } of this.#logs.values()) {
@@ -266,15 +266,24 @@ export class RunRecorder {
     }
     if (this.#found.length > 0) {
       const { runId: run_id, actor, clock } = this.#context;
-      for (const [path, text] of driftEvents(overlaid(files, writes), this.#found, { run_id, actor }, clock.now()))
+      for (const [path, text] of driftEventWrites(
+        filesWithWrites(files, writes),
+        this.#found,
+        { run_id, actor },
+        clock.now(),
+      ))
         writes.set(path, text);
     }
-    for (const path of forgotten(files, this.#context.isMain ? this.#addresses : EVERYBODY)) writes.set(path, null);
+    for (const path of pathsOfRemovedNodes(files, this.#context.isMain ? this.#addresses : ALL_NODES))
+      writes.set(path, null);
     const { pages } = this.#context;
-    const hasNews = [...writes].some(([path, text]) => (files.read(path) ?? null) !== text);
+    const hasChanges = [...writes].some(([path, text]) => (files.read(path) ?? null) !== text);
     // Render the pages only when something else changed, so that their timestamps alone cause no commit.
-    if (pages === undefined || !hasNews) return writes;
-    return new Map([...writes, ...pages(readObservedState(overlaid(files, writes), this.#liveFiles, this.#before))]);
+    if (pages === undefined || !hasChanges) return writes;
+    return new Map([
+      ...writes,
+      ...pages(readObservedState(filesWithWrites(files, writes), this.#liveFiles, this.#before)),
+    ]);
   }
 
   #refresh(files: ObservedFiles, taken: { readonly changes: number; readonly found: number }): void {

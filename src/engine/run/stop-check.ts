@@ -2,14 +2,14 @@ import type { Clock } from "../../ports/clock.ts";
 import type { HeldLock, WriteResult } from "../../ports/observed-store.ts";
 
 /** The reason why a run ends early. */
-export type Stop =
+export type RunStopReason =
   | { readonly reason: "budget" | "interrupted" }
   /** Another run holds the fleet's lock, so this run changes and records nothing more. */
   | { readonly reason: "lock-lost"; readonly by: string }
   /** Results could not be saved. `code` is the store's error code. */
   | { readonly reason: "unrecorded"; readonly code: string; readonly message: string; readonly hint: string };
 
-export interface BrakeSettings {
+export interface StopCheckSettings {
   readonly clock: Clock;
   /** The time after which no new work starts, or null for no limit. */
   readonly deadline: Date | null;
@@ -20,18 +20,18 @@ export interface BrakeSettings {
 
 /** Decides before each wave and each node whether the run may continue. A decision to stop is final. */
 export class StopCheck {
-  readonly #settings: BrakeSettings;
-  #stop: Stop | null = null;
+  readonly #settings: StopCheckSettings;
+  #stop: RunStopReason | null = null;
 
-  constructor(settings: BrakeSettings) {
+  constructor(settings: StopCheckSettings) {
     this.#settings = settings;
   }
 
-  get stop(): Stop | null {
+  get stop(): RunStopReason | null {
     return this.#stop;
   }
 
-  pull(stop: Stop): void {
+  pull(stop: RunStopReason): void {
     this.#stop ??= stop;
   }
 
@@ -45,7 +45,7 @@ export class StopCheck {
     return answer.kind === "recorded" || answer.kind === "unchanged";
   }
 
-  async mayGoOn(): Promise<boolean> {
+  async mayContinue(): Promise<boolean> {
     const { clock, deadline, lock, interrupted } = this.#settings;
     if (interrupted()) this.pull({ reason: "interrupted" });
     if (deadline !== null && clock.now() >= deadline) this.pull({ reason: "budget" });

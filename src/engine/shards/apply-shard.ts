@@ -8,13 +8,13 @@ import { NO_FILES } from "../../ports/no-files.ts";
 import type { HeldLock } from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
-import { recordedWords } from "../node/masked.ts";
+import { withRedactedText } from "../node/masked.ts";
 import type { RunContext } from "../node/run-context.ts";
-import type { Visit, WaveRecorder } from "../run/rollout-run.ts";
-import { RunningWave } from "../run/run-rollout.ts";
+import type { FinishedVisit, WaveRecorder } from "../run/rollout-run.ts";
+import { RunningWave } from "../run/running-wave.ts";
 import { StopCheck } from "../run/stop-check.ts";
 import { Visits } from "../visit/visits.ts";
-import type { Shard } from "./hand-out.ts";
+import type { Shard } from "./sharded-wave.ts";
 
 export interface ShardRun {
   readonly run: RunContext & { readonly lock: HeldLock };
@@ -28,9 +28,9 @@ export interface ShardRun {
 export async function applyShard(
   shard: Shard,
   { run, secrets, deadline, interrupted }: ShardRun,
-): Promise<{ readonly claim: ShardClaim; readonly visits: readonly Visit[] }> {
+): Promise<{ readonly claim: ShardClaim; readonly visits: readonly FinishedVisit[] }> {
   const { state, observedState, plan, nodes, commit } = shard;
-  const done: Visit[] = [];
+  const done: FinishedVisit[] = [];
   const visits = new Visits({
     state,
     secrets,
@@ -50,7 +50,7 @@ export async function applyShard(
     flushedAt: run.clock.now(),
     observedState: { rollouts: new Map() },
   };
-  const onNode = (visit: Visit): void => void done.push(visit);
+  const onNode = (visit: FinishedVisit): void => void done.push(visit);
   const alone = { visited: new Set<string>(), signalCount: 0, canaries: new Map() };
   const context = { state, commit, visits, stopCheck, run, recorder, onNode, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
@@ -86,7 +86,7 @@ class Claims {
   }
 
   end(outcome: NodeOutcome): void {
-    this.#set(outcome.node, { outcome: recordedWords(outcome, this.#secrets) });
+    this.#set(outcome.node, { outcome: withRedactedText(outcome, this.#secrets) });
   }
 
   #set(node: string, news: Partial<NodeClaim>): void {
@@ -99,7 +99,7 @@ class Claims {
 
   append(body: RolloutEventBody): void {
     if (!("node" in body) || body.event === "node-started") return;
-    this.#set(body.node, { ends: [...this.of(body.node).ends, recordedWords(body, this.#secrets)] });
+    this.#set(body.node, { ends: [...this.of(body.node).ends, withRedactedText(body, this.#secrets)] });
   }
 
   /** Stores a node's report, and lists the units known from observed state that this report did not compare. */

@@ -2,11 +2,11 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { NodeClaim, ShardClaim } from "../../model/observed/shard-claim.ts";
-import type { Visit } from "../run/rollout-run.ts";
+import type { FinishedVisit } from "../run/rollout-run.ts";
 import type { RunRecorder } from "../run/run-recorder.ts";
 
 /** The assignment of a wave's nodes to shard jobs. */
-export interface HandedNodes {
+export interface ShardAssignment {
   readonly run_id: string;
   readonly epoch: number;
   readonly unit: string;
@@ -15,8 +15,8 @@ export interface HandedNodes {
   readonly shards: readonly (readonly string[])[];
 }
 
-export interface Collected {
-  readonly visits: readonly Visit[];
+export interface CollectedShardResults {
+  readonly visits: readonly FinishedVisit[];
   /** The nodes without a usable result. They stay marked as begun, and the next run reads them. */
   readonly unknown: readonly string[];
   /** One message for each shard whose result was rejected or incomplete. */
@@ -29,24 +29,24 @@ export interface Collected {
  * held.
  */
 export function collectShards(
-  handed: HandedNodes,
+  assignment: ShardAssignment,
   claims: readonly (ShardClaim | null)[],
   { recorder, epoch }: { readonly recorder: RunRecorder; readonly epoch: number },
-): Collected {
-  const isNext = epoch === handed.epoch + 1;
-  const visits: Visit[] = [];
+): CollectedShardResults {
+  const isNext = epoch === assignment.epoch + 1;
+  const visits: FinishedVisit[] = [];
   const unknown: string[] = [];
   const refused: string[] = [];
-  for (const [index, nodes] of handed.shards.entries()) {
+  for (const [index, nodes] of assignment.shards.entries()) {
     const claim = claims[index] ?? null;
-    const why = isNext ? objection(claim, nodes, handed) : "another run had the fleet's lock meanwhile";
-    const told = claim === null || why !== null ? [] : claim.nodes;
-    for (const one of told) {
-      replay(one, handed, recorder);
+    const why = isNext ? reasonToReject(claim, nodes, assignment) : "another run had the fleet's lock meanwhile";
+    const acceptedClaims = claim === null || why !== null ? [] : claim.nodes;
+    for (const one of acceptedClaims) {
+      replay(one, assignment, recorder);
       if (one.outcome !== null)
-        visits.push({ unit: handed.unit, outcome: withReportedCopies(one.outcome, one), reports: [] });
+        visits.push({ unit: assignment.unit, outcome: withReportedCopies(one.outcome, one), reports: [] });
     }
-    const known = new Set(told.map(({ node }) => node));
+    const known = new Set(acceptedClaims.map(({ node }) => node));
     const missing = nodes.filter((node) => !known.has(node));
     unknown.push(...missing);
     if (missing.length > 0) refused.push(`shard ${index + 1}: ${why ?? `its result lacks ${abbreviateList(missing)}`}`);
@@ -60,24 +60,28 @@ function withReportedCopies(outcome: NodeOutcome, { ends }: NodeClaim): NodeOutc
   return { ...outcome, message: [outcome.message, ...copies].filter(Boolean).join("; ") };
 }
 
-function objection(claim: ShardClaim | null, nodes: readonly string[], handed: HandedNodes): string | null {
+function reasonToReject(
+  claim: ShardClaim | null,
+  nodes: readonly string[],
+  assignment: ShardAssignment,
+): string | null {
   if (claim === null) return "it left no result that can be read";
-  if (claim.run_id !== handed.run_id || claim.epoch !== handed.epoch) return "its result is of another run";
-  if (claim.unit !== handed.unit || claim.digest !== handed.digest) return "its result is of another unit";
+  if (claim.run_id !== assignment.run_id || claim.epoch !== assignment.epoch) return "its result is of another run";
+  if (claim.unit !== assignment.unit || claim.digest !== assignment.digest) return "its result is of another unit";
   const own = new Set(nodes);
-  const foreign = claim.nodes.filter((one) => !own.delete(one.node) || !isAboutItself(one, handed));
+  const foreign = claim.nodes.filter((one) => !own.delete(one.node) || !isAboutItself(one, assignment));
   if (foreign.length === 0) return null;
   return `its result is about what it was not given: ${abbreviateList(foreign.map(({ node }) => node))}`;
 }
 
-function isAboutItself({ node, marker, look, outcome, ends }: NodeClaim, { unit }: HandedNodes): boolean {
+function isAboutItself({ node, marker, look, outcome, ends }: NodeClaim, { unit }: ShardAssignment): boolean {
   const names = [look?.report.node, outcome?.node, ...ends.map((end) => end.node)];
   return names.every((name) => name === undefined || name === node) && (marker === null || marker.unit === unit);
 }
 
 function replay(
   { node, marker, look, outcome, ends }: NodeClaim,
-  { unit, digest }: HandedNodes,
+  { unit, digest }: ShardAssignment,
   recorder: RunRecorder,
 ): void {
   const begun = recorder.markerOn(node, unit);

@@ -10,7 +10,7 @@ const MAX_SHARDS = 256;
  * go. If the change interrupts services, at most a quarter of a class may change at once, and a class too small to
  * split under that limit stays in one shard. `parallel` is the total concurrency of all shards.
  */
-export function placed(
+export function partitionIntoShards(
   targets: readonly UnitTarget[],
   { size, parallel, interrupts }: { readonly size: number; readonly parallel: number; readonly interrupts: boolean },
 ): readonly (readonly UnitTarget[])[] {

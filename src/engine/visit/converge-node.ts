@@ -3,25 +3,31 @@ import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
 import { type ChangeRequest, type Step, stepName, type UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
+import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
-import type { Undone } from "../../model/node/undone.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedChange } from "../../plan/drift/owned-change.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
-import { actedOn } from "../../plan/drift/steps.ts";
-import { authorityToLeave } from "../../plan/status/authority.ts";
+import { actionableEntries } from "../../plan/drift/steps.ts";
+import { authorityToRecord } from "../../plan/status/authority.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import { servicesRestartedInOtherRoles } from "../node/dependent-restarts.ts";
 import type { NodeWork } from "../node/node-work.ts";
-import { accepted, isTakeover, type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
-import { showableUndo } from "../node/program-output.ts";
+import {
+  compareWithFacts,
+  isTakeover,
+  type ObservedNode,
+  queriesWithReleased,
+  validateObservation,
+} from "../node/observe-node.ts";
+import { withShowableRollbackOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { type AppliedStepResults, determineNodeOutcome, outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { FencingToken } from "./fencing-token.ts";
-import { type Done, verdict, verdictAsRead } from "./node-verdict.ts";
 import type { EarlierPasses, RollbackPlanner } from "./passes.ts";
-import { isDeferred, nextPass, overwritesOfPass, rollbacksOf, withPass } from "./passes.ts";
+import { isDeferred, nextPass, overwritesOfPass, planPassRollbacks, withPass } from "./passes.ts";
 import { copiesOfRun } from "./reported-copies.ts";
-import { withPrograms } from "./shipped-programs.ts";
+import { withDownloadedPrograms } from "./shipped-programs.ts";
 import { waitAfterPass, waitForHealth } from "./waits.ts";
 
 /** How many times the steps are planned when another run keeps changing the node in between. */
@@ -43,11 +49,11 @@ export interface Convergence {
    */
   readonly rollbacks: readonly UnitRollback[];
   /** The result of the rollback, or null if there was none. */
-  readonly undo: Undone | null;
+  readonly undo: RollbackOutcome | null;
   /** The copies that the node made of files before it overwrote them. */
   readonly saved?: readonly SavedCopy[];
   /** The steps and their results. It is missing if the node did not answer. */
-  readonly done?: Pick<Done, "steps" | "results" | "recorded">;
+  readonly done?: Pick<AppliedStepResults, "steps" | "results" | "recorded">;
 }
 
 const NOTHING_DONE = { acted: false, rollbacks: [], undo: null } as const;
@@ -84,7 +90,7 @@ export async function convergeNode(
 
 function hasReleasesLeft({ outcome, after }: Convergence): boolean {
   if (outcome.outcome !== "not-converged" || after === null) return false;
-  return actedOn(after.entries, after.work.roles).some(({ release }) => release !== undefined);
+  return actionableEntries(after.entries, after.work.roles).some(({ release }) => release !== undefined);
 }
 
 /** Applies the drift that `isDue` selects: one pass, and then the passes that it deferred. */
@@ -103,16 +109,16 @@ async function convergeOnce(
   for (let round = 0; round < STALE_ROUNDS; round++) {
     const pass = nextPass(current, isDue, earlier !== null && round > 0);
     const { steps: planned, lastOf, entries: due } = pass;
-    const steps = await withPrograms(planned, current.facts, run);
+    const steps = await withDownloadedPrograms(planned, current.facts, run);
     const owned = ownedOf(current, lastOf);
     if (earlier === null && needsNoRequest(current, steps, owned)) {
-      return { outcome: verdictAsRead(current, run), after: current, ...NOTHING_DONE };
+      return { outcome: outcomeWithoutSteps(current, run), after: current, ...NOTHING_DONE };
     }
     const startedAt = run.clock.now();
     const epoch = await token.above(current.facts.fence);
     if (epoch === null) return { outcome: fencedOutcome(current), after: null, ...untouched };
     const watched = servicesRestartedInOtherRoles(current.work, due);
-    const rollbacks = rollbacksOf({ ...pass, steps }, current.facts, earlier, planRollbacks);
+    const rollbacks = planPassRollbacks({ ...pass, steps }, current.facts, earlier, planRollbacks);
     const passes = withPass(earlier, { facts: current.facts, steps, rollbacks });
     const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
@@ -126,9 +132,10 @@ async function convergeOnce(
     if (result.kind === "failure") return { outcome: outcomeOf(before.work, result), after: null, ...sent };
     // A stale request ran no step. Another fleet may have adopted the node meanwhile, so the new facts are checked
     // first.
-    const answer = result.kind === "stale" ? accepted(before.work, { kind: "observed", facts: result.facts }) : result;
+    const answer =
+      result.kind === "stale" ? validateObservation(before.work, { kind: "observed", facts: result.facts }) : result;
     if (answer.kind === "failure") return { outcome: outcomeOf(before.work, answer), after: null, ...untouched };
-    const after = observedNode(
+    const after = compareWithFacts(
       before.work,
       keepRestartFlags(before.facts, answer.facts),
       startedAt,
@@ -151,12 +158,20 @@ async function convergeOnce(
       return { ...rest, saved: [...saved, ...(rest.saved ?? [])] };
     }
     const recorded = isRecorded(owned, result.steps, after);
-    const outcome = verdict({ before: current, after, steps, results: result.steps, earlier, recorded, redact });
+    const outcome = determineNodeOutcome({
+      before: current,
+      after,
+      steps,
+      results: result.steps,
+      earlier,
+      recorded,
+      redact,
+    });
     return {
       outcome,
       after,
       ...sent,
-      undo: showableUndo(after.work, result.undo),
+      undo: withShowableRollbackOutput(after.work, result.undo),
       saved,
       done: { steps, results: result.steps, recorded },
     };
@@ -165,11 +180,11 @@ async function convergeOnce(
   return { outcome: { node: before.work.node.name, outcome: "busy", message }, after: current, ...untouched };
 }
 
-export type StepsDone =
+export type StepsResult =
   | {
       readonly kind: "done";
       readonly results: readonly StepResult[];
-      readonly undo: Undone | null;
+      readonly undo: RollbackOutcome | null;
       readonly after: ObservedNode;
     }
   | { readonly kind: "failure"; readonly message: string };
@@ -181,20 +196,20 @@ export async function applySteps(
   run: RunContext,
   more: Pick<ChangeRequest, "rollBack" | "healthWait"> = {},
   rounds = STALE_ROUNDS,
-): Promise<StepsDone> {
+): Promise<StepsResult> {
   const epoch = await new FencingToken(run).above(current.facts.fence);
   if (epoch === null) return { kind: "failure", message: fencedOutcome(current).message };
   const startedAt = run.clock.now();
   const wait = more.rollBack === undefined ? {} : waitForHealth(current.work, [...(current.work.health?.passed ?? [])]);
   const result = await sendSteps(current, { steps, owned: ownedOf(current, new Map()), epoch, ...wait, ...more }, run);
   if (result.kind === "failure") return result;
-  const after = observedNode(current.work, result.facts, startedAt, run.clock.now());
+  const after = compareWithFacts(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
     // A rollback does not depend on the node's current state, so it can be sent again.
     if (more.rollBack !== undefined && rounds > 1) return applySteps(after, steps, run, more, rounds - 1);
     return { kind: "failure", message: "another run changed this node in the meantime" };
   }
-  return { kind: "done", results: result.steps, undo: showableUndo(after.work, result.undo), after };
+  return { kind: "done", results: result.steps, undo: withShowableRollbackOutput(after.work, result.undo), after };
 }
 
 function outcomeOf({ node }: NodeWork, { outcome, message }: NodeFailure): NodeOutcome {
@@ -249,7 +264,7 @@ function sendSteps(
   earlierSteps = 0,
 ): Promise<ChangeResult> {
   const { facts, work } = current;
-  const authority = authorityToLeave(work.fleet, facts.authority, run.clock.now());
+  const authority = authorityToRecord(work.fleet, facts.authority, run.clock.now());
   const request = {
     runId: run.runId,
     fence: { epoch, seen: facts.fence, lastRun: facts.lastRun, ...(authority === undefined ? {} : { authority }) },
@@ -257,7 +272,7 @@ function sendSteps(
     owned,
     ...more,
     confidential: work.confidential,
-    queries: queriesOf(work, facts),
+    queries: queriesWithReleased(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,
   };
   return run.transport.change(work.target, request, (index) => {

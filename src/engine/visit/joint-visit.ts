@@ -8,20 +8,20 @@ import { ownerOf } from "../../model/unit.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
-import { stepsFor } from "../../plan/drift/steps.ts";
+import { planSteps } from "../../plan/drift/steps.ts";
 import { resourceType } from "../../resources/index.ts";
 import { overwritesOf } from "../../shell/operations/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
-import { rolesAtWork } from "../node/node-work.ts";
-import { driftReport, type ObservedNode, observedNode } from "../node/observe-node.ts";
+import { affectedRoles } from "../node/node-work.ts";
+import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type Convergence, convergeNode } from "./converge-node.ts";
-import { gradeOf, markerOf, type TargetAttempt, type VisitResult } from "./markers.ts";
-import { verdict } from "./node-verdict.ts";
-import { settledVisit } from "./rollback.ts";
+import { determineNodeOutcome } from "./determine-node-outcome.ts";
+import { finishedVisitMarker, gradeOfVisit, type TargetAttempt, type VisitResult } from "./markers.ts";
+import { confirmOrRollBack } from "./rollback.ts";
 
 /** One unit's part in a visit that applies several units. */
-export interface Part {
+export interface JointVisitPart {
   readonly unit: Unit;
   readonly target: RolloutTarget;
   readonly attempt: TargetAttempt;
@@ -40,15 +40,15 @@ const PLAIN: ReadonlySet<NodeOperation["do"]> = new Set([
  * Returns the observed node prepared for one joint visit, or null if its units might affect each other and need
  * separate visits.
  */
-export function asApart(observed: ObservedNode): ObservedNode | null {
+export function asIndependentUnits(observed: ObservedNode): ObservedNode | null {
   const { entries, facts, work } = observed;
   if (work.roles.every(({ independent }) => independent === true)) return observed;
   const claims = work.roles.flatMap(({ resources }) => [...new Set(resources.flatMap(claimsOf))]);
   const units = new Map(work.roles.map((role) => [role.name, unitsOf(role)]));
-  const { steps } = stepsFor(entries, rolesAtWork(work), facts);
+  const { steps } = planSteps(entries, affectedRoles(work), facts);
   if (new Set(claims).size < claims.length || !steps.every((step) => isPlain(step, units.get(step.role)))) return null;
   const roles = work.roles.map((role) => ({ ...role, independent: true as const }));
-  return observedNode({ ...work, roles }, facts, observed.startedAt, observed.finishedAt);
+  return compareWithFacts({ ...work, roles }, facts, observed.startedAt, observed.finishedAt);
 }
 
 /** Returns whether a step needs no other role, has no side effects, and touches only its role's own systemd `units`. */
@@ -64,7 +64,7 @@ function unitsOf({ resources }: Assignment): ReadonlySet<string> {
 
 /** The result of a joint visit for one of its units. */
 interface UnitEnd extends Convergence {
-  readonly part: Part;
+  readonly part: JointVisitPart;
 }
 
 interface JointEnd {
@@ -74,11 +74,15 @@ interface JointEnd {
 }
 
 /** Applies the steps of several units in one round trip. Each unit that fails is rolled back separately. */
-export async function jointVisit(before: ObservedNode, parts: readonly Part[], run: RunContext): Promise<JointEnd> {
+export async function runJointVisit(
+  before: ObservedNode,
+  parts: readonly JointVisitPart[],
+  run: RunContext,
+): Promise<JointEnd> {
   const made = await convergeNode(before, run, (steps, facts) => parts.map((part) => rollback(part, steps, facts)));
   const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
-  const ended = await settledVisit(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
+  const ended = await confirmOrRollBack(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
   const { after: met } = ended;
   if (met === null)
     return { after: null, ends: parts.map((part) => ({ ...ended, part, saved: copiesFor(part.unit, made) })) };
@@ -91,10 +95,10 @@ export async function jointVisit(before: ObservedNode, parts: readonly Part[], r
     );
     const after = ofUnit(latest, unit);
     const alone = { ...ended, outcome: outcomeFor(unit, before, { ...ended, after: met }, run), after, rollbacks };
-    const end = await settledVisit(ofUnit(before, unit), alone, unit, false, run);
+    const end = await confirmOrRollBack(ofUnit(before, unit), alone, unit, false, run);
     ends.push({ ...end, part, saved: copiesFor(unit, made) });
     if (end.after !== null && end.after !== after)
-      latest = observedNode(before.work, end.after.facts, end.after.startedAt, end.after.finishedAt);
+      latest = compareWithFacts(before.work, end.after.facts, end.after.startedAt, end.after.finishedAt);
   }
   return { after: latest, ends };
 }
@@ -108,7 +112,11 @@ function copiesFor(unit: Unit, { saved = [], done }: Convergence): readonly Save
  * Plans one unit's rollback in a joint visit. Independent units get none. The node must not roll back automatically,
  * because other units share the script.
  */
-function rollback({ unit, target, attempt }: Part, steps: readonly Step[], facts: NodeFacts): UnitRollback | null {
+function rollback(
+  { unit, target, attempt }: JointVisitPart,
+  steps: readonly Step[],
+  facts: NodeFacts,
+): UnitRollback | null {
   if (unit.independent === true) return null;
   const isReload = (operation: NodeOperation) => operation.do === "reload-daemon";
   const own = steps.map((step) =>
@@ -130,11 +138,11 @@ function outcomeFor(
   const own = results.filter(({ index }) => steps[index]?.role === ownerOf(unit.id));
   const redact = (text: string): string => secrets.redact(text);
   const seen = { before: ofUnit(before, unit), after: ofUnit(after, unit) };
-  return verdict({ ...seen, steps, results: own, recorded, redact });
+  return determineNodeOutcome({ ...seen, steps, results: own, recorded, redact });
 }
 
-/** Builds one unit's result from a joint visit. `newReport` is the node's latest report. */
-export function visitResult(
+/** Builds one unit's result from a joint visit. `buildNodeReport` is the node's latest report. */
+export function jointVisitResult(
   { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [] }: UnitEnd,
   { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },
   run: RunContext,
@@ -142,10 +150,12 @@ export function visitResult(
   const before = ofUnit(whole, unit);
   const first = driftReport(before, run, { dryRun: false, stage: "before" });
   if (after === null) return { outcome, marker: null, newReport, saved, drift: [first] };
-  const grade = gradeOf(before, target, attempt);
+  const grade = gradeOfVisit(before, target, attempt);
   return {
     outcome,
-    marker: OUTCOMES[outcome.outcome].open ? null : markerOf({ unit, target, attempt, grade, after, outcome, run }),
+    marker: OUTCOMES[outcome.outcome].open
+      ? null
+      : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }),
     newReport,
     rollback: rollbacks[0] ?? null,
     saved,

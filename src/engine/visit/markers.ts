@@ -6,11 +6,11 @@ import { isConverged } from "../../model/node/drift-report.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
-import type { Grade, Marker, Proof } from "../../model/observed/marker.ts";
+import type { Marker, Proof, VerificationGrade } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
-import type { VisitKind } from "../../resources/contract.ts";
+import type { VisitOptions } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -47,7 +47,7 @@ export interface VisitResult {
 }
 
 /** The details of a visit that go into its marker. */
-export interface Visited {
+export interface MarkerContext {
   readonly unit: Unit;
   readonly target: Pick<RolloutTarget, "digest" | "action">;
   readonly node: Node;
@@ -58,7 +58,7 @@ export interface Visited {
 }
 
 /** Builds the marker that is stored before the first step. It keeps the previously verified state. */
-export function begunMarker(before: Marker | undefined, visited: Visited): Marker {
+export function begunMarker(before: Marker | undefined, visited: MarkerContext): Marker {
   const { result, digest, failures = 0 } = before ?? {};
   // The previous visit never finished although the node is reachable, so it counts as a failure.
   if (result === "begun") return marker(before, "begun", visited, failures + 1);
@@ -68,28 +68,28 @@ export function begunMarker(before: Marker | undefined, visited: Visited): Marke
 }
 
 /** Builds the `node-started` log event that accompanies a `begun` marker. */
-export function startedEvent(node: string, { address, machine_id: id }: Marker): RolloutEventBody {
+export function nodeStartedEvent(node: string, { address, machine_id: id }: Marker): RolloutEventBody {
   return { event: "node-started", node, address, machine: id?.slice(0, 12) ?? null };
 }
 
 /** Builds the marker for a visit that ended without converging. `before` is the visit's `begun` marker. */
-export function differingMarker(before: Marker | undefined, visited: Visited): Marker {
+export function differingMarker(before: Marker | undefined, visited: MarkerContext): Marker {
   return marker(before, "differs", visited, (before?.failures ?? 0) + 1);
 }
 
-function releasedMarker(before: Marker | undefined, visited: Visited): Marker {
+function releasedMarker(before: Marker | undefined, visited: MarkerContext): Marker {
   return marker(before, "released", visited, 0);
 }
 
 interface Proved {
-  readonly grade: Grade;
+  readonly grade: VerificationGrade;
   readonly commit: string | null;
 }
 
 /** Builds the marker for a unit that showed no drift when it was read back. */
 function provedMarker(
   before: Marker | undefined,
-  visited: Visited,
+  visited: MarkerContext,
   observed: ObservedNode,
   { grade, commit }: Proved,
 ): Marker {
@@ -111,7 +111,12 @@ function provedMarker(
   return { ...marker(before, "converged", visited, 0), proved };
 }
 
-function marker(before: Marker | undefined, result: Marker["result"], visited: Visited, failures: number): Marker {
+function marker(
+  before: Marker | undefined,
+  result: Marker["result"],
+  visited: MarkerContext,
+  failures: number,
+): Marker {
   const { unit, target, node, machineId, at, run } = visited;
   const requires = requiredBy(before, result, visited);
   return {
@@ -138,7 +143,7 @@ function provedBefore(before: Marker | undefined): Proof | null {
 /**
  * Returns the requirements to store in a marker. Until a visit succeeds, those of the previous version are kept too.
  */
-function requiredBy(before: Marker | undefined, result: Marker["result"], { unit }: Visited): readonly string[] {
+function requiredBy(before: Marker | undefined, result: Marker["result"], { unit }: MarkerContext): readonly string[] {
   if (result === "released") return [];
   return result === "converged" ? unit.requires : [...new Set([...(before?.requires ?? []), ...unit.requires])];
 }
@@ -146,8 +151,10 @@ function requiredBy(before: Marker | undefined, result: Marker["result"], { unit
 /** Summarizes the node's evidence for a successful change, or counts the resources if no type supplies evidence. */
 function evidenceOf({ work, facts }: ObservedNode): string {
   const resources = work.roles.flatMap((role) => role.resources);
-  const said = resources.flatMap((resource) => resourceType(resource.spec.type).evidence?.(resource, facts) ?? []);
-  if (said.length > 0) return said.join("; ");
+  const evidenceLines = resources.flatMap(
+    (resource) => resourceType(resource.spec.type).evidence?.(resource, facts) ?? [],
+  );
+  if (evidenceLines.length > 0) return evidenceLines.join("; ");
   return `${plural(resources.length, "resource")} read back`;
 }
 
@@ -169,19 +176,19 @@ function isSameProof(known: Proof, proof: Proof): boolean {
 }
 
 /** The details of a finished visit. */
-interface Ended {
+interface EndedVisit {
   readonly unit: Unit;
   readonly target: RolloutTarget;
   readonly attempt: TargetAttempt;
-  readonly grade: Grade;
+  readonly grade: VerificationGrade;
   readonly after: ObservedNode;
   readonly outcome: NodeOutcome;
   readonly run: RunContext;
 }
 
-export function markerOf({ unit, target, attempt, grade, after, outcome, run }: Ended): Marker {
+export function finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }: EndedVisit): Marker {
   const { marker: before, commit } = attempt;
-  const visited: Visited = {
+  const visited: MarkerContext = {
     unit,
     target,
     node: after.work.node,
@@ -198,7 +205,11 @@ export function markerOf({ unit, target, attempt, grade, after, outcome, run }: 
  * Returns whether a visit changed the node or found it already correct. An earlier attempt at the same version counts
  * as a change, because that attempt saw a difference before it began.
  */
-export function gradeOf({ entries }: ObservedNode, { digest }: RolloutTarget, { marker }: TargetAttempt): Grade {
+export function gradeOfVisit(
+  { entries }: ObservedNode,
+  { digest }: RolloutTarget,
+  { marker }: TargetAttempt,
+): VerificationGrade {
   const wasVisited = marker?.digest === digest && (marker.result === "begun" || marker.result === "differs");
   return wasVisited || !isConverged(entries.map(({ item }) => item)) ? "transition" : "already-true";
 }
@@ -208,6 +219,6 @@ export function visitKind(
   { repeats, overwritesEdits = false }: Unit,
   { action }: RolloutTarget,
   isCanary: boolean,
-): VisitKind {
+): VisitOptions {
   return { undoes: action === "release" && !repeats, isCanary, overwritesEdits };
 }

@@ -2,15 +2,15 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
-import { afterCheckpoint } from "../../plan/drift/checkpoint.ts";
+import { resourcesAfterCheckpoint } from "../../plan/drift/checkpoint.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
-import { stepsFor } from "../../plan/drift/steps.ts";
-import type { Declared } from "../../resources/contract.ts";
+import { planSteps } from "../../plan/drift/steps.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { overwritesOf } from "../../shell/operations/index.ts";
 import type { NodeWork } from "../node/node-work.ts";
-import { rolesAtWork } from "../node/node-work.ts";
+import { affectedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
 /** Plans the rollback of these steps for each unit of a change. An entry is null if its unit has no rollback. */
@@ -28,10 +28,10 @@ export function withPass(earlier: EarlierPasses | null, pass: EarlierPasses): Ea
   return earlier === null ? pass : { ...pass, facts: earlier.facts, steps: [...earlier.steps, ...pass.steps] };
 }
 
-export interface Pass extends PlannedSteps {
+export interface ApplyPass extends PlannedSteps {
   readonly entries: readonly DriftEntry[];
   /** Resources that wait until the node has been read again. */
-  readonly deferred: readonly Declared[];
+  readonly deferred: readonly DeclaredResource[];
   /** The steps of this pass and those expected of later ones. */
   readonly expected: readonly Step[];
 }
@@ -41,14 +41,14 @@ export function nextPass(
   { work, facts, entries: found }: ObservedNode,
   isDue: (entry: DriftEntry) => boolean,
   wasOvertaken: boolean,
-): Pass {
+): ApplyPass {
   const due = found.filter((entry) => isDue(entry) || (wasOvertaken && entry.finding.severity !== "warn"));
-  const roles = rolesAtWork(work);
-  const whole = stepsFor(due, roles, facts);
-  const deferred = wasOvertaken ? [] : afterCheckpoint(due, work.roles);
+  const roles = affectedRoles(work);
+  const whole = planSteps(due, roles, facts);
+  const deferred = wasOvertaken ? [] : resourcesAfterCheckpoint(due, work.roles);
   if (deferred.length === 0) return { ...whole, entries: due, deferred, expected: whole.steps };
   const entries = due.filter((entry) => !isDeferred(entry, deferred, work));
-  const { steps, lastOf } = stepsFor(entries, roles, facts);
+  const { steps, lastOf } = planSteps(entries, roles, facts);
   // A service that a package has just started must still be restarted for the files that follow, but the next pass
   // will find it running. So the restarts that are known now are noted now.
   const notes = whole.steps
@@ -64,13 +64,17 @@ export function nextPass(
  * Returns whether an entry waits for a later pass. Services of other roles always wait, so that they restart after all
  * their inputs have changed.
  */
-export function isDeferred({ resource, role }: DriftEntry, deferred: readonly Declared[], work: NodeWork): boolean {
+export function isDeferred(
+  { resource, role }: DriftEntry,
+  deferred: readonly DeclaredResource[],
+  work: NodeWork,
+): boolean {
   return deferred.includes(resource) || work.beside.some((other) => other === role);
 }
 
 /** Each pass replaces the rollback of the one before with one that covers both, so the change is undone as a whole. */
-export function rollbacksOf(
-  pass: Pass,
+export function planPassRollbacks(
+  pass: ApplyPass,
   facts: NodeFacts,
   earlier: EarlierPasses | null,
   plan: RollbackPlanner,
@@ -106,7 +110,7 @@ export function rollbacksOf(
  * The first pass saves manual edits for the whole change. What differs in a later pass is the work of a package, a
  * command or a checkout of an earlier one.
  */
-export function overwritesOfPass({ steps, expected }: Pass, earlier: EarlierPasses | null): readonly Overwrite[] {
+export function overwritesOfPass({ steps, expected }: ApplyPass, earlier: EarlierPasses | null): readonly Overwrite[] {
   if (earlier === null) return overwritesOf(expected);
   return overwritesOf(steps).map((one) => (one.saves === "preserved" ? one : { ...one, saves: "never" }));
 }

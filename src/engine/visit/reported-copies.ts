@@ -14,7 +14,7 @@ export function unreportedCopies(facts: NodeFacts, earlier: Marker | undefined):
   return earlier?.result === "begun" ? copiesOfRun(facts, earlier.run_id) : [];
 }
 
-export function withCopies(outcome: NodeOutcome, saved: readonly SavedCopy[]): NodeOutcome {
+export function withSavedCopies(outcome: NodeOutcome, saved: readonly SavedCopy[]): NodeOutcome {
   if (saved.length === 0) return outcome;
   return { ...outcome, message: [outcome.message, describeCopies(saved)].filter(Boolean).join("; "), saved };
 }
@@ -23,6 +23,6 @@ export function withCopies(outcome: NodeOutcome, saved: readonly SavedCopy[]): N
  * Logs backup copies as the items of a `drift-found` event. A new event type would change the stored format on an
  * unchanged fleet.
  */
-export function copiesEvent(node: string, saved: readonly SavedCopy[]): RolloutEventBody {
+export function savedCopiesEvent(node: string, saved: readonly SavedCopy[]): RolloutEventBody {
   return { event: "drift-found", node, items: describeCopies(saved).match(/.{1,100}/gsu) ?? [], more: 0 };
 }

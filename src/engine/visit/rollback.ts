@@ -1,19 +1,19 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import type { RollbackOutcome, UndoRecord } from "../../model/node/rollback-state.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import type { Undone, UndoRecord } from "../../model/node/undone.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
-import { type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
+import { compareWithFacts, type ObservedNode, queriesWithReleased } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type Convergence } from "./converge-node.ts";
 
 type Undoable = Pick<Unit, "id" | "recovery">;
 
 /** The time allowed for a rollback to run, in addition to `confirm_wait`. */
-const GOING_BACK_MS = 120_000;
+const ROLLBACK_TIME_MS = 120_000;
 
 const WITHOUT_SYSTEMD =
   "it has no systemd: until this change was confirmed, a power loss could have locked rollcall out";
@@ -22,7 +22,7 @@ const WITHOUT_SYSTEMD =
  * Finishes a visit. It confirms a successful change that could have locked the controller out, and rolls back a failed
  * one completely or not at all. A rolled-back visit still counts as a failure.
  */
-export async function settledVisit(
+export async function confirmOrRollBack(
   before: ObservedNode,
   ended: Convergence,
   unit: Pick<Unit, "id" | "onFailure" | "recovery">,
@@ -32,24 +32,24 @@ export async function settledVisit(
   const { outcome, after, undo } = ended;
   const { id, onFailure } = unit;
   const [rollback = null] = ended.rollbacks;
-  if (undo !== null) return { ...ended, outcome: backOutcome(outcome, undo, unit, run) };
+  if (undo !== null) return { ...ended, outcome: withRollbackResult(outcome, undo, unit, run) };
   if (after === null) {
     const isLinkLost = outcome.outcome === "unknown" || outcome.outcome === "timed-out";
     return isLinkLost && rollback?.guard?.until === "confirm"
-      ? whatItDid(ended, before, unit, run, GOING_BACK_MS)
+      ? awaitSelfRollback(ended, before, unit, run, ROLLBACK_TIME_MS)
       : ended;
   }
   const isArmed = after.facts.undone.get(id)?.state === "armed";
   if (outcome.outcome !== "converged") {
     if (rollback?.onFailure === true && outcome.outcome !== "health-unknown")
-      return rolledBack(ended, after, unit, run);
+      return runRollback(ended, after, unit, run);
     const isPrinted = rollback !== null && onFailure === "print";
-    const stays = isPrinted ? { ...ended, outcome: saying(outcome, byHand(rollback, run)) } : ended;
+    const stays = isPrinted ? { ...ended, outcome: withMessage(outcome, manualRollbackHint(rollback, run)) } : ended;
     // Keep the failed change, provided that an operator can still log in to fix it.
-    return isArmed ? confirmed(stays, after, unit, run) : stays;
+    return isArmed ? confirmChange(stays, after, unit, run) : stays;
   }
   // Continue to other nodes only after confirming that this one still accepts new connections.
-  if (isArmed || (othersFollow && ended.acted)) return confirmed(ended, after, unit, run);
+  if (isArmed || (othersFollow && ended.acted)) return confirmChange(ended, after, unit, run);
   // Delete the rollback immediately, because its backups contain old secrets and it is incomplete without them.
   if (rollback === null || !after.work.confidential) return ended;
   await forgetRollbacks(after.work.target, [id], run);
@@ -61,7 +61,7 @@ export async function forgetRollbacks(target: NodeTarget, units: readonly string
   await run.transport.confirm(target, { units, runId: run.runId, anew: false, forget: true });
 }
 
-async function confirmed(
+async function confirmChange(
   ended: Convergence,
   after: ObservedNode,
   unit: Undoable,
@@ -74,35 +74,35 @@ async function confirmed(
   const answer = await run.transport.confirm(after.work.target, visit);
   if (answer.kind === "confirmed") {
     const isCovered = !isArmed || after.facts.identity.has.has("systemd");
-    const outcome = isCovered ? ended.outcome : saying(ended.outcome, WITHOUT_SYSTEMD);
+    const outcome = isCovered ? ended.outcome : withMessage(ended.outcome, WITHOUT_SYSTEMD);
     return { ...ended, outcome, rollbacks: forget ? [] : ended.rollbacks };
   }
   if (answer.kind === "late") {
-    const outcome = saying(ended.outcome, "the change was made and not confirmed in time");
-    return whatItDid({ ...ended, outcome }, after, unit, run, 0);
+    const outcome = withMessage(ended.outcome, "the change was made and not confirmed in time");
+    return awaitSelfRollback({ ...ended, outcome }, after, unit, run, 0);
   }
   const message = `since the change, new connections to the node fail: ${answer.message}`;
   const cutOff: Convergence = { ...ended, outcome: { ...ended.outcome, outcome: "locked-out", message } };
   if (ended.rollbacks.length === 0 && !isArmed) return { ...cutOff, after: null };
   // The existing SSH connection survives a closed port, so it can still run the rollback.
-  const back = await rolledBack(cutOff, after, unit, run);
-  if (back.isSilent) return whatItDid(cutOff, after, unit, run, GOING_BACK_MS);
+  const back = await runRollback(cutOff, after, unit, run);
+  if (back.isSilent) return awaitSelfRollback(cutOff, after, unit, run, ROLLBACK_TIME_MS);
   const again = await run.transport.confirm(after.work.target, visit);
   return again.kind === "failure" ? { ...cutOff, after: null } : back;
 }
 
 /** Rolls back a change that succeeded at first but failed later, if the unit has automatic rollback. */
-export async function rolledBackLate(
+export async function rollBackAfterLateFailure(
   outcome: NodeOutcome,
   after: ObservedNode,
   { unit, rollback }: { readonly unit: Undoable; readonly rollback: UnitRollback | null },
   run: RunContext,
 ): Promise<Pick<Convergence, "outcome" | "after">> {
   const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
-  return rollback?.onFailure === true ? rolledBack(ended, after, unit, run) : ended;
+  return rollback?.onFailure === true ? runRollback(ended, after, unit, run) : ended;
 }
 
-async function rolledBack(
+async function runRollback(
   ended: Convergence,
   after: ObservedNode,
   unit: Undoable,
@@ -113,15 +113,15 @@ async function rolledBack(
   // Retry once, since only the reply may have been lost and rollbacks are idempotent.
   const taken = first.kind === "failure" ? await goBack() : first;
   if (taken.kind === "failure") {
-    const outcome = saying(ended.outcome, `its rollback was not reported: ${taken.message}`);
+    const outcome = withMessage(ended.outcome, `its rollback was not reported: ${taken.message}`);
     return { ...ended, outcome, isSilent: true };
   }
   const undo = taken.undo ?? { result: "undo-failed", why: "the node did not say what became of it" };
-  return { ...ended, outcome: backOutcome(ended.outcome, undo, unit, run), after: taken.after, undo };
+  return { ...ended, outcome: withRollbackResult(ended.outcome, undo, unit, run), after: taken.after, undo };
 }
 
 /** Waits for a node that rolls back an unconfirmed change by itself, and reads the result. */
-async function whatItDid(
+async function awaitSelfRollback(
   ended: Convergence,
   { work, facts }: ObservedNode,
   unit: Undoable,
@@ -130,20 +130,23 @@ async function whatItDid(
 ): Promise<Convergence> {
   const startedAt = run.clock.now();
   const withinMs = Math.min(moreMs + (ended.rollbacks[0]?.guard?.waitMs ?? 0), work.target.visitTimeoutMs);
-  const answer = await run.transport.observe(work.target, queriesOf(work, facts), { until: "answered", withinMs });
+  const answer = await run.transport.observe(work.target, queriesWithReleased(work, facts), {
+    until: "answered",
+    withinMs,
+  });
   if (answer.kind === "failure") return { ...ended, after: null };
-  const after = observedNode(work, answer.facts, startedAt, run.clock.now());
+  const after = compareWithFacts(work, answer.facts, startedAt, run.clock.now());
   const undo = resultOf(after.facts.undone.get(unit.id));
   return undo === null
     ? { ...ended, after: null }
-    : { ...ended, outcome: backOutcome(ended.outcome, undo, unit, run), after, undo };
+    : { ...ended, outcome: withRollbackResult(ended.outcome, undo, unit, run), after, undo };
 }
 
 /**
  * Returns the outcome of a rollback that the node ran by itself after the controller died during this same change, or
  * null if the change should be retried. An upgrade that was rolled back this way is retried, since it did not fail.
  */
-export function undoneAlone(
+export function unattendedRollbackOutcome(
   unit: Undoable & Pick<Unit, "reversible">,
   digest: string,
   { facts, work }: ObservedNode,
@@ -163,10 +166,10 @@ export function undoneAlone(
     };
   const undo = resultOf(record);
   const message = "the run that changed it ended or lost its connection, and the change was not confirmed";
-  return undo === null ? null : backOutcome({ node, outcome: "failed", message }, undo, unit, run);
+  return undo === null ? null : withRollbackResult({ node, outcome: "failed", message }, undo, unit, run);
 }
 
-function resultOf(record: UndoRecord | undefined): Undone | null {
+function resultOf(record: UndoRecord | undefined): RollbackOutcome | null {
   if (record === undefined) return null;
   const { state, why } = record;
   return state === "armed" || state === "undoing" || state === "confirmed" ? null : { result: state, why };
@@ -176,23 +179,23 @@ function resultOf(record: UndoRecord | undefined): Undone | null {
  * Adds the result of a rollback to a failed outcome. If the rollback failed, the message includes the unit's `recovery`
  * instructions.
  */
-function backOutcome(
+function withRollbackResult(
   failed: NodeOutcome,
-  { result, why }: Undone,
+  { result, why }: RollbackOutcome,
   { recovery }: Undoable,
   { secrets }: RunContext,
 ): NodeOutcome {
   if (result === "undone") return failed.outcome === "not-fetched" ? failed : { ...failed, outcome: "rolled-back" };
   const reason = secrets.redact(why);
-  if (result === "stays") return saying({ ...failed, outcome: "failed" }, `not rolled back: ${reason}`);
+  if (result === "stays") return withMessage({ ...failed, outcome: "failed" }, `not rolled back: ${reason}`);
   const words = [`its rollback failed: ${reason}`, ...(recovery === null ? [] : [recovery])].join("; ");
-  return saying({ ...failed, outcome: "failed-rollback" }, words);
+  return withMessage({ ...failed, outcome: "failed-rollback" }, words);
 }
 
-function byHand({ unit }: UnitRollback, { runId }: RunContext): string {
+function manualRollbackHint({ unit }: UnitRollback, { runId }: RunContext): string {
   return `to roll back, as root on the node: sh ${STATE_DIRECTORY}/${undoDirectory(unit)}/*-${runId}/do`;
 }
 
-function saying(outcome: NodeOutcome, more: string): NodeOutcome {
+function withMessage(outcome: NodeOutcome, more: string): NodeOutcome {
   return { ...outcome, message: [outcome.message, more].filter((part) => part !== "").join("; ") };
 }

@@ -2,7 +2,7 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
-import { healthCheckIds, passes } from "../node/health-expectation.ts";
+import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
 type Redact = (text: string) => string;
@@ -34,12 +34,12 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
 }
 
 /** Describes the first required health check that fails, or returns null if all pass. */
-export function failedHealthCheck({ work, facts }: ObservedNode, redact: Redact): string | null {
+export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact: Redact): string | null {
   for (const role of work.everyRole) {
     const isChanged = work.roles.some(({ name }) => name === role.name);
     const mustPass = (id: string): boolean =>
       isChanged ? work.health?.tolerated.has(id) !== true : work.health?.passed.has(id) === true;
-    const id = healthCheckIds([role]).find((one) => mustPass(one) && !passes(one, facts));
+    const id = healthCheckIds([role]).find((one) => mustPass(one) && !healthCheckPasses(one, facts));
     if (id === undefined) continue;
     const result = facts.checks.get(id);
     const cause =
@@ -53,7 +53,7 @@ export function failedHealthCheck({ work, facts }: ObservedNode, redact: Redact)
  * Describes the first dependent service that the steps left broken, or returns null. systemd propagates a restart to
  * dependent units but reports success even if they fail.
  */
-export function brokenDependent(
+export function describeBrokenDependent(
   steps: readonly Step[],
   before: NodeFacts,
   after: ObservedNode,

@@ -1,20 +1,25 @@
 import type { Payload } from "../../model/node/step.ts";
-import { type NodeObservation, type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
+import {
+  compareWithFacts,
+  type NodeObservation,
+  type ObservedNode,
+  queriesWithReleased,
+} from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
 /**
  * Uploads a parcel's files and reads the node again if they were missing, because the parcel's `verify` command may
  * need them.
  */
-export async function withPayloads(observed: ObservedNode, run: RunContext): Promise<NodeObservation> {
+export async function uploadMissingPayloads(observed: ObservedNode, run: RunContext): Promise<NodeObservation> {
   const payloads = missingPayloads(observed);
   if (payloads.length === 0) return { kind: "observed", observed };
   const { work, facts } = observed;
   const startedAt = run.clock.now();
-  const answer = await run.transport.observe(work.target, { ...queriesOf(work, facts), payloads });
+  const answer = await run.transport.observe(work.target, { ...queriesWithReleased(work, facts), payloads });
   if (answer.kind === "failure")
     return { kind: "left", outcome: { node: work.node.name, outcome: answer.outcome, message: answer.message } };
-  return { kind: "observed", observed: observedNode(work, answer.facts, startedAt, run.clock.now()) };
+  return { kind: "observed", observed: compareWithFacts(work, answer.facts, startedAt, run.clock.now()) };
 }
 
 /** Returns the parcel files that the selected units need and the node lacks. */

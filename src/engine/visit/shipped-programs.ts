@@ -5,7 +5,7 @@ import type { Download } from "../../ports/download.ts";
 import type { RunContext } from "../node/run-context.ts";
 
 /** Downloads programs on the controller and sends them over SSH if the node has neither curl nor wget. */
-export async function withPrograms(
+export async function withDownloadedPrograms(
   steps: readonly Step[],
   { identity: { fetchesNothing } }: NodeFacts,
   { download }: RunContext,

@@ -1,11 +1,11 @@
 import { unitKey } from "../../model/node/node-query.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { conflictWords } from "../../plan/rollout/conflicts.ts";
+import { describeUnitConflict } from "../../plan/rollout/conflicts.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { NodeObservation, ObservedNode } from "../node/observe-node.ts";
 import type { Convergence } from "./converge-node.ts";
-import { logOf, outputFilter } from "./node-verdict.ts";
+import { outputFilter, serviceLogSummary } from "./determine-node-outcome.ts";
 import { hasCrashed } from "./service-failures.ts";
 
 type Whole = Extract<NodeObservation, { kind: "observed" }>;
@@ -36,11 +36,11 @@ export function withUnitConflicts(
     );
   });
   if (crashed !== undefined) {
-    const log = logOf(crashed, { after, redact: outputFilter(after, redact) });
+    const log = serviceLogSummary(crashed, { after, redact: outputFilter(after, redact) });
     const message = `${crashed.item.resource.id} of ${unitOfOwner(crashed.role.name)} crashed${log === "" ? "" : `: ${log}`}`;
     return { ...ended, outcome: { ...outcome, outcome: "not-converged", message } };
   }
-  const words = turned.map(({ role, item }) => conflictWords(unitOfOwner(role.name), item.resource.id));
+  const words = turned.map(({ role, item }) => describeUnitConflict(unitOfOwner(role.name), item.resource.id));
   return { ...ended, outcome: { ...outcome, outcome: "conflict", message: [...new Set(words)].join("; ") } };
 }
 

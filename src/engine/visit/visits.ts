@@ -7,37 +7,37 @@ import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
-import type { SecretValues, VisitKind } from "../../resources/contract.ts";
+import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
-import { isStillRead } from "../../units/index.ts";
-import { expectingHealth } from "../node/health-expectation.ts";
-import { Machines } from "../node/machine-ids.ts";
-import { newReport } from "../node/node-report.ts";
+import { isStillRechecked } from "../../units/index.ts";
+import { withHealthExpectation } from "../node/health-expectation.ts";
+import { MachineIdIndex } from "../node/machine-ids.ts";
+import { buildNodeReport } from "../node/node-report.ts";
 import { type NodeWork, nodeWork, workForVisit } from "../node/node-work.ts";
-import { duplicateMachine } from "../node/observe-fleet.ts";
+import { duplicateMachineOutcome } from "../node/observe-fleet.ts";
 import {
+  compareWithFacts,
   driftReport,
   isTakeover,
   type NodeObservation,
   type ObservedNode,
-  observedNode,
   observeNode,
 } from "../node/observe-node.ts";
-import { KeyTrial } from "../node/refused-key.ts";
+import { LoginTracker } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type Convergence, convergeNode } from "./converge-node.ts";
-import { withoutEnd } from "./endless-visits.ts";
-import { asApart, jointVisit, type Part, visitResult } from "./joint-visit.ts";
-import { gradeOf, markerOf, type TargetAttempt, type VisitResult, visitKind } from "./markers.ts";
-import { afterNeededReboot } from "./needed-reboot.ts";
+import { outcomeWithoutSteps, outputFilter } from "./determine-node-outcome.ts";
+import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
+import { finishedVisitMarker, gradeOfVisit, type TargetAttempt, type VisitResult, visitKind } from "./markers.ts";
+import { rebootIfNeeded } from "./needed-reboot.ts";
 import { type NodeCheck, unobservedCheck } from "./node-check.ts";
-import { outputFilter, verdictAsRead } from "./node-verdict.ts";
 import { copiesOfRun, unreportedCopies } from "./reported-copies.ts";
-import { forgetRollbacks, rolledBackLate, settledVisit, undoneAlone } from "./rollback.ts";
+import { confirmOrRollBack, forgetRollbacks, rollBackAfterLateFailure, unattendedRollbackOutcome } from "./rollback.ts";
 import { errorSummary } from "./service-failures.ts";
-import { withPayloads } from "./shipped-payloads.ts";
+import { uploadMissingPayloads } from "./shipped-payloads.ts";
+import { failAfterUnfinishedVisits } from "./unfinished-visits.ts";
 import { withUnitConflicts } from "./unit-conflicts.ts";
 
 /** How long a check of a node is recent enough to act on, in milliseconds. */
@@ -52,7 +52,7 @@ interface VisitsOptions {
 }
 
 /** A successful visit of this run that later waves depend on. */
-export interface Applied {
+export interface AppliedVisit {
   readonly target: RolloutTarget;
   readonly attempt: TargetAttempt;
   /** The rollback script that is still on the node, or null if there is none. */
@@ -79,8 +79,8 @@ export class Visits {
   readonly #state: DesiredState;
   readonly #secrets: SecretValues;
   readonly #nodes: ReadonlyMap<string, Node>;
-  readonly #machines: Machines;
-  readonly #keyTrial = new KeyTrial();
+  readonly #machines: MachineIdIndex;
+  readonly #keyTrial = new LoginTracker();
   readonly #commands = new Map<string, Promise<unknown>>();
   readonly #observedState: VisitsOptions["observedState"];
   readonly #statesBefore: ObservedState["states"];
@@ -101,7 +101,7 @@ export class Visits {
     this.#state = state;
     this.#nodes = new Map(state.nodes.map((node) => [node.name, node]));
     this.#secrets = secrets;
-    this.#machines = new Machines(state, observedState);
+    this.#machines = new MachineIdIndex(state, observedState);
   }
 
   /** Checks nodes in parallel, each in one round trip. A node that was checked a moment ago is not contacted again. */
@@ -116,7 +116,7 @@ export class Visits {
   }
 
   /** Checks nodes that are about to be visited for `unit`, and makes sure that the check covers that unit. */
-  async lookFor(unit: Unit, names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
+  async checkForUnit(unit: Unit, names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
     if (!unit.repeats) {
       this.#visited.set(unit.id, new Set([...(this.#visited.get(unit.id) ?? []), ...names]));
       for (const name of names) {
@@ -134,14 +134,14 @@ export class Visits {
     if (unit.independent === true) return;
     await inParallel(names, run.parallel, async (name) => {
       const observed = this.#observedFor(unit, name);
-      const again = observed === null ? null : await withPayloads(observed, run);
+      const again = observed === null ? null : await uploadMissingPayloads(observed, run);
       if (observed === null || again === null || (again.kind === "observed" && again.observed === observed)) return;
       this.#storeCheck(name, again.kind === "left" ? again : this.#forAllUnits(again.observed), run);
     });
   }
 
   /** Returns the latest check of a node without contacting it. */
-  lastLook(name: string, run: RunContext): NodeCheck {
+  latestCheck(name: string, run: RunContext): NodeCheck {
     return this.#latestCheck(name, run);
   }
 
@@ -160,7 +160,7 @@ export class Visits {
     const [check] = await this.check([target.node], run);
     const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
-    const before = expectingHealth(found, attempt.earlier, target.digest);
+    const before = withHealthExpectation(found, attempt.earlier, target.digest);
     const visit = { unit, target, attempt, before, check, run };
     return rolledBackByNode(visit) ?? this.#finishVisit(visit, await this.#change(visit));
   }
@@ -172,12 +172,12 @@ export class Visits {
     const policy = { unit, digest: target.digest, earlier };
     const applied = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
     const wasUnfinished = earlier?.digest === target.digest && earlier.result !== "converged";
-    const rebooted = await afterNeededReboot(applied, unit, wasUnfinished, run);
+    const rebooted = await rebootIfNeeded(applied, unit, wasUnfinished, run);
     const redact = (text: string): string => run.secrets.redact(text);
     const judged = unit.repeats
       ? rebooted
       : withUnitConflicts(rebooted, wholeBefore, (after) => this.#forAllUnits(after), redact);
-    const settled = await settledVisit(before, judged, unit, othersFollow, run);
+    const settled = await confirmOrRollBack(before, judged, unit, othersFollow, run);
     // If the answer to the steps was lost, a later observation still lists the copies.
     const laterCopies = settled.after === null || !applied.acted ? [] : copiesOfRun(settled.after.facts, run.runId);
     return { ...settled, saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)] };
@@ -192,7 +192,9 @@ export class Visits {
     const first = driftReport(before, run, { dryRun: false, stage: "before" });
     if (after === null) {
       const holdsOthers = attempt.othersFollow && isOpen;
-      const end = holdsOthers ? withoutEnd(outcome, attempt.marker, before, { unit, target, run }) : null;
+      const end = holdsOthers
+        ? failAfterUnfinishedVisits(outcome, attempt.marker, before, { unit, target, run })
+        : null;
       // The report from before the node stopped answering still counts for its other units.
       return { outcome, marker: null, newReport: check.newReport, saved, drift: [first], ...end };
     }
@@ -200,11 +202,11 @@ export class Visits {
     if (!isSilent) this.#storeCheck(target.node, last, run);
     const [rollback = null] = rollbacks;
     this.#keepRollback(unit, target.node, { outcome, rollback });
-    const grade = gradeOf(before, target, attempt);
+    const grade = gradeOfVisit(before, target, attempt);
     return {
       outcome,
-      marker: isOpen ? null : markerOf({ unit, target, attempt, grade, after, outcome, run }),
-      newReport: newReport(last.observed, run.secrets),
+      marker: isOpen ? null : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }),
+      newReport: buildNodeReport(last.observed, run.secrets),
       rollback,
       saved,
       drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
@@ -216,25 +218,25 @@ export class Visits {
    * Applies several new units to a node in one round trip, and returns the result of each. Returns null if the units
    * may affect each other, so that each needs its own visit.
    */
-  async carryOutTogether(
-    parts: readonly Part[],
+  async applyTogether(
+    parts: readonly JointVisitPart[],
     name: string,
     run: RunContext,
-  ): Promise<ReadonlyMap<Part, VisitResult> | null> {
+  ): Promise<ReadonlyMap<JointVisitPart, VisitResult> | null> {
     const [check] = await this.check([name], run);
     const found = this.#observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
     if (check === undefined || found === null || check.outcome !== null)
       return new Map(parts.map((part) => [part, notVisited(name, check)]));
-    const before = asApart(expectingHealth(found));
+    const before = asIndependentUnits(withHealthExpectation(found));
     if (before === null) return null;
-    const { after, ends } = await jointVisit(before, parts, run);
+    const { after, ends } = await runJointVisit(before, parts, run);
     for (const { part, outcome } of ends)
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     this.#checks.delete(name);
     const last = after === null ? null : this.#forAllUnits(after);
     if (last !== null && !ends.some(({ isSilent }) => isSilent)) this.#storeCheck(name, last, run);
-    const whole = { before, newReport: last === null ? check.newReport : newReport(last.observed, run.secrets) };
-    const done = new Map(ends.map((end) => [end.part, visitResult(end, whole, run)]));
+    const whole = { before, newReport: last === null ? check.newReport : buildNodeReport(last.observed, run.secrets) };
+    const done = new Map(ends.map((end) => [end.part, jointVisitResult(end, whole, run)]));
     for (const [{ unit }, end] of done) this.#keepRollback(unit, name, end);
     return done;
   }
@@ -245,7 +247,7 @@ export class Visits {
    */
   async differing(
     unit: Unit,
-    applied: readonly Applied[],
+    applied: readonly AppliedVisit[],
     run: RunContext,
     alreadyRead: Set<string>,
   ): Promise<readonly VisitResult[]> {
@@ -260,16 +262,16 @@ export class Visits {
     const read = applied.map(async ({ target, attempt, rollback }, index): Promise<readonly VisitResult[]> => {
       const found = this.#observedFor(unit, target.node);
       if (checks[index]?.outcome !== null || found === null) return [];
-      const now = verdictAsRead(found, run);
+      const now = outcomeWithoutSteps(found, run);
       if (now.outcome === "converged") return [];
       const died = { ...now, message: `it was applied, and failed soon after: ${now.message}` };
-      const { outcome, after } = await rolledBackLate(died, found, { unit, rollback }, run);
+      const { outcome, after } = await rollBackAfterLateFailure(died, found, { unit, rollback }, run);
       const last = after ?? found;
-      const marker = markerOf({ unit, target, attempt, grade: "transition", after: last, outcome, run });
+      const marker = finishedVisitMarker({ unit, target, attempt, grade: "transition", after: last, outcome, run });
       const whole = this.#forAllUnits(last);
       this.#storeCheck(target.node, whole, run);
       const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
-      return [{ outcome, marker, newReport: newReport(whole.observed, run.secrets), drift }];
+      return [{ outcome, marker, newReport: buildNodeReport(whole.observed, run.secrets), drift }];
     });
     return (await Promise.all(read)).flat();
   }
@@ -368,28 +370,28 @@ export class Visits {
     return {
       node: name,
       machineId,
-      outcome: others.length > 0 ? duplicateMachine(name, others) : null,
-      newReport: newReport(observed, run.secrets),
+      outcome: others.length > 0 ? duplicateMachineOutcome(name, others) : null,
+      newReport: buildNodeReport(observed, run.secrets),
       drift: driftReport(observed, run, { dryRun: false, stage: "before" }),
     };
   }
 
   /** Returns the latest observation of a node, compared with one unit only. */
-  #observedFor(unit: Unit, name: string, visit: VisitKind | null = null): ObservedNode | null {
+  #observedFor(unit: Unit, name: string, visit: VisitOptions | null = null): ObservedNode | null {
     return this.#observed(name, new Set([ownerOf(unit.id)]), visit);
   }
 
-  #observed(name: string, only: ReadonlySet<string>, visit: VisitKind | null = null): ObservedNode | null {
+  #observed(name: string, only: ReadonlySet<string>, visit: VisitOptions | null = null): ObservedNode | null {
     const observation = this.#checks.get(name)?.observation;
     if (observation?.kind !== "observed") return null;
     const { facts, startedAt, finishedAt } = observation.observed;
     const work = this.#work(name, only);
-    return observedNode(visit === null ? work : workForVisit(work, visit), facts, startedAt, finishedAt);
+    return compareWithFacts(visit === null ? work : workForVisit(work, visit), facts, startedAt, finishedAt);
   }
 
   /** Compares an observation that was made for one unit with all of the node's units. */
   #forAllUnits({ work, facts, startedAt, finishedAt }: ObservedNode): Extract<NodeObservation, { kind: "observed" }> {
-    const observed = observedNode(this.#work(work.node.name, null), facts, startedAt, finishedAt);
+    const observed = compareWithFacts(this.#work(work.node.name, null), facts, startedAt, finishedAt);
     return { kind: "observed", observed };
   }
 
@@ -404,7 +406,7 @@ export class Visits {
     const isAsked = (one: Assignment) => {
       if (this.#visited.get(one.unit)?.has(name)) return true;
       const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
-      return proved?.digest !== one.digest || isStillRead(one, proved.at, this.#now);
+      return proved?.digest !== one.digest || isStillRechecked(one, proved.at, this.#now);
     };
     const work = nodeWork(this.#state, node, only, this.#secrets, isAsked);
     return { ...work, letsGo: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
@@ -417,12 +419,12 @@ function notVisited(node: string, check: NodeCheck | undefined): VisitResult {
 
 /** Returns the failure of an earlier visit that the node has since rolled back by itself, or null if there was none. */
 function rolledBackByNode({ unit, target, attempt, before, check, run }: StartedVisit): VisitResult | null {
-  const outcome = undoneAlone(unit, target.digest, before, attempt.earlier, run);
+  const outcome = unattendedRollbackOutcome(unit, target.digest, before, attempt.earlier, run);
   if (outcome === null) return null;
   const ended = { unit, target, attempt, grade: "transition", after: before, outcome, run } as const;
   return {
     outcome,
-    marker: OUTCOMES[outcome.outcome].open ? null : markerOf(ended),
+    marker: OUTCOMES[outcome.outcome].open ? null : finishedVisitMarker(ended),
     newReport: check.newReport,
     saved: unreportedCopies(before.facts, attempt.earlier),
     drift: [driftReport(before, run, { dryRun: false })],

@@ -2,8 +2,8 @@ import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
-import { rolesAtWork } from "../node/node-work.ts";
-import type { EarlierPasses, Pass } from "./passes.ts";
+import { affectedRoles } from "../node/node-work.ts";
+import type { ApplyPass, EarlierPasses } from "./passes.ts";
 
 type Wait = Pick<ChangeRequest, "healthWait">;
 
@@ -11,9 +11,9 @@ type Wait = Pick<ChangeRequest, "healthWait">;
  * Returns the health wait that follows a pass. Only the last pass waits, for the longest time that any changed role
  * requires.
  */
-export function waitAfterPass(work: NodeWork, pass: Pass, { facts, steps }: EarlierPasses): Wait {
+export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }: EarlierPasses): Wait {
   if (pass.deferred.length > 0) return {};
-  const roles = rolesAtWork(work).filter(({ name }) => steps.some(({ role }) => role === name));
+  const roles = affectedRoles(work).filter(({ name }) => steps.some(({ role }) => role === name));
   const own = healthCheckIds(roles);
   const passed = [...(work.health?.passed ?? [])];
   const checks = {

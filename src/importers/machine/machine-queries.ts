@@ -2,8 +2,8 @@ import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
-import { namedPaths } from "./named-paths.ts";
-import { ancestorsOf, homesOf } from "./proposed-role.ts";
+import { findMentionedPaths } from "./named-paths.ts";
+import { ancestorsOf, serviceHomeDirectories } from "./proposed-role.ts";
 
 /**
  * Returns the queries that collect the data for an imported role. `read` holds the machine's custom unit files, the
@@ -13,8 +13,8 @@ export function machineQueries(survey: MachineSurvey, read: Pick<NodeFacts, "tex
   const ofPackages = (survey.localFiles ?? []).filter((path) =>
     survey.packages.includes(/^\/etc\/([^/]+)\/[\w.@+/-]+$/.exec(path)?.[1] ?? ""),
   );
-  const files = [...new Set([...survey.conffiles, ...ofPackages, ...namedPaths(read), ...survey.unitFiles])];
-  const directories = [...new Set([...files.flatMap(ancestorsOf), ...homesOf(survey.unitFiles, read)])];
+  const files = [...new Set([...survey.conffiles, ...ofPackages, ...findMentionedPaths(read), ...survey.unitFiles])];
+  const directories = [...new Set([...files.flatMap(ancestorsOf), ...serviceHomeDirectories(survey.unitFiles, read)])];
   return {
     ...NO_QUERIES,
     paths: [...files, ...directories].map((path) => ({ path, hash: false, entries: false })),

@@ -8,12 +8,12 @@ const SHARED =
 const BY_HAND = /(?<![\w/])\/(?:etc|usr\/local|opt|srv)\/[\w.@+/-]*\w/g;
 
 /** Returns the config files and unpackaged programs that the given unit files and scripts mention. */
-export function namedPaths({ texts }: Pick<NodeFacts, "texts">): readonly string[] {
+export function findMentionedPaths({ texts }: Pick<NodeFacts, "texts">): readonly string[] {
   return [...new Set([...texts.values()].flatMap(namedIn))].sort();
 }
 
 /** Returns the paths that a unit file mentions, directly or through the scripts that it starts. */
-export function readAtStart(file: string, { texts }: Pick<NodeFacts, "texts">): ReadonlySet<string> {
+export function pathsReadByUnit(file: string, { texts }: Pick<NodeFacts, "texts">): ReadonlySet<string> {
   const read = new Set(namedIn(texts.get(file) ?? null));
   for (const path of read) for (const named of namedIn(texts.get(path) ?? null)) read.add(named);
   return read;
@@ -21,13 +21,13 @@ export function readAtStart(file: string, { texts }: Pick<NodeFacts, "texts">): 
 
 function namedIn(bytes: Uint8Array | null): readonly string[] {
   const text = new TextDecoder().decode(bytes ?? new Uint8Array());
-  const isTold = text.startsWith("#!") ? /^\s*[^\s#]/ : /^(Exec\w+|EnvironmentFile|LoadCredential)=/;
-  const named = text.split("\n").flatMap((line) => (isTold.test(line) ? (line.match(BY_HAND) ?? []) : []));
-  return named.map(plainForm).filter((path) => path.match(BY_HAND)?.[0] === path && !SHARED.test(path));
+  const relevantLine = text.startsWith("#!") ? /^\s*[^\s#]/ : /^(Exec\w+|EnvironmentFile|LoadCredential)=/;
+  const named = text.split("\n").flatMap((line) => (relevantLine.test(line) ? (line.match(BY_HAND) ?? []) : []));
+  return named.map(normalizePath).filter((path) => path.match(BY_HAND)?.[0] === path && !SHARED.test(path));
 }
 
 /** Normalizes a path, because a unit file may contain `/opt/shop/bin/../shop` and manifests reject `..`. */
-function plainForm(path: string): string {
+function normalizePath(path: string): string {
   const parts: string[] = [];
   for (const part of path.split("/")) {
     if (part === "..") parts.pop();

@@ -1,4 +1,4 @@
-import { plain } from "../../desired/edit/yaml-text.ts";
+import { formatYamlString } from "../../desired/edit/yaml-text.ts";
 
 /** The content of a node file created by an import. A null field takes the fleet's default. */
 export interface ImportedNode {
@@ -16,15 +16,16 @@ export interface ImportedNode {
 }
 
 /** Renders an imported node as YAML. Each variable gets its own line, since there may be many. */
-export function nodeText({ name, class: kind, roles, labels, vars, ...way }: ImportedNode): string {
+export function importedNodeYaml({ name, class: kind, roles, labels, vars, ...way }: ImportedNode): string {
   const scalars = Object.entries({ name, class: kind, ...way }).flatMap(([key, value]) => {
     if (value === null) return [];
-    return `${key}: ${key === "port" ? value : plain(value)}`;
+    return `${key}: ${key === "port" ? value : formatYamlString(value)}`;
   });
-  const pairs = (map: ReadonlyMap<string, string>) => [...map].map(([key, value]) => `${plain(key)}: ${plain(value)}`);
+  const pairs = (map: ReadonlyMap<string, string>) =>
+    [...map].map(([key, value]) => `${formatYamlString(key)}: ${formatYamlString(value)}`);
   return [
     ...scalars,
-    ...(roles.length === 0 ? [] : [`roles: [${roles.map(plain).join(", ")}]`]),
+    ...(roles.length === 0 ? [] : [`roles: [${roles.map(formatYamlString).join(", ")}]`]),
     ...(labels.size === 0 ? [] : [`labels: { ${pairs(labels).join(", ")} }`]),
     ...(vars.size === 0 ? [] : ["vars:", ...pairs(vars).map((line) => `  ${line}`)]),
     "",
@@ -32,7 +33,7 @@ export function nodeText({ name, class: kind, roles, labels, vars, ...way }: Imp
 }
 
 /** Converts an external host or group name to a valid rollcall name. */
-export function nameFrom(written: string): string {
+export function toValidName(written: string): string {
   const name = written
     .toLowerCase()
     .replace(/[^a-z0-9._-]+/g, "-")

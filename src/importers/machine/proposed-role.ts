@@ -1,4 +1,4 @@
-import { plain } from "../../desired/edit/yaml-text.ts";
+import { formatYamlString } from "../../desired/edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifest } from "../../desired/layout.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import { type Account, accountOf } from "../../model/node/accounts.ts";
@@ -7,16 +7,16 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import { literalText } from "../ansible/inventory/ansible-yaml.ts";
-import { readAtStart } from "./named-paths.ts";
-import { isSecretName, suspectedLine } from "./suspected-secrets.ts";
+import { escapeJinjaTags } from "../ansible/inventory/ansible-yaml.ts";
+import { pathsReadByUnit } from "./named-paths.ts";
+import { findSuspectedSecretLine, isSecretName } from "./suspected-secrets.ts";
 
 /** A stable code for why something found on a machine was left out of the imported role. */
-export type MissedReason = "secret" | "private" | "local" | "unreadable" | "failing" | "differs" | "no-dpkg";
+export type OmittedItemReason = "secret" | "private" | "local" | "unreadable" | "failing" | "differs" | "no-dpkg";
 
-export interface Missed {
+export interface OmittedMachineItem {
   readonly what: string;
-  readonly reason: MissedReason;
+  readonly reason: OmittedItemReason;
   /** A human-readable explanation, or an empty string if there is none. */
   readonly detail: string;
 }
@@ -31,7 +31,7 @@ export interface ProposedResource {
 
 export interface ProposedRole {
   readonly resources: readonly ProposedResource[];
-  readonly missed: readonly Missed[];
+  readonly missed: readonly OmittedMachineItem[];
 }
 
 /** Directories that exist on every Debian system and need no resource. */
@@ -46,7 +46,7 @@ const EVERYWHERE = new Set([
  */
 export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedRole {
   const hasPackageList = facts.identity.has.has("dpkg") || survey.packages.length > 0;
-  const missed: Missed[] = hasPackageList ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
+  const missed: OmittedMachineItem[] = hasPackageList ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
   const packages = survey.packages.map((name) => resource("package", "name", name, []));
   const paths = [...facts.texts.keys()].filter((path) => facts.paths.get(path)?.found?.type === "file");
   const files = paths.flatMap((path) => {
@@ -65,11 +65,13 @@ export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedR
   const units = [...new Map([...facts.units.values()].map((unit) => [unit.id, unit])).values()];
   const services = units.flatMap((unit) => {
     if (unit.activeState === "failed") missed.push({ what: unit.id, reason: "failing", detail: unit.result });
-    const read = readAtStart(unit.fragmentPath, facts);
+    const read = pathsReadByUnit(unit.fragmentPath, facts);
     const own = files.map(({ id }) => id).filter((id) => isConfigurationOf(unit.id, id) || read.has(id.slice(5)));
     return unitResource(unit, own, new Set(survey.unitFiles)) ?? [];
   });
-  const homes = homesOf(survey.unitFiles, facts).filter((path) => facts.paths.get(path)?.found?.type === "directory");
+  const homes = serviceHomeDirectories(survey.unitFiles, facts).filter(
+    (path) => facts.paths.get(path)?.found?.type === "directory",
+  );
   const directories = [...new Set([...dirs, ...homes])].map((path) =>
     resource("directory", "path", path, ownership(path, facts, "0755")),
   );
@@ -95,7 +97,10 @@ function serviceAccounts(unitFiles: readonly string[], facts: Pick<NodeFacts, "t
  * Returns the home directories of system service accounts. They need a resource, because creating such an account does
  * not create its home.
  */
-export function homesOf(unitFiles: readonly string[], facts: Pick<NodeFacts, "texts">): readonly string[] {
+export function serviceHomeDirectories(
+  unitFiles: readonly string[],
+  facts: Pick<NodeFacts, "texts">,
+): readonly string[] {
   const system = serviceAccounts(unitFiles, facts).filter(({ uid }) => uid < 1000);
   return system.flatMap(({ home }) => (/^\/(var\/lib|srv|opt)\/./.test(home) ? home : []));
 }
@@ -116,12 +121,12 @@ function resource(type: string, key: string, name: string, more: Keys, bytes: Ui
   return { id: `${type}:${name}`, keys, bytes };
 }
 
-function fileResource(path: string, facts: NodeFacts): ProposedResource | Missed {
+function fileResource(path: string, facts: NodeFacts): ProposedResource | OmittedMachineItem {
   const bytes = facts.texts.get(path) ?? null;
   if (bytes === null) return { what: path, reason: "unreadable", detail: "" };
   const secret = secretInText(new TextDecoder().decode(bytes));
   if (secret !== null) return { what: path, reason: "secret", detail: `line ${secret.line}: ${secret.reason}` };
-  const line = suspectedLine(new TextDecoder().decode(bytes));
+  const line = findSuspectedSecretLine(new TextDecoder().decode(bytes));
   if (line !== null) return { what: path, reason: "secret", detail: `line ${line}` };
   if (isSecretName(path.slice(path.lastIndexOf("/") + 1)))
     return { what: path, reason: "secret", detail: "by its name" };
@@ -178,7 +183,7 @@ export function roleWrites(
 ): readonly FileWrite[] {
   const lines = resources.flatMap(({ keys }) => keys.map(([key, value], index) => keyLine(key, value, index === 0)));
   const text = [
-    `role: ${plain(role)}`,
+    `role: ${formatYamlString(role)}`,
     "version: 1",
     `description: ${JSON.stringify(`What ${hostname} was when it was taken in.`)}`,
     "# It is compared, never changed. When it says what you mean: enforce",
@@ -199,6 +204,6 @@ export function roleWrites(
 function keyLine(key: string, value: string | boolean | readonly string[], isFirst: boolean): string {
   const start = isFirst ? "  - " : "    ";
   if (typeof value === "boolean") return `${start}${key}: ${value}`;
-  if (typeof value === "string") return `${start}${key}: ${plain(literalText(value))}`;
-  return `${start}${key}: [${value.map(literalText).map(plain).join(", ")}]`;
+  if (typeof value === "string") return `${start}${key}: ${formatYamlString(escapeJinjaTags(value))}`;
+  return `${start}${key}: [${value.map(escapeJinjaTags).map(formatYamlString).join(", ")}]`;
 }

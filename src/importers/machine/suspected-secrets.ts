@@ -44,7 +44,7 @@ function withoutJinja(text: string): string {
 
 /** Returns whether a variable's value may be a secret and must stay out of the repository. */
 export function isSuspectedSecret(name: string, written: string): boolean {
-  if (suspectedLine(written) !== null) return true;
+  if (findSuspectedSecretLine(written) !== null) return true;
   const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
   if (SWITCH.test(value) || PUBLIC_KEY.test(value) || SYSTEM_PATH.test(value)) return false;
   if (/^https?:\/\//.test(value)) return /hook|dsn/i.test(name + value) || (isSecretName(name) && looksRandom(value));
@@ -57,7 +57,7 @@ export function isSuspectedSecret(name: string, written: string): boolean {
 }
 
 /** Returns the 1-based number of the first line that seems to contain a secret, or null if there is none. */
-export function suspectedLine(text: string): number | null {
+export function findSuspectedSecretLine(text: string): number | null {
   const index = text.split("\n").findIndex((line) => isSuspectedLine(withoutJinja(line.slice(0, 4096))));
   return index === -1 ? null : index + 1;
 }

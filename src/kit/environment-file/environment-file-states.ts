@@ -23,7 +23,7 @@ export interface EnvironmentOddity {
   readonly message: string;
 }
 
-export interface RawReading {
+export interface RawEnvironmentFile {
   readonly assignments: readonly RawAssignment[];
   readonly oddities: readonly EnvironmentOddity[];
 }
@@ -32,7 +32,7 @@ export interface RawReading {
  * Parses an environment file with the same state machine as `parse_env_file` in systemd 254. The input must be decoded
  * as Latin-1 and contain no NUL.
  */
-export function readAssignments(latin1: string): RawReading {
+export function readAssignments(latin1: string): RawEnvironmentFile {
   const scan: Scan = {
     line: 1,
     begun: 1,

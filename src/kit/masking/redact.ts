@@ -1,6 +1,6 @@
 import { multiSearch, type Span } from "./multi-search.ts";
 import { formsWithoutNoise, secretForms } from "./secret-forms.ts";
-import { type DecodedText, percentDecoded, plainReading, withoutNoise } from "./secret-readings.ts";
+import { type DecodedText, percentDecoded, toDecodedText, withoutNoise } from "./secret-readings.ts";
 
 /** Masks secrets in a text in linear time. Words in `names` are left intact even if they contain a secret. */
 export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
@@ -23,7 +23,7 @@ export function redactor(secrets: Iterable<string>): Redactor {
   const compact = NOISES.map((noise) => ({ noise, search: multiSearch(formsWithoutNoise(forms, noise)) }));
   const mask = maskFor(known);
   return (text, names = NO_NAMES) => {
-    const plain = plainReading(text);
+    const plain = toDecodedText(text);
     const spans = [
       found(plain, search),
       found(percentDecoded(plain), search),

@@ -15,7 +15,7 @@ export function utf8Bytes(text: string): string {
 }
 
 /** Converts a text to UTF-8 bytes without any other decoding. */
-export function plainReading(text: string): DecodedText {
+export function toDecodedText(text: string): DecodedText {
   const draft = new Draft();
   let index = 0;
   for (const character of text) {

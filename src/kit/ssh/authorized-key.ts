@@ -1,4 +1,4 @@
-import { binaryText, bytesOf } from "../base64.ts";
+import { decodeBase64, toBinaryString } from "../base64.ts";
 
 /** One line of an authorized_keys file. */
 export interface AuthorizedKey {
@@ -30,13 +30,13 @@ const FIELD_COUNTS: readonly (readonly [RegExp, number])[] = [
 /** Returns false if the key is truncated, has trailing bytes, or does not match its declared type. */
 export function isCompleteKey(line: string): boolean {
   const key = parseAuthorizedKey(line);
-  let rest = key === null ? undefined : bytesOf(key.base64);
+  let rest = key === null ? undefined : decodeBase64(key.base64);
   if (key === null || rest === undefined) return false;
   const fields: string[] = [];
   while (rest.length >= 4) {
     const end: number = 4 + new DataView(rest.buffer, rest.byteOffset).getUint32(0);
     if (end > rest.length) return false;
-    fields.push(binaryText(rest.subarray(4, end)));
+    fields.push(toBinaryString(rest.subarray(4, end)));
     rest = rest.subarray(end);
   }
   const expected = FIELD_COUNTS.find(([type]) => type.test(key.type))?.[1] ?? 2;

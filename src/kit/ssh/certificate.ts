@@ -1,5 +1,5 @@
-import { bytesOf } from "../base64.ts";
-import { type PublicKey, publicKey } from "./public-key.ts";
+import { decodeBase64 } from "../base64.ts";
+import { type PublicKey, parseWirePublicKey } from "./public-key.ts";
 
 /** The fields of an OpenSSH certificate (PROTOCOL.certkeys). Its signature is verified by the node, not here. */
 export interface Certificate {
@@ -25,7 +25,7 @@ export function readCertificate(line: string): Certificate | undefined {
   const [type = "", base64 = ""] = line.trim().split(/\s+/);
   const fields = KEY_FIELDS.find(([name]) => name.test(type))?.[1];
   if (fields === undefined) return undefined;
-  const decoded = bytesOf(base64);
+  const decoded = decodeBase64(base64);
   if (decoded === undefined) return undefined;
   try {
     const wire = reader(decoded);
@@ -47,7 +47,7 @@ export function readCertificate(line: string): Certificate | undefined {
     const validBefore = end === 2n ** 64n - 1n ? Number.POSITIVE_INFINITY : Number(end);
     // Skip the critical options, the extensions and the reserved field.
     for (let field = 0; field < 3; field++) wire.bytes();
-    const authority = publicKey(wire.bytes());
+    const authority = parseWirePublicKey(wire.bytes());
     return key && authority && { keyId, principals, validBefore, key, authority };
   } catch (error) {
     if (error instanceof RangeError) return undefined;
@@ -63,7 +63,7 @@ function plainKey(certificateType: string, fields: Uint8Array): PublicKey | unde
   new DataView(wire.buffer).setUint32(0, type.length);
   wire.set(type, 4);
   wire.set(fields, 4 + type.length);
-  return publicKey(wire);
+  return parseWirePublicKey(wire);
 }
 
 /** Returns a reader for SSH wire fields that throws a RangeError on truncated input. */

@@ -3,7 +3,7 @@ import { sha1 } from "@noble/hashes/legacy.js";
 import { knownHostsLines } from "./known-hosts-line.ts";
 
 /** Formats an address and port as a known_hosts name, such as `[host]:2222`. */
-export function hostName(address: string, port: number): string {
+export function knownHostName(address: string, port: number): string {
   const plain = address.toLowerCase();
   return port === 22 ? plain : `[${plain}]:${port}`;
 }
@@ -21,13 +21,13 @@ export function isHashOf(hashed: string, name: string): boolean {
 }
 
 /** Replaces all of a host's keys in a known_hosts text with `key`. Revocations, CA lines and patterns are kept. */
-export function withOnlyKey(text: string, name: string, key: string): string {
-  const before = renamedHost(text, name, null).replace(/\n*$/, "");
+export function replaceHostKey(text: string, name: string, key: string): string {
+  const before = renameKnownHost(text, name, null).replace(/\n*$/, "");
   return `${before}${before === "" ? "" : "\n"}${name} ${key}\n`;
 }
 
 /** Renames a host in a known_hosts text, or removes its keys if `to` is null. */
-export function renamedHost(text: string, from: string, to: string | null): string {
+export function renameKnownHost(text: string, from: string, to: string | null): string {
   const kept = text.split("\n").flatMap((line) => {
     const [read] = knownHostsLines(line);
     if (read === undefined || read.marker !== null) return [line];

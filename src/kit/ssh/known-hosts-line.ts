@@ -9,7 +9,7 @@ export interface KnownHostsLine {
 }
 
 /** Formats a known_hosts line in canonical form, so that `ssh` receives exactly what reviewers are shown. */
-export function writtenLine({ marker, names, key }: KnownHostsLine): string {
+export function formatKnownHostsLine({ marker, names, key }: KnownHostsLine): string {
   return `${marker === null ? "" : `@${marker} `}${names} ${key.type} ${key.base64}\n`;
 }
 

@@ -1,5 +1,5 @@
 import { sha256 } from "@noble/hashes/sha2.js";
-import { binaryText, bytesOf } from "../base64.ts";
+import { decodeBase64, toBinaryString } from "../base64.ts";
 
 /** An SSH public key in base64 wire format. `type` is read from the key data itself. */
 export interface PublicKey {
@@ -11,19 +11,19 @@ export interface PublicKey {
 const LONGEST_TYPE = 64;
 
 /** Parses an SSH public key from its wire format, or returns undefined if it is invalid. */
-export function publicKey(wire: Uint8Array): PublicKey | undefined {
+export function parseWirePublicKey(wire: Uint8Array): PublicKey | undefined {
   if (wire.length < 8) return undefined;
   const length = new DataView(wire.buffer, wire.byteOffset).getUint32(0);
   if (length === 0 || length > LONGEST_TYPE || length > wire.length - 4) return undefined;
-  return { type: binaryText(wire.subarray(4, 4 + length)), base64: btoa(binaryText(wire)) };
+  return { type: toBinaryString(wire.subarray(4, 4 + length)), base64: btoa(toBinaryString(wire)) };
 }
 
 export function readPublicKey(base64: string): PublicKey | undefined {
-  const wire = bytesOf(base64);
-  return wire === undefined ? undefined : publicKey(wire);
+  const wire = decodeBase64(base64);
+  return wire === undefined ? undefined : parseWirePublicKey(wire);
 }
 
 /** Returns the key's `SHA256:…` fingerprint as OpenSSH prints it. */
 export function fingerprint({ base64 }: PublicKey): string {
-  return `SHA256:${btoa(binaryText(sha256(bytesOf(base64) ?? new Uint8Array()))).replace(/=+$/, "")}`;
+  return `SHA256:${btoa(toBinaryString(sha256(decodeBase64(base64) ?? new Uint8Array()))).replace(/=+$/, "")}`;
 }

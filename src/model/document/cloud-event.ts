@@ -11,8 +11,8 @@ const ROLLOUT_NOTICES = [
   "rollback_completed",
 ] as const;
 /** The values allowed in `notify.on`. */
-export const NOTICES = [...ROLLOUT_NOTICES, "incident", "phase_changed"] as const;
-export type Notice = (typeof NOTICES)[number];
+export const NOTIFICATION_TYPES = [...ROLLOUT_NOTICES, "incident", "phase_changed"] as const;
+export type NotificationType = (typeof NOTIFICATION_TYPES)[number];
 const NODE_NOTICES = ["upgrade_started", "upgrade_completed", "upgrade_phase_changed"] as const;
 
 /** A notification in the CloudEvents 1.0 JSON format. */

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { SEVERITIES, storedTypeName, VERBS } from "../node/drift-item.ts";
+import { DRIFT_ACTIONS, SEVERITIES, storedTypeName } from "../node/drift-item.ts";
 import { NODE_OSES } from "../node/node.ts";
 import { SKIP_REASONS, STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
@@ -18,8 +18,8 @@ import { trustChange } from "./trust-change.ts";
  * The possible sources of a planned item. `desired` means that it follows from the declarations, on a node verified at
  * the base version.
  */
-export const BASES = ["live", "desired", "audit", "unknown"] as const;
-export type Basis = (typeof BASES)[number];
+export const PLAN_ITEM_BASES = ["live", "desired", "audit", "unknown"] as const;
+export type PlanItemBasis = (typeof PLAN_ITEM_BASES)[number];
 
 /**
  * The kinds of planned item. `unknown` means that the current state was never observed, `keep` that an undeclared
@@ -100,7 +100,7 @@ const item = z.strictObject({
   resource: z.string().min(1).max(4200),
   type: storedTypeName,
   kind: z.enum(ITEM_KINDS),
-  verb: z.enum(VERBS),
+  verb: z.enum(DRIFT_ACTIONS),
   /** What the resource's type says about the change, such as a link's target. */
   detail: z.string().optional(),
   /** The parameters of the action, as in a drift item but without the reasons. */
@@ -116,7 +116,7 @@ const item = z.strictObject({
   severity: z.enum(SEVERITIES),
   /** Stable codes for why the item is needed, most important first. */
   reasons: z.array(label),
-  basis: z.enum(BASES),
+  basis: z.enum(PLAN_ITEM_BASES),
   /** A one-line explanation of why the item is expected, or of what is unknown about it. */
   why: storedMessage,
   /**
@@ -157,7 +157,7 @@ const counts = {
 export const countsSchema = z.strictObject(counts);
 export type PlanCounts = z.output<typeof countsSchema>;
 
-/** What the next run does with a unit, as in `UnitNext`. Fields that do not apply to the kind are null or empty. */
+/** What the next run does with a unit, as in `NextUnitAction`. Fields that do not apply to the kind are null or empty. */
 const next = z.strictObject({
   kind: z.enum(["nothing", "observe", "start", "stopped", "no-node", "waiting", "out-of-hours"]),
   because: z.enum(["first", "changed", "joined", "heal", "leaving"]).nullable(),

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
-import { GRADES } from "../observed/marker.ts";
+import { VERIFICATION_GRADES } from "../observed/marker.ts";
 import { SKIP_REASONS, STRATEGY_NAMES, targetSchema, waveReasonsSchema } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
@@ -82,7 +82,7 @@ export const rolloutDocumentSchema = z.strictObject({
       wave: count,
       state: z.enum(NODE_STATES),
       attempts: count,
-      grade: z.enum(GRADES).nullable(),
+      grade: z.enum(VERIFICATION_GRADES).nullable(),
       outcome: z.enum(outcomes).nullable(),
       message: storedMessage,
       /** `signal` if an operator skipped the node, or null if it was not skipped. */

@@ -56,7 +56,7 @@ export type TrustChange = z.output<typeof trustChange>;
 const ACCESS: ReadonlySet<TrustCode> = new Set(TRUST_CODES.slice(0, TRUST_CODES.indexOf("observed-branch") + 1));
 
 /** Returns whether a change affects which machines and people rollcall trusts or sends secrets to. */
-export function isAccess({ code, from }: Pick<TrustChange, "code" | "from">): boolean {
+export function isAccessChange({ code, from }: Pick<TrustChange, "code" | "from">): boolean {
   // A fleet without an id gets one with its next edit or with `migrate`, whose pull request has no reviewed plan.
   if (code === "fleet-id" && from === null) return false;
   return ACCESS.has(code);

@@ -5,7 +5,7 @@
 
 export type ForgeAnswer<T> = { readonly kind: "ok"; readonly value: T } | ForgeFailure;
 
-export type Answered<T> = Promise<ForgeAnswer<T>>;
+export type ForgeResponse<T> = Promise<ForgeAnswer<T>>;
 
 export interface ForgeFailure {
   readonly kind: "failed";

@@ -46,7 +46,7 @@ function rowsOf(bytes: Uint8Array | null): readonly (readonly string[])[] | null
 }
 
 /** Returns the lines of an `authorized_keys` file, without comments and blank lines. */
-export function keysIn(bytes: Uint8Array | null): readonly string[] {
+export function linesOfAuthorizedKeys(bytes: Uint8Array | null): readonly string[] {
   const lines = new TextDecoder().decode(bytes ?? new Uint8Array()).split("\n");
   return lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
 }

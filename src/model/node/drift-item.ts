@@ -2,7 +2,7 @@ import * as z from "zod";
 import { RESOURCE_TYPES } from "./resource-types.ts";
 
 /** The actions that a drift item can call for. `noop` marks a difference that cannot be acted on. */
-export const VERBS = [
+export const DRIFT_ACTIONS = [
   "install",
   "upgrade",
   "remove",
@@ -16,7 +16,7 @@ export const VERBS = [
   "run",
   "noop",
 ] as const;
-export type Verb = (typeof VERBS)[number];
+export type DriftAction = (typeof DRIFT_ACTIONS)[number];
 
 export { RESOURCE_TYPES };
 export type ResourceTypeName = (typeof RESOURCE_TYPES)[number];
@@ -43,7 +43,7 @@ export const driftItemSchema = z.looseObject({
   resource: z.looseObject({ type: storedTypeName, id: z.string() }),
   declared: z.unknown().refine((value) => value !== undefined),
   observed: z.unknown().refine((value) => value !== undefined),
-  action_to_apply: z.looseObject({ verb: z.enum(VERBS), params: z.record(z.string(), z.unknown()).optional() }),
+  action_to_apply: z.looseObject({ verb: z.enum(DRIFT_ACTIONS), params: z.record(z.string(), z.unknown()).optional() }),
   severity: z.enum(SEVERITIES),
   idempotent: z.boolean().optional(),
   code: z.string().optional(),
@@ -58,7 +58,7 @@ export interface DriftItem {
   readonly declared: Readonly<Record<string, unknown>>;
   /** The resource's state on the node, or null if it is absent. */
   readonly observed: Readonly<Record<string, unknown>> | null;
-  readonly action_to_apply: { readonly verb: Verb; readonly params: Readonly<Record<string, unknown>> };
+  readonly action_to_apply: { readonly verb: DriftAction; readonly params: Readonly<Record<string, unknown>> };
   readonly severity: Severity;
   readonly idempotent: boolean;
   /** A code specific to the kind of unit, such as `missing-session` for an agent. */

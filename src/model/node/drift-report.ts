@@ -1,4 +1,4 @@
-import type { DriftItem, ResourceTypeName, Severity, Verb } from "./drift-item.ts";
+import type { DriftAction, DriftItem, ResourceTypeName, Severity } from "./drift-item.ts";
 
 /** The drift of one node, as returned by both `check` and `apply`. */
 export interface DriftReport {
@@ -18,7 +18,7 @@ export interface DriftReport {
 
 export interface DriftStats {
   readonly by_severity: Readonly<Partial<Record<Severity, number>>>;
-  readonly by_verb: Readonly<Partial<Record<Verb, number>>>;
+  readonly by_verb: Readonly<Partial<Record<DriftAction, number>>>;
   readonly by_resource_type: Readonly<Partial<Record<ResourceTypeName, number>>>;
 }
 
@@ -45,7 +45,7 @@ function count<Key extends string>(keys: readonly Key[]): Partial<Record<Key, nu
 }
 
 /** The nodes and roles that a partial run did not check. Both lists are empty after a full run. */
-export interface LeftOut {
+export interface UncheckedScope {
   /** The names of the nodes that were not checked. */
   readonly nodes: readonly string[];
   /** The names of the roles that were skipped on the checked nodes. */

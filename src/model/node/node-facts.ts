@@ -1,9 +1,9 @@
 import type { MachineSurvey } from "./machine-survey.ts";
 import type { OwnedFact } from "./owned-resource.ts";
 import type { ProbeAnswers } from "./probe.ts";
+import type { UndoRecord } from "./rollback-state.ts";
 import type { SavedCopy } from "./saved-copy.ts";
 import type { Terminals } from "./terminals.ts";
-import type { UndoRecord } from "./undone.ts";
 
 /** The raw facts that a node returned, before resource types interpret them. */
 export interface NodeFacts {

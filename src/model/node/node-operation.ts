@@ -246,13 +246,13 @@ export interface UnitRollback {
   /** Whether a failed step triggers the rollback in the same round trip. */
   readonly onFailure: boolean;
   /** The condition under which the node rolls back by itself, or null if it does so only on request. */
-  readonly guard: Guard | null;
+  readonly guard: RollbackGuard | null;
 }
 
 /** A step index that stands for all steps of earlier passes, which have already run. */
 export const EARLIER_PASS = -1;
 
-export interface Guard {
+export interface RollbackGuard {
   /**
    * What prevents the automatic rollback: a new connection (`confirm`), or the steps running to their end (`finish`).
    */

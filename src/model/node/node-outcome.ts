@@ -65,7 +65,7 @@ export const OUTCOMES = {
 export type OutcomeCode = keyof typeof OUTCOMES;
 
 /** Returns whether the node answered and its steps finished, so that the outcome is a definite success or failure. */
-export function hasEnded(outcome: OutcomeCode): boolean {
+export function isFinalOutcome(outcome: OutcomeCode): boolean {
   return OUTCOMES[outcome].observed && outcome !== "in-work" && outcome !== "not-fetched";
 }
 

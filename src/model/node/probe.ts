@@ -24,6 +24,6 @@ export function probeKey({ probe, key }: ProbeQuery): string {
 export type ProbeAnswers = ReadonlyMap<string, readonly string[]>;
 
 /** Returns the lines that a probe reported for the query's key. */
-export function answerTo(query: ProbeQuery, facts: { readonly probes?: ProbeAnswers }): readonly string[] {
+export function probeAnswerLines(query: ProbeQuery, facts: { readonly probes?: ProbeAnswers }): readonly string[] {
   return facts.probes?.get(probeKey(query)) ?? [];
 }

@@ -2,8 +2,8 @@ import type * as z from "zod";
 import { parseJson } from "../../kit/parse-json.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { heartbeatsSchema, nodeReportSchema, nodeStateSchema, reconciledSchema } from "./node-record.ts";
-import { FLEET_STATE_FILE, HEARTBEATS, nodeOfFile } from "./observed-layout.ts";
-import { declaredFormat, newerBecause } from "./stored-format.ts";
+import { FLEET_STATE_FILE, HEARTBEATS_FILE, nodeOfFile } from "./observed-layout.ts";
+import { declaredFormat, newerFormatReason } from "./stored-format.ts";
 
 interface Files {
   read(path: string): string | undefined;
@@ -18,7 +18,7 @@ export function newerFileAmong(files: Files, paths: Iterable<string>): string | 
     const schema = schemaOf(path);
     const document = schema === null ? undefined : parseJson(files.read(path));
     if (document === undefined) continue;
-    const reason = newerBecause(document, schema?.safeParse(document).error?.issues);
+    const reason = newerFormatReason(document, schema?.safeParse(document).error?.issues);
     if (reason !== null) return `${path}: ${reason}`;
   }
   return null;
@@ -26,7 +26,7 @@ export function newerFileAmong(files: Files, paths: Iterable<string>): string | 
 
 function schemaOf(path: string): z.ZodType | null {
   if (path === FLEET_STATE_FILE) return reconciledSchema;
-  if (path === HEARTBEATS) return heartbeatsSchema;
+  if (path === HEARTBEATS_FILE) return heartbeatsSchema;
   if (nodeOfFile(path) === undefined) return null;
   return path.startsWith("nodes/") && path.endsWith("/state.json") ? nodeStateSchema : nodeReportSchema;
 }

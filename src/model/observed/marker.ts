@@ -8,14 +8,14 @@ import { unitIdSchema } from "../scalar.ts";
  * How a unit came to be verified: rollcall changed the node (`transition`), or the node was correct before anything
  * ran.
  */
-export const GRADES = ["transition", "already-true"] as const;
-export type Grade = (typeof GRADES)[number];
+export const VERIFICATION_GRADES = ["transition", "already-true"] as const;
+export type VerificationGrade = (typeof VERIFICATION_GRADES)[number];
 
 /**
  * The results of a visit. `begun` is stored before the first step, and remains if the run dies. `converged` and
  * `differs` come from reading the node afterwards. `released` means that the unit is no longer managed there.
  */
-export const RESULTS = ["begun", "converged", "differs", "released"] as const;
+export const MARKER_RESULTS = ["begun", "converged", "differs", "released"] as const;
 
 /** The address, port and jump host at which a node answered. */
 export const nodeAddress = z.string().max(400);
@@ -36,7 +36,7 @@ const proofSchema = z.strictObject({
   run_id: label,
   /** The commit that was applied, or null for unmerged changes. */
   commit: commitId.nullable(),
-  grade: z.enum(GRADES),
+  grade: z.enum(VERIFICATION_GRADES),
   /** A short summary of what was verified, with secrets masked. */
   evidence: storedMessage,
   /** The role's resources at that time, so that a later plan can list those that are removed. */
@@ -59,7 +59,7 @@ export type Proof = z.output<typeof proofSchema>;
  */
 export const markerSchema = z.strictObject({
   unit: unitIdSchema,
-  result: z.enum(RESULTS),
+  result: z.enum(MARKER_RESULTS),
   /** The digest that this visit tried to apply. */
   digest,
   address: nodeAddress,

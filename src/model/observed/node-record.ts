@@ -83,4 +83,4 @@ export const reconciledSchema = z.strictObject({
    */
   pull_requests: z.array(mergedPullRequest).optional(),
 });
-export type Reconciled = z.output<typeof reconciledSchema>;
+export type ReconciledRevision = z.output<typeof reconciledSchema>;

@@ -5,7 +5,7 @@ import { parseUnit } from "../unit.ts";
 export const FLEET_STATE_FILE = "fleet.json";
 export const BOARD_FILE = "board.md";
 export const METRICS_FILE = "metrics.prom";
-export const HEARTBEATS = "heartbeats.json";
+export const HEARTBEATS_FILE = "heartbeats.json";
 
 /** Returns two hex digits of the name's SHA-256, which spread a large fleet over many small git trees. */
 function shard(node: string): string {

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
-import { GRADES, nodeAddress } from "./marker.ts";
+import { nodeAddress, VERIFICATION_GRADES } from "./marker.ts";
 import { formatVersion } from "./stored-format.ts";
 
 /** The commands that an operator can send to a rollout. */
@@ -64,7 +64,7 @@ const shared = {
 const ENDS = [
   /** The run ended before it reached the node, which was not changed. */
   z.strictObject({ event: z.literal("node-postponed"), node: name }),
-  z.strictObject({ event: z.literal("node-succeeded"), node: name, grade: z.enum(GRADES) }),
+  z.strictObject({ event: z.literal("node-succeeded"), node: name, grade: z.enum(VERIFICATION_GRADES) }),
   z.strictObject({ event: z.literal("node-failed"), node: name, outcome: z.enum(outcomes), message: storedMessage }),
 ] as const;
 

@@ -42,7 +42,7 @@ interface SchemaIssue {
  * Returns why a document must come from a newer build, or null if it is valid or merely corrupt. It is newer if it
  * declares a higher format, or if unknown keys and values are its only `issues`.
  */
-export function newerBecause(document: unknown, issues: readonly SchemaIssue[] = []): string | null {
+export function newerFormatReason(document: unknown, issues: readonly SchemaIssue[] = []): string | null {
   const format = declaredFormat(document);
   if (format > NEWEST_FORMAT) return `it is of version ${format}, this rollcall reads up to version ${NEWEST_FORMAT}`;
   const isUnknown = ({ code, path }: SchemaIssue): boolean =>

@@ -16,7 +16,7 @@ export type SecretScheme = (typeof SECRET_SCHEMES)[number];
  * The sources that secret references may use. `age:` references need no permission, since they are encrypted for the
  * runner's key.
  */
-export interface SecretReach {
+export interface AllowedSecretSources {
   /** The allowed environment variables of the runner. */
   readonly env: readonly string[];
   /** The absolute path of the secrets directory, or null if file secrets are not allowed. */

@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { formerNames } from "../../desired/former-names.ts";
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type {
@@ -13,7 +13,7 @@ import type {
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
-import { attemptsOf, sharedVisits, startingPlans } from "../fleet/attempts.ts";
+import { attemptedWaves, sharedVisitKey, startingPlans } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { Availability } from "../stages/availability.ts";
 import { downStatus } from "../status/down-verdict.ts";
@@ -53,7 +53,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     plan_version: 1,
     base: source.base,
     head: source.head,
-    observed: { commit: observedState.commit, at: newestAnswer(observedState) },
+    observed: { commit: observedState.commit, at: latestObservationTime(observedState) },
     live: source.asked !== null,
     blocks: [...source.blocks],
     warnings: [...source.warnings, ...loginWarnings(source)],
@@ -145,7 +145,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
   const context: UnitContext = {
     order: plans.map(({ unit }) => unit.id),
     before,
-    shared: new Map(starting.map((plan) => [plan.unit.id, sharedVisits(plan, due, markerOn)])),
+    shared: new Map(starting.map((plan) => [plan.unit.id, sharedVisitKey(plan, due, markerOn)])),
     state: source.state,
     baseState: source.baseState,
     healthy: plans.length === 0 ? new Map() : healthyByClass(source, nodes),
@@ -159,7 +159,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
   // Process the units in run order, which differs from declared order for units that are being removed.
   for (const plan of [...starting, ...plans.filter(({ unit }) => !due.has(unit.id))]) {
     planned.set(plan.unit.id, plannedUnit(plan, context));
-    for (const node of new Set(attemptsOf(plan).flat())) addTo(before, node, plan.unit.id);
+    for (const node of new Set(attemptedWaves(plan).flat())) addToGroup(before, node, plan.unit.id);
   }
   return plans.flatMap(({ unit }) => planned.get(unit.id) ?? []);
 }
@@ -233,7 +233,7 @@ function worstRisk(units: readonly PlannedUnit[]): PlanDocument["worst_risk"] {
 }
 
 /** Returns the latest time (RFC 3339) at which any node answered, or null if none ever did. */
-function newestAnswer({ heartbeats }: ObservedState): string | null {
+function latestObservationTime({ heartbeats }: ObservedState): string | null {
   let newest: string | null = null;
   for (const { observed_at } of heartbeats.values()) {
     if (observed_at !== null && (newest === null || Date.parse(observed_at) > Date.parse(newest))) newest = observed_at;

@@ -1,15 +1,19 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import type { Declared, RunText } from "../../resources/contract.ts";
+import type { DeclaredResource, ReviewableScript } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 
 /**
  * Returns items for a role's new or changed health checks and validators that no other item shows, so that reviewers
  * see them. `known` are the resources already applied to the node.
  */
-export function checkItems(role: Conduct, known: readonly Declared[], items: readonly PlannedItem[]): PlannedItem[] {
+export function healthCheckItems(
+  role: ApplicableUnit,
+  known: readonly DeclaredResource[],
+  items: readonly PlannedItem[],
+): PlannedItem[] {
   const shown = new Set([...known.flatMap(checksOf), ...items.flatMap(({ runs }) => runs)].map(({ text }) => text));
   return role.resources.flatMap((resource): PlannedItem[] => {
     const runs = checksOf(resource).filter(({ text }) => !shown.has(text));
@@ -37,7 +41,7 @@ export function checkItems(role: Conduct, known: readonly Declared[], items: rea
   });
 }
 
-function checksOf({ spec }: Declared): readonly RunText[] {
+function checksOf({ spec }: DeclaredResource): readonly ReviewableScript[] {
   return (resourceType(spec.type).runs?.(spec) ?? []).filter(
     ({ step }) =>
       step === "health" ||

@@ -24,7 +24,7 @@ export interface Escalation {
  * Returns what a fresh plan would do beyond the reviewed one: new units or nodes, removals, restarts and trust changes.
  * Other differences do not stop a run. A reviewed target counts as approved even if it was pending at review time.
  */
-export function escalations(reviewed: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
+export function findEscalations(reviewed: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
   const known = new Map(reviewed.units.map((unit) => [unit.unit, unit]));
   const found: Escalation[] = [];
   for (const planned of fresh.units) {
@@ -78,9 +78,9 @@ function trustMovement({ code, subject, from, to }: TrustChange): string {
 
 function itemEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalation[] {
   const units = new Set(reviewed.units.map(({ unit }) => unit));
-  const seen = new Set([...plannedVisits(reviewed)].flatMap(grave).map(({ key }) => key));
+  const seen = new Set([...plannedVisits(reviewed)].flatMap(riskyEffects).map(({ key }) => key));
   const found = new Map<string, { readonly escalation: Escalation; readonly nodes: Set<string> }>();
-  for (const one of [...plannedVisits(fresh)].filter(({ unit }) => units.has(unit)).flatMap(grave)) {
+  for (const one of [...plannedVisits(fresh)].filter(({ unit }) => units.has(unit)).flatMap(riskyEffects)) {
     if (seen.has(one.key)) continue;
     const { unit, subject, code, node, what } = one;
     const place = `${what} ${unit} ${subject}`;
@@ -93,7 +93,7 @@ function itemEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalatio
   return [...found.values()].map(({ escalation, nodes }) => ({ ...escalation, nodes: [...nodes].sort() }));
 }
 
-interface Grave {
+interface RiskyEffect {
   readonly code: "destructive" | "restart";
   readonly unit: string;
   readonly node: string;
@@ -103,11 +103,11 @@ interface Grave {
 }
 
 /** Lists the removals and restarts that a planned item causes. One item may cause both. */
-function grave({ unit, node, item }: PlannedVisit): Grave[] {
+function riskyEffects({ unit, node, item }: PlannedVisit): RiskyEffect[] {
   const { resource: subject, kind, verb, params } = item;
   const unavailable = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);
   const restarts = restartOf(item) === "restart";
-  const one = (code: Grave["code"], what: string): Grave => ({
+  const one = (code: RiskyEffect["code"], what: string): RiskyEffect => ({
     code,
     unit,
     node,

@@ -6,9 +6,9 @@ import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { attemptsOf } from "../fleet/attempts.ts";
+import { attemptedWaves } from "../fleet/attempts.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
-import { turnsOf } from "../fleet/turns.ts";
+import { waveConcurrency } from "../fleet/wave-concurrency.ts";
 
 /** Returns the median time in milliseconds that each unit has taken per node. */
 export function nodeDurations({ rollouts }: ObservedState): ReadonlyMap<string, number> {
@@ -32,7 +32,7 @@ export function expectedDuration(
   state: DesiredState,
 ): number | null {
   const { unit } = plan;
-  const waves = attemptsOf(plan);
+  const waves = attemptedWaves(plan);
   const first = state.nodes.find(({ name }) => name === waves[0]?.[0]);
   const assignment = first && assignmentsOf(first, state).find((one) => one.unit === unit.id);
   const hasChecks = assignment?.resources.some(({ spec }) => isHealthCheck(spec));
@@ -46,7 +46,7 @@ export function expectedDuration(
       items.some(({ verb, basis }) => verb === "start" && basis === "unknown") ? nodes : [],
     ),
   );
-  const { limit, groupOf, max } = turnsOf([unit], state.fleet.rollout.parallel, (node) => !fresh.has(node));
+  const { limit, groupOf, max } = waveConcurrency([unit], state.fleet.rollout.parallel, (node) => !fresh.has(node));
   const turns = waves.map((wave) =>
     Math.max(
       wave.length / limit,

@@ -2,9 +2,9 @@ import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
-import type { Declared, Finding } from "../../resources/contract.ts";
+import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { mayLockOut } from "../drift/lockout.ts";
-import { detailOf, irreversibility, itemKind, readAndDiffered } from "./planned-item.ts";
+import { describeRecordedDrift, detailField, irreversibleField, itemKind } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
 
@@ -14,29 +14,32 @@ const LEFT = "left so by the last change, which did not succeed";
  */
 export function itemFromReport(
   { role, resource, declared, action_to_apply, severity }: RecordedItem,
-  now: Declared,
+  now: DeclaredResource,
   halfway: boolean,
   facts: NodeFacts,
 ): PlannedItem {
   const { reasons: written, ...params } = action_to_apply.params ?? {};
   const reasons = Array.isArray(written) ? written.map(String).filter((reason) => reason !== "") : [];
-  const finding: Finding = { verb: action_to_apply.verb, severity, reasons, params };
+  const finding: ResourceFinding = { verb: action_to_apply.verb, severity, reasons, params };
   return {
     role,
     resource: resourceName(resource, declared),
     type: resource.type,
     kind: itemKind(finding, resource.type, false),
     verb: finding.verb,
-    ...detailOf(now, finding),
+    ...detailField(now, finding),
     params,
     runs: typeof params.run === "string" ? [{ step: "apply", text: params.run, as: "root" }] : [],
     severity,
     reasons,
     basis: halfway ? "desired" : "audit",
-    why: finding.verb === "noop" ? "cannot be applied as declared" : halfway ? LEFT : readAndDiffered(resource.type),
+    why:
+      finding.verb === "noop" ? "cannot be applied as declared" : halfway ? LEFT : describeRecordedDrift(resource.type),
     guarded: mayLockOut(now),
     // The report may be about an earlier declaration, and a resource that is now absent has no content to write.
-    ...(finding.verb === "run" || finding.verb === "remove" ? irreversibility({ resource: now, finding }, facts) : {}),
+    ...(finding.verb === "run" || finding.verb === "remove"
+      ? irreversibleField({ resource: now, finding }, facts)
+      : {}),
     content: null,
   };
 }

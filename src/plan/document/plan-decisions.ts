@@ -24,7 +24,7 @@ export function planDecisions(units: readonly PlannedUnit[], leaving: readonly L
       ({ kind, severity }) => kind === "obstacle" && severity === "error",
       "cannot be applied",
     ),
-    ...readStatus(unit),
+    ...stoppedDecisions(unit),
   ]);
   return [...ofUnits, ...leaving.map(nodeLeaves)]
     .map((decision, place) => ({ decision, place }))
@@ -131,7 +131,7 @@ function unknownState({ unit, groups }: PlannedUnit): PlanDecision[] {
   return [{ code: "unknown-state", unit, subject: unit, nodes, text }];
 }
 
-function readStatus({ unit, next, pending }: PlannedUnit): PlanDecision[] {
+function stoppedDecisions({ unit, next, pending }: PlannedUnit): PlanDecision[] {
   if (next.kind !== "stopped" && next.kind !== "no-node") return [];
   const nodes = pending.map(({ node }) => node);
   const state = next.kind === "stopped" ? `${next.state ?? "stopped"}: ${next.detail}` : next.detail;

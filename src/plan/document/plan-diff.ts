@@ -3,7 +3,7 @@ import type { PlanDocument, PlannedItem } from "../../model/document/plan-docume
 import { plannedVisits } from "./planned-visits.ts";
 
 /** One difference between the reviewed plan and a fresh plan. */
-export interface Moved {
+export interface PlanDifference {
   readonly code: "gone" | "new" | "changed";
   readonly unit: string;
   readonly node: string;
@@ -14,16 +14,17 @@ export interface Moved {
 }
 
 /** Returns all differences between two plans, whether or not they escalate, sorted by unit, node and resource. */
-export function moved(reviewed: PlanDocument, fresh: PlanDocument): readonly Moved[] {
+export function diffPlans(reviewed: PlanDocument, fresh: PlanDocument): readonly PlanDifference[] {
   const before = byPlace(reviewed);
   const after = byPlace(fresh);
   const places = [...new Set([...before.keys(), ...after.keys()])].sort();
-  return places.flatMap((place): Moved[] => {
+  return places.flatMap((place): PlanDifference[] => {
     const [was, is] = [before.get(place), after.get(place)];
     const at = was ?? is;
-    if (at === undefined || (was !== undefined && is !== undefined && told(was.item) === told(is.item))) return [];
+    if (at === undefined || (was !== undefined && is !== undefined && actionKey(was.item) === actionKey(is.item)))
+      return [];
     const code = was === undefined ? "new" : is === undefined ? "gone" : "changed";
-    const text = `${wordOf(was?.item)} → ${wordOf(is?.item)}`;
+    const text = `${describeAction(was?.item)} → ${describeAction(is?.item)}`;
     return [{ code, unit: at.unit, node: at.node, subject: at.item.resource, text }];
   });
 }
@@ -38,10 +39,10 @@ function byPlace(document: PlanDocument) {
 }
 
 /** Serializes what an item does, ignoring its basis, explanation and file diff. */
-function told({ basis: _basis, why: _why, content: _content, ...done }: PlannedItem): string {
+function actionKey({ basis: _basis, why: _why, content: _content, ...done }: PlannedItem): string {
   return stableJson(done);
 }
 
-function wordOf(item: PlannedItem | undefined): string {
+function describeAction(item: PlannedItem | undefined): string {
   return item === undefined ? "none" : `${item.verb} (${item.reasons.join(", ")})`;
 }

@@ -1,23 +1,23 @@
 import { abbreviateList } from "../../kit/text.ts";
-import type { Basis, ItemKind, PlannedContent, PlannedItem } from "../../model/document/plan-document.ts";
-import type { ResourceTypeName, Verb } from "../../model/node/drift-item.ts";
+import type { ItemKind, PlanItemBasis, PlannedContent, PlannedItem } from "../../model/document/plan-document.ts";
+import type { DriftAction, ResourceTypeName } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { SIMULATED_VERSION } from "../../model/node/simulated-machine.ts";
-import type { Declared, Finding } from "../../resources/contract.ts";
-import { DUE_REASONS } from "../../resources/due-restart.ts";
+import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { provides, resourceType } from "../../resources/index.ts";
-import { reportable } from "../../resources/marked-secrets.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
+import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { ownsFile } from "../../resources/paths/filled-directory.ts";
 import type { DriftEntry } from "../drift/drift.ts";
-import { mayLockOut, serviceLoading } from "../drift/lockout.ts";
+import { mayLockOut, serviceThatLoads } from "../drift/lockout.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
 
 /** The state of the node for which an item is planned. */
-export interface ItemGround {
-  readonly basis: Basis;
+export interface PlannedItemContext {
+  readonly basis: PlanItemBasis;
   readonly facts: NodeFacts;
   /** All drift entries of the node. */
   readonly entries: readonly DriftEntry[];
@@ -26,14 +26,18 @@ export interface ItemGround {
 }
 
 /** The actions that run a resource's commands or its validator. */
-const RUNNING_VERBS: ReadonlySet<Verb> = new Set(["run", "start", "write", "chmod", "chown"]);
+const RUNNING_VERBS: ReadonlySet<DriftAction> = new Set(["run", "start", "write", "chmod", "chown"]);
 
 /** Converts a drift entry to a plan item, omitting timestamps, hashes of secrets and simulated values. */
-export function plannedItem(entry: DriftEntry, ground: ItemGround, content: PlannedContent | null): PlannedItem {
+export function plannedItem(
+  entry: DriftEntry,
+  context: PlannedItemContext,
+  content: PlannedContent | null,
+): PlannedItem {
   const { role, finding } = entry;
   const resource = entry.resource.shown ?? entry.resource;
-  const guess = guessAt(entry, ground);
-  const basis = guess === null ? ground.basis : "unknown";
+  const guess = whyUncertain(entry, context);
+  const basis = guess === null ? context.basis : "unknown";
   const kind = itemKind(finding, resource.spec.type, entry.release !== undefined);
   return {
     role: role.name,
@@ -41,16 +45,16 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     type: resource.spec.type,
     kind: basis === "unknown" && (kind === "create" || kind === "change") ? "unknown" : kind,
     verb: finding.verb,
-    params: shownParams(reportable(resource, finding.params)),
-    ...detailOf(resource, finding),
+    params: shownParams(omitSecretRevealingFields(resource, finding.params)),
+    ...detailField(resource, finding),
     runs: RUNNING_VERBS.has(finding.verb) ? [...(resourceType(resource.spec.type).runs?.(resource.spec) ?? [])] : [],
     severity: finding.severity,
     reasons: [...finding.reasons],
     basis,
-    why: `${guess ?? whyOf(entry, ground)}${loadingWords(entry)}${reappliedWords(entry, ground.entries)}`,
+    why: `${guess ?? whyOf(entry, context)}${describeLoading(entry)}${describeReapplied(entry, context.entries)}`,
     guarded: finding.verb !== "noop" && mayLockOut(resource),
-    ...irreversibility(entry, ground.facts),
-    ...rechecks(entry, ground.entries),
+    ...irreversibleField(entry, context.facts),
+    ...rechecks(entry, context.entries),
     content,
   };
 }
@@ -69,14 +73,14 @@ function rechecks(
 function unchangedAfter(
   { role, resource }: Pick<DriftEntry, "role" | "resource">,
   entries: readonly DriftEntry[],
-): readonly Declared[] {
+): readonly DeclaredResource[] {
   const differing = new Set(entries.map((entry) => entry.resource));
   return role.resources
     .slice(role.resources.indexOf(resource) + 1)
     .filter((one) => !differing.has(one) && !isHealthCheck(one.spec));
 }
 
-function shownName(resource: Declared): string {
+function shownName(resource: DeclaredResource): string {
   const { spec } = resource.shown ?? resource;
   return resourceName(spec, spec);
 }
@@ -85,7 +89,7 @@ function shownName(resource: Declared): string {
  * Returns why an item cannot be rolled back, if so. It asks the rollback planner, so that a plan never promises more
  * than a run does.
  */
-export function irreversibility(
+export function irreversibleField(
   { resource, finding, release }: Pick<DriftEntry, "resource" | "finding" | "release">,
   facts: NodeFacts,
 ): Pick<PlannedItem, "irreversible"> {
@@ -95,13 +99,13 @@ export function irreversibility(
   return irreversible === null ? {} : { irreversible };
 }
 
-export function detailOf({ spec }: Declared, finding: Finding): Pick<PlannedItem, "detail"> {
+export function detailField({ spec }: DeclaredResource, finding: ResourceFinding): Pick<PlannedItem, "detail"> {
   const detail = finding.verb === "noop" ? "" : (resourceType(spec.type).describe?.(spec, finding) ?? "");
   return detail === "" ? {} : { detail };
 }
 
 /** Notes that later resources are reapplied after an archive or checkout, which may overwrite their files. */
-function reappliedWords({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
+function describeReapplied({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
   if (finding.verb !== "write" || !resourceType(resource.spec.type).fillsPath?.(resource.spec)) return "";
   const names = unchangedAfter({ role, resource }, entries)
     .filter((one) => declaredPath(one)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(one))
@@ -109,13 +113,13 @@ function reappliedWords({ role, resource, finding }: DriftEntry, entries: readon
   return names.length === 0 ? "" : `; then reapplies what this overwrites of ${abbreviateList(names)}`;
 }
 
-function loadingWords({ resource, finding }: DriftEntry): string {
-  const service = finding.verb === "noop" ? undefined : serviceLoading(declaredPath(resource) ?? "");
+function describeLoading({ resource, finding }: DriftEntry): string {
+  const service = finding.verb === "noop" ? undefined : serviceThatLoads(declaredPath(resource) ?? "");
   return service === undefined ? "" : `; ${service} loads it at once`;
 }
 
 /** Returns why it is unknown whether an item is needed at all, or null if it is certain. */
-function guessAt({ finding, release }: DriftEntry, { basis, declaredBefore }: ItemGround): string | null {
+function whyUncertain({ finding, release }: DriftEntry, { basis, declaredBefore }: PlannedItemContext): string | null {
   if (basis === "live" || basis === "audit" || release !== undefined) return null;
   const { verb, params } = finding;
   if (verb === "upgrade" && params.from === SIMULATED_VERSION)
@@ -124,12 +128,12 @@ function guessAt({ finding, release }: DriftEntry, { basis, declaredBefore }: It
   return "unknown, not observed yet";
 }
 
-function shownParams(params: Finding["params"]): Record<string, unknown> {
+function shownParams(params: ResourceFinding["params"]): Record<string, unknown> {
   return Object.fromEntries(Object.entries(params).filter(([, value]) => value !== SIMULATED_VERSION));
 }
 
 /** Classifies a finding as a kind of plan item, such as `create` or `restart`. */
-export function itemKind(finding: Finding, type: ResourceTypeName, released: boolean): ItemKind {
+export function itemKind(finding: ResourceFinding, type: ResourceTypeName, released: boolean): ItemKind {
   const { verb, severity, reasons, params } = finding;
   switch (verb) {
     case "noop":
@@ -140,7 +144,7 @@ export function itemKind(finding: Finding, type: ResourceTypeName, released: boo
     case "disable":
       return released ? "remove" : "change";
     case "install":
-      return params.repair === true || (provides({ type }, "package") && !reasons.includes("missing"))
+      return params.repair === true || (resourceProvides({ type }, "package") && !reasons.includes("missing"))
         ? "change"
         : "create";
     case "write":
@@ -156,9 +160,9 @@ export function itemKind(finding: Finding, type: ResourceTypeName, released: boo
   }
 }
 
-function isOnlyRestart({ params, reasons }: Finding): boolean {
+function isOnlyRestart({ params, reasons }: ResourceFinding): boolean {
   const due = params.restart === true || params.reload === true;
-  return due && reasons.every((reason) => DUE_REASONS.has(reason));
+  return due && reasons.every((reason) => TRIGGERED_REASONS.has(reason));
 }
 
 /** Returns whether an item deletes the contents of a resource while keeping the resource itself. */
@@ -170,14 +174,14 @@ export function isOverwriting({ basis, kind, type }: Pick<PlannedItem, "basis" |
   return basis === "audit" && (kind === "change" || kind === "create") && !resourceType(type).appliesOnce;
 }
 
-export function readAndDiffered(type: ResourceTypeName): string {
+export function describeRecordedDrift(type: ResourceTypeName): string {
   return resourceType(type).appliesOnce
     ? "as it was last read"
     : "changed on the node since the last run; will be overwritten";
 }
 
 /** Explains an item in one line. The text is the same for equivalent nodes, so that they can be grouped. */
-function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefore }: ItemGround): string {
+function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefore }: PlannedItemContext): string {
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;
   if (release !== undefined) return releasedWhy(finding);
@@ -189,7 +193,7 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
     case "live":
       return "read now";
     case "audit":
-      return readAndDiffered(resource.spec.type);
+      return describeRecordedDrift(resource.spec.type);
     case "unknown":
       return declaredBefore && !resourceType(resource.spec.type).appliesOnce
         ? "the last applied version is no longer in git; will be overwritten"
@@ -201,7 +205,7 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
   }
 }
 
-function releasedWhy({ verb, reasons }: Finding): string {
+function releasedWhy({ verb, reasons }: ResourceFinding): string {
   if (verb !== "noop") return "no longer declared; its role has on_release: remove";
   if (reasons.includes("observed-only")) return "no longer declared; its role only observes";
   return reasons.length > 1 ? "no longer declared, but cannot be removed" : "no longer declared; kept";

@@ -9,16 +9,16 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
-import { attemptsOf, reviewedNodes } from "../fleet/attempts.ts";
+import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
-import { overridesOf, type UnitNext, type UnitPlan } from "../fleet/fleet-plan.ts";
-import { hoursOf } from "../fleet/next-round.ts";
+import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
+import { rolloutHoursOf } from "../fleet/next-round.ts";
 import type { Availability } from "../stages/availability.ts";
 import { blastRadius, type HealthyByClass, wavesWithRestarts } from "./blast-radius.ts";
+import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
 import { withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
-import { describeFailurePolicy, rollsBackAutomatically } from "./failure-words.ts";
-import { unreadFiles } from "./unread-files.ts";
+import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 
 /** The context shared by all units of one plan. */
 export interface UnitContext {
@@ -43,8 +43,8 @@ export interface UnitContext {
 
 export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
   const { unit, next, rollout } = plan;
-  const hours = hoursOf(unit);
-  const attempts = attemptsOf(plan);
+  const hours = rolloutHoursOf(unit);
+  const attempts = attemptedWaves(plan);
   const attempted = new Set(attempts.flat());
   const groups = groupsOf(plan, new Set(reviewedNodes(plan)), context.items.get(unit.id) ?? new Map()).map((group) =>
     withDrainItems(group, unit, context.availability),
@@ -91,7 +91,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...unit.notes,
       ...recheckNotes(groups),
       ...exampleNotes(groups),
-      ...unreadFiles(unit.id, context.state, groups),
+      ...missingRestartWarnings(unit.id, context.state, groups),
       ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
     ],
     duration: {
@@ -205,8 +205,8 @@ function reasonsOf({ next }: UnitPlan): PlannedUnit["reasons"] {
     : { ...reasons, second_look: reasons.second_canary, warnings: [...reasons.warnings] };
 }
 
-function nextOf(next: UnitNext, { rollout }: UnitPlan): PlannedUnit["next"] {
-  const told = {
+function nextOf(next: NextUnitAction, { rollout }: UnitPlan): PlannedUnit["next"] {
+  const defaults = {
     kind: next.kind,
     because: null,
     round: rollout?.round ?? null,
@@ -218,16 +218,16 @@ function nextOf(next: UnitNext, { rollout }: UnitPlan): PlannedUnit["next"] {
   switch (next.kind) {
     case "nothing":
     case "observe":
-      return told;
+      return defaults;
     case "start":
-      return { ...told, because: next.because, round: next.round };
+      return { ...defaults, because: next.because, round: next.round };
     case "stopped":
-      return { ...told, detail: next.detail, hint: next.hint };
+      return { ...defaults, detail: next.detail, hint: next.hint };
     case "out-of-hours":
-      return { ...told, detail: `goes on ${next.opens}` };
+      return { ...defaults, detail: `goes on ${next.opens}` };
     case "no-node":
-      return { ...told, detail: next.detail };
+      return { ...defaults, detail: next.detail };
     case "waiting":
-      return { ...told, waiting_on: [...next.on] };
+      return { ...defaults, waiting_on: [...next.on] };
   }
 }

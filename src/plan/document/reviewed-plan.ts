@@ -1,5 +1,5 @@
 import type { PlanDocument, PlannedUnit } from "../../model/document/plan-document.ts";
-import { isAccess } from "../../model/document/trust-change.ts";
+import { isAccessChange } from "../../model/document/trust-change.ts";
 
 /**
  * Merges several reviewed plans, so that anything in any of them counts as reviewed. `documents` are newest first, and
@@ -11,12 +11,12 @@ export function unionOfReviews(documents: readonly PlanDocument[]): PlanDocument
   const units = new Map<string, PlannedUnit>();
   for (const unit of [first, ...others].flatMap((document) => document.units)) {
     const known = units.get(unit.unit);
-    units.set(unit.unit, known === undefined ? unit : together(known, unit));
+    units.set(unit.unit, known === undefined ? unit : mergeUnits(known, unit));
   }
   return { ...first, trust: documents.flatMap(({ trust }) => trust), units: [...units.values()] };
 }
 
-function together(newer: PlannedUnit, older: PlannedUnit): PlannedUnit {
+function mergeUnits(newer: PlannedUnit, older: PlannedUnit): PlannedUnit {
   const names = new Set(newer.targets.map(({ node }) => node));
   return {
     ...newer,
@@ -27,10 +27,10 @@ function together(newer: PlannedUnit, older: PlannedUnit): PlannedUnit {
 }
 
 /** Returns the baseline for an unreviewed change: the plan's units and targets, without any items or access changes. */
-export function unseen(fresh: PlanDocument): PlanDocument {
+export function unreviewedBaseline(fresh: PlanDocument): PlanDocument {
   return {
     ...fresh,
-    trust: fresh.trust.filter((change) => !isAccess(change)),
+    trust: fresh.trust.filter((change) => !isAccessChange(change)),
     units: fresh.units.map((unit) => ({ ...unit, groups: [] })),
   };
 }

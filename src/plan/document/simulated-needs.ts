@@ -1,9 +1,9 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
-import type { Declared } from "../../resources/contract.ts";
-import { provides, resourceType } from "../../resources/index.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { directoriesAbove } from "../../resources/paths/unsafe-path.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
@@ -11,7 +11,7 @@ import type { MemoryNode } from "../../simulation/memory-node.ts";
 
 /** The part of a role that declares resources. */
 interface Declarations {
-  readonly resources: readonly Declared[];
+  readonly resources: readonly DeclaredResource[];
 }
 
 /**
@@ -32,10 +32,12 @@ export function simulatedPrerequisites(
   const units = unitSources(before, after);
   /** The accounts and groups that the roles create, which must not exist in advance. */
   const made = new Set(
-    all.filter((one) => (provides(one.spec, "account") || provides(one.spec, "group")) && !isToGo(one)).map(nameOf),
+    all
+      .filter((one) => (resourceProvides(one.spec, "account") || resourceProvides(one.spec, "group")) && !isToGo(one))
+      .map(nameOf),
   );
   const named = all.map(({ spec }) => field(spec, "owner") ?? field(spec, "user")).filter(isText);
-  const going = leaving.filter(({ spec }) => provides(spec, "account")).map(nameOf);
+  const going = leaving.filter(({ spec }) => resourceProvides(spec, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
   const groups = [...all.map(({ spec }) => field(spec, "group")).filter(isText), ...all.flatMap(groupsOf)];
   const presupposed = all.flatMap(({ spec }) => resourceType(spec.type).presupposes?.(spec) ?? []);
@@ -46,7 +48,7 @@ export function simulatedPrerequisites(
     packages: packagesOf(all, leaving, units.packages),
     directories: directoriesOf(known, wanted, leaving),
     files: [
-      ...leaving.filter(({ spec }) => provides(spec, "file")).map(pathOf),
+      ...leaving.filter(({ spec }) => resourceProvides(spec, "file")).map(pathOf),
       ...presupposed.flatMap((one) => one.files),
     ],
     units: [...units.own, ...services],
@@ -71,8 +73,11 @@ export function seedSimulation(
     resourceType(resource.spec.type).seed?.(node, resource.spec, isLeaving);
   }
   // Files that a role ships itself must not be assumed to exist already.
-  for (const one of wanted) if (provides(one.spec, "file") && one.content !== null) node.assumed.delete(pathOf(one));
-  const creator = wanted.findIndex(({ spec }) => resourceType(spec.type).hasSideEffects || provides(spec, "account"));
+  for (const one of wanted)
+    if (resourceProvides(one.spec, "file") && one.content !== null) node.assumed.delete(pathOf(one));
+  const creator = wanted.findIndex(
+    ({ spec }) => resourceType(spec.type).hasSideEffects || resourceProvides(spec, "account"),
+  );
   for (const { spec } of known)
     for (const name of [field(spec, "owner"), field(spec, "group")].filter(isText)) node.assumedOwners.add(name);
   assumeCreatedDirectories(node, [...known, ...wanted]);
@@ -80,19 +85,19 @@ export function seedSimulation(
   if (creator !== -1) assumeParents(node, wanted.slice(creator + 1), wanted);
 }
 
-function createdPaths(resources: readonly Declared[]): readonly string[] {
+function createdPaths(resources: readonly DeclaredResource[]): readonly string[] {
   return resources.flatMap(claimsOf).flatMap((claim) => /^created:(.*)/s.exec(claim)?.[1] ?? []);
 }
 
-function directoryPaths(resources: readonly Declared[]): readonly string[] {
-  return resources.filter(({ spec }) => provides(spec, "directory")).map(pathOf);
+function directoryPaths(resources: readonly DeclaredResource[]): readonly string[] {
+  return resources.filter(({ spec }) => resourceProvides(spec, "directory")).map(pathOf);
 }
 
 /**
  * Assumes that the `creates` path of a command is a directory if another resource treats it as one. Otherwise it is a
  * file.
  */
-function assumeCreatedDirectories(node: MemoryNode, resources: readonly Declared[]): void {
+function assumeCreatedDirectories(node: MemoryNode, resources: readonly DeclaredResource[]): void {
   const created = createdPaths(resources);
   if (created.length === 0) return;
   const paths = [...created, ...resources.flatMap((one) => declaredPath(one) ?? [])];
@@ -103,30 +108,34 @@ function assumeCreatedDirectories(node: MemoryNode, resources: readonly Declared
 /**
  * Assumes that missing parents inside a declared directory exist, since an archive, package or command may create them.
  */
-function assumeParents(node: MemoryNode, resources: readonly Declared[], among: readonly Declared[]): void {
+function assumeParents(
+  node: MemoryNode,
+  resources: readonly DeclaredResource[],
+  among: readonly DeclaredResource[],
+): void {
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
   for (const path of resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? [])) {
     const nearest = directoriesAbove(path).findLast((above) => declared.has(above));
     if (nearest === undefined || nearest === directoryOf(path)) continue;
-    if (node.files.get(nearest) === undefined) addTo(node.assumedDirectories, nearest, directoryOf(path));
+    if (node.files.get(nearest) === undefined) addToGroup(node.assumedDirectories, nearest, directoryOf(path));
     else putDirectories(node, directoryOf(path));
   }
 }
 
-function claimsOf({ spec }: Declared): readonly string[] {
+function claimsOf({ spec }: DeclaredResource): readonly string[] {
   return resourceType(spec.type).claims(spec);
 }
 
-function isToGo({ spec }: Declared): boolean {
+function isToGo({ spec }: DeclaredResource): boolean {
   return ["absent", "stopped"].includes(field(spec, "state") ?? "") || field(spec, "enabled") === "false";
 }
 
 function packagesOf(
-  all: readonly Declared[],
-  leaving: readonly Declared[],
+  all: readonly DeclaredResource[],
+  leaving: readonly DeclaredResource[],
   units: ReadonlyMap<string, readonly UnitName[]>,
 ): SimulatedPackage[] {
-  const packages = all.filter(({ spec }) => provides(spec, "package"));
+  const packages = all.filter(({ spec }) => resourceProvides(spec, "package"));
   const gone = new Set(leaving.map(({ spec }) => field(spec, "name")));
   return sorted(packages.map(({ spec }) => field(spec, "name") ?? "")).map((name) => {
     const named = packages.filter(({ spec }) => field(spec, "name") === name);
@@ -145,16 +154,19 @@ function packagesOf(
  * be removed. Parents of applied resources exist even if only the new version declares them.
  */
 function directoriesOf(
-  known: readonly Declared[],
-  wanted: readonly Declared[],
-  leaving: readonly Declared[],
+  known: readonly DeclaredResource[],
+  wanted: readonly DeclaredResource[],
+  leaving: readonly DeclaredResource[],
 ): string[] {
   const proved = known.filter((resource) => !isToGo(resource));
-  const removed = leaving.filter(({ spec }) => provides(spec, "directory")).map(pathOf);
+  const removed = leaving.filter(({ spec }) => resourceProvides(spec, "directory")).map(pathOf);
   return sorted([...undeclaredParents(proved, known), ...undeclaredParents(wanted, [...known, ...wanted]), ...removed]);
 }
 
-function undeclaredParents(resources: readonly Declared[], among: readonly Declared[]): readonly string[] {
+function undeclaredParents(
+  resources: readonly DeclaredResource[],
+  among: readonly DeclaredResource[],
+): readonly string[] {
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
   const paths = resources.flatMap(({ spec }) => ["path", "unit_file"].map((key) => field(spec, key)).filter(isText));
   const parents = paths.map(directoryOf).filter((directory) => !declared.has(directory));
@@ -185,7 +197,7 @@ function unitSources(before: readonly Declarations[], after: readonly Declaratio
     for (const [place, resource] of resources.entries()) {
       const unit = unitOf(resource);
       if (unit === undefined || fileNames(unit.name).some((file) => files.has(file))) continue;
-      const above = resources.slice(0, place).filter(({ spec }) => provides(spec, "package"));
+      const above = resources.slice(0, place).filter(({ spec }) => resourceProvides(spec, "package"));
       const names = above.map(({ spec }) => field(spec, "name") ?? "");
       const stem = unit.name.replace(/(@.*)?\.[a-z]+$/, "");
       const bringer = unit.user === null ? (names.find((name) => name === stem) ?? names.at(-1)) : undefined;
@@ -201,20 +213,20 @@ function fileNames(unit: string): readonly string[] {
   return [unit, unit.replace(/@.+(?=\.[a-z]+$)/, "@")];
 }
 
-function unitOf({ spec }: Declared): UnitName | undefined {
+function unitOf({ spec }: DeclaredResource): UnitName | undefined {
   return resourceType(spec.type).unit?.(spec);
 }
 
-function pathOf({ spec }: Declared): string {
+function pathOf({ spec }: DeclaredResource): string {
   return field(spec, "path") ?? "";
 }
 
-function nameOf({ spec }: Declared): string {
+function nameOf({ spec }: DeclaredResource): string {
   return field(spec, "name") ?? "";
 }
 
 /** Returns the supplementary groups of an account, which must exist before it is created. */
-function groupsOf({ spec }: Declared): readonly string[] {
+function groupsOf({ spec }: DeclaredResource): readonly string[] {
   return "groups" in spec && Array.isArray(spec.groups) ? (spec.groups as readonly string[]) : [];
 }
 

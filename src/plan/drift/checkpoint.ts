@@ -1,19 +1,22 @@
 import { isWithin } from "../../kit/paths.ts";
 import { TEXT_LIMIT } from "../../model/node/node-query.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
-import { actedOn } from "./steps.ts";
+import { actionableEntries } from "./steps.ts";
 
 /**
  * Returns the resources that must wait until the node is read again, or none if one pass is enough. A package or
  * command may overwrite anything, so a later resource that looked correct may need a step afterwards.
  */
-export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly Conduct[]): readonly Declared[] {
-  const acted = new Set(actedOn(entries, roles).map(({ resource }) => resource));
+export function resourcesAfterCheckpoint(
+  entries: readonly DriftEntry[],
+  roles: readonly ApplicableUnit[],
+): readonly DeclaredResource[] {
+  const acted = new Set(actionableEntries(entries, roles).map(({ resource }) => resource));
   const resources = roles
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ spec }) => !isHealthCheck(spec)));
@@ -29,7 +32,7 @@ const ANY_PATH = "*";
  * Returns the index of the first edit, archive or checkout whose path an earlier step changes, or -1. They preserve
  * existing attributes, so they must see the result.
  */
-function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Declared>): number {
+function afterPathChange(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
   const changed: string[] = [];
 
   for (const [index, resource] of resources.entries()) {
@@ -45,7 +48,7 @@ function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Decl
   return -1;
 }
 
-function afterSideEffects(resources: readonly Declared[], acted: ReadonlySet<Declared>): number {
+function afterSideEffects(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
   const first = resources.findIndex(
     (one) => acted.has(one) && (resourceType(one.spec.type).hasSideEffects === true || movesKeyFiles(one)),
   );
@@ -70,7 +73,7 @@ function afterSideEffects(resources: readonly Declared[], acted: ReadonlySet<Dec
 /**
  * Returns whether an sshd configuration sets `AuthorizedKeysFile`, which changes where later accounts need their keys.
  */
-function movesKeyFiles(resource: Declared): boolean {
+function movesKeyFiles(resource: DeclaredResource): boolean {
   const { content } = resource;
   if (content === null || content.size > TEXT_LIMIT || !declaredPath(resource)?.startsWith("/etc/ssh/sshd_config"))
     return false;

@@ -1,7 +1,7 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { DriftEntry } from "./drift.ts";
 
@@ -55,22 +55,22 @@ export function comparableContents(
   });
 }
 
-function editedPart(role: string, resource: Declared, path: string): ComparableContent[] {
+function editedPart(role: string, resource: DeclaredResource, path: string): ComparableContent[] {
   const declared = asInGit(resource);
   const hidden = "only a part of the file is managed";
   return declared === null ? [] : [{ role, resource: resource.spec.id, path, declared, onNode: null, hidden }];
 }
 
-function canHoldSecrets({ marked, spec }: Declared): boolean {
+function canHoldSecrets({ marked, spec }: DeclaredResource): boolean {
   return marked !== undefined || resourceType(spec.type).secretRefs !== undefined;
 }
 
-function whyHidden(mayHoldSecrets: boolean, mode: string, resource: Declared): string | null {
+function whyHidden(mayHoldSecrets: boolean, mode: string, resource: DeclaredResource): string | null {
   return mayHoldSecrets ? "it may hold secrets" : hiddenByMode(mode, resource);
 }
 
 /** Returns a resource's content with placeholders for its secrets, even if the run knows their values. */
-function asInGit(resource: Declared): FileContent | null {
+function asInGit(resource: DeclaredResource): FileContent | null {
   const type = resourceType(resource.spec.type);
   if (type.secretRefs === undefined || type.bind === undefined) return resource.content;
   const secrets = { valueOf: secretPlaceholder, hash: () => "hidden" };
@@ -84,7 +84,7 @@ function pathsWithSecrets({ owned }: NodeFacts): ReadonlySet<string> {
 }
 
 /** Hides a file that only its owner can read, now or as declared, because such files usually hold keys or passwords. */
-function hiddenByMode(onNode: string, { spec }: Declared): string | null {
+function hiddenByMode(onNode: string, { spec }: DeclaredResource): string | null {
   const modes = [onNode, ...("mode" in spec ? [String(spec.mode)] : [])];
   const isPrivate = modes.some((mode) => (Number.parseInt(mode, 8) & 0o044) === 0);
   return isPrivate ? "only its owner can read it" : null;

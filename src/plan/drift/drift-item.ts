@@ -1,14 +1,14 @@
 import type { DriftItem } from "../../model/node/drift-item.ts";
-import type { Declared, Finding, Observed } from "../../resources/contract.ts";
-import { reportable } from "../../resources/marked-secrets.ts";
+import type { DeclaredResource, ObservedResourceState, ResourceFinding } from "../../resources/contract.ts";
+import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 
 /** Builds the drift item for a report. `at` (RFC 3339) becomes `discovered_at`. */
 export function driftItem(of: {
   readonly host: string;
   readonly role: string;
-  readonly resource: Declared;
-  readonly finding: Finding;
-  readonly observed: Observed | null;
+  readonly resource: DeclaredResource;
+  readonly finding: ResourceFinding;
+  readonly observed: ObservedResourceState | null;
   readonly at: string;
 }): DriftItem {
   const { spec, codeOf } = of.resource.shown ?? of.resource;
@@ -18,8 +18,8 @@ export function driftItem(of: {
     role: of.role,
     resource: { type: spec.type, id: spec.id },
     declared: { ...spec },
-    observed: reportable(of.resource, of.observed),
-    action_to_apply: { verb, params: { ...reportable(of.resource, params), reasons } },
+    observed: omitSecretRevealingFields(of.resource, of.observed),
+    action_to_apply: { verb, params: { ...omitSecretRevealingFields(of.resource, params), reasons } },
     severity,
     ...(codeOf === undefined ? {} : { code: codeOf(of.finding) }),
     idempotent: !("idempotent" in spec) || spec.idempotent !== false,

@@ -1,21 +1,21 @@
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { CompareContext, Declared, Finding } from "../../resources/contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import { absentSecrets } from "../../resources/marked-secrets.ts";
+import { missingSecretFinding } from "../../resources/marked-secrets.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
-import { noticeClaims } from "../../resources/unit-notices.ts";
-import type { Conduct } from "../../units/contract.ts";
+import { triggerClaims } from "../../resources/unit-notices.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 import { driftItem } from "./drift-item.ts";
-import { needsOf, unlessInUse } from "./resource-needs.ts";
+import { lazyResourceNeeds, refuseRemovalIfInUse } from "./resource-needs.ts";
 import { withSecretHistory } from "./secret-history.ts";
 
 /** One resource that differs from its declaration, with the finding to act on and the item to report. */
 export interface DriftEntry {
-  readonly role: Conduct;
-  readonly resource: Declared;
-  readonly finding: Finding;
+  readonly role: ApplicableUnit;
+  readonly resource: DeclaredResource;
+  readonly finding: ResourceFinding;
   readonly item: DriftItem;
   /**
    * Set for a resource that is no longer declared: its entry in the node's managed list, and whether it can be removed
@@ -36,19 +36,19 @@ export interface NodeComparison {
   /** The time of the comparison, which becomes `discovered_at`. */
   readonly at: Date;
   /** All roles assigned to the node. */
-  readonly everyRole: readonly Conduct[];
+  readonly everyRole: readonly ApplicableUnit[];
   /** The names of the roles that have not changed in git since they were applied to this node. Absent if unknown. */
   readonly appliedRoles?: ReadonlySet<string> | undefined;
 }
 
 /** What earlier resources are about to change: their claims, and whether there is any change at all. */
-export interface Changes {
+export interface PendingChanges {
   readonly changing: ReadonlySet<string>;
   readonly earlierDrift: boolean;
 }
 
 /** Returns the changes caused by removing released resources, so that services that read their files are restarted. */
-export function changesBy(released: readonly DriftEntry[]): Changes {
+export function changesFromReleases(released: readonly DriftEntry[]): PendingChanges {
   return { changing: new Set(released.flatMap(leavingPaths)), earlierDrift: false };
 }
 
@@ -57,15 +57,15 @@ export function changesBy(released: readonly DriftEntry[]): Changes {
  * and the returned `changes` add those found here.
  */
 export function compareNode(
-  roles: readonly Conduct[],
+  roles: readonly ApplicableUnit[],
   { host, facts, at, everyRole, appliedRoles }: NodeComparison,
-  before: Changes = changesBy([]),
-): { readonly entries: readonly DriftEntry[]; readonly changes: Changes } {
+  before: PendingChanges = changesFromReleases([]),
+): { readonly entries: readonly DriftEntry[]; readonly changes: PendingChanges } {
   const isDeclared = (path: string): boolean =>
     everyRole.some(({ resources }) => resources.some((one) => isDeclaredPresent(one) && declaredPath(one) === path));
   const everyResource = everyRole.flatMap(({ resources }) => resources);
   const declaredPaths = (): readonly string[] => everyResource.flatMap(pathsOf);
-  const needs = needsOf(everyResource, facts);
+  const needs = lazyResourceNeeds(everyResource, facts);
   const entries: DriftEntry[] = [];
   const discovered = at.toISOString();
   const changing = new Set(before.changing);
@@ -86,8 +86,12 @@ export function compareNode(
         siblings: role.resources,
       };
       const finding =
-        absentSecrets(resource) ??
-        withSecretHistory(unlessInUse(type.compare(resource, facts, context), resource, facts, needs), resource, facts);
+        missingSecretFinding(resource) ??
+        withSecretHistory(
+          refuseRemovalIfInUse(type.compare(resource, facts, context), resource, facts, needs),
+          resource,
+          facts,
+        );
       if (finding === null) continue;
       const observed = type.observe(resource, facts);
       entries.push({
@@ -108,15 +112,15 @@ export function compareNode(
 /** Returns the claims that removing a resource changes. Packages are ignored, since removing one installs no units. */
 function leavingPaths({ resource, release }: DriftEntry): readonly string[] {
   if (release?.ready !== true) return [];
-  return [...pathsOf(resource).map((path) => `path:${path}`), ...noticeClaims(resource.spec)];
+  return [...pathsOf(resource).map((path) => `path:${path}`), ...triggerClaims(resource.spec)];
 }
 
-function changedClaims(resource: Declared): readonly string[] {
+function changedClaims(resource: DeclaredResource): readonly string[] {
   const { spec } = resource;
   const path = declaredPath(resource);
-  return [...resourceType(spec.type).claims(spec), ...(path === null ? [] : [`path:${path}`]), ...noticeClaims(spec)];
+  return [...resourceType(spec.type).claims(spec), ...(path === null ? [] : [`path:${path}`]), ...triggerClaims(spec)];
 }
 
-function pathsOf(resource: Declared): readonly string[] {
+function pathsOf(resource: DeclaredResource): readonly string[] {
   return changedClaims(resource).flatMap((claim) => /^(?:path|created):(.*)/s.exec(claim)?.[1] ?? []);
 }

@@ -1,5 +1,5 @@
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { writtenPaths } from "../../shell/operations/index.ts";
@@ -22,7 +22,7 @@ const CLAIMS = [
 ];
 
 /** Returns whether changing this resource could lock the controller out of the node. */
-export function mayLockOut(resource: Declared): boolean {
+export function mayLockOut(resource: DeclaredResource): boolean {
   const { spec } = resource;
   if (spec.confirm === true || resourceType(spec.type).mayLockOut?.(spec) === true) return true;
   return [...claimsOf(resource), `path:${declaredPath(resource)}`].some(controlsAccess);
@@ -40,7 +40,7 @@ const CHECKED = [
 ] as const;
 
 /** Returns operations that validate written sshd, sudo and nftables files before any service restarts with them. */
-export function checksOf(operations: readonly NodeOperation[]): readonly NodeOperation[] {
+export function configCheckOperations(operations: readonly NodeOperation[]): readonly NodeOperation[] {
   const written = operations.flatMap((operation) => (operation.do === "remove-file" ? [] : writtenPaths(operation)));
   return written.flatMap((path) =>
     CHECKED.flatMap(([program, own]) => (own.test(path) ? [{ do: "check-config", program, path } as const] : [])),
@@ -60,7 +60,7 @@ const LOADED_BY = [
   ["iptables", /^\/etc\/sysconfig\/iptables$/],
 ] as const;
 
-export function serviceLoading(path: string): string | undefined {
+export function serviceThatLoads(path: string): string | undefined {
   return LOADED_BY.find(([, files]) => files.test(path))?.[0];
 }
 
@@ -120,5 +120,5 @@ const LOADING: ReadonlySet<NodeOperation["do"]> = new Set(["start-unit", "restar
 
 function unloadedBy(operation: NodeOperation): string | undefined {
   if (operation.do === "enable-unit") return LOADED_BY.find(([name]) => operation.unit.name === `${name}.service`)?.[0];
-  return writtenPaths(operation).flatMap((path) => serviceLoading(path) ?? [])[0];
+  return writtenPaths(operation).flatMap((path) => serviceThatLoads(path) ?? [])[0];
 }

@@ -1,11 +1,11 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import type { ReleaseDrift } from "./release-drift.ts";
-import { isWatchedLogin, type OwnedReading, ownedResource, watchedLogin } from "./released.ts";
+import { isWatchedLogin, type OwnedClassification, ownedResource, watchedLogin } from "./released.ts";
 
 type After = OwnedChange["after"];
 
@@ -13,12 +13,12 @@ type After = OwnedChange["after"];
 export interface OwnedPlan {
   /** The node's facts from before the run's steps. */
   readonly facts: NodeFacts;
-  readonly reading: OwnedReading;
+  readonly reading: OwnedClassification;
   readonly release: ReleaseDrift;
   /** The index of the last step for each drift entry that the run acts on. */
   readonly lastOf: ReadonlyMap<DriftEntry, number>;
   /** All roles of the node, in apply order. */
-  readonly roles: readonly Conduct[];
+  readonly roles: readonly ApplicableUnit[];
   /** The names of the selected roles, or null for all. */
   readonly only: ReadonlySet<string> | null;
 }
@@ -64,13 +64,13 @@ function declaredEntries(plan: OwnedPlan, stepOf: ReadonlyMap<string | OwnedReso
   });
 }
 
-function newEntry(resource: Declared, own: OwnedResource, step: number | undefined, facts: NodeFacts): After {
+function newEntry(resource: DeclaredResource, own: OwnedResource, step: number | undefined, facts: NodeFacts): After {
   if (!resourceType(resource.spec.type).stands(resource, facts))
     return step === undefined ? [] : [{ resource: own, only: { step, done: true } }];
   const watched = watchedLogin(resource, own, facts);
   return watched === null ? [] : [{ resource: watched, only: null }];
 }
 
-function keyOf({ role, spec }: Declared): string {
+function keyOf({ role, spec }: DeclaredResource): string {
   return `${role} ${spec.id}`;
 }

@@ -1,23 +1,23 @@
 import { directoryOf } from "../../kit/paths.ts";
-import type { Declared, ResourceSpec } from "../../resources/contract.ts";
-import { provides, resourceType } from "../../resources/index.ts";
+import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 
 /** Looks up what a node's roles declare or need, to protect it from removal. */
 export interface DeclaredClaims {
   /** Returns the declared resource that manages the same thing as this one, regardless of id and role. */
-  declaredBy(resource: Declared): Declared | undefined;
+  declaredBy(resource: DeclaredResource): DeclaredResource | undefined;
   /** Returns whether a declared resource depends on this undeclared one. */
-  needs(resource: Declared): boolean;
+  needs(resource: DeclaredResource): boolean;
   /** Returns whether the resource is in a directory with `purge`, which removes everything undeclared. */
-  purges(resource: Declared): boolean;
+  purges(resource: DeclaredResource): boolean;
 }
 
 /** Indexes the claims of a node's resources. Pass all of the node's roles, not only the selected ones. */
-export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
-  const byClaim = new Map<string, Declared>();
+export function declaredClaims(roles: readonly ApplicableUnit[]): DeclaredClaims {
+  const byClaim = new Map<string, DeclaredResource>();
   const needed = new Set<string>();
   const purged = new Set<string>();
   for (const resource of roles.flatMap((role) => role.resources)) {
@@ -26,7 +26,7 @@ export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
     for (const claim of [...claimsOf(resource), ...unitFileOf(resource)]) needed.add(claim);
     const path = declaredPath(resource);
     if (path === null) continue;
-    needed.add(meetingPoint(`path:${path}`));
+    needed.add(normalizeClaim(`path:${path}`));
     if ("purge" in resource.spec && resource.spec.purge === true) purged.add(path);
   }
   return {
@@ -34,14 +34,14 @@ export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
     purges: (resource) => purged.has(directoryOf(declaredPath(resource) ?? "")),
     needs: (resource) =>
       claimsOf(resource).some(
-        (claim) => needed.has(claim) || (provides(resource.spec, "directory") && holdsSome(claim, needed)),
+        (claim) => needed.has(claim) || (resourceProvides(resource.spec, "directory") && holdsSome(claim, needed)),
       ),
   };
 }
 
 /** Returns a resource's normalized claims, which are equal for two resources that manage the same thing. */
-export function claimsOf({ spec }: Declared): readonly string[] {
-  const claims = known.get(spec) ?? resourceType(spec.type).claims(spec).map(meetingPoint);
+export function claimsOf({ spec }: DeclaredResource): readonly string[] {
+  const claims = known.get(spec) ?? resourceType(spec.type).claims(spec).map(normalizeClaim);
   known.set(spec, claims);
   return claims;
 }
@@ -52,15 +52,15 @@ function holdsSome(directory: string, claims: ReadonlySet<string>): boolean {
   return [...claims].some((claim) => claim.startsWith(`${directory}/`));
 }
 
-function unitFileOf({ spec }: Declared): readonly string[] {
-  return "unit_file" in spec && typeof spec.unit_file === "string" ? [meetingPoint(`path:${spec.unit_file}`)] : [];
+function unitFileOf({ spec }: DeclaredResource): readonly string[] {
+  return "unit_file" in spec && typeof spec.unit_file === "string" ? [normalizeClaim(`path:${spec.unit_file}`)] : [];
 }
 
 /**
  * Normalizes a claim across Debian's directory aliases, `creates` paths and package architectures. It errs toward
  * treating two things as one, because a mismatch would remove a declared resource.
  */
-function meetingPoint(claim: string): string {
+function normalizeClaim(claim: string): string {
   return claim
     .replace(/^(?:path|created):(.*)/s, (_claim, path: string) => `path:${canonicalPath(path)}`)
     .replace(/^(package:[^:]+):.*$/, "$1");

@@ -1,23 +1,23 @@
-import type { Verb } from "../../model/node/drift-item.ts";
+import type { DriftAction } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OnRelease, OwnedResource } from "../../model/node/owned-resource.ts";
-import type { CompareContext, Declared, Finding } from "../../resources/contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { driftItem } from "./drift-item.ts";
 import { claimsOf } from "./ownership.ts";
 import { isDeclaredUnderOtherName, type OwnedEntry } from "./released.ts";
-import { needsOf, unlessInUse } from "./resource-needs.ts";
+import { lazyResourceNeeds, refuseRemovalIfInUse } from "./resource-needs.ts";
 
 /** The context for deciding what happens to a node's released resources. */
 export interface ReleaseScope {
   readonly host: string;
   /** All roles of the node. */
-  readonly roles: readonly Conduct[];
+  readonly roles: readonly ApplicableUnit[];
   /** Every manifest in the repository. They are needed because a role in observe mode never removes anything. */
-  readonly manifests: ReadonlyMap<string, Conduct>;
+  readonly manifests: ReadonlyMap<string, ApplicableUnit>;
   /** The names of the selected roles, or null for all. */
   readonly only: ReadonlySet<string> | null;
 }
@@ -31,7 +31,7 @@ export interface ReleaseDrift {
   readonly settled: readonly OwnedResource[];
 }
 
-const REMOVALS = new Set<Verb>(["remove", "stop", "disable"]);
+const REMOVALS = new Set<DriftAction>(["remove", "stop", "disable"]);
 
 /**
  * Decides what happens to resources that are no longer declared. They are kept unless their role has `on_release:
@@ -67,7 +67,7 @@ export function releaseDrift(
 /**
  * Returns whether to stop tracking a released resource. An account that can still log in stays tracked and reported.
  */
-function isSettled(finding: Finding | null, gone: Declared | null, fated: Fate): boolean {
+function isSettled(finding: ResourceFinding | null, gone: DeclaredResource | null, fated: Fate): boolean {
   if (finding === null) return true;
   return fated !== "observe" && (fated === "keep" || gone === null) && finding.params.login === undefined;
 }
@@ -75,12 +75,12 @@ function isSettled(finding: Finding | null, gone: Declared | null, fated: Fate):
 const LOGIN_STAYS = "no longer declared, but it can still log in; declare it with state: absent to remove it";
 
 function judge(
-  gone: Declared,
+  gone: DeclaredResource,
   fated: Fate,
   scope: ReleaseScope,
   facts: NodeFacts,
   changing: ReadonlySet<string>,
-): Finding | null {
+): ResourceFinding | null {
   const found = difference(gone, scope, facts, changing);
   if (found === null) return null;
   if (fated === "remove" && REMOVALS.has(found.verb)) return removed(found);
@@ -91,7 +91,7 @@ function judge(
 
 function entryOf(
   { owned, gone }: OwnedEntry,
-  finding: Finding,
+  finding: ResourceFinding,
   scope: ReleaseScope,
   facts: NodeFacts,
   at: Date,
@@ -108,8 +108,8 @@ function entryOf(
  * Returns whether a released line belongs to a file that its role still edits. That is an ordinary change rather than a
  * removal.
  */
-function isReworded(gone: Declared, { roles }: ReleaseScope): boolean {
-  const editsFile = (one: Declared): boolean =>
+function isReworded(gone: DeclaredResource, { roles }: ReleaseScope): boolean {
+  const editsFile = (one: DeclaredResource): boolean =>
     resourceType(one.spec.type).editsPath === true && declaredPath(one) === declaredPath(gone);
   return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
 }
@@ -143,14 +143,14 @@ function fate({ role, on_release }: OwnedResource, { manifests }: ReleaseScope):
 }
 
 function difference(
-  gone: Declared,
+  gone: DeclaredResource,
   { roles }: ReleaseScope,
   facts: NodeFacts,
   changing: ReadonlySet<string>,
-): Finding | null {
+): ResourceFinding | null {
   if (isDeclaredUnderOtherName(gone, roles, facts)) return null;
   const everyResource = roles.flatMap(({ resources }) => resources);
-  const needs = needsOf(everyResource, facts);
+  const needs = lazyResourceNeeds(everyResource, facts);
   const context: CompareContext = {
     changing,
     changingIds: new Set(),
@@ -160,29 +160,29 @@ function difference(
     needs,
     siblings: [],
   };
-  return unlessInUse(resourceType(gone.spec.type).compare(gone, facts, context), gone, facts, needs);
+  return refuseRemovalIfInUse(resourceType(gone.spec.type).compare(gone, facts, context), gone, facts, needs);
 }
 
 /**
  * Returns whether a resource can be removed right now. A directory is rechecked after it is emptied, since it may hold
  * unmanaged files.
  */
-function isReady(gone: Declared, scope: ReleaseScope, facts: NodeFacts): boolean {
+function isReady(gone: DeclaredResource, scope: ReleaseScope, facts: NodeFacts): boolean {
   const alone = difference(gone, scope, facts, new Set());
   return alone !== null && REMOVALS.has(alone.verb);
 }
 
-function removed(found: Finding): Finding {
+function removed(found: ResourceFinding): ResourceFinding {
   return { ...found, reasons: ["released", ...found.reasons], params: { ...found.params, on_release: "remove" } };
 }
 
 /** Builds the warning for a released resource that stays. Obstacles are listed only if it was meant to be removed. */
-function left(obstacles: readonly string[], fated: Fate): Finding {
+function left(obstacles: readonly string[], fated: Fate): ResourceFinding {
   const reasons = fated === "remove" ? obstacles : fated === "observe" ? ["observed-only"] : [];
   return { verb: "noop", severity: "warn", reasons: ["released", ...reasons], params: { on_release: fated } };
 }
 
 /** Returns a placeholder for a role whose manifest was deleted. */
-function missingRole(name: string): Conduct {
+function missingRole(name: string): ApplicableUnit {
   return { name, requires: [], mode: "enforce", onRelease: "keep", resources: [] };
 }

@@ -1,26 +1,26 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, type NodeQueries } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { Declared, ResourceSpec } from "../../resources/contract.ts";
+import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 import { type DeclaredClaims, declaredClaims } from "./ownership.ts";
 
 /** A validated entry from a node's list of managed resources. */
 export interface OwnedEntry {
   readonly owned: OwnedResource;
   /** A declaration of the resource as absent, or null if it cannot be removed. */
-  readonly gone: Declared | null;
+  readonly gone: DeclaredResource | null;
   /** Set if the resource's directory has `purge`, which removes it. */
   readonly isPurged?: true;
 }
 
 /** A node's managed resources, classified against its current roles. */
-export interface OwnedReading {
+export interface OwnedClassification {
   /** The entries that no role of the node declares any more, in stored order. */
   readonly released: readonly OwnedEntry[];
   /** The entries that are still declared, each with the resource that declares it. */
-  readonly declared: readonly { readonly entry: OwnedEntry; readonly by: Declared }[];
+  readonly declared: readonly { readonly entry: OwnedEntry; readonly by: DeclaredResource }[];
   /** The undeclared entries that a declared resource needs, such as the directory of a declared file. */
   readonly needed: readonly OwnedEntry[];
   /** The number of invalid entries. */
@@ -31,7 +31,10 @@ export interface OwnedReading {
  * Classifies a node's managed resources as released, declared or needed. `owned` is untrusted, and `roles` are all of
  * the node's roles. A resource that moved to another role or changed its id is still declared.
  */
-export function releasedItems(owned: readonly OwnedResource[], roles: readonly Conduct[]): OwnedReading {
+export function classifyOwnedResources(
+  owned: readonly OwnedResource[],
+  roles: readonly ApplicableUnit[],
+): OwnedClassification {
   const known = readings.get(roles) ?? { names: namesOf(roles) };
   const reading = known.owned === owned && known.reading ? known.reading : readOwned(owned, known.names);
   readings.set(roles, { names: known.names, owned, reading });
@@ -41,16 +44,16 @@ export function releasedItems(owned: readonly OwnedResource[], roles: readonly C
 /** The resources declared for a node, indexed by claim and by id. */
 interface Names {
   readonly claims: DeclaredClaims;
-  readonly byId: ReadonlyMap<string, Declared>;
+  readonly byId: ReadonlyMap<string, DeclaredResource>;
 }
 
 /** Caches the classification, because a visit requests it several times with the same lists. */
 const readings = new WeakMap<
-  readonly Conduct[],
-  { readonly names: Names; readonly owned?: readonly OwnedResource[]; readonly reading?: OwnedReading }
+  readonly ApplicableUnit[],
+  { readonly names: Names; readonly owned?: readonly OwnedResource[]; readonly reading?: OwnedClassification }
 >();
 
-function namesOf(roles: readonly Conduct[]): Names {
+function namesOf(roles: readonly ApplicableUnit[]): Names {
   const ids = roles.flatMap((role) =>
     role.resources.flatMap((resource) =>
       [idOf("", resource.spec), idOf(role.name, resource.spec)].map((id) => [id, resource] as const),
@@ -59,13 +62,13 @@ function namesOf(roles: readonly Conduct[]): Names {
   return { claims: declaredClaims(roles), byId: new Map(ids) };
 }
 
-function readOwned(owned: readonly OwnedResource[], { claims, byId }: Names): OwnedReading {
+function readOwned(owned: readonly OwnedResource[], { claims, byId }: Names): OwnedClassification {
   const released: OwnedEntry[] = [];
-  const declared: { entry: OwnedEntry; by: Declared }[] = [];
+  const declared: { entry: OwnedEntry; by: DeclaredResource }[] = [];
   const needed: OwnedEntry[] = [];
   let rejected = 0;
   for (const one of owned) {
-    const entry = understand(one);
+    const entry = validateEntry(one);
     const by = entry === null ? undefined : declaredNow(entry, claims, byId);
     if (entry === null) rejected += 1;
     else if (by !== undefined) declared.push({ entry, by });
@@ -84,7 +87,10 @@ export function releaseQueries(released: readonly OwnedEntry[]): NodeQueries {
 }
 
 /** Returns a resource's entry for the node's managed list, or null if it leaves nothing on the node to manage. */
-export function ownedResource({ spec }: Declared, role: Pick<Conduct, "name" | "onRelease">): OwnedResource | null {
+export function ownedResource(
+  { spec }: DeclaredResource,
+  role: Pick<ApplicableUnit, "name" | "onRelease">,
+): OwnedResource | null {
   const known = owning.get(spec);
   if (known?.role === role.name && known.on_release === role.onRelease) return known;
   const removal = resourceType(spec.type).removal(spec);
@@ -114,7 +120,7 @@ const WATCHED = "login:";
  * Returns the entry for a login account that rollcall manages but did not create. It has no removal, so the account is
  * never deleted; it only lets rollcall warn once the account is undeclared.
  */
-export function watchedLogin({ spec }: Declared, own: OwnedResource, facts: NodeFacts): OwnedResource | null {
+export function watchedLogin({ spec }: DeclaredResource, own: OwnedResource, facts: NodeFacts): OwnedResource | null {
   const type = resourceType(spec.type);
   const name = own.removal?.name;
   if (name === undefined || !type.grants?.(spec).length || !type.admitsLogin?.(spec, facts)) return null;
@@ -131,14 +137,18 @@ const owning = new WeakMap<ResourceSpec, OwnedResource>();
 const understood = new WeakMap<OwnedResource, OwnedEntry | null>();
 
 /** Returns whether a released systemd unit is still declared under an alias, in which case it must not be stopped. */
-export function isDeclaredUnderOtherName(gone: Declared, roles: readonly Conduct[], facts: NodeFacts): boolean {
+export function isDeclaredUnderOtherName(
+  gone: DeclaredResource,
+  roles: readonly ApplicableUnit[],
+  facts: NodeFacts,
+): boolean {
   const own = unitIds(gone, facts);
   return roles.some((role) =>
     role.resources.some((resource) => unitIds(resource, facts).some((id) => own.includes(id))),
   );
 }
 
-function unitIds({ spec }: Declared, facts: NodeFacts): readonly string[] {
+function unitIds({ spec }: DeclaredResource, facts: NodeFacts): readonly string[] {
   return resourceType(spec.type)
     .claims(spec)
     .filter((claim) => claim.startsWith("unit:"))
@@ -153,7 +163,7 @@ function unitIds({ spec }: Declared, facts: NodeFacts): readonly string[] {
  * Validates an untrusted entry from a node. It must pass the type's schema and declare something absent, so that a node
  * cannot inject a file to write or a command to run.
  */
-function understand(owned: OwnedResource): OwnedEntry | null {
+function validateEntry(owned: OwnedResource): OwnedEntry | null {
   const known = understood.get(owned);
   if (known !== undefined) return known;
   const entry = read(owned);
@@ -179,8 +189,8 @@ function read(owned: OwnedResource): OwnedEntry | null {
 function declaredNow(
   { owned, gone }: OwnedEntry,
   claims: DeclaredClaims,
-  byId: ReadonlyMap<string, Declared>,
-): Declared | undefined {
+  byId: ReadonlyMap<string, DeclaredResource>,
+): DeclaredResource | undefined {
   if (gone !== null) return claims.declaredBy(gone);
   return byId.get(idOf(owned.role, owned)) ?? byId.get(idOf("", owned));
 }

@@ -1,11 +1,11 @@
 import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 
 /** Returns the names of a role and all that it transitively requires, limited to the node's roles. */
-export function requirementsOf(role: Conduct, roles: readonly Conduct[]): string[] {
+export function requirementsOf(role: ApplicableUnit, roles: readonly ApplicableUnit[]): string[] {
   const byName = new Map(roles.map((other) => [other.name, other]));
   const needed = new Set<string>();
   const visit = (name: string): void => {
@@ -27,7 +27,7 @@ export interface BlockedRole {
 }
 
 /** Returns whether an entry is an error that prevents its whole unit from starting. */
-export function isGuarding({ resource, finding, release }: DriftEntry): boolean {
+export function isBlockingError({ resource, finding, release }: DriftEntry): boolean {
   return (
     release === undefined &&
     finding.severity === "error" &&
@@ -56,7 +56,7 @@ function mayChange({ resource, finding }: DriftEntry, path: string | null): bool
  * Returns the roles that cannot start because a requirement is unmet. A role in observe mode satisfies a requirement if
  * it has no drift, which allows adopting a fleet one role at a time.
  */
-export function blockedRoles(roles: readonly Conduct[], entries: readonly DriftEntry[]): readonly BlockedRole[] {
+export function blockedRoles(roles: readonly ApplicableUnit[], entries: readonly DriftEntry[]): readonly BlockedRole[] {
   const unmet = new Map<string, BlockedRole["why"]>();
   for (const { role, finding, release } of entries) {
     if (release !== undefined) continue;

@@ -1,28 +1,31 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { Declared, Finding, Need } from "../../resources/contract.ts";
-import { provides, resourceType } from "../../resources/index.ts";
+import type { DeclaredResource, ResourceDependency, ResourceFinding } from "../../resources/contract.ts";
+import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { pathInside } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
-import { unsatisfiable } from "../../resources/unsatisfiable.ts";
+import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
 
 /**
  * Returns a function that lists what these resources declare or depend on. It is lazy because few comparisons need it.
  */
-export function needsOf(resources: readonly Declared[], facts: NodeFacts): () => readonly Need[] {
-  let needs: readonly Need[] | undefined;
+export function lazyResourceNeeds(
+  resources: readonly DeclaredResource[],
+  facts: NodeFacts,
+): () => readonly ResourceDependency[] {
+  let needs: readonly ResourceDependency[] | undefined;
   return () => {
     needs ??= resources.filter(isDeclaredPresent).flatMap((resource) => ownNeeds(resource, facts));
     return needs;
   };
 }
 
-const CLAIMED: Readonly<Record<string, Need["kind"]>> = { path: "path", created: "path", group: "group" };
+const CLAIMED: Readonly<Record<string, ResourceDependency["kind"]>> = { path: "path", created: "path", group: "group" };
 
-function ownNeeds(by: Declared, facts: NodeFacts): readonly Need[] {
+function ownNeeds(by: DeclaredResource, facts: NodeFacts): readonly ResourceDependency[] {
   const { spec } = by;
   const type = resourceType(spec.type);
   const { paths = [], accounts = [], groups = [] } = type.needs?.(spec, facts) ?? {};
-  const named = (kind: Need["kind"], names: readonly unknown[]): readonly Need[] =>
+  const named = (kind: ResourceDependency["kind"], names: readonly unknown[]): readonly ResourceDependency[] =>
     names.flatMap((name) => (typeof name === "string" ? { kind, name, by } : []));
   const claimed = type.claims(spec).flatMap((claim) => {
     const kind = CLAIMED[claim.slice(0, claim.indexOf(":"))];
@@ -37,24 +40,24 @@ function ownNeeds(by: Declared, facts: NodeFacts): readonly Need[] {
 }
 
 /** Replaces a removal with an error if another resource declares or needs what would be removed. */
-export function unlessInUse(
-  finding: Finding | null,
-  resource: Declared,
+export function refuseRemovalIfInUse(
+  finding: ResourceFinding | null,
+  resource: DeclaredResource,
   facts: NodeFacts,
-  needs: () => readonly Need[],
-): Finding | null {
+  needs: () => readonly ResourceDependency[],
+): ResourceFinding | null {
   if (finding?.verb !== "remove") return finding;
   const users = new Set(
     needs()
       .filter((need) => isTaken(need, resource, facts))
       .map(({ by }) => `${(by.shown ?? by).spec.id} of ${by.role}`),
   );
-  return users.size === 0 ? finding : unsatisfiable("in-use", ...[...users].slice(0, 3));
+  return users.size === 0 ? finding : unsatisfiableFinding("in-use", ...[...users].slice(0, 3));
 }
 
-function isTaken({ kind, name, by }: Need, removed: Declared, facts: NodeFacts): boolean {
+function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResource, facts: NodeFacts): boolean {
   const { spec } = removed;
-  if (kind !== "path") return provides(spec, kind) && Reflect.get(spec, "name") === name;
+  if (kind !== "path") return resourceProvides(spec, kind) && Reflect.get(spec, "name") === name;
   const path = declaredPath(removed);
   const inside = path === null ? null : pathInside(path, name);
   if (path === null || inside === null || resourceType(spec.type).editsPath) return false;
@@ -65,7 +68,7 @@ function isTaken({ kind, name, by }: Need, removed: Declared, facts: NodeFacts):
 }
 
 /** Returns whether the path is the target of a link or the shell of an account. */
-function pointsTo(path: string, resource: Declared): boolean {
+function pointsTo(path: string, resource: DeclaredResource): boolean {
   const { spec } = resource;
   return "target" in spec ? declaredPath(resource) !== path : Reflect.get(spec, "shell") === path;
 }

@@ -5,9 +5,9 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { ROLLBACK_PHASES } from "../../shell/operations/contract.ts";
-import { inverse } from "../../shell/operations/index.ts";
+import { rollbackOfOperation } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
-import { LEAVING } from "./steps.ts";
+import { RELEASED_ROLE_PREFIX } from "./steps.ts";
 
 interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
   /**
@@ -25,7 +25,7 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
     for (const operation of undo ?? []) found.push({ phase: "own", operation, step });
     if (undo !== undefined) continue;
     for (const operation of operations.toReversed()) {
-      const back = inverse(operation, facts);
+      const back = rollbackOfOperation(operation, facts);
       if (typeof back === "string") lasting.set(resource, back);
       else found.push(...back.map((one) => ({ ...one, step })));
     }
@@ -48,7 +48,10 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
 /** Returns why these actions cannot be rolled back, as a phrase such as "runs a command", or null if they can. */
 export function whyIrreversible(actions: readonly Action[], facts: NodeFacts): string | null {
   const operations = actions.flatMap((action) => (action.undo === null ? action.operations : []));
-  return operations.map((operation) => inverse(operation, facts)).find((back) => typeof back === "string") ?? null;
+  return (
+    operations.map((operation) => rollbackOfOperation(operation, facts)).find((back) => typeof back === "string") ??
+    null
+  );
 }
 
 /** The settings that decide how a unit's visit is rolled back. */
@@ -75,7 +78,7 @@ export function planRollback(
   const { operations, keep, lasting } = undoOf(steps, facts);
   // A rollback must restore neither repaired drift nor a resource that is no longer declared.
   const isHeal = earlier?.result === "converged" && earlier.digest === digest;
-  const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(LEAVING));
+  const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(RELEASED_ROLE_PREFIX));
   const isGuarded = steps.some(({ confirm }) => confirm === true);
   if (operations.length === 0 || !(isWhole || isGuarded)) return null;
   const dead = unit.reversible ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;

@@ -9,7 +9,7 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { Declared, Finding } from "../../resources/contract.ts";
+import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 
@@ -27,22 +27,22 @@ interface History {
 
 const KEPT = 20;
 
-export function historyPath(pathOrId: string): string {
+export function secretHistoryPath(pathOrId: string): string {
   return `${STATE_DIRECTORY}/secrets-${sha256Hex(pathOrId).slice(0, 24)}`;
 }
 
-export function subjectOf({ spec }: Declared): string {
+export function historySubjectOf({ spec }: DeclaredResource): string {
   return resourceType(spec.type).shownPath?.(spec) ?? spec.id;
 }
 
-export function historyQueries(resource: Declared): NodeQueries {
+export function historyQueries(resource: DeclaredResource): NodeQueries {
   return secretRefsOf(resource).length === 0
     ? NO_QUERIES
-    : { ...NO_QUERIES, texts: [historyPath(subjectOf(resource))] };
+    : { ...NO_QUERIES, texts: [secretHistoryPath(historySubjectOf(resource))] };
 }
 
-function readHistory(resource: Declared, facts: NodeFacts): History | "newer" | null {
-  const bytes = facts.texts.get(historyPath(subjectOf(resource)));
+function readHistory(resource: DeclaredResource, facts: NodeFacts): History | "newer" | null {
+  const bytes = facts.texts.get(secretHistoryPath(historySubjectOf(resource)));
   const found = (bytes ? parseJson(new TextDecoder().decode(bytes)) : null) as Partial<History> | null | undefined;
   if (Number(found?.v) > 1) return "newer";
   return found?.values && Object.values(found.values).every(Array.isArray) ? (found as History) : null;
@@ -57,11 +57,14 @@ export function historyHash(salt: string, text: string): string {
   return sha256Hex(`${salt} ${text}`).slice(0, 12);
 }
 
-function shortHash(text: string, resource: Declared, facts: NodeFacts): string {
-  return historyHash(historySalt(subjectOf(resource), facts), text);
+function shortHash(text: string, resource: DeclaredResource, facts: NodeFacts): string {
+  return historyHash(historySalt(historySubjectOf(resource), facts), text);
 }
 
-function currentValues(resource: Declared, facts: NodeFacts): { reference: string; key: string; hash: string }[] {
+function currentValues(
+  resource: DeclaredResource,
+  facts: NodeFacts,
+): { reference: string; key: string; hash: string }[] {
   return secretRefsOf(resource).flatMap((reference) => {
     const value = resource.secrets?.valueOf(reference) ?? null;
     if (value === null || value === secretPlaceholder(reference)) return [];
@@ -74,7 +77,11 @@ function currentValues(resource: Declared, facts: NodeFacts): { reference: strin
 }
 
 /** Adds the rotated secrets to a finding, or turns it into an error if a secret would revert to an earlier value. */
-export function withSecretHistory(finding: Finding | null, resource: Declared, facts: NodeFacts): Finding | null {
+export function withSecretHistory(
+  finding: ResourceFinding | null,
+  resource: DeclaredResource,
+  facts: NodeFacts,
+): ResourceFinding | null {
   const history =
     finding === null || finding.verb === "noop" || resource.secrets === undefined ? null : readHistory(resource, facts);
   if (finding === null || history === null || history === "newer") return finding;
@@ -104,16 +111,16 @@ export function withSecretHistory(finding: Finding | null, resource: Declared, f
  * share one history.
  */
 export function historyOperations(
-  resource: Declared,
-  siblings: readonly Declared[],
+  resource: DeclaredResource,
+  siblings: readonly DeclaredResource[],
   facts: NodeFacts,
 ): readonly NodeOperation[] {
   const history = currentValues(resource, facts).length === 0 ? "newer" : readHistory(resource, facts);
   if (history === "newer") return [];
-  const subject = subjectOf(resource);
+  const subject = historySubjectOf(resource);
   const values = { ...history?.values };
   for (const { key, hash } of siblings
-    .filter((one) => subjectOf(one) === subject)
+    .filter((one) => historySubjectOf(one) === subject)
     .flatMap((one) => currentValues(one, facts)))
     values[key] = [...(values[key] ?? []).filter((earlier) => earlier !== hash), hash].slice(-KEPT);
   const found = facts.paths.get(subject)?.found?.sha256;
@@ -122,7 +129,7 @@ export function historyOperations(
   return [
     {
       do: "write-file",
-      path: historyPath(subject),
+      path: secretHistoryPath(subject),
       content: textContent(`${text}\n`),
       mode: "0600",
       owner: "root",

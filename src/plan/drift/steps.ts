@@ -2,19 +2,19 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-query.ts";
-import type { Declared, Trigger } from "../../resources/contract.ts";
+import type { DeclaredResource, RestartTrigger } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import type { Conduct } from "../../units/contract.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
 import { withDaemonReloads } from "./daemon-reload.ts";
 import type { DriftEntry } from "./drift.ts";
-import { checksOf, mayLockOut, withConfigLoads } from "./lockout.ts";
+import { configCheckOperations, mayLockOut, withConfigLoads } from "./lockout.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
-import { blockedRoles, impossibleEdits, isGuarding, requirementsOf } from "./requirements.ts";
+import { blockedRoles, impossibleEdits, isBlockingError, requirementsOf } from "./requirements.ts";
 import { historyOperations } from "./secret-history.ts";
 
 /** The prefix of the role name in steps that remove released resources. */
-export const LEAVING = "released:";
+export const RELEASED_ROLE_PREFIX = "released:";
 
 export interface PlannedSteps {
   readonly steps: readonly Step[];
@@ -27,12 +27,16 @@ export interface PlannedSteps {
  * a killed run loses none. Released resources are removed first, since their replacements may need the same port or
  * name; a failed removal fails no role.
  */
-export function stepsFor(entries: readonly DriftEntry[], roles: readonly Conduct[], facts: NodeFacts): PlannedSteps {
+export function planSteps(
+  entries: readonly DriftEntry[],
+  roles: readonly ApplicableUnit[],
+  facts: NodeFacts,
+): PlannedSteps {
   const pending = new PendingNotes(roles, facts);
   const lastOf = new Map<DriftEntry, number>();
   const steps: Step[] = [];
   let current = facts;
-  for (const entry of sideBySide(actedOn(entries, roles))) {
+  for (const entry of interleaveIndependent(actionableEntries(entries, roles))) {
     const notes = pending.before(entry);
     const own = stepsOf(entry, roles, current, notes);
     steps.push(...own);
@@ -70,7 +74,7 @@ function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
  * Interleaves adjacent independent roles, such as all files and then all services, so that sixty take little longer
  * than one.
  */
-function sideBySide(entries: readonly DriftEntry[]): readonly DriftEntry[] {
+function interleaveIndependent(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   const isLoose = ({ role, release }: DriftEntry) => role.independent === true && release === undefined;
   const from = entries.findIndex(isLoose);
   if (from === -1) return entries;
@@ -93,12 +97,12 @@ function turnOf({ role, resource }: DriftEntry): number {
 
 function stepsOf(
   { role, resource, finding, release }: DriftEntry,
-  roles: readonly Conduct[],
+  roles: readonly ApplicableUnit[],
   facts: NodeFacts,
   before: readonly NodeOperation[],
 ): readonly Step[] {
   const actions = resourceType(resource.spec.type).actions(resource, finding, facts);
-  const leaving = `${LEAVING}${role.name}`;
+  const leaving = `${RELEASED_ROLE_PREFIX}${role.name}`;
   const name = release?.isFinal ? leaving : role.name;
   const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
   return actions.map((action, index) => ({
@@ -108,7 +112,7 @@ function stepsOf(
     operations: [
       ...(index === 0 ? before : []),
       ...action.operations,
-      ...checksOf(action.operations),
+      ...configCheckOperations(action.operations),
       ...(index === actions.length - 1 && action.operations.length > 0
         ? historyOperations(resource, role.resources, facts)
         : []),
@@ -126,11 +130,11 @@ function stepsOf(
  * Returns the entries that will be acted on: those with a real action, in an enforced role that is not blocked. Errors
  * never are.
  */
-export function actedOn(entries: readonly DriftEntry[], roles: readonly Conduct[]): DriftEntry[] {
+export function actionableEntries(entries: readonly DriftEntry[], roles: readonly ApplicableUnit[]): DriftEntry[] {
   const refused = new Set(impossibleEdits(entries).map(({ role }) => role.name));
   const left = new Set([
     ...blockedRoles(roles, entries).map(({ role }) => role),
-    ...entries.filter(isGuarding).map(({ role }) => role.name),
+    ...entries.filter(isBlockingError).map(({ role }) => role.name),
   ]);
   return entries.filter(({ role, finding, release }) => {
     if (finding.verb === "noop" || role.mode !== "enforce" || refused.has(role.name)) return false;
@@ -143,9 +147,9 @@ class PendingNotes {
   readonly #because = new Map<string, Set<string>>();
   readonly #restart = new Set<string>();
   /** One function for each resource that can be triggered, which tests whether a changed resource triggers it. */
-  readonly #triggers: readonly ((changed: Declared) => Trigger | null)[];
+  readonly #triggers: readonly ((changed: DeclaredResource) => RestartTrigger | null)[];
 
-  constructor(roles: readonly Conduct[], facts: NodeFacts) {
+  constructor(roles: readonly ApplicableUnit[], facts: NodeFacts) {
     this.#triggers = roles.flatMap(({ mode, resources }) =>
       mode !== "enforce"
         ? []

@@ -1,6 +1,6 @@
-import { signalAnswer } from "../rollout/fold-rollout-signal.ts";
-import type { Rollout, WantedSignal } from "../rollout/rollout.ts";
-import { isSettled, type UnitStatus } from "./unit-status.ts";
+import { checkSignal } from "../rollout/fold-rollout-signal.ts";
+import type { RequestedSignal, Rollout } from "../rollout/rollout.ts";
+import { isSettledStatus, type UnitStatus } from "./unit-status.ts";
 
 /** A signal that an operator can send to a rollout now. */
 export interface AllowedSignal {
@@ -10,19 +10,19 @@ export interface AllowedSignal {
 }
 
 /**
- * Returns the useful signals other than those in the status hint. Each is checked with `signalAnswer`, so none will be
+ * Returns the useful signals other than those in the status hint. Each is checked with `checkSignal`, so none will be
  * refused.
  */
 export function allowedSignals(
   rollout: Rollout,
   status: Pick<UnitStatus, "standing" | "hint">,
 ): readonly AllowedSignal[] {
-  if (isSettled(status)) return [];
+  if (isSettledStatus(status)) return [];
   const { unit } = rollout;
   const failed = [...rollout.failures.keys()];
   const command = (words: string) => `rollcall rollout ${words}`;
   const why = '--reason "…"';
-  const known: readonly (AllowedSignal & WantedSignal)[] = [
+  const known: readonly (AllowedSignal & RequestedSignal)[] = [
     way("retry", command(`retry ${unit}`), "retries the failed nodes"),
     way("resume", command(`resume ${unit}`), "continues"),
     {
@@ -37,10 +37,10 @@ export function allowedSignals(
     way("cancel", command(`cancel ${unit}`), "stops it; applied changes stay"),
   ];
   const named = new Set(status.hint.split(", or "));
-  const useful = known.filter((one) => !named.has(one.command) && signalAnswer(rollout, one).allowed);
+  const useful = known.filter((one) => !named.has(one.command) && checkSignal(rollout, one).allowed);
   return useful.map(({ command: one, effect }) => ({ command: one, effect }));
 }
 
-function way(signal: WantedSignal["signal"], command: string, effect: string): AllowedSignal & WantedSignal {
+function way(signal: RequestedSignal["signal"], command: string, effect: string): AllowedSignal & RequestedSignal {
   return { signal, nodes: [], acceptAlreadyTrue: false, command, effect };
 }

@@ -1,12 +1,12 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
+import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
 /** The plan of a unit whose next wave is ready to run. */
-export type StartingPlan = UnitPlan & { readonly next: Extract<UnitNext, { kind: "start" }> };
+export type StartingPlan = UnitPlan & { readonly next: Extract<NextUnitAction, { kind: "start" }> };
 
 /** Returns the nodes that the next run attempts for a unit, grouped by wave. */
-export function attemptsOf({ next }: UnitPlan): readonly (readonly string[])[] {
+export function attemptedWaves({ next }: UnitPlan): readonly (readonly string[])[] {
   return next.kind === "start" ? next.waves : [];
 }
 
@@ -17,7 +17,7 @@ export function attemptsOf({ next }: UnitPlan): readonly (readonly string[])[] {
 export function reviewedNodes(plan: UnitPlan): readonly string[] {
   const later =
     plan.next.kind === "stopped" ? [] : plan.stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
-  return [...new Set([...attemptsOf(plan).flat(), ...later])];
+  return [...new Set([...attemptedWaves(plan).flat(), ...later])];
 }
 
 /**
@@ -59,7 +59,7 @@ function isLeaving({ next }: StartingPlan): boolean {
  * alone. Such units are of one kind, are new on those nodes, and require no due unit, so ten new roles need only one
  * visit.
  */
-export function sharedVisits(
+export function sharedVisitKey(
   { unit, next, asked }: StartingPlan,
   due: ReadonlySet<string>,
   markerOn: (node: string, unit: string) => Marker | undefined,

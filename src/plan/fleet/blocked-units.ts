@@ -1,4 +1,4 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
@@ -24,17 +24,17 @@ export class BlockedUnits {
 }
 
 /** For each node, the units that must be applied first but will not be in this run. */
-export type Earlier = ReadonlyMap<string, readonly string[]>;
+export type BlockersByNode = ReadonlyMap<string, readonly string[]>;
 
 /**
  * Delays the removal of a unit from a node until its dependents are gone, the node's new units are applied, and, if the
  * unit only moves, another node has it. Otherwise a failing replacement would leave nodes with neither. `again` replans
  * a unit with these delays.
  */
-export function leavingLast(
+export function delayRemovals(
   plans: readonly UnitPlan[],
   observedState: Pick<ObservedState, "states">,
-  again: (unit: Unit, earlier: Earlier) => UnitPlan,
+  again: (unit: Unit, earlier: BlockersByNode) => UnitPlan,
 ): readonly UnitPlan[] {
   if (!plans.some(isLeaving)) return plans;
   const now = [...plans];
@@ -46,7 +46,7 @@ export function leavingLast(
   for (let hasChanged = true; hasChanged; ) {
     hasChanged = false;
     for (const [index, plan] of now.entries()) {
-      const earlier: Earlier = isLeaving(plan) ? earlierOn(plan, pending, isComing, observedState) : new Map();
+      const earlier: BlockersByNode = isLeaving(plan) ? earlierOn(plan, pending, isComing, observedState) : new Map();
       if (earlier.size <= (waiting.get(plan) ?? 0)) continue;
       const next = again(plan.unit, earlier);
       now[index] = next;
@@ -71,7 +71,7 @@ function pendingByNode(plans: readonly UnitPlan[]): ReadonlyMap<string, readonly
   for (const { unit, cells } of plans) {
     if (unit.reversible || !unit.enforced) continue;
     for (const [index, target] of unit.targets.entries())
-      if (cells[index]?.state === "pending") addTo(pending, target.node, { unit, target });
+      if (cells[index]?.state === "pending") addToGroup(pending, target.node, { unit, target });
   }
   return pending;
 }
@@ -86,7 +86,7 @@ function earlierOn(
   pending: ReadonlyMap<string, readonly PendingUnit[]>,
   isComing: (unit: string, node: string) => boolean,
   observedState: Pick<ObservedState, "states">,
-): Earlier {
+): BlockersByNode {
   const { unit } = plan;
   const earlier = new Map<string, readonly string[]>();
   const moving = movingTo(plan, observedState).flatMap((node) =>
@@ -100,7 +100,7 @@ function earlierOn(
     const others = (pending.get(node) ?? []).filter((other) => {
       const marker = markers.get(other.unit.id);
       const isNew = isServing && other.target.action === "converge" && !wasThere(marker);
-      return (isNew || restsOn(other, unit.id, marker)) && !isComing(other.unit.id, node);
+      return (isNew || dependsOn(other, unit.id, marker)) && !isComing(other.unit.id, node);
     });
     const on = [...others.map((other) => other.unit.id), ...(isServing ? moving : [])];
     if (on.length > 0) earlier.set(node, on);
@@ -128,7 +128,7 @@ const isThere = ({ result }: Marker): boolean => result === "converged";
  * Returns whether a pending unit depends on `on`, using its current requirements if it is up to date and the recorded
  * ones otherwise.
  */
-function restsOn({ unit, target }: PendingUnit, on: string, marker: Marker | undefined): boolean {
+function dependsOn({ unit, target }: PendingUnit, on: string, marker: Marker | undefined): boolean {
   if (marker === undefined || marker.result === "released") return false;
   const isAsDeclared = target.action === "converge" && isThere(marker) && marker.digest === target.digest;
   return (isAsDeclared ? unit.requires : marker.requires)?.includes(on) === true;

@@ -2,10 +2,10 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { type Rollout, TERMINAL } from "../rollout/rollout.ts";
-import type { Cell } from "../status/cell.ts";
-import { stopWords } from "../status/rollout-cause.ts";
-import { overridesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
+import type { BoardCell } from "../status/cell.ts";
+import { describeStoppedRollout } from "../status/rollout-cause.ts";
+import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, unitStatus } from "./unit-status.ts";
 import { unreachableNodes } from "./unreachable-nodes.ts";
 
@@ -36,13 +36,13 @@ export function boardOf(
  * at all, and 4 if all is applied but a node has been unreachable too long. Units that are only observed or declined
  * everywhere do not count.
  */
-export function boardExit({ units, silent }: Board): 0 | 1 | 4 {
-  const counted = units.filter(isCounted);
+export function boardExitCode({ units, silent }: Board): 0 | 1 | 4 {
+  const counted = units.filter(countsOnBoard);
   if (counted.length === 0 || counted.some(({ behind }) => behind)) return 1;
   return silent.some(({ reason }) => reason !== "unreachable") ? 4 : 0;
 }
 
-export function isCounted({ standing }: BoardUnit): boolean {
+export function countsOnBoard({ standing }: BoardUnit): boolean {
   return standing !== "observed" && standing !== "no-targets";
 }
 
@@ -83,7 +83,7 @@ function unitOf(plan: UnitPlan): BoardUnit {
   };
 }
 
-type PendingCell = Extract<Cell, { state: "pending" }>;
+type PendingCell = Extract<BoardCell, { state: "pending" }>;
 
 /** Shows a new node in a closed stage as due rather than unreachable, since no run has tried to contact it. */
 function behindGate(cell: PendingCell, next: UnitPlan["next"]): PendingCell {
@@ -107,21 +107,21 @@ function pendingOf(
       ...(isDue || detail === "" ? [] : [detail]),
       ...(isLater ? [`waits for wave ${wave + 1} of ${next.waves.length}`] : []),
     ];
-    const told = isDue ? (isLater ? "waiting" : "due") : reason;
-    return { node, reason: told, since, detail: words.join("; "), hint: "rollcall reconcile" };
+    const shownReason = isDue ? (isLater ? "waiting" : "due") : reason;
+    return { node, reason: shownReason, since, detail: words.join("; "), hint: "rollcall reconcile" };
   }
   if (next.kind !== "stopped" || rollout === null) return { node, reason, since, detail, hint };
-  const own = detail.replace(stopWords(rollout), "").replace(/^; |; $/, "");
+  const own = detail.replace(describeStoppedRollout(rollout), "").replace(/^; |; $/, "");
   // Without an operator's hold, a paused node is only waiting for other nodes to be verified.
   const isLater = reason === "paused" && rollout.hold === null;
   return { node, reason: isLater ? "waiting" : reason, since, detail: own, hint: "" };
 }
 
-function only<State extends Cell["state"]>(
-  cells: readonly Cell[],
+function only<State extends BoardCell["state"]>(
+  cells: readonly BoardCell[],
   state: State,
-): readonly Extract<Cell, { readonly state: State }>[] {
-  return cells.filter((cell): cell is Extract<Cell, { readonly state: State }> => cell.state === state);
+): readonly Extract<BoardCell, { readonly state: State }>[] {
+  return cells.filter((cell): cell is Extract<BoardCell, { readonly state: State }> => cell.state === state);
 }
 
 function rolloutOf(rollout: Rollout): BoardUnit["rollout"] {
@@ -130,8 +130,8 @@ function rolloutOf(rollout: Rollout): BoardUnit["rollout"] {
 }
 
 /** Returns the warnings about current or upcoming waves. Those of a finished rollout are dropped. */
-function warningsOf(next: UnitNext, rollout: Rollout | null): string[] {
-  const standing = rollout !== null && !TERMINAL.has(rollout.state) ? rollout.reasons : null;
+function warningsOf(next: NextUnitAction, rollout: Rollout | null): string[] {
+  const standing = rollout !== null && !FINAL_ROLLOUT_STATES.has(rollout.state) ? rollout.reasons : null;
   const reasons = next.kind === "start" ? next.reasons : standing;
   if (reasons === null) return [];
   const { missing, why } = reasons.second_canary;

@@ -1,12 +1,15 @@
 import { groupBy } from "../../kit/group-by.ts";
-import type { Kin } from "../../strategies/contract.ts";
+import type { NodeTraits } from "../../strategies/contract.ts";
 import type { Unit } from "../../units/contract.ts";
 
 // Nodes of one role that are rendered from the same values form a cohort. A canary proves those values only, so each
 // cohort needs one of its own.
 
 /** Maps each node to its cohort, for the cohorts that have no successful canary yet. */
-export function unprovenCohorts({ targets, strategy }: Unit, proved: readonly Kin[]): ReadonlyMap<string, string> {
+export function unprovenCohorts(
+  { targets, strategy }: Unit,
+  proved: readonly NodeTraits[],
+): ReadonlyMap<string, string> {
   if (strategy === "safe") return new Map();
   const provenNodes = new Set(proved.map(({ node }) => node));
   const proven = new Set(targets.flatMap(({ node, cohort }) => (provenNodes.has(node) ? [cohort] : [])));

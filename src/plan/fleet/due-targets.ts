@@ -1,10 +1,10 @@
 import type { SkipReason } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { needsExplicitApply } from "../../observed/recorded-items.ts";
-import type { Candidate } from "../../strategies/contract.ts";
+import type { WaveCandidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { type Cell, isUnrepairable, skipReasonOf } from "../status/cell.ts";
+import { type BoardCell, isUnrepairable, skipReasonOf } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
 
@@ -12,11 +12,11 @@ import type { ProofStatus } from "../status/proof-status.ts";
  * Why a target is due: it never had the unit (`joined`), had another version (`changed`), had this version but drifted
  * or was not checked (`heal`), or must release it (`leaving`).
  */
-export type DueBecause = "joined" | "changed" | "heal" | "leaving";
+export type DueReason = "joined" | "changed" | "heal" | "leaving";
 
 export interface DueTarget {
-  readonly candidate: Candidate;
-  readonly because: DueBecause;
+  readonly candidate: WaveCandidate;
+  readonly because: DueReason;
   /** Whether the node had this same spec before, so that it needs no canary. */
   readonly isOwn: boolean;
   /**
@@ -61,7 +61,7 @@ export interface DueOptions {
 export function dueTarget(
   unit: Unit,
   target: UnitTarget,
-  cell: Cell,
+  cell: BoardCell,
   { proof, unavailable, observedAt, missedLastContact, unseen }: TargetState,
   { rollout, open, heal, isExplicit, provenDigests, isNamed }: DueOptions,
 ): DueTarget | undefined {
@@ -97,16 +97,16 @@ export function dueTarget(
     observedAt,
     missedLastContact,
   };
-  return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadItself(unit, target, proof) };
+  return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadSameSpec(unit, target, proof) };
 }
 
-function hadItself({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStatus): boolean {
+function hadSameSpec({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStatus): boolean {
   if (proof.kind !== "lost" && proof.kind !== "unread" && proof.kind !== "unfinished") return false;
   // The spec of a Jinja role changes with the values of any node, which must not delay a repair on this one.
   return proof.marker.proved?.spec === spec || (cohort !== undefined && proof.marker.proved?.digest === digest);
 }
 
-function becauseOf({ action, digest }: UnitTarget, proof: ProofStatus): DueBecause {
+function becauseOf({ action, digest }: UnitTarget, proof: ProofStatus): DueReason {
   if (action === "release") return "leaving";
   if (proof.kind === "none") return "joined";
   if (proof.kind === "other-digest" || proof.kind === "secret-changed") return "changed";
@@ -114,19 +114,19 @@ function becauseOf({ action, digest }: UnitTarget, proof: ProofStatus): DueBecau
   return proof.marker.proved === null ? "joined" : "changed";
 }
 
-export function digestsProved({ id, targets }: Unit, { states }: Pick<ObservedState, "states">): ReadonlySet<string> {
+export function verifiedDigests({ id, targets }: Unit, { states }: Pick<ObservedState, "states">): ReadonlySet<string> {
   if (states.size === 0) return new Set();
   const markers = targets.flatMap(({ node }) => states.get(node)?.markers.find(({ unit }) => unit === id) ?? []);
   return new Set(markers.flatMap(({ proved }) => proved?.digest ?? []));
 }
 
 /** Returns why a target is excluded before waves are formed, or undefined if it is not. */
-export function leftOut(cell: Cell): LeftOutTarget | undefined {
+export function excludedTarget(cell: BoardCell): LeftOutTarget | undefined {
   const reason = skipReasonOf(cell);
   return reason === null ? undefined : { node: cell.node, reason, detail: words(cell) };
 }
 
-function words(cell: Cell): string {
+function words(cell: BoardCell): string {
   if (cell.state === "not-for-me") return `"${cell.reason}" (${cell.by})`;
   if (cell.state === "claimed") return `"${cell.note}" (${cell.by})`;
   return cell.state === "pending" ? cell.detail : "";

@@ -1,9 +1,9 @@
 import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed/rollout-event.ts";
-import type { Kin } from "../../strategies/contract.ts";
+import type { NodeTraits } from "../../strategies/contract.ts";
 import type { GateOverride, Unit } from "../../units/contract.ts";
-import type { Holder } from "../rollout/holder.ts";
+import type { HeldRollout } from "../rollout/holder.ts";
 import type { Rollout, RolloutState } from "../rollout/rollout.ts";
-import type { Cell } from "../status/cell.ts";
+import type { BoardCell } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 
 /**
@@ -15,7 +15,7 @@ export interface FleetPlan {
   /** The plans of the selected units, in run order. */
   readonly units: readonly UnitPlan[];
   /** Unfinished rollouts of units that are no longer declared. A run ends them. */
-  readonly ownerless: readonly OwnerlessRollout[];
+  readonly ownerless: readonly UndeclaredRollout[];
 }
 
 export interface PlanOptions {
@@ -48,12 +48,12 @@ export interface PlanOptions {
   /** Whether new nodes must wait for `rollout.hours`, as in a scheduled run. */
   readonly keepsHours?: boolean;
   /** Whether to assume that unreachable nodes stay unreachable. Used to report status rather than to plan a run. */
-  readonly silentStay?: boolean;
+  readonly assumesStillUnreachable?: boolean;
   /** The nodes that have never answered and that the run reads before it plans. */
   readonly readFirst?: ReadonlySet<string>;
 }
 
-export interface OwnerlessRollout {
+export interface UndeclaredRollout {
   readonly id: string;
   readonly unit: string;
   readonly digest: string;
@@ -64,16 +64,16 @@ export interface UnitPlan {
   readonly stages: readonly UnitStage[];
   readonly unit: Unit;
   /** The unit's state on each target, sorted by node name. */
-  readonly cells: readonly Cell[];
+  readonly cells: readonly BoardCell[];
   /** The rollout of the current version, or null if none has started. */
   readonly rollout: Rollout | null;
   /** The nodes with unfinished visits, which this change may have made unreachable. */
   readonly open: OpenVisits;
   /** The rollout, of any version, that an operator paused or canceled. Null if there is none. */
-  readonly held: Holder | null;
-  readonly next: UnitNext;
+  readonly held: HeldRollout | null;
+  readonly next: NextUnitAction;
   /** The nodes on which this exact spec is verified. */
-  readonly proved: readonly Kin[];
+  readonly proved: readonly NodeTraits[];
   /** The units that required this one on the nodes it is leaving, and so must be removed first. */
   readonly after: ReadonlySet<string>;
   /** The nodes that a run must read before it acts on this plan. */
@@ -81,7 +81,7 @@ export interface UnitPlan {
   /** The nodes that applied this version, but whose last check does not show whether they still match it. */
   readonly uncompared: readonly string[];
   /** Which of the selected nodes may be attempted, or null if the run is not limited to certain nodes. */
-  readonly asked: AskedNodes | null;
+  readonly asked: SelectedNodesPlan | null;
   /** The rollouts of other versions that this one replaces. */
   readonly supersedes: readonly { readonly id: string; readonly state: RolloutState }[];
 }
@@ -92,7 +92,7 @@ export function overridesOf({ unit, rollout }: Pick<UnitPlan, "unit" | "rollout"
 }
 
 /** What the next run will do with a unit. */
-export type UnitNext =
+export type NextUnitAction =
   /** The unit is applied on every target, or has no targets. */
   | { readonly kind: "nothing" }
   /** The unit is only observed. */
@@ -130,7 +130,7 @@ export type UnitNext =
  * The nodes that a limited run (`apply NODE…`) may attempt now. Waves are still formed from all candidates, and the
  * rest are left to the next run.
  */
-export interface AskedNodes {
+export interface SelectedNodesPlan {
   /** The selected nodes in the first unfinished wave, sorted. Empty if nothing is due or the unit is blocked. */
   readonly attempt: readonly string[];
   /** The selected nodes that may not be changed yet (exit code 2). */

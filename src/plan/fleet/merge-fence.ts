@@ -1,5 +1,5 @@
-import { bumpCommand, generationIn, STALE_GENERATION } from "../../desired/generation-fence.ts";
-import type { Reconciled } from "../../model/observed/node-record.ts";
+import { generationBumpCommand, readGenerationFromFile, STALE_GENERATION } from "../../desired/generation-fence.ts";
+import type { ReconciledRevision } from "../../model/observed/node-record.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
 import { damageHint } from "../../observed/damage.ts";
@@ -29,7 +29,7 @@ export function newerStateRefusal({ damaged }: Pick<ObservedState, "damaged">, b
  * Returns a refusal if the last reconciled state is unreadable, so that a stale merge cannot be detected, or if a newer
  * rollcall wrote observed state, which this build would overwrite.
  */
-export function fenceDamage({ damaged }: Pick<ObservedState, "damaged">, branch: string): MergeRefusal | null {
+export function damagedStateRefusal({ damaged }: Pick<ObservedState, "damaged">, branch: string): MergeRefusal | null {
   const newer = newerStateRefusal({ damaged }, branch);
   if (newer !== null) return newer;
   const damage = damaged.find(({ path }) => path === FLEET_STATE_FILE);
@@ -45,10 +45,10 @@ export function fenceDamage({ damaged }: Pick<ObservedState, "damaged">, branch:
  * Refuses a commit that does not descend from the last reconciled one or has a stale generation. `head` is the commit
  * to apply, and `recorded` the last one started, if any. Reapplying the same content, as scheduled runs do, is allowed.
  */
-export function mergeFence(
+export function staleMergeRefusal(
   lineage: Lineage,
   head: { readonly generation: number; readonly commit: string },
-  recorded: Pick<Reconciled, "commit"> | null,
+  recorded: Pick<ReconciledRevision, "commit"> | null,
 ): MergeRefusal | null {
   if (lineage.shallow)
     return {
@@ -72,15 +72,15 @@ export function mergeFence(
 const REWRITTEN = 'rollcall reconcile --main-rewritten --reason "…"';
 
 function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly generation: number }): MergeRefusal | null {
-  const last = generationIn(recordedFleetFile)?.generation ?? 0;
-  const before = generationIn(newest?.parentFleetFile)?.generation ?? 0;
+  const last = readGenerationFromFile(recordedFleetFile)?.generation ?? 0;
+  const before = readGenerationFromFile(newest?.parentFleetFile)?.generation ?? 0;
   // The newest change has the same generation as head, unless its fleet.yaml was unreadable.
-  const after = generationIn(newest?.fleetFile)?.generation ?? head.generation;
+  const after = readGenerationFromFile(newest?.fleetFile)?.generation ?? head.generation;
   const above = Math.max(before, last);
   const stale = (message: string): MergeRefusal => ({
     code: STALE_GENERATION,
     message,
-    hint: `Run: ${bumpCommand(head.generation, above)}`,
+    hint: `Run: ${generationBumpCommand(head.generation, above)}`,
   });
   if (newest !== null && after < before)
     return stale(`${short(newest.commit)} lowered the generation: ${before} before, ${after} after`);
@@ -94,8 +94,8 @@ function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly gene
  * the same number.
  */
 export function sharesGeneration({ newest, recordedFleetFile }: Lineage, generation: number): boolean {
-  const before = generationIn(newest?.parentFleetFile)?.generation ?? 0;
-  return generation === generationIn(recordedFleetFile)?.generation && generation >= before;
+  const before = readGenerationFromFile(newest?.parentFleetFile)?.generation ?? 0;
+  return generation === readGenerationFromFile(recordedFleetFile)?.generation && generation >= before;
 }
 
 function short(commit: string): string {

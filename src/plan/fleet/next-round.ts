@@ -1,16 +1,16 @@
-import { opensAt } from "../../kit/hours.ts";
+import { nextWindowOpening } from "../../kit/hours.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { HoldReason, Kin } from "../../strategies/contract.ts";
+import type { HoldReason, NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { describeFailure, describeRollback } from "../rollout/fold-rollout.ts";
-import { wayOn, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
+import { unblockCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { recoveryCommands } from "../rollout/rolled-back.ts";
-import type { Failure, Rollout } from "../rollout/rollout.ts";
+import type { Rollout, RolloutFailure } from "../rollout/rollout.ts";
 import { unprovenCohorts, withCohortCanaries } from "./cohorts.ts";
 import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
-import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
+import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
 /** The inputs for deciding what happens next with one unit. `cells` has the state of each target. */
 export interface UnitSituation extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved"> {
@@ -18,7 +18,7 @@ export interface UnitSituation extends Pick<UnitPlan, "unit" | "cells" | "rollou
   readonly due: readonly DueTarget[];
   readonly leftOut: readonly LeftOutTarget[];
   /** The nodes that have released this exact version. */
-  readonly released: readonly Kin[];
+  readonly released: readonly NodeTraits[];
   /** The nodes already visited in this run, which are left for the next run. */
   readonly visited: ReadonlySet<string>;
   /** When a scheduled run may start more nodes, or null if it may now. */
@@ -29,26 +29,26 @@ export interface UnitSituation extends Pick<UnitPlan, "unit" | "cells" | "rollou
   readonly remedies: (failed: readonly DueTarget[]) => readonly string[];
 }
 
-type Start = Extract<UnitNext, { kind: "start" }>;
+type Start = Extract<NextUnitAction, { kind: "start" }>;
 
 /**
  * Decides what the next run does with a unit. The result is derived each time from signals, verified state and
  * failures.
  */
-export function nextOf(given: UnitSituation): UnitNext {
+export function planNextRound(given: UnitSituation): NextUnitAction {
   const situation = withApprovedClaims(given);
   const { unit, rollout, held, visited } = situation;
   if (!unit.enforced) return { kind: "observe" };
   const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
   if (due.length === 0) return afterRollback(rollout) ?? settled(situation);
   if (unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
-  if (held !== null) return stopped(held, held.hold.detail, [wayOn(held)]);
+  if (held !== null) return stopped(held, held.hold.detail, [unblockCommand(held)]);
   const failures = failuresOf(due, rollout);
   const { byShare = false } = strategy(unit.strategy);
   const unreachable = due.filter(
     (one) => isCutOff(one, visited) || (byShare && visited.has(one.candidate.node) && !failures.has(one)),
   );
-  const isUnclear = [...failures.values()].some(({ outcome }) => holdsAll(outcome, unit));
+  const isUnclear = [...failures.values()].some(({ outcome }) => stopsWholeRollout(outcome, unit));
   const isForced = rollout?.forced === true;
   const hold = isForced ? null : isUnclear ? "unproved" : holdOf([...failures.keys(), ...unreachable], situation);
   // A node that had this spec before needs no canary, and is stopped only by the failure threshold.
@@ -84,7 +84,7 @@ function waitingForUnreachable(
   situation: UnitSituation,
   due: readonly DueTarget[],
   unreachable: readonly DueTarget[],
-): UnitNext {
+): NextUnitAction {
   if (due.length === unreachable.length) return settled(situation);
   const names = unreachable.map(({ candidate }) => candidate.node);
   const detail = `${abbreviateList(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
@@ -96,30 +96,30 @@ function waitingForUnreachable(
  * Returns whether an outcome stops the rollout regardless of the failure threshold. Unknown health needs an operator's
  * review.
  */
-export function holdsAll(outcome: OutcomeCode, { policy }: Pick<Unit, "policy">): boolean {
+export function stopsWholeRollout(outcome: OutcomeCode, { policy }: Pick<Unit, "policy">): boolean {
   return outcome === "health-unknown" && policy.batch?.force !== true;
 }
 
 /** Stops a rolled-back unit. Main still declares it, so an operator must decide whether to apply it again. */
-function afterRollback(rollout: Rollout | null): UnitNext | null {
+function afterRollback(rollout: Rollout | null): NextUnitAction | null {
   if (rollout === null || rollout.rolledBack === null) return null;
   const detail = `${describeRollback(rollout.rolledBack)}; main still declares it`;
   return { kind: "stopped", state: "rolled_back", detail, hint: recoveryCommands(rollout.unit).join(", or ") };
 }
 
 /** Returns when a scheduled run may start more nodes of a unit, or null if it may now. */
-export function opensFor(unit: Unit, now: Date): string | null {
-  const hours = hoursOf(unit);
-  return hours === null ? null : opensAt(hours, now);
+export function nextOpeningTime(unit: Unit, now: Date): string | null {
+  const hours = rolloutHoursOf(unit);
+  return hours === null ? null : nextWindowOpening(hours, now);
 }
 
 /** Returns the hours in which a scheduled run may start a unit, or null if there is no limit, as for safe changes. */
-export function hoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): Unit["pace"]["hours"] {
+export function rolloutHoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): Unit["pace"]["hours"] {
   return risk === "safe" ? null : pace.hours;
 }
 
 /** Starts a wave if `rollout.hours` allows it. Visits that an earlier run left unfinished are completed at any time. */
-function startInHours(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): UnitNext {
+function startInHours(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): NextUnitAction {
   const { opens } = situation;
   const now = opens === null ? able : able.filter(({ isOpen }) => isOpen);
   if (opens === null || now.length > 0) return start(situation, due, now);
@@ -134,14 +134,14 @@ function withApprovedClaims(situation: UnitSituation): UnitSituation {
   const { unit, rollout } = situation;
   if (unit.provable || rollout === null) return situation;
   const accepted = unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes;
-  return { ...situation, proved: kinOf(unit, [...accepted]) };
+  return { ...situation, proved: targetsByName(unit, [...accepted]) };
 }
 
 /**
  * Looks up targets by name. A node that has left the roster still counts, since removing the canary must not open the
  * next wave.
  */
-function kinOf({ targets }: Unit, names: readonly string[]): readonly Kin[] {
+function targetsByName({ targets }: Unit, names: readonly string[]): readonly NodeTraits[] {
   const byName = new Map(targets.map((target) => [target.node, target]));
   return names.map((node) => byName.get(node) ?? { node, class: "", os: "" });
 }
@@ -149,11 +149,11 @@ function kinOf({ targets }: Unit, names: readonly string[]): readonly Kin[] {
 /**
  * Pauses the rollout at a canary that is only claimed, wherever a failed one would, until an operator has checked it.
  */
-function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): UnitNext | null {
+function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): NextUnitAction | null {
   if (unit.provable || rollout === null || rollout.forced || atOnce) return null;
   if (due.every(({ candidate }) => rollout.succeeded.has(candidate.node))) return null;
   const claimed = [...rollout.succeeded.keys()].filter((node) => !rollout.approvedNodes.has(node));
-  if (strategy(unit.strategy).holds(kinOf(unit, claimed), proved, unit.policy) !== "unproved") return null;
+  if (strategy(unit.strategy).holds(targetsByName(unit, claimed), proved, unit.policy) !== "unproved") return null;
   const detail = `the canary ${abbreviateList(claimed)} is only claimed, because the parcel cannot be verified; check it by hand before the next wave`;
   const commands = [`rollcall rollout approve-canary ${unit.id}`, withdrawCommand(unit.id)];
   return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
@@ -163,7 +163,7 @@ function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): U
  * Pauses an upgrade after its canary if it needs approval, for example because the old version cannot read the new
  * data.
  */
-function unapproved({ unit, rollout, proved }: UnitSituation): UnitNext | null {
+function unapproved({ unit, rollout, proved }: UnitSituation): NextUnitAction | null {
   const { batch } = unit.policy;
   if (batch?.approval !== true || rollout === null || rollout.approved || rollout.rolledBack !== null) return null;
   if (proved.length < batch.canaries) return null;
@@ -182,7 +182,7 @@ function holdOf(inTheWay: readonly DueTarget[], { unit, proved, released, atOnce
 }
 
 /** Returns the failures since the last `retry` that concern exactly the version now due. */
-function failuresOf(due: readonly DueTarget[], rollout: Rollout | null): ReadonlyMap<DueTarget, Failure> {
+function failuresOf(due: readonly DueTarget[], rollout: Rollout | null): ReadonlyMap<DueTarget, RolloutFailure> {
   return new Map(
     due.flatMap((one) => {
       const failure = rollout?.failures.get(one.candidate.node);
@@ -246,12 +246,12 @@ function wavesOf(
       waves,
       reasons: { ...reasons, canary: "none, a rollback takes a quarter of each class at a time", warnings: [] },
     };
-  const told =
+  const shownReasons =
     name === unit.strategy ? reasons : { ...reasons, canary: "none, an operator applies it everywhere at once" };
-  return { waves: first.length === 0 ? waves : [first, ...waves], reasons: told };
+  return { waves: first.length === 0 ? waves : [first, ...waves], reasons: shownReasons };
 }
 
-function othersOf({ targets }: Unit, now: readonly DueTarget[], proved: readonly Kin[]): readonly Kin[] {
+function othersOf({ targets }: Unit, now: readonly DueTarget[], proved: readonly NodeTraits[]): readonly NodeTraits[] {
   const known = new Set([...now.map(({ candidate }) => candidate), ...proved].map(({ node }) => node));
   return targets.filter(({ node, action }) => action === "converge" && !known.has(node));
 }
@@ -267,7 +267,7 @@ function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): Start["b
  * Returns the result when no node can be visited. It counts as success only if the unit is applied somewhere or has no
  * targets.
  */
-function settled({ unit, cells }: UnitSituation): UnitNext {
+function settled({ unit, cells }: UnitSituation): NextUnitAction {
   if (unit.targets.length === 0 || cells.some(({ state }) => state === "applied")) return { kind: "nothing" };
   const counts = new Map<string, number>();
   for (const cell of cells) {
@@ -278,7 +278,7 @@ function settled({ unit, cells }: UnitSituation): UnitNext {
   return { kind: "no-node", detail: `no node can take it now: ${words.join(", ")}` };
 }
 
-function stopped({ state }: Rollout, detail: string, commands: readonly string[]): UnitNext {
+function stopped({ state }: Rollout, detail: string, commands: readonly string[]): NextUnitAction {
   return { kind: "stopped", state, detail, hint: commands.join(", or ") };
 }
 

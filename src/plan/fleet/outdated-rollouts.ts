@@ -5,8 +5,8 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { withoutSettledConflicts } from "../rollout/conflicts.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
-import { type Rollout, TERMINAL } from "../rollout/rollout.ts";
-import { withFailuresWhereTheyAre } from "../status/open-visits.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
+import { withFailuresByCurrentName } from "../status/open-visits.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 
 /** Groups all rollouts by unit, sorted by id. A log stored under the wrong rollout id is ignored. */
@@ -22,7 +22,11 @@ export function rolloutsByUnit(
 }
 
 /** Returns the open rollouts that the current one replaces. `own` has all rollouts of the unit. */
-export function supersededOf(unit: Unit, own: readonly Rollout[], current: Rollout | null): UnitPlan["supersedes"] {
+export function supersededRollouts(
+  unit: Unit,
+  own: readonly Rollout[],
+  current: Rollout | null,
+): UnitPlan["supersedes"] {
   const others = unit.enforced ? own.filter((one) => one.id !== current?.id && isOpen(one)) : [];
   return others.map(({ id, state }) => ({ id, state }));
 }
@@ -31,7 +35,7 @@ export function supersededOf(unit: Unit, own: readonly Rollout[], current: Rollo
  * Returns the open rollouts of units that are no longer declared and that no node must release. Unknown kinds of unit
  * are left alone.
  */
-export function ownerless(
+export function undeclaredRollouts(
   units: readonly Unit[],
   rollouts: ReadonlyMap<string, readonly Rollout[]>,
 ): FleetPlan["ownerless"] {
@@ -44,7 +48,7 @@ export function ownerless(
 
 /** Returns whether a run may end this rollout: it is unfinished, and no operator has paused or canceled it. */
 function isOpen({ state, hold }: Rollout): boolean {
-  return hold === null && !TERMINAL.has(state);
+  return hold === null && !FINAL_ROLLOUT_STATES.has(state);
 }
 
 /** Returns the rollout of each unit's declared version. Conflicts with units that are no longer wanted are dropped. */
@@ -58,7 +62,7 @@ export function currentRollouts(
     units.flatMap(({ id, digest, targets }) => {
       const rollout = rollouts.get(id)?.find((one) => one.id === rolloutId(id, digest));
       if (rollout === undefined) return [];
-      return [[id, withFailuresWhereTheyAre(withoutSettledConflicts(rollout, wanted), nodes, targets)] as const];
+      return [[id, withFailuresByCurrentName(withoutSettledConflicts(rollout, wanted), nodes, targets)] as const];
     }),
   );
 }

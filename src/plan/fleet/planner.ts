@@ -2,34 +2,45 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { damagedLogs, type LogDamage } from "../../observed/damage.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import type { Kin } from "../../strategies/contract.ts";
+import type { NodeTraits } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
-import { inItsTurn } from "../groups/groups.ts";
-import { contestedBy } from "../rollout/conflicts.ts";
+import { applyGroupOrder } from "../groups/groups.ts";
+import { conflictingUnits } from "../rollout/conflicts.ts";
 import { holdingRollout } from "../rollout/holder.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { Availability, drainedNodes } from "../stages/availability.ts";
+import { planStagedRound } from "../stages/plan-staged-round.ts";
 import type { StageContext } from "../stages/stage-gate.ts";
 import { stageContext } from "../stages/stage-gate.ts";
-import { stagedNext } from "../stages/staged-next.ts";
-import { withinBudget } from "../stages/within-budget.ts";
-import type { Cell } from "../status/cell.ts";
+import { splitWavesByAvailability } from "../stages/within-budget.ts";
+import type { BoardCell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
-import { ignoredDrift } from "../status/ignored-drift.ts";
-import { movedSince, openVisitsOf } from "../status/open-visits.ts";
-import { comparedItems, isUnseen, type ProofStatus, type SeenNode } from "../status/proof-status.ts";
+import { driftIgnoreMatcher } from "../status/ignored-drift.ts";
+import { openVisitsOf, unreadAtNewAddress } from "../status/open-visits.ts";
+import {
+  comparedItems,
+  isHealthUnconfirmed,
+  type NodeObservedSummary,
+  type ProofStatus,
+} from "../status/proof-status.ts";
 import { type NodeReachability, nodeReachability } from "../status/reachability.ts";
-import { cellsOf, proofsOf, type StatusContext, seenNodes } from "../status/status.ts";
-import { BlockedUnits, type Earlier, leavingLast, unitsRequiring } from "./blocked-units.ts";
-import { type DueOptions, type DueTarget, digestsProved, dueTarget, leftOut } from "./due-targets.ts";
-import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "./fleet-plan.ts";
-import { opensFor } from "./next-round.ts";
-import { currentRollouts, nodesBrokenBy, ownerless, rolloutsByUnit, supersededOf } from "./outdated-rollouts.ts";
-import { remediesOf } from "./remedies.ts";
+import { boardCellsOf, proofStatusesOf, type StatusContext, summarizeObservedNodes } from "../status/status.ts";
+import { BlockedUnits, type BlockersByNode, delayRemovals, unitsRequiring } from "./blocked-units.ts";
+import { type DueOptions, type DueTarget, dueTarget, excludedTarget, verifiedDigests } from "./due-targets.ts";
+import type { FleetPlan, NextUnitAction, PlanOptions, UnitPlan } from "./fleet-plan.ts";
+import { nextOpeningTime } from "./next-round.ts";
+import {
+  currentRollouts,
+  nodesBrokenBy,
+  rolloutsByUnit,
+  supersededRollouts,
+  undeclaredRollouts,
+} from "./outdated-rollouts.ts";
+import { suggestRemedies } from "./remedies.ts";
 import { RoleOrder } from "./role-order.ts";
-import { askedOf } from "./selected-nodes.ts";
+import { planSelectedNodes } from "./selected-nodes.ts";
 
 export function visitKey(unit: string, node: string): string {
   return `${unit} ${node}`;
@@ -58,14 +69,14 @@ export function planFleet(
     options,
     nodes,
     facts: nodeReachability(state, observedState, now, options.readFirst),
-    seen: seenNodes({ nodes, observedState }),
+    seen: summarizeObservedNodes({ nodes, observedState }),
     rollouts,
     current,
-    contested: new Set([...current.values()].flatMap(contestedBy)),
+    contested: new Set([...current.values()].flatMap(conflictingUnits)),
     brokenBy: nodesBrokenBy(units, current),
     drainedNodes: drainedNodes(observedState),
     units: new Map(units.map((unit) => [unit.id, unit])),
-    ignores: ignoredDrift(state.fleet.drift.ignore, now),
+    ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now),
     damaged: damagedLogs(observedState, state.fleet.observedBranch),
     blocked: new BlockedUnits(),
     required: new Set(units.flatMap(({ requires }) => requires)),
@@ -76,11 +87,11 @@ export function planFleet(
     missingSecrets: options.missingSecrets ?? new Set(observedState.reconciled?.missing_secrets),
   };
   const planned = units.map((unit) => planUnit(unit, context));
-  const plans = leavingLast(planned, observedState, (unit, on) => planUnit(unit, context, on)).map(narrowed);
+  const plans = delayRemovals(planned, observedState, (unit, on) => planUnit(unit, context, on)).map(narrowed);
   const wanted = options.units;
   return {
     generation: state.fleet.generation,
-    ownerless: wanted === undefined ? ownerless(units, context.rollouts) : [],
+    ownerless: wanted === undefined ? undeclaredRollouts(units, context.rollouts) : [],
     units: wanted === undefined ? plans : plans.filter(({ unit }) => wanted.has(unit.id)),
   };
 }
@@ -93,7 +104,7 @@ interface Context
   readonly state: DesiredState;
   readonly options: PlanOptions;
   readonly facts: ReadonlyMap<string, NodeReachability>;
-  readonly seen: ReadonlyMap<string, SeenNode>;
+  readonly seen: ReadonlyMap<string, NodeObservedSummary>;
   readonly units: ReadonlyMap<string, Unit>;
   readonly rollouts: ReadonlyMap<string, readonly Rollout[]>;
   /** The rollout of each unit's declared version. */
@@ -111,7 +122,7 @@ interface Context
   readonly missingSecrets: ReadonlySet<string>;
 }
 
-function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()): UnitPlan {
+function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = new Map()): UnitPlan {
   const { options, blocked } = context;
   const own = context.rollouts.get(declared.id) ?? [];
   const rollout = context.current.get(declared.id) ?? null;
@@ -120,8 +131,8 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const open = openVisitsOf(rollout, context);
-  const proofs = withSkippedMacs(unit, proofsOf(unit, { ...context, rollout }, context.seen), rollout, context);
-  const cells = cellsOf(unit, { ...statusContext(context), rollout, open, held, damage, missing }, proofs);
+  const proofs = withSkippedMacs(unit, proofStatusesOf(unit, { ...context, rollout }, context.seen), rollout, context);
+  const cells = boardCellsOf(unit, { ...statusContext(context), rollout, open, held, damage, missing }, proofs);
   const all = dueOf(unit, { cells, proofs }, { rollout, open }, context);
 
   const waiting = new Map(
@@ -144,7 +155,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     next: alone,
     stages,
     witnesses,
-  } = stagedNext(
+  } = planStagedRound(
     {
       unit,
       cells,
@@ -153,22 +164,22 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
       due,
       proved,
       released: releasedOn(due, unit, context),
-      leftOut: cells.flatMap((cell) => leftOut(cell) ?? []),
+      leftOut: cells.flatMap((cell) => excludedTarget(cell) ?? []),
       visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
       atOnce: options.atOnce === true,
-      opens: options.keepsHours === true ? opensFor(unit, context.now) : null,
-      remedies: (failed) => remediesOf(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
+      opens: options.keepsHours === true ? nextOpeningTime(unit, context.now) : null,
+      remedies: (failed) => suggestRemedies(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
     },
     all,
     context.staging,
-    (planned) => withinBudget(planned, unit, context.availability),
+    (planned) => splitWavesByAvailability(planned, unit, context.availability),
   );
-  const next = inItsTurn(unit, afterWaiting(unit, waiting, stoppedBy(damage, alone, rollout)), context);
-  const asked = options.nodes === undefined ? null : askedOf(next, options.nodes, due);
+  const next = applyGroupOrder(unit, afterWaiting(unit, waiting, stoppedBy(damage, alone, rollout)), context);
+  const asked = options.nodes === undefined ? null : planSelectedNodes(next, options.nodes, due);
   const moved = unit.repeats ? [] : unit.targets.filter((_, index) => needsCheck(proofs[index]));
   const unread = new Set([
     ...unreadOn(unit, cells, context),
-    ...movedSince(open, context),
+    ...unreadAtNewAddress(open, context),
     ...witnesses,
     // Read the peers first, because an availability budget needs current health data.
     ...(next.kind === "start" ? context.availability.peers(unit, next.waves.flat()) : []),
@@ -198,7 +209,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     uncompared: unit.targets
       .filter((_, index) => unit.repeats && proofs[index]?.kind === "unread")
       .map(({ node }) => node),
-    supersedes: supersededOf(unit, own, rollout),
+    supersedes: supersededRollouts(unit, own, rollout),
   };
 }
 
@@ -274,14 +285,16 @@ function neverAppliedOn({ id }: Unit, { cells, proofs }: Known, coming: Readonly
 
 /** Returns the nodes on which an observe-only unit has drift or was never checked. */
 function differingOn(unit: Unit, context: Context): readonly string[] {
-  return unit.targets.flatMap(({ node, digest }) => (lookAt(unit, node, digest, context)?.length === 0 ? [] : [node]));
+  return unit.targets.flatMap(({ node, digest }) =>
+    lastComparedItems(unit, node, digest, context)?.length === 0 ? [] : [node],
+  );
 }
 
 /**
  * Returns the nodes to read before planning. Only a read reveals a changed secret, or whether a required observe-only
  * unit is in place.
  */
-function unreadOn(unit: Unit, cells: readonly Cell[], context: Context): readonly string[] {
+function unreadOn(unit: Unit, cells: readonly BoardCell[], context: Context): readonly string[] {
   if (unit.reversible)
     return unit.targets.flatMap((target, index) =>
       isUnjudged(unit, target, cells[index], context) ? [target.node] : [],
@@ -293,17 +306,19 @@ function unreadOn(unit: Unit, cells: readonly Cell[], context: Context): readonl
       )
       .map(({ node }) => node);
   if (!context.required.has(unit.id)) return [];
-  return unit.targets.flatMap(({ node, digest }) => (lookAt(unit, node, digest, context) === null ? [node] : []));
+  return unit.targets.flatMap(({ node, digest }) =>
+    lastComparedItems(unit, node, digest, context) === null ? [node] : [],
+  );
 }
 
 /** Returns whether a node must be read to learn if it qualifies for an upgrade. */
-function isUnjudged(unit: Unit, { node, digest }: UnitTarget, cell: Cell | undefined, context: Context): boolean {
+function isUnjudged(unit: Unit, { node, digest }: UnitTarget, cell: BoardCell | undefined, context: Context): boolean {
   if (cell?.state !== "pending") return false;
   if (cell.reason === "not-qualified") return true;
-  return cell.reason !== "down" && cell.reason !== "failed" && lookAt(unit, node, digest, context) === null;
+  return cell.reason !== "down" && cell.reason !== "failed" && lastComparedItems(unit, node, digest, context) === null;
 }
 
-function lookAt({ id }: Unit, name: string, digest: string, context: Context) {
+function lastComparedItems({ id }: Unit, name: string, digest: string, context: Context) {
   const { nodes, observedState, ignores } = context;
   const node = nodes.get(name);
   return node === undefined ? null : comparedItems(id, digest, node, { observedState, ignores });
@@ -314,17 +329,17 @@ function markerOf(unit: string, node: string, { observedState }: Pick<Context, "
 }
 
 function isVisited({ id }: Unit, node: string, { options, facts }: Context): boolean {
-  if (options.silentStay === true && facts.get(node)?.unreachable === true) return true;
+  if (options.assumesStillUnreachable === true && facts.get(node)?.unreachable === true) return true;
   return options.visited?.has(visitKey(id, node)) === true;
 }
 
 /** The board cell and verification status of each target, in target order. */
 interface Known {
-  readonly cells: readonly Cell[];
+  readonly cells: readonly BoardCell[];
   readonly proofs: readonly ProofStatus[];
 }
 
-function provedOn({ targets, spec }: Unit, { cells, proofs }: Known): readonly Kin[] {
+function provedOn({ targets, spec }: Unit, { cells, proofs }: Known): readonly NodeTraits[] {
   return targets.filter((_, index) => {
     const proof = proofs[index];
     return cells[index]?.state === "applied" && proof?.kind === "valid" && proof.proof.spec === spec;
@@ -332,7 +347,7 @@ function provedOn({ targets, spec }: Unit, { cells, proofs }: Known): readonly K
 }
 
 /** Returns the nodes that already released the same version that others must release now. */
-function releasedOn(due: readonly DueTarget[], { id }: Unit, context: Context): readonly Kin[] {
+function releasedOn(due: readonly DueTarget[], { id }: Unit, context: Context): readonly NodeTraits[] {
   const versionOn = (node: string) => markerOf(id, node, context)?.proved?.unit_digest;
   const leaving = due.filter(({ because }) => because === "leaving");
   if (leaving.length === 0) return [];
@@ -343,12 +358,16 @@ function releasedOn(due: readonly DueTarget[], { id }: Unit, context: Context): 
 }
 
 /** Stops a unit whose log is damaged, because the unreadable line may be a pause or a cancel. */
-function stoppedBy(damage: LogDamage | null, next: UnitNext, rollout: Rollout | null): UnitNext {
+function stoppedBy(damage: LogDamage | null, next: NextUnitAction, rollout: Rollout | null): NextUnitAction {
   if (damage === null || (next.kind !== "start" && next.kind !== "stopped")) return next;
   return { kind: "stopped", state: rollout?.state ?? "paused", ...damage };
 }
 
-function afterWaiting({ enforced }: Unit, waiting: ReadonlyMap<string, readonly string[]>, next: UnitNext): UnitNext {
+function afterWaiting(
+  { enforced }: Unit,
+  waiting: ReadonlyMap<string, readonly string[]>,
+  next: NextUnitAction,
+): NextUnitAction {
   if (next.kind === "waiting" && next.stage?.state !== "blocked") return next;
   if (!enforced || waiting.size === 0 || next.kind === "start" || next.kind === "stopped") return next;
   return { kind: "waiting", on: [...new Set([...waiting.values()].flat())].sort(), nodes: [...waiting.keys()] };
@@ -382,7 +401,7 @@ function dueOf(
   if (cells.every(({ state }) => state !== "pending")) return [];
   // Drift from a parcel is repaired only if the operator selected that parcel explicitly.
   const isAsked = unit.repeats || options.units?.has(unit.id) === true;
-  const provenDigests = digestsProved(unit, context.observedState);
+  const provenDigests = verifiedDigests(unit, context.observedState);
   const known: DueOptions = {
     ...begun,
     heal: options.heal && isAsked,
@@ -409,7 +428,7 @@ function dueOf(
 function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: ProofStatus, context: Context) {
   const facts = context.facts.get(name);
   if (facts === undefined) throw new Error(`${name} is a target of ${unit.id} and no node`);
-  const unseen = unit.reversible && lookAt(unit, name, digest, context)?.some(isUnseen) === true;
+  const unseen = unit.reversible && lastComparedItems(unit, name, digest, context)?.some(isHealthUnconfirmed) === true;
   const unavailable = facts.down || (facts.missedLastContact && isVisited(unit, name, context));
   return { proof, unavailable, missedLastContact: facts.missedLastContact, observedAt: facts.observedAt, unseen };
 }

@@ -1,7 +1,7 @@
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
-import { contestedBy } from "../rollout/conflicts.ts";
-import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
+import { conflictingUnits } from "../rollout/conflicts.ts";
+import { acceptAlreadyTrueCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { lastCompletedBefore, wasCompleted } from "../rollout/last-completed.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import type { DueTarget } from "./due-targets.ts";
@@ -18,19 +18,19 @@ interface Surroundings {
  * Returns the commands that help after a unit failed, best first. Fixing or reverting the change normally comes first.
  * A retry helps if the node was at fault, which is likelier if it had this version before.
  */
-export function remediesOf(
+export function suggestRemedies(
   { id, digest, repeats, reversible, rollback }: Unit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,
   { observedState, units, isSomewhere }: Surroundings,
 ): readonly string[] {
-  if (rollout?.reason?.code === "inconclusive") return [acceptCommand(id)];
+  if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueCommand(id)];
   const retry = `rollcall rollout retry ${id}`;
   if (rollout?.rolledBack) return [retry, `rollcall rollout force ${id} --reason "…"`];
   // A retry checks the health again while the service keeps running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
   if (!repeats) {
-    const undone = rollout === null ? [] : contestedBy(rollout);
+    const undone = rollout === null ? [] : conflictingUnits(rollout);
     // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
     if (undone.length === 0)
       return [reversible && isSomewhere ? `rollcall rollout rollback ${id}` : withdrawCommand(id), retry];

@@ -1,12 +1,16 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { DueTarget } from "./due-targets.ts";
-import type { AskedNodes, RefusedNode, UnitNext } from "./fleet-plan.ts";
+import type { NextUnitAction, RefusedNode, SelectedNodesPlan } from "./fleet-plan.ts";
 
 /** Splits the selected nodes of a limited run into those that may be visited now and those that must wait. */
-export function askedOf(next: UnitNext, nodes: ReadonlySet<string>, due: readonly DueTarget[]): AskedNodes {
+export function planSelectedNodes(
+  next: NextUnitAction,
+  nodes: ReadonlySet<string>,
+  due: readonly DueTarget[],
+): SelectedNodesPlan {
   if (next.kind !== "start") return { attempt: [], refused: [] };
   const [first = [], ...later] = next.waves;
-  const away = due.flatMap(({ candidate }) =>
+  const unavailableNames = due.flatMap(({ candidate }) =>
     candidate.unavailable && nodes.has(candidate.node) ? [candidate.node] : [],
   );
   const refused = later.flatMap((members, index): RefusedNode[] =>
@@ -14,7 +18,11 @@ export function askedOf(next: UnitNext, nodes: ReadonlySet<string>, due: readonl
       nodes.has(node) ? [{ node, wave: index + 2, why: notYet(index + 2, first, next.waves.length) }] : [],
     ),
   );
-  const unavailable = away.map((node) => ({ node, wave: null, why: "it is marked down, or did not answer" }));
+  const unavailable = unavailableNames.map((node) => ({
+    node,
+    wave: null,
+    why: "it is marked down, or did not answer",
+  }));
   return {
     attempt: first.filter((node) => nodes.has(node)).sort(),
     refused: [...refused, ...unavailable].sort((a, b) => (a.node < b.node ? -1 : 1)),

@@ -1,6 +1,6 @@
 import type { GateOverride } from "../../units/contract.ts";
 import type { RolloutState } from "../rollout/rollout.ts";
-import { overridesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
+import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { type UnitStatus, unitStatus } from "./unit-status.ts";
 
 /** The status of a unit at the end of a run. */
@@ -12,16 +12,16 @@ export interface ReconciledUnit extends UnitStatus {
   readonly round: number | null;
   readonly state: RolloutState | null;
   /** What the next run would do with the unit. */
-  readonly next: UnitNext["kind"];
+  readonly next: NextUnitAction["kind"];
   readonly applied: number;
   readonly targets: number;
   readonly escapes: readonly GateOverride[];
 }
 
 /**
- * Summarizes a unit after a run. Plan with `silentStay`, so that users are not told to rerun against unreachable nodes.
+ * Summarizes a unit after a run. Plan with `assumesStillUnreachable`, so that users are not told to rerun against unreachable nodes.
  */
-export function unitAfter(plan: UnitPlan): ReconciledUnit {
+export function summarizeUnitAfterRun(plan: UnitPlan): ReconciledUnit {
   const { unit, rollout, next, cells } = plan;
   return {
     unit: unit.id,
@@ -47,7 +47,7 @@ export function unfinishedNodes({
   return nodes.length === 0 ? [] : [{ unit: unit.id, nodes }];
 }
 
-function nodesLeft(rollout: UnitPlan["rollout"], next: UnitNext): readonly string[] {
+function nodesLeft(rollout: UnitPlan["rollout"], next: NextUnitAction): readonly string[] {
   if (next.kind === "start") return next.targets.map(({ node }) => node);
   if (next.kind === "waiting" || next.kind === "out-of-hours") return next.nodes;
   if (rollout === null || next.kind !== "stopped") return [];

@@ -4,9 +4,9 @@ import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { Cell, PendingReason } from "../status/cell.ts";
+import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { missingSecretsText } from "../status/missing-secrets.ts";
-import type { FleetPlan, UnitNext, UnitPlan, UnitStage } from "./fleet-plan.ts";
+import type { FleetPlan, NextUnitAction, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
 /** A unit's status and next step. Every output prints these values unchanged, so that all outputs agree. */
@@ -18,14 +18,18 @@ export interface UnitStatus {
   readonly hint: string;
 }
 
-type Pending = Extract<Cell, { state: "pending" }>;
+type Pending = Extract<BoardCell, { state: "pending" }>;
 
 /**
  * Plans the fleet for status reports. Unreachable nodes are assumed to stay unreachable, since rerunning against them
  * is no progress.
  */
 export function currentPlan(state: DesiredState, observedState: ObservedState, now: Date): FleetPlan {
-  return planFleet(state, observedState, now, { heal: state.fleet.drift.heal, silentStay: true, keepsHours: true });
+  return planFleet(state, observedState, now, {
+    heal: state.fleet.drift.heal,
+    assumesStillUnreachable: true,
+    keepsHours: true,
+  });
 }
 
 /** Returns the status of a unit from a {@link currentPlan}. */
@@ -55,7 +59,7 @@ function stageStatus(unit: string, { name, state, detail }: UnitStage): UnitStat
 }
 
 /** Returns whether runs have nothing more to do for a unit in its current status. */
-export function isSettled({ standing }: Pick<UnitStatus, "standing">): boolean {
+export function isSettledStatus({ standing }: Pick<UnitStatus, "standing">): boolean {
   return SETTLED.has(standing);
 }
 
@@ -69,7 +73,7 @@ const SETTLED: ReadonlySet<UnitStatusCode> = new Set([
   "not-qualified",
 ]);
 
-const BECAUSE: Readonly<Record<Extract<UnitNext, { kind: "start" }>["because"], string>> = {
+const BECAUSE: Readonly<Record<Extract<NextUnitAction, { kind: "start" }>["because"], string>> = {
   first: "not applied yet",
   changed: "desired state changed",
   joined: "not applied everywhere yet",
@@ -85,7 +89,7 @@ function stoppedAs(state: string): UnitStatusCode {
 /**
  * Adds advice for a role whose removal waits for its replacement, which may fail because the old role is still there.
  */
-function besideNote({ id, kind, targets }: Unit, { on, nodes }: Extract<UnitNext, { kind: "waiting" }>): string {
+function besideNote({ id, kind, targets }: Unit, { on, nodes }: Extract<NextUnitAction, { kind: "waiting" }>): string {
   const waiting = new Set(nodes);
   const isLeaving = targets.every(({ node, action }) => action === "release" || !waiting.has(node));
   const isMoving = on.every((one) => one.startsWith(`${id} on `));
@@ -106,7 +110,7 @@ function waitsFor(on: readonly string[], unit: Unit): string {
 }
 
 /** Returns the status of a unit with no node to visit, taken from its most significant pending nodes. */
-function settled(unit: string, cells: readonly Cell[]): UnitStatus {
+function settled(unit: string, cells: readonly BoardCell[]): UnitStatus {
   const pending = cells.filter((cell): cell is Pending => cell.state === "pending");
   const [first, ...others] = LEFT.flatMap((standing) => {
     const own = pending.filter(({ reason }) => (LEFT_BY[reason] ?? "due") === standing);
@@ -165,7 +169,7 @@ function hintOf(unit: string, cells: readonly Pending[]): string {
   if (cells.length === 1 || !hint.endsWith(` ${node}`)) return hint;
   const head = hint.slice(0, -node.length - 1);
   const alike = cells.filter((cell) => cell.hint === `${head} ${cell.node}`);
-  return commandFor(
+  return buildNodeListCommand(
     head,
     alike.map((cell) => cell.node),
     unit,
@@ -173,7 +177,7 @@ function hintOf(unit: string, cells: readonly Pending[]): string {
 }
 
 /** Builds a runnable command for several nodes. `head` is the command without the node names. */
-export function commandFor(head: string, nodes: readonly string[], unit: string): string {
+export function buildNodeListCommand(head: string, nodes: readonly string[], unit: string): string {
   // `node show` accepts only one node.
   if (head.split(" ")[1] === "node") return `${head} ${nodes[0]}`;
   if (nodes.length <= MAX_NAMED) return [head, ...nodes].join(" ");

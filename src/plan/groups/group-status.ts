@@ -1,13 +1,13 @@
-import type { GroupPlace } from "../../units/contract.ts";
+import type { UpgradeGroupPosition } from "../../units/contract.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
-import { isSettled, type UnitStatus, unitStatus } from "../fleet/unit-status.ts";
+import { isSettledStatus, type UnitStatus, unitStatus } from "../fleet/unit-status.ts";
 
 /** The status of a group of upgrades, computed from its components and never stored. */
 export interface GroupStatus {
   /** The group's id, such as `parcel:autumn`. */
   readonly id: string;
   readonly state: "pending" | "running" | "paused" | "canceled" | "partial" | "failed" | "rolled_back" | "completed";
-  readonly failure_policy: GroupPlace["policy"];
+  readonly failure_policy: UpgradeGroupPosition["policy"];
   readonly components: readonly {
     readonly component: string;
     readonly version: string;
@@ -27,7 +27,7 @@ export function groupStatuses(plans: readonly UnitPlan[]): ReadonlyMap<string, G
   return new Map([...places].map(([id, place]) => [id, statusOf(place, plans)]));
 }
 
-function statusOf({ id, policy, components }: GroupPlace, plans: readonly UnitPlan[]): GroupStatus {
+function statusOf({ id, policy, components }: UpgradeGroupPosition, plans: readonly UnitPlan[]): GroupStatus {
   const all = components.map(({ name, version, unit }, index) => {
     const plan = plans.find((one) => one.unit.id === unit);
     const applied = plan?.cells.filter(({ state }) => state === "applied").length ?? 0;
@@ -57,7 +57,7 @@ function statusOf({ id, policy, components }: GroupPlace, plans: readonly UnitPl
 /** The pending reasons that block a group. A node that the change may have cut off counts like a failed one. */
 const IN_THE_WAY: ReadonlySet<string> = new Set(["failed", "cut-off"]);
 
-function stateOf(all: GroupStatus["components"], policy: GroupPlace["policy"]): GroupStatus["state"] {
+function stateOf(all: GroupStatus["components"], policy: UpgradeGroupPosition["policy"]): GroupStatus["state"] {
   const statuses = all.flatMap(({ status }) => status?.standing ?? []);
   const has = (...words: string[]) => statuses.some((standing) => words.includes(standing));
   const isBegun = all.some(({ applied }) => applied > 0);
@@ -67,7 +67,8 @@ function stateOf(all: GroupStatus["components"], policy: GroupPlace["policy"]): 
   if (has("canceled")) return "canceled";
   // A component whose nodes are all down was applied nowhere, so it is not done.
   const isDone = all.every(
-    ({ applied, status }) => status === null || (isSettled(status) && (applied > 0 || status.standing !== "down")),
+    ({ applied, status }) =>
+      status === null || (isSettledStatus(status) && (applied > 0 || status.standing !== "down")),
   );
   if (isDone) return "completed";
   return isBegun ? "running" : "pending";

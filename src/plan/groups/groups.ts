@@ -1,7 +1,7 @@
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { UnitNext, UnitPlan } from "../fleet/fleet-plan.ts";
+import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 
 interface Surroundings {
@@ -16,7 +16,7 @@ interface Surroundings {
  * Makes a component of an upgrade group wait for earlier unfinished components or, during a rollback, for later ones
  * that are still installed. Call it for every unit, in run order.
  */
-export function inItsTurn(unit: Unit, next: UnitNext, context: Surroundings): UnitNext {
+export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surroundings): NextUnitAction {
   const { id, group } = unit;
   if (group === undefined) return next;
   const isBack = (one: string) => (context.current.get(one)?.rolledBack ?? null) !== null;
@@ -43,7 +43,7 @@ function isThere(unit: string, { states, heartbeats }: Surroundings["observedSta
   );
 }
 
-export interface RolledBack {
+export interface GroupRollbackSignal {
   readonly unit: string;
   readonly digest: string;
   readonly event: Extract<RolloutEventBody, { event: "signal" }>;
@@ -52,7 +52,7 @@ export interface RolledBack {
 /**
  * Implements `rollback_all`: once a component fails, returns rollback signals for all started components, last first.
  */
-export function groupsRolledBack(plans: readonly UnitPlan[]): readonly RolledBack[] {
+export function groupRollbackSignals(plans: readonly UnitPlan[]): readonly GroupRollbackSignal[] {
   return plans.flatMap(({ unit: { id, group }, next }) => {
     if (group?.policy !== "rollback_all" || next.kind !== "stopped" || next.state !== "failed") return [];
     const reason = `${group.id}: ${id} failed`;

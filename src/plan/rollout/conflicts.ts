@@ -1,12 +1,12 @@
-import type { Failure, Rollout } from "./rollout.ts";
+import type { Rollout, RolloutFailure } from "./rollout.ts";
 
 /** Formats the failure message of a one-time change that undid a resource of another unit. */
-export function conflictWords(unit: string, resource: string): string {
+export function describeUnitConflict(unit: string, resource: string): string {
   return `conflicts-with ${unit}: ${resource}`;
 }
 
 /** Returns the units that a failed change conflicted with. */
-function undoneBy({ outcome, message }: Failure): readonly string[] {
+function undoneBy({ outcome, message }: RolloutFailure): readonly string[] {
   if (outcome !== "conflict") return [];
   return [...message.matchAll(/conflicts-with (\w+:[^:\s]+): /g)].map(([, unit = ""]) => unit);
 }
@@ -21,6 +21,6 @@ export function withoutSettledConflicts(rollout: Rollout, wanted: ReadonlySet<st
 }
 
 /** Returns the units with which this rollout has an unresolved conflict on any node. */
-export function contestedBy(rollout: Rollout): readonly string[] {
+export function conflictingUnits(rollout: Rollout): readonly string[] {
   return [...new Set([...rollout.failures.values()].flatMap(undoneBy))];
 }

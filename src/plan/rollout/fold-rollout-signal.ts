@@ -1,19 +1,21 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { isContinuous } from "../../units/kinds.ts";
-import type { Rollout, SignalAnswer, WantedSignal } from "./rollout.ts";
+import { isContinuousUnit } from "../../units/kinds.ts";
+import type { RequestedSignal, Rollout, SignalCheckResult } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
 
-type Refused = Extract<SignalAnswer, { allowed: false }>;
+type Refused = Extract<SignalCheckResult, { allowed: false }>;
 
 /** Returns whether a rollout accepts a signal now. The CLI and the log replay both use this check. */
-export function signalAnswer(rollout: Rollout | null, wanted: WantedSignal): SignalAnswer {
+export function checkSignal(rollout: Rollout | null, wanted: RequestedSignal): SignalCheckResult {
   if (rollout === null) return refuse("no-rollout", "there is no rollout yet", "rollcall reconcile");
   return GUARDS[wanted.signal](rollout, wanted) ?? { allowed: true };
 }
 
-const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted: WantedSignal) => Refused | null>> = {
+const GUARDS: Readonly<
+  Record<RequestedSignal["signal"], (rollout: Rollout, wanted: RequestedSignal) => Refused | null>
+> = {
   // A finished rollout accepts pause and cancel too, because they also block later versions.
   pause: (rollout) => (rollout.hold === null ? null : wrongState(rollout, "pause")),
   cancel: (rollout) => (rollout.hold?.signal !== "cancel" ? null : wrongState(rollout, "cancel")),
@@ -37,7 +39,7 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
   },
   skip: (rollout, { nodes }) => {
     // Roles and agents are fixed in git, so they have no gate for `force` or `skip` to bypass.
-    if (isContinuous(rollout.unit))
+    if (isContinuousUnit(rollout.unit))
       return refuse("parcels-only", "only parcels skip nodes", `rollcall node decline NODE ${rollout.unit}`);
     if (nodes.length === 0) return refuse("node-missing", "skip needs node names", nodesHint(rollout));
     const wrong = nodes.find((node) => !rollout.nodes.has(node) && !rollout.failures.has(node));
@@ -46,14 +48,14 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
     return done === undefined ? null : refuse("wrong-node-state", `${done} already has it`, nodesHint(rollout));
   },
   force: (rollout, wanted) => {
-    if (isContinuous(rollout.unit))
+    if (isContinuousUnit(rollout.unit))
       return refuse("parcels-only", "only parcels have a gate to force", nextSignal(rollout));
     return rollout.forced || (rollout.failures.size === 0 && !hasUnapprovedClaim(rollout, wanted))
       ? refuse("no-gate", "no gate holds it back", nextSignal(rollout))
       : null;
   },
   rollback: (rollout) => {
-    if (isContinuous(rollout.unit))
+    if (isContinuousUnit(rollout.unit))
       return refuse("revert-instead", "it is rolled back through git", `rollcall revert ${rollout.unit}`);
     return rollout.rolledBack === null ? null : wrongState(rollout, "rollback");
   },
@@ -66,7 +68,7 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
   },
 };
 
-function hasUnapprovedClaim({ succeeded, approvedNodes }: Rollout, { mayBeClaimed }: WantedSignal): boolean {
+function hasUnapprovedClaim({ succeeded, approvedNodes }: Rollout, { mayBeClaimed }: RequestedSignal): boolean {
   return mayBeClaimed === true && succeeded.size > approvedNodes.size;
 }
 
@@ -84,15 +86,15 @@ export function applySignal(draft: RolloutDraft, event: SignalEvent): void {
   switch (signal) {
     case "pause":
     case "cancel": {
-      const said = reason === null ? "" : `: ${reason}`;
-      draft.hold = { signal, detail: `${signal === "pause" ? "paused" : "canceled"} by ${actor}${said}` };
+      const suffix = reason === null ? "" : `: ${reason}`;
+      draft.hold = { signal, detail: `${signal === "pause" ? "paused" : "canceled"} by ${actor}${suffix}` };
       return;
     }
     case "resume":
       draft.hold = null;
       if (!event.accept_already_true) return;
       for (const { node, outcome } of [...draft.failures.values()])
-        if (outcome === "inconclusive") rollBack(draft, node);
+        if (outcome === "inconclusive") markDueAgain(draft, node);
       draft.acceptsAlreadyTrue = true;
       bypassed("already-true");
       return;
@@ -119,11 +121,11 @@ export function applySignal(draft: RolloutDraft, event: SignalEvent): void {
 }
 
 function retry(draft: RolloutDraft, nodes: readonly string[]): void {
-  for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) rollBack(draft, node);
+  for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) markDueAgain(draft, node);
 }
 
 /** Clears a node's failure, unfinished visit and skip, so that it is due again. */
-function rollBack(draft: RolloutDraft, node: string): void {
+function markDueAgain(draft: RolloutDraft, node: string): void {
   draft.failures.delete(node);
   for (const [address, open] of draft.openVisits) if (open.node === node) draft.openVisits.delete(address);
   draft.skipped.delete(node);
@@ -134,7 +136,7 @@ function rollBack(draft: RolloutDraft, node: string): void {
 export function needsReason({
   signal,
   acceptAlreadyTrue,
-}: Pick<WantedSignal, "signal" | "acceptAlreadyTrue">): boolean {
+}: Pick<RequestedSignal, "signal" | "acceptAlreadyTrue">): boolean {
   return signal === "force" || signal === "skip" || (signal === "resume" && acceptAlreadyTrue);
 }
 
@@ -147,18 +149,18 @@ function nodesHint({ unit }: Rollout): string {
 }
 
 /** Returns the command that unblocks a rollout, or an empty string if it needs none. */
-export function wayOn({ unit, hold, state, reason }: Rollout): string {
+export function unblockCommand({ unit, hold, state, reason }: Rollout): string {
   if (hold !== null) return `rollcall rollout ${hold.signal === "pause" ? "resume" : "start"} ${unit}`;
-  if (reason?.code === "inconclusive") return acceptCommand(unit);
+  if (reason?.code === "inconclusive") return acceptAlreadyTrueCommand(unit);
   return state === "failed" || reason?.code === "health-unknown" ? `rollcall rollout retry ${unit}` : "";
 }
 
-export function acceptCommand(unit: string): string {
+export function acceptAlreadyTrueCommand(unit: string): string {
   return `rollcall rollout resume ${unit} --accept-already-true --reason "…"`;
 }
 
 function nextSignal(rollout: Rollout): string {
-  return wayOn(rollout) || `rollcall rollout status ${rollout.unit}`;
+  return unblockCommand(rollout) || `rollcall rollout status ${rollout.unit}`;
 }
 
 function refuse(code: string, message: string, hint: string): Refused {

@@ -1,12 +1,12 @@
-import { hasEnded, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
-import { isContinuous } from "../../units/kinds.ts";
-import { applySignal, namesToRetry, needsReason, signalAnswer } from "./fold-rollout-signal.ts";
-import type { Failure, Rollout, RolloutNode, RolloutState } from "./rollout.ts";
+import { isContinuousUnit } from "../../units/kinds.ts";
+import { applySignal, checkSignal, namesToRetry, needsReason } from "./fold-rollout-signal.ts";
+import type { Rollout, RolloutFailure, RolloutNode, RolloutState } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
 
-export { signalAnswer } from "./fold-rollout-signal.ts";
+export { checkSignal } from "./fold-rollout-signal.ts";
 
 type Created = Extract<RolloutEvent, { event: "created" }>;
 type NodeEvent = Extract<RolloutEvent, { event: `node-${string}` }>;
@@ -30,14 +30,14 @@ export function foldRollout(events: readonly RolloutEvent[]): Rollout | null {
 const folded = new WeakMap<readonly RolloutEvent[], { readonly length: number; readonly rollout: Rollout | null }>();
 
 function fold(events: readonly RolloutEvent[]): Rollout | null {
-  const draft = events.reduce(draftAfter, null);
+  const draft = events.reduce(applyEventToDraft, null);
   if (draft === null) return null;
   const { supersededBy, digests: _, begun: __, due: ___, ...rollout } = draft;
   return { ...rollout, ...rolloutState(draft, supersededBy) };
 }
 
 /** Applies one event to a rollout draft, modifying the draft in place. */
-export function draftAfter(before: RolloutDraft | null, event: RolloutEvent): RolloutDraft | null {
+export function applyEventToDraft(before: RolloutDraft | null, event: RolloutEvent): RolloutDraft | null {
   const draft = event.event === "created" ? withWaves(event, before) : before;
   if (draft === null || event.event === "drift-found") return draft;
   if (event.event !== "created") advance(draft, event);
@@ -124,14 +124,14 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { e
   switch (event.event) {
     case "signal": {
       // The log does not say whether a parcel is verifiable. The command checked that before it wrote the signal.
-      const mayBeClaimed = !isContinuous(draft.unit);
+      const mayBeClaimed = !isContinuousUnit(draft.unit);
       const wanted = {
         signal: event.signal,
         nodes: event.nodes,
         acceptAlreadyTrue: event.accept_already_true,
         mayBeClaimed,
       };
-      const answer = signalAnswer({ ...draft, ...rolloutState(draft, draft.supersededBy) }, wanted);
+      const answer = checkSignal({ ...draft, ...rolloutState(draft, draft.supersededBy) }, wanted);
       const isMute = needsReason(wanted) && (event.reason ?? "").trim() === "";
       const why = answer.allowed ? (isMute ? "it needs a reason" : null) : answer.message;
       if (why === null) applySignal(draft, event);
@@ -173,12 +173,12 @@ function moveNode(draft: RolloutDraft, event: NodeEvent): void {
   if (event.event === "node-started") begin(draft, event);
   const address = draft.begun.get(event.node)?.address ?? null;
   if (event.event !== "node-started" && address !== null && isEnd(draft, event)) draft.openVisits.delete(address);
-  if (event.event === "node-succeeded") fixed(draft, event.node, address);
-  if (event.event === "node-failed" && hasEnded(event.outcome)) {
+  if (event.event === "node-succeeded") markSucceeded(draft, event.node, address);
+  if (event.event === "node-failed" && isFinalOutcome(event.outcome)) {
     const { outcome, message, at } = event;
     draft.failures.set(event.node, { node: event.node, address, digest, outcome, message, at });
   }
-  if (node !== undefined) draft.nodes.set(event.node, moved(node, event));
+  if (node !== undefined) draft.nodes.set(event.node, nodeAfterEvent(node, event));
 }
 
 function begin(draft: RolloutDraft, event: Extract<NodeEvent, { event: "node-started" }>): void {
@@ -195,7 +195,7 @@ function begin(draft: RolloutDraft, event: Extract<NodeEvent, { event: "node-sta
 /**
  * Marks a node as succeeded and clears its failures, including those recorded under another name at the same address.
  */
-function fixed(draft: RolloutDraft, node: string, address: string | null): void {
+function markSucceeded(draft: RolloutDraft, node: string, address: string | null): void {
   for (const [name, failure] of draft.failures)
     if (name === node || (address !== null && failure.address === address)) draft.failures.delete(name);
   draft.due.delete(node);
@@ -205,10 +205,12 @@ function fixed(draft: RolloutDraft, node: string, address: string | null): void 
 /** Returns whether an event settles an unfinished visit. A later run that cannot reach the node does not settle it. */
 function isEnd({ begun }: RolloutDraft, event: NodeEvent): boolean {
   if (event.event !== "node-failed") return true;
-  return hasEnded(event.outcome) || (!OUTCOMES[event.outcome].open && begun.get(event.node)?.run === event.run_id);
+  return (
+    isFinalOutcome(event.outcome) || (!OUTCOMES[event.outcome].open && begun.get(event.node)?.run === event.run_id)
+  );
 }
 
-function moved({ node, wave, attempts }: RolloutNode, event: NodeEvent): RolloutNode {
+function nodeAfterEvent({ node, wave, attempts }: RolloutNode, event: NodeEvent): RolloutNode {
   const shared = { node, wave, attempts, grade: null, outcome: null, message: "", at: event.at };
   switch (event.event) {
     case "node-started":
@@ -260,7 +262,11 @@ export function describeRollback({ by, reason }: NonNullable<Rollout["rolledBack
   return `rolled back by ${by}${reason === "" ? "" : `: ${reason}`}`;
 }
 
-export function describeFailure({ node, outcome, message }: Pick<Failure, "node" | "outcome" | "message">): string {
+export function describeFailure({
+  node,
+  outcome,
+  message,
+}: Pick<RolloutFailure, "node" | "outcome" | "message">): string {
   return message === "" ? `${node} ${outcome}` : `${node} ${outcome}: ${message}`;
 }
 

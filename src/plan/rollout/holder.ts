@@ -6,13 +6,13 @@ import type { Rollout } from "./rollout.ts";
  * Returns the rollout with an active `pause` or `cancel`, or null. It blocks every version of the unit. Only that
  * rollout's log can lift the hold, so logs need no ordering by time.
  */
-export function holdingRollout(own: readonly Rollout[]): Holder | null {
+export function holdingRollout(own: readonly Rollout[]): HeldRollout | null {
   return own.find(isHolder) ?? null;
 }
 
-export type Holder = Rollout & { readonly hold: NonNullable<Rollout["hold"]> };
+export type HeldRollout = Rollout & { readonly hold: NonNullable<Rollout["hold"]> };
 
-function isHolder(rollout: Rollout): rollout is Holder {
+function isHolder(rollout: Rollout): rollout is HeldRollout {
   return rollout.hold !== null;
 }
 
@@ -20,11 +20,11 @@ type Logs = Pick<ObservedState, "rollouts">;
 
 /** Counts the operator signals in all rollout logs, excluding those written by this run. */
 export function countSignals({ rollouts }: Logs, runId: string): number {
-  let words = 0;
+  let signals = 0;
   for (const events of rollouts.values())
     for (const { event, run_id: by } of events)
-      if ((event === "signal" || event === "start-requested") && by !== runId) words += 1;
-  return words;
+      if ((event === "signal" || event === "start-requested") && by !== runId) signals += 1;
+  return signals;
 }
 
 /** Returns whether an operator has paused or canceled any version of a unit, including an earlier one. */

@@ -1,8 +1,8 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { SECRET_CHANGE } from "../../observed/recorded-items.ts";
-import { isContinuous } from "../../units/kinds.ts";
+import { SECRET_CHANGE_PREFIX } from "../../observed/recorded-items.ts";
+import { isContinuousUnit } from "../../units/kinds.ts";
 
 /** One line of rollout history. */
 export interface LogEntry {
@@ -40,20 +40,20 @@ export function logEntries(
 function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<string>): LogEntry | null {
   const node = "node" in event ? event.node : null;
   const isLeaving = node === null ? leaving.size > 0 : leaving.has(node);
-  const told = wordsOf(
+  const description = describeEvent(
     event,
-    isLeaving ? (isContinuous(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
+    isLeaving ? (isContinuousUnit(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
   );
-  if (told === null) return null;
+  if (description === null) return null;
   const { at, actor } = event;
-  return { at, rollout, actor, node, event: event.event, what: told };
+  return { at, rollout, actor, node, event: event.event, what: description };
 }
 
 /**
  * Describes an event, or returns null if it is not worth showing. `left` is the word for a removal, or null if the unit
  * is being applied.
  */
-function wordsOf(event: RolloutEvent, left: "released" | "rolled back" | null): string | null {
+function describeEvent(event: RolloutEvent, left: "released" | "rolled back" | null): string | null {
   switch (event.event) {
     case "created":
       return `${left === null ? "started" : `to be ${left}, started`} by ${event.created_by}: ${abbreviateList(event.targets.map(({ node }) => node))}, generation ${event.generation}${event.commit === null ? ", not merged" : `, commit ${event.commit.slice(0, 7)}`}`;
@@ -62,13 +62,13 @@ function wordsOf(event: RolloutEvent, left: "released" | "rolled back" | null): 
     case "escape":
       return `bypassed ${event.gate}: ${event.reason}`;
     case "reviewed":
-      return event.pull_requests.map(reviewWords).join("; ");
+      return event.pull_requests.map(describeReview).join("; ");
     case "node-succeeded":
       return left ?? (event.grade === "transition" ? "applied" : "already as declared");
     case "node-failed":
       return `failed, ${event.outcome}: ${event.message}`;
     case "drift-found":
-      return foundWords(event.items, event.more);
+      return describeFoundDrift(event.items, event.more);
     case "completed":
       return left === null ? "applied on all its nodes" : `${left} on all of them`;
     case "superseded":
@@ -88,7 +88,7 @@ function wordsOf(event: RolloutEvent, left: "released" | "rolled back" | null): 
   }
 }
 
-function reviewWords({
+function describeReview({
   number,
   approved_by: by,
   approved_earlier: earlier,
@@ -101,9 +101,9 @@ function reviewWords({
   return `merged with #${number}, ${words.join(", ") || "which nobody approved"}`;
 }
 
-function foundWords(items: readonly string[], more: number): string {
+function describeFoundDrift(items: readonly string[], more: number): string {
   if (items[0]?.startsWith(COPIES_PREFIX)) return items.join("");
   const names = [...items, ...(more === 0 ? [] : [`${more} more`])].join(", ");
   if (names === "") return "as applied again";
-  return names.startsWith(SECRET_CHANGE) ? names : `found changed on the node: ${names}`;
+  return names.startsWith(SECRET_CHANGE_PREFIX) ? names : `found changed on the node: ${names}`;
 }

@@ -1,15 +1,15 @@
 import type { CloudEvent } from "../../model/document/cloud-event.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { draftAfter, rolloutState } from "./fold-rollout.ts";
-import { wayOn } from "./fold-rollout-signal.ts";
+import { applyEventToDraft, rolloutState } from "./fold-rollout.ts";
+import { unblockCommand } from "./fold-rollout-signal.ts";
 import type { Rollout, RolloutState } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
 
 /** A rollout event that is sent to the fleet's webhook. */
 export type Notification = Pick<CloudEvent, "id" | "type" | "subject" | "time" | "data">;
 
-const NEWS_OF: Readonly<Partial<Record<RolloutState, CloudEvent["type"]>>> = {
+const EVENT_TYPE_BY_STATE: Readonly<Partial<Record<RolloutState, CloudEvent["type"]>>> = {
   paused: "rollcall.rollout.paused",
   failed: "rollcall.rollout.failed",
   completed: "rollcall.rollout.completed",
@@ -33,13 +33,14 @@ export function notificationsOf(events: readonly RolloutEvent[], from = 0): read
   let state: RolloutState | null = null;
   events.forEach((event, index) => {
     const isFirst = draft === null;
-    draft = draftAfter(draft, event);
+    draft = applyEventToDraft(draft, event);
     if (draft === null) return;
     const before = state;
     // Skip recomputing the state after each successful node, which is slow and matters only during a rollback.
     if (event.event !== "node-succeeded" || draft.rolledBack !== null)
       state = rolloutState(draft, draft.supersededBy).state;
-    if (index >= from) found.push(...toldBy(event, draft, { isFirst, before, state: state ?? "pending" }));
+    if (index >= from)
+      found.push(...notificationsForEvent(event, draft, { isFirst, before, state: state ?? "pending" }));
   });
   return found;
 }
@@ -48,20 +49,20 @@ export function notificationsOf(events: readonly RolloutEvent[], from = 0): read
  * Returns the notifications for a run's events after the first `told`, and the run's total event count as `own`.
  * Operator signals that came just before those events are included.
  */
-export function runNotifications(events: readonly RolloutEvent[], runId: string, told: number) {
+export function runNotifications(events: readonly RolloutEvent[], runId: string, notifiedCount: number) {
   const own = events.flatMap(({ run_id }, index) => (run_id === runId ? [index] : []));
-  const first = own[told];
+  const first = own[notifiedCount];
   if (first === undefined) return { notifications: [], own: own.length };
   const before = events.findLastIndex(({ event }, index) => index < first && event !== "signal");
   return { notifications: notificationsOf(events, before + 1), own: own.length };
 }
 
-function toldBy(
+function notificationsForEvent(
   event: RolloutEvent,
   draft: RolloutDraft,
   change: { readonly isFirst: boolean; readonly before: RolloutState | null; readonly state: RolloutState },
 ): readonly Notification[] {
-  const news = (type: CloudEvent["type"], subject: string, data: CloudEvent["data"]): Notification => ({
+  const notification = (type: CloudEvent["type"], subject: string, data: CloudEvent["data"]): Notification => ({
     id: `${draft.id}/${event.seq}/${type}`,
     type,
     subject,
@@ -70,27 +71,27 @@ function toldBy(
   });
   const { isFirst, before, state } = change;
   const ofRollout = (type: CloudEvent["type"]) => {
-    const standing = rolloutState(draft, draft.supersededBy);
-    const next = wayOn({ ...draft, ...standing });
-    const why = standing.reason === null ? {} : { reason: standing.reason.detail };
-    return news(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...rolloutProgress(draft) });
+    const current = rolloutState(draft, draft.supersededBy);
+    const next = unblockCommand({ ...draft, ...current });
+    const why = current.reason === null ? {} : { reason: current.reason.detail };
+    return notification(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...rolloutProgress(draft) });
   };
-  const changed = NEWS_OF[state];
+  const changed = EVENT_TYPE_BY_STATE[state];
   const stopped = changed === undefined || state === before ? [] : [ofRollout(changed)];
   switch (event.event) {
     case "node-started":
-      return [news("rollcall.node.upgrade_started", event.node, { node: event.node })];
+      return [notification("rollcall.node.upgrade_started", event.node, { node: event.node })];
     case "node-succeeded":
       return [
-        news("rollcall.node.upgrade_completed", event.node, { node: event.node, outcome: "converged" }),
+        notification("rollcall.node.upgrade_completed", event.node, { node: event.node, outcome: "converged" }),
         ...stopped,
       ];
     case "node-failed": {
       const { node, outcome, message } = event;
       const data = { node, outcome, message };
       const category = draft.rolledBack === null ? INCIDENTS[outcome] : "upgrade_rollback_failed";
-      const incident = category === undefined ? [] : [news("rollcall.incident", node, { category, ...data })];
-      return [news("rollcall.node.upgrade_completed", node, data), ...incident, ...stopped];
+      const incident = category === undefined ? [] : [notification("rollcall.incident", node, { category, ...data })];
+      return [notification("rollcall.node.upgrade_completed", node, data), ...incident, ...stopped];
     }
     case "created":
       return isFirst ? [ofRollout("rollcall.rollout.started")] : [];

@@ -1,7 +1,7 @@
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "./fold-rollout.ts";
 import { lastCompletedBefore } from "./last-completed.ts";
-import { type Rollout, TERMINAL } from "./rollout.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout } from "./rollout.ts";
 
 type Logs = ReadonlyMap<string, readonly RolloutEvent[]>;
 
@@ -15,12 +15,14 @@ interface Aged {
  * Returns the ids of finished rollouts whose events are all older than `before`, so that their logs may be deleted
  * (docs/decisions/014). Each unit keeps its newest rollout and the one that `revert` would return to.
  */
-export function outlivedRollouts(logs: Logs, before: Date): readonly string[] {
+export function expiredRollouts(logs: Logs, before: Date): readonly string[] {
   const aged = [...logs.values()].flatMap((events): readonly Aged[] => {
     const rollout = foldRollout(events);
     return rollout === null ? [] : [{ rollout, lastMs: Math.max(...events.map(({ at }) => Date.parse(at))) }];
   });
-  const over = aged.filter(({ rollout, lastMs }) => TERMINAL.has(rollout.state) && lastMs < before.getTime());
+  const over = aged.filter(
+    ({ rollout, lastMs }) => FINAL_ROLLOUT_STATES.has(rollout.state) && lastMs < before.getTime(),
+  );
   const units = new Set(over.map(({ rollout }) => rollout.unit));
   const kept = new Set([...units].flatMap((unit) => keptOf(unit, aged, logs)));
   return over.flatMap(({ rollout: { id, unit, digest } }) => (kept.has(`${unit} ${digest}`) ? [] : id)).sort();

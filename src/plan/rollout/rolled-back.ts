@@ -1,6 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { ONE_BY_ONE } from "../../strategies/batches.ts";
+import { DEFAULT_BATCH_POLICY } from "../../strategies/batches.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withdrawCommand } from "./fold-rollout-signal.ts";
 import type { Rollout } from "./rollout.ts";
@@ -17,7 +17,7 @@ export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: 
     const digest = sha256Hex(`release ${unit.id} ${target.digest}`);
     return { ...target, action: "release" as const, digest };
   });
-  const policy = { ...unit.policy, batch: { ...ONE_BY_ONE, force: true } };
+  const policy = { ...unit.policy, batch: { ...DEFAULT_BATCH_POLICY, force: true } };
   return {
     ...unit,
     targets,

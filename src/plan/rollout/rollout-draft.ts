@@ -1,10 +1,10 @@
-import type { Failure, OpenVisit, Rollout, RolloutNode } from "./rollout.ts";
+import type { OpenVisit, Rollout, RolloutFailure, RolloutNode } from "./rollout.ts";
 
 /** A mutable rollout used while replaying its log, which avoids copying 10,000 nodes for each event. */
 export type RolloutDraft = { -readonly [Key in keyof Rollout]: Rollout[Key] } & {
   skipped: Set<string>;
   succeeded: Map<string, string | null>;
-  failures: Map<string, Failure>;
+  failures: Map<string, RolloutFailure>;
   openVisits: Map<string, OpenVisit>;
   /** The run and address of each node's last visit. */
   begun: Map<string, { readonly run: string; readonly address: string }>;

@@ -1,6 +1,6 @@
 import type { NODE_STATES, REASON_CODES, ROLLOUT_STATES } from "../../model/document/rollout-document.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { Grade } from "../../model/observed/marker.ts";
+import type { VerificationGrade } from "../../model/observed/marker.ts";
 import type {
   RolloutTarget,
   Signal,
@@ -40,7 +40,7 @@ export interface Rollout extends RolloutHistory {
   /** The nodes that an operator skipped. They stay excluded until `rollout start` or a `retry` that names them. */
   readonly skipped: ReadonlySet<string>;
   /** The failures since the last `retry`, keyed by node. */
-  readonly failures: ReadonlyMap<string, Failure>;
+  readonly failures: ReadonlyMap<string, RolloutFailure>;
   /** The visits with an unknown result since the last `retry`, keyed by address. */
   readonly openVisits: ReadonlyMap<string, OpenVisit>;
 }
@@ -88,7 +88,7 @@ export interface RolloutHistory {
   readonly lastAt: string;
 }
 
-export interface Failure {
+export interface RolloutFailure {
   /** The node's name at the time of the failure. */
   readonly node: string;
   /** The node's address at the time, or null if no visit had started. */
@@ -107,7 +107,7 @@ export interface RolloutNode {
   readonly wave: number;
   /** The number of visits started on the node. */
   readonly attempts: number;
-  readonly grade: Grade | null;
+  readonly grade: VerificationGrade | null;
   readonly outcome: OutcomeCode | null;
   readonly message: string;
   /** The time of the node's last event, or null if it has none. */
@@ -115,14 +115,14 @@ export interface RolloutNode {
 }
 
 /** The final states of a rollout: fully applied, or replaced by another version. */
-export const TERMINAL: ReadonlySet<RolloutState> = new Set(["completed", "superseded"]);
+export const FINAL_ROLLOUT_STATES: ReadonlySet<RolloutState> = new Set(["completed", "superseded"]);
 
 /** Whether a rollout accepts a signal now and, if not, why. */
-export type SignalAnswer =
+export type SignalCheckResult =
   | { readonly allowed: true }
   | { readonly allowed: false; readonly code: string; readonly message: string; readonly hint: string };
 
-export interface WantedSignal {
+export interface RequestedSignal {
   readonly signal: Signal;
   readonly nodes: readonly string[];
   readonly acceptAlreadyTrue: boolean;

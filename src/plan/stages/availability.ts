@@ -1,5 +1,5 @@
 import type { DesiredState, Node, Role } from "../../desired/desired-state.ts";
-import { selects } from "../../desired/selectors.ts";
+import { selectorMatchesNode } from "../../desired/selectors.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { cached } from "../../kit/cached.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -60,7 +60,7 @@ export class Availability {
     if (on.length === 0) return [node];
     return cached(this.#hosts, `${name} ${this.#stageOf(node)}`, () => {
       const fitting = this.#state.nodes.filter((host) =>
-        on.every((selector) => selects(selector, host, this.#state.roles)),
+        on.every((selector) => selectorMatchesNode(selector, host, this.#state.roles)),
       );
       const near = fitting.filter((host) => this.#stageOf(host.name) === this.#stageOf(node));
       // A balancer that is marked down or not installed yet sends no requests.

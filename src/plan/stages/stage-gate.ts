@@ -9,7 +9,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import type { UnitSituation } from "../fleet/next-round.ts";
-import type { Cell } from "../status/cell.ts";
+import type { BoardCell } from "../status/cell.ts";
 import { unhealthyRoles } from "./availability.ts";
 
 export interface StageContext {
@@ -130,7 +130,7 @@ function nodeProblem(node: string, observedState: ObservedState): string | null 
 
 const DRIFTED = "changed on the node";
 
-function problemOf(cell: Cell): string {
+function problemOf(cell: BoardCell): string {
   if (cell.state !== "pending") return "only claimed";
   if (cell.reason === "proof-lost") return DRIFTED;
   return ["failed", "down", "unhealthy", "unreachable"].includes(cell.reason) ? cell.reason : "not applied";
@@ -175,7 +175,7 @@ function promotionOf(
     : undefined;
 }
 
-function isRotation(cell: Cell | undefined): boolean {
+function isRotation(cell: BoardCell | undefined): boolean {
   return cell?.state === "pending" && cell.reason === "secret-changed";
 }
 

@@ -2,14 +2,14 @@ import type { Role } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { UnitNext } from "../fleet/fleet-plan.ts";
+import type { NextUnitAction } from "../fleet/fleet-plan.ts";
 import type { Availability } from "./availability.ts";
 
 /**
  * Splits the waves of one stage so that none exceeds a role's `max_unavailable` or changes a load balancer together
  * with a node that it drains. A run replans after each wave, which accounts for nodes that did not recover.
  */
-export function withinBudget(next: UnitNext, unit: Unit, availability: Availability): UnitNext {
+export function splitWavesByAvailability(next: NextUnitAction, unit: Unit, availability: Availability): NextUnitAction {
   if (next.kind !== "start") return next;
   const nodes = next.waves.flat();
   const roles = new Set(nodes.flatMap((node) => availability.disturbed(unit, node)));

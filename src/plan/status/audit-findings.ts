@@ -4,16 +4,22 @@ import type { UnitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { isContinuous } from "../../units/kinds.ts";
-import { ignoredDrift, isExpiredIgnore } from "./ignored-drift.ts";
-import { type AsideFinding, type NodeFinding, setAside, statementOn, unitModeOf } from "./set-aside.ts";
+import { isContinuousUnit } from "../../units/kinds.ts";
+import {
+  declineOrClaimOf,
+  type ExcludedFinding,
+  findExclusion,
+  type NodeFinding,
+  unitModeOf,
+} from "./excluded-findings.ts";
+import { driftIgnoreMatcher, isExpiredIgnore } from "./ignored-drift.ts";
 
 export interface AuditFindings {
   /** True drift: the node was verified at this version and has changed since. */
   readonly corrective: readonly NodeFinding[];
   /** Differences caused by a change of desired state that has not been rolled out to the node yet. */
   readonly intentional: readonly NodeFinding[];
-  readonly aside: readonly AsideFinding[];
+  readonly aside: readonly ExcludedFinding[];
   /** The entries of `drift.ignore` whose `until` has passed, and which no longer hide anything. */
   readonly expiredIgnores: readonly IgnoredDrift[];
   /** The number of enforced units compared across all nodes, excluding those declined or claimed. */
@@ -28,10 +34,10 @@ export function auditFindings(
   now: Date,
 ): AuditFindings {
   const expiredIgnores = state.fleet.drift.ignore.filter((entry) => isExpiredIgnore(entry, now));
-  const rules = { state, ignores: ignoredDrift(state.fleet.drift.ignore, now) };
+  const rules = { state, ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now) };
   const corrective: NodeFinding[] = [];
   const intentional: NodeFinding[] = [];
-  const aside: AsideFinding[] = [];
+  const aside: ExcludedFinding[] = [];
   let compared = 0;
   for (const node of state.nodes) {
     const report = reports.get(node.name);
@@ -40,7 +46,7 @@ export function auditFindings(
     const own = report.items.filter((item) => item.severity !== "warn" && !isOver(unitOfItem(item), node, state));
     for (const item of own) {
       const finding = { node: node.name, unit: unitOfItem(item), item };
-      const set = setAside(finding, node, rules);
+      const set = findExclusion(finding, node, rules);
       if (set !== null) aside.push({ ...finding, ...set });
       else if (isProvedLost(finding, observedState, report)) corrective.push(finding);
       else intentional.push(finding);
@@ -51,11 +57,11 @@ export function auditFindings(
 
 /** Returns whether a parcel no longer applies to a node because it was withdrawn or superseded. */
 function isOver(unit: UnitId, node: Node, state: DesiredState): boolean {
-  return !isContinuous(unit) && !assignmentsOf(node, state).some((one) => one.unit === unit);
+  return !isContinuousUnit(unit) && !assignmentsOf(node, state).some((one) => one.unit === unit);
 }
 
 function isAsked(unit: string, node: Node, state: DesiredState): boolean {
-  return unitModeOf(unit, state) === "enforce" && statementOn(unit, node, state) === null;
+  return unitModeOf(unit, state) === "enforce" && declineOrClaimOf(unit, node, state) === null;
 }
 
 function isProvedLost({ node, unit }: NodeFinding, observedState: ObservedState, report: NodeReport): boolean {

@@ -25,7 +25,7 @@ export function authorityStatus(
 }
 
 /** Returns the fleet identity that a visit records on the node, or undefined if this fleet has none. */
-export function authorityToLeave(fleet: Identity, found: NodeAuthority | null, now: Date): NodeAuthority | undefined {
+export function authorityToRecord(fleet: Identity, found: NodeAuthority | null, now: Date): NodeAuthority | undefined {
   if (fleet === null) return undefined;
   const since = found?.fleet === fleet.id ? found.since : now.toISOString().replace(/\.\d+Z$/, "Z");
   return { fleet: fleet.id, since, home: fleet.home };

@@ -1,14 +1,14 @@
-import type { Grade } from "../../model/observed/marker.ts";
+import type { VerificationGrade } from "../../model/observed/marker.ts";
 import { SKIP_REASONS, type SkipReason } from "../../model/observed/rollout-event.ts";
 
 /**
  * The state of one unit on one node: applied, not for me, claimed or pending. It is computed on demand and never
  * stored.
  */
-export type Cell = { readonly node: string; readonly unit: string } & (
+export type BoardCell = { readonly node: string; readonly unit: string } & (
   | {
       readonly state: "applied";
-      readonly grade: Grade;
+      readonly grade: VerificationGrade;
       /** When the unit was first verified and, in `lastRead`, most recently confirmed. Both are in RFC 3339 format. */
       readonly at: string;
       readonly lastRead: string;
@@ -95,7 +95,7 @@ export function isUnrepairable(reason: PendingReason): boolean {
 }
 
 /** Returns why a target is excluded from waves, or null if it is a candidate. */
-export function skipReasonOf(cell: Cell): SkipReason | null {
+export function skipReasonOf(cell: BoardCell): SkipReason | null {
   if (cell.state === "not-for-me") return "declined";
   if (cell.state === "claimed") return "claimed";
   if (cell.state !== "pending") return null;

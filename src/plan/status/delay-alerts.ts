@@ -1,6 +1,6 @@
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { AuditFindings } from "./audit-findings.ts";
-import type { AsideFinding, NodeFinding } from "./set-aside.ts";
+import type { ExcludedFinding, NodeFinding } from "./excluded-findings.ts";
 
 /** For each node that was read, how many consecutive audits found each difference. */
 export type DriftCounts = ReadonlyMap<string, Record<string, number>>;
@@ -15,7 +15,7 @@ export function delayAlerts(
   const counts: DriftCounts = new Map(read.map((node) => [node, {}]));
   if (alertAfter === 1) return { findings, counts };
   const corrective: NodeFinding[] = [];
-  const aside: AsideFinding[] = [...findings.aside];
+  const aside: ExcludedFinding[] = [...findings.aside];
   for (const finding of findings.corrective) {
     const { node, unit, item } = finding;
     const key = `${unit} ${item.resource.id}`;

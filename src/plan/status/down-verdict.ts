@@ -25,8 +25,8 @@ export function downStatus(down: DownVerdict | null, heartbeat: Heartbeat | unde
   if (Number.isNaN(since) || since - now.getTime() > DAY_MS) return { standing: "expired", until: null };
   const until = new Date(since + DOWN_DAYS * DAY_MS).toISOString();
   const passed = lastPass(down, heartbeat);
-  const said = /^\d{4}-\d{2}-\d{2}$/.test(down.since) ? since + DAY_MS : since;
-  if (passed !== null && Date.parse(passed) > said) return { standing: "recovered", until, at: passed };
+  const markedAt = /^\d{4}-\d{2}-\d{2}$/.test(down.since) ? since + DAY_MS : since;
+  if (passed !== null && Date.parse(passed) > markedAt) return { standing: "recovered", until, at: passed };
   return Date.parse(until) <= now.getTime() ? { standing: "expired", until } : { standing: "down", until };
 }
 

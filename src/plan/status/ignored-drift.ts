@@ -2,10 +2,10 @@ import type { IgnoredDrift } from "../../desired/desired-state.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 
 /** Returns the `drift.ignore` entry that matches a node's drift item, or undefined if none does. */
-export type Ignores = (node: string, item: Pick<RecordedItem, "resource">) => IgnoredDrift | undefined;
+export type DriftIgnoreMatcher = (node: string, item: Pick<RecordedItem, "resource">) => IgnoredDrift | undefined;
 
 /** Builds a matcher for the `drift.ignore` entries that have not expired. */
-export function ignoredDrift(entries: readonly IgnoredDrift[], now: Date): Ignores {
+export function driftIgnoreMatcher(entries: readonly IgnoredDrift[], now: Date): DriftIgnoreMatcher {
   const live = entries.filter((entry) => !isExpiredIgnore(entry, now));
   return (node, { resource }) => live.find((entry) => entry.host === node && entry.resource === resource.id);
 }

@@ -22,12 +22,12 @@ export interface NodeStatus {
   readonly detail: string;
   /** When the node last answered (RFC 3339), or null if it never has. */
   readonly last_answer: string | null;
-  readonly units: readonly UnitThere[];
+  readonly units: readonly UnitOnNodeStatus[];
   /** The drift found when the node was last read. */
   readonly items: NodeReport["items"];
 }
 
-export interface UnitThere {
+export interface UnitOnNodeStatus {
   readonly unit: string;
   readonly state: "applied" | "claimed" | "pending" | "not-for-me" | "observed";
   /** The board's reason code if the unit is pending, or null. */
@@ -54,10 +54,10 @@ export function nodeStatuses(
 ): readonly NodeStatus[] {
   const observedState = withCurrentNodeNames(known, state.nodes);
   const actors = actorsOf(observedState);
-  const there = new Map<string, UnitThere[]>(state.nodes.map(({ name }) => [name, []]));
+  const unitsByNode = new Map<string, UnitOnNodeStatus[]>(state.nodes.map(({ name }) => [name, []]));
   for (const unit of board.units)
     for (const { node, ...rest } of cellsOf(unit))
-      there
+      unitsByNode
         .get(node)
         ?.push({ unit: unit.unit, ...rest, last_applied: lastApplied(observedState, node, unit.unit, actors) });
   return state.nodes.map((node) => {
@@ -65,7 +65,7 @@ export function nodeStatuses(
     const listed = { node: name, class: kind, os, address, port, user, jump, aliases, labels };
     const items = observedState.reports.get(name)?.items ?? [];
     const contact = board.at === null ? contactOf(node, observedState, state, now) : NOT_KEPT;
-    return { ...listed, ...contact, units: there.get(name) ?? [], items };
+    return { ...listed, ...contact, units: unitsByNode.get(name) ?? [], items };
   });
 }
 
@@ -81,7 +81,7 @@ function contactOf(node: Node, { heartbeats }: ObservedState, { fleet }: Desired
   return { contact: unreachability?.reason ?? ("ok" as const), detail: unreachability?.detail ?? "", last_answer };
 }
 
-interface Cell extends Pick<UnitThere, "state" | "reason" | "detail" | "hint"> {
+interface Cell extends Pick<UnitOnNodeStatus, "state" | "reason" | "detail" | "hint"> {
   readonly node: string;
 }
 
@@ -105,7 +105,7 @@ function lastApplied(
   node: string,
   unit: string,
   actors: ReadonlyMap<string, string>,
-): UnitThere["last_applied"] {
+): UnitOnNodeStatus["last_applied"] {
   const proved = states.get(node)?.markers.find((marker) => marker.unit === unit)?.proved ?? null;
   if (proved === null) return null;
   const { at, commit, unit_digest: digest, run_id } = proved;

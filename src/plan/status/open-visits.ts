@@ -1,5 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
-import { namesOfNow } from "../../desired/former-names.ts";
+import { currentNamesByAlias } from "../../desired/former-names.ts";
 import { addressOf } from "../../desired/node-address.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { OpenVisit, Rollout } from "../rollout/rollout.ts";
@@ -22,12 +22,12 @@ interface Known {
 export function openVisitsOf(rollout: Rollout | null, known: Known): OpenVisits {
   if (rollout === null || rollout.openVisits.size === 0) return NONE;
   const at = namesByAddress(known.nodes);
-  const now = namesOfNow(known.nodes.values());
+  const now = currentNamesByAlias(known.nodes.values());
   const open = [...rollout.openVisits].flatMap(([address, visit]) => {
     const here = at.get(address);
     const node = known.nodes.get(here ?? now.get(visit.node) ?? visit.node);
     if (node === undefined) return [];
-    const may = !isReplaced(node, visit, known) ? [node] : here === undefined ? neverMet(known) : [];
+    const may = !isReplaced(node, visit, known) ? [node] : here === undefined ? unreachableAtNewAddress(known) : [];
     return may.map(({ name }) => [name, visit.node] as const);
   });
   return new Map(open);
@@ -37,19 +37,19 @@ export function openVisitsOf(rollout: Rollout | null, known: Known): OpenVisits 
  * Returns the unreachable nodes never seen at their current address. Any of them may be the visited machine under a new
  * name and address.
  */
-function neverMet({ nodes, observedState }: Known): readonly Node[] {
+function unreachableAtNewAddress({ nodes, observedState }: Known): readonly Node[] {
   const isUnreachable = ({ name }: Node) => (observedState.heartbeats.get(name)?.failing_since ?? null) !== null;
-  return [...nodes.values()].filter((node) => isUnreachable(node) && !isMetAt(node, observedState));
+  return [...nodes.values()].filter((node) => isUnreachable(node) && !wasReadAtAddress(node, observedState));
 }
 
-function isMetAt(node: Node, { reports }: ObservedState): boolean {
+function wasReadAtAddress(node: Node, { reports }: ObservedState): boolean {
   return reports.get(node.name)?.address === addressOf(node);
 }
 
 /** Returns whether a different machine has answered at the node's address since the visit. */
 function isReplaced(node: Node, { machine, at }: OpenVisit, { observedState }: Known): boolean {
   const readAt = observedState.heartbeats.get(node.name)?.observed_at ?? null;
-  if (machine === null || readAt === null || !isMetAt(node, observedState)) return false;
+  if (machine === null || readAt === null || !wasReadAtAddress(node, observedState)) return false;
   const isSame = observedState.reports.get(node.name)?.machine_id?.startsWith(machine) === true;
   return !isSame && Date.parse(readAt) > Date.parse(at);
 }
@@ -58,22 +58,22 @@ function isReplaced(node: Node, { machine, at }: OpenVisit, { observedState }: K
  * Returns the nodes with unfinished visits that were never read at their current address, and so must be read to
  * identify the machine.
  */
-export function movedSince(open: OpenVisits, { nodes, observedState }: Known): readonly string[] {
+export function unreadAtNewAddress(open: OpenVisits, { nodes, observedState }: Known): readonly string[] {
   return [...open.keys()].filter((name) => {
     const node = nodes.get(name);
-    return node !== undefined && !isMetAt(node, observedState);
+    return node !== undefined && !wasReadAtAddress(node, observedState);
   });
 }
 
 /** Reassigns each failure to the node that now has the failed machine's address, or else to the node's current name. */
-export function withFailuresWhereTheyAre(
+export function withFailuresByCurrentName(
   rollout: Rollout,
   nodes: ReadonlyMap<string, Node>,
   targets: readonly { readonly node: string; readonly digest: string }[],
 ): Rollout {
   if (rollout.failures.size === 0) return rollout;
   const at = namesByAddress(nodes);
-  const now = namesOfNow(nodes.values());
+  const now = currentNamesByAlias(nodes.values());
   const failures = [...rollout.failures].map(([name, one]) => {
     const here = at.get(one.address ?? "") ?? now.get(name) ?? name;
     // The node had another name when it failed, which changes its digest, so use the current one.

@@ -1,44 +1,48 @@
 import type { RecordedItem } from "../../observed/recorded-items.ts";
-import { needsExplicitApply, secretChange } from "../../observed/recorded-items.ts";
+import { describeSecretChange, needsExplicitApply } from "../../observed/recorded-items.ts";
 import { describeRollback } from "../rollout/fold-rollout.ts";
-import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
+import { acceptAlreadyTrueCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { recoveryCommands } from "../rollout/rolled-back.ts";
 import { auditCommand, unreachableHint } from "./authority.ts";
-import type { Behind, PendingCause } from "./behind.ts";
 import type { PendingReason } from "./cell.ts";
-import { firstSeen, isBeyondApply, itemsWords } from "./item-words.ts";
 import { missingSecretsText } from "./missing-secrets.ts";
+import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
 import { unreachabilityOf } from "./reachability.ts";
 import { rolloutCause } from "./rollout-cause.ts";
+import { earliestDiscovery, isUnfixableByApply, summarizeDriftItems } from "./summarize-drift-items.ts";
 
 /**
  * Explains why a target is pending, using the first matching reason in `PENDING_REASONS`. Notes about an expired down
  * mark or an unreadable state file are added to any reason.
  */
-export function pendingCause(behind: Behind): PendingCause {
+export function pendingCause(pendingTarget: PendingTargetContext): PendingCause {
   const cause =
-    excluded(behind) ??
-    byHand(behind) ??
-    refused(behind) ??
-    unqualified(behind) ??
-    broken(behind) ??
-    rolledBack(behind) ??
-    failed(behind) ??
-    known(behind) ??
-    unreachable(behind) ??
-    secretless(behind) ??
-    unproved(behind) ??
-    rolloutCause(behind);
-  const [before, claim, verdict] = [illegibleNote(behind), claimNote(behind), verdictNote(behind)];
+    excluded(pendingTarget) ??
+    byHand(pendingTarget) ??
+    refused(pendingTarget) ??
+    unqualified(pendingTarget) ??
+    broken(pendingTarget) ??
+    rolledBack(pendingTarget) ??
+    failed(pendingTarget) ??
+    markedDown(pendingTarget) ??
+    unreachable(pendingTarget) ??
+    secretless(pendingTarget) ??
+    unproved(pendingTarget) ??
+    rolloutCause(pendingTarget);
+  const [before, claim, verdict] = [
+    unreadableStateNote(pendingTarget),
+    claimNote(pendingTarget),
+    downMarkNote(pendingTarget),
+  ];
   const isAlone = before === "" && claim === "" && verdict === "";
   return isAlone ? cause : { ...cause, detail: joined(before, cause.detail, claim, verdict) };
 }
 
-function illegibleNote({ illegible }: Behind): string {
+function unreadableStateNote({ illegible }: PendingTargetContext): string {
   return illegible ? "its state file is unreadable; it will be verified again" : "";
 }
 
-function excluded({ node, unit, generation }: Behind): PendingCause | null {
+function excluded({ node, unit, generation }: PendingTargetContext): PendingCause | null {
   if (node.inactive !== undefined) {
     const hint = `rollcall node set ${node.name} enabled= --generation ${generation}`;
     return { reason: "disabled", since: null, detail: "the roster says enabled: false", hint };
@@ -53,12 +57,12 @@ function excluded({ node, unit, generation }: Behind): PendingCause | null {
   };
 }
 
-function refused({ unit }: Behind): PendingCause | null {
+function refused({ unit }: PendingTargetContext): PendingCause | null {
   return unit.refusal === null ? null : { reason: "refused", since: null, ...unit.refusal };
 }
 
 /** Explains why a node does not qualify for a unit, according to its last check. Each run reads it again. */
-function unqualified({ unit, target, node, compared }: Behind): PendingCause | null {
+function unqualified({ unit, target, node, compared }: PendingTargetContext): PendingCause | null {
   if (target.blocked !== undefined) return { reason: "not-qualified", since: null, ...target.blocked };
   if (!unit.reversible || target.action === "release") return null;
   const item = compared?.find(({ action_to_apply: { params } }) => WHY_NOT.has(reasonOf(params)));
@@ -66,14 +70,14 @@ function unqualified({ unit, target, node, compared }: Behind): PendingCause | n
   const { params } = item.action_to_apply;
   const runs = typeof params?.version === "string" ? ` (it runs ${params.version})` : "";
   const detail = `${WHY_NOT.get(reasonOf(params))}${runs}`;
-  return { reason: "not-qualified", since: firstSeen([item]), detail, hint: `rollcall node show ${node.name}` };
+  return { reason: "not-qualified", since: earliestDiscovery([item]), detail, hint: `rollcall node show ${node.name}` };
 }
 
 /**
  * Blocks other upgrades on a node where one failed to roll back, since its state is unknown. The failed upgrade itself
  * may continue there.
  */
-function broken({ unit, target, node, brokenBy }: Behind): PendingCause | null {
+function broken({ unit, target, node, brokenBy }: PendingTargetContext): PendingCause | null {
   const other = brokenBy.get(node.name);
   if (!unit.reversible || target.action === "release" || other === undefined || other === unit.id) return null;
   const detail = `${other} failed there and could not be rolled back`;
@@ -91,33 +95,33 @@ const WHY_NOT: ReadonlyMap<string, string> = new Map([
   ["other-version", "the upgrade does not start from its version"],
 ]);
 
-function rolledBack({ unit, target, rollout }: Behind): PendingCause | null {
+function rolledBack({ unit, target, rollout }: PendingTargetContext): PendingCause | null {
   if (target.action === "release" || rollout === null || rollout.rolledBack === null) return null;
   const hint = recoveryCommands(unit.id).join(", or ");
   return { reason: "rolled-back", since: rollout.rolledBack.at, detail: describeRollback(rollout.rolledBack), hint };
 }
 
 /** Explains a unit that must be applied manually. */
-function byHand({ node, unit, target, generation }: Behind): PendingCause | null {
+function byHand({ node, unit, target, generation }: PendingTargetContext): PendingCause | null {
   if (unit.byHand === null || target.action === "release") return null;
   const hint = `rollcall node claim ${node.name} ${unit.id} --generation ${generation} --note "…"`;
   return { reason: "by-hand", since: null, detail: `must be done by hand: ${unit.byHand}`, hint };
 }
 
 /** Explains a failed visit that has not been retried. */
-function failed({ unit, target, node, rollout, damage }: Behind): PendingCause | null {
+function failed({ unit, target, node, rollout, damage }: PendingTargetContext): PendingCause | null {
   const failure = rollout?.failures.get(node.name);
   if (failure === undefined || failure.digest !== target.digest || damage !== null) return null;
   const { outcome, message, at } = failure;
   const detail = message === "" ? outcome : `${outcome}: ${message}`;
   if (outcome === "inconclusive")
-    return { reason: "inconclusive", since: at, detail: message, hint: acceptCommand(unit.id) };
+    return { reason: "inconclusive", since: at, detail: message, hint: acceptAlreadyTrueCommand(unit.id) };
   if (outcome === "conflict") return { reason: "failed", since: at, detail, hint: withdrawCommand(unit.id) };
   const reason = outcome === "health-unknown" ? outcome : "failed";
   return { reason, since: at, detail, hint: `rollcall rollout retry ${unit.id} ${failure.node}` };
 }
 
-function known({ node, down, generation }: Behind): PendingCause | null {
+function markedDown({ node, down, generation }: PendingTargetContext): PendingCause | null {
   if (down.standing !== "down" || node.down === null) return null;
   const { since, reason, by } = node.down;
   const back = `when it is back: rollcall node up ${node.name} --generation ${generation}`;
@@ -125,30 +129,39 @@ function known({ node, down, generation }: Behind): PendingCause | null {
   return { reason: "down", since, detail: `${reason} (${by}), until ${day(down.until)}; ${back}`, hint: "" };
 }
 
-function unreachable({ unit, node, open, heartbeat, silentBy, now, staleMs }: Behind): PendingCause | null {
+function unreachable({
+  unit,
+  node,
+  open,
+  heartbeat,
+  unreachableVia,
+  now,
+  staleMs,
+}: PendingTargetContext): PendingCause | null {
   const unreachability = unreachabilityOf(heartbeat, now, staleMs);
   if (unreachability === null) return null;
   const { reason, since, detail } = unreachability;
   const named = open.get(node.name);
   if (named === undefined || reason !== "unreachable") {
-    const hint = silentBy === node.name ? unreachableHint(node, heartbeat, { now, staleMs }) : auditCommand(silentBy);
+    const hint =
+      unreachableVia === node.name ? unreachableHint(node, heartbeat, { now, staleMs }) : auditCommand(unreachableVia);
     return { reason, since, detail, hint };
   }
   const hint = `rollcall rollout retry ${unit.id} ${named}`;
   return { reason: "cut-off", since, detail: `no answer since the change started: ${detail}`, hint };
 }
 
-function secretless({ missing }: Behind): PendingCause | null {
+function secretless({ missing }: PendingTargetContext): PendingCause | null {
   if (missing.length === 0) return null;
   const detail = missingSecretsText(missing);
   return { reason: "waits-for-secret", since: null, detail, hint: "" };
 }
 
 /** Explains why a previously applied unit is no longer verified, and adds what its rollout will do about that. */
-function unproved(behind: Behind): PendingCause | null {
-  const { unit, proof, rollout } = behind;
+function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
+  const { unit, proof, rollout } = pendingTarget;
   if (!unit.enforced || proof.kind === "none") return null;
-  const next = rolloutCause(behind);
+  const next = rolloutCause(pendingTarget);
   const of = (reason: PendingReason, since: string | null, what: string): PendingCause => ({
     reason,
     since,
@@ -157,16 +170,16 @@ function unproved(behind: Behind): PendingCause | null {
   });
   switch (proof.kind) {
     case "lost":
-      return lost(behind, proof.items, next.hint, of);
+      return lost(pendingTarget, proof.items, next.hint, of);
     case "other-machine":
-      return otherMachine(behind, proof.known, of);
+      return otherMachine(pendingTarget, proof.known, of);
     case "merged-earlier": {
       const detail = "the run of this commit did not include macOS; apply it by name, or wait for the next commit";
       return {
         reason: "not-repeated",
         since: null,
         detail,
-        hint: `rollcall apply --unit ${unit.id} ${behind.node.name}`,
+        hint: `rollcall apply --unit ${unit.id} ${pendingTarget.node.name}`,
       };
     }
     case "elsewhere": {
@@ -176,7 +189,7 @@ function unproved(behind: Behind): PendingCause | null {
         reason: "not-repeated",
         since: null,
         detail,
-        hint: `rollcall apply --unit ${unit.id} ${behind.node.name}`,
+        hint: `rollcall apply --unit ${unit.id} ${pendingTarget.node.name}`,
       };
     }
     case "overtaken": {
@@ -188,7 +201,11 @@ function unproved(behind: Behind): PendingCause | null {
     case "unread":
       return of("unread", proof.marker.at, proof.why);
     case "secret-changed":
-      return of("secret-changed", null, proof.references.map(secretChange).join(", ") || "a secret was changed");
+      return of(
+        "secret-changed",
+        null,
+        proof.references.map(describeSecretChange).join(", ") || "a secret was changed",
+      );
     case "other-digest": {
       const { version, at } = proof.proof;
       const what = version === null ? "has an earlier version" : `has version ${version}`;
@@ -198,19 +215,19 @@ function unproved(behind: Behind): PendingCause | null {
 }
 
 function lost(
-  { unit, node, heal, rollout, held, contested }: Behind,
+  { unit, node, heal, rollout, held, contested }: PendingTargetContext,
   items: readonly RecordedItem[],
   next: string,
   of: (reason: PendingReason, since: string | null, what: string) => PendingCause,
 ): PendingCause {
-  const [since, what] = [firstSeen(items), itemsWords(items)];
+  const [since, what] = [earliestDiscovery(items), summarizeDriftItems(items)];
   if (contested && !unit.repeats) {
     const cause = of("proof-lost", since, joined("a later change undid it", what));
     return { ...cause, hint: withdrawCommand(unit.id) };
   }
   const isSkipped = rollout?.skipped.has(node.name) === true;
   const apply = unit.repeats ? "apply" : `apply --unit ${unit.id}`;
-  const verb = items.every(isBeyondApply) ? "check" : apply;
+  const verb = items.every(isUnfixableByApply) ? "check" : apply;
   // Do not suggest an apply while the unit is paused or canceled, because it would do nothing.
   const isHeld = held !== null && verb === apply;
   const hint =
@@ -229,7 +246,7 @@ const UNFINISHED = {
 } as const;
 
 function otherMachine(
-  { node, generation }: Behind,
+  { node, generation }: PendingTargetContext,
   known: string | null,
   of: (reason: PendingReason, since: null, what: string) => PendingCause,
 ): PendingCause {
@@ -240,12 +257,12 @@ function otherMachine(
 }
 
 /** Notes a claim for an earlier version. A node that claims the current version is not pending at all. */
-function claimNote({ unit, target, node }: Behind): string {
+function claimNote({ unit, target, node }: PendingTargetContext): string {
   const claim = target.action === "release" ? undefined : node.claims.find((one) => one.unit === unit.id);
   return claim === undefined ? "" : `claimed for an earlier version (${claim.by}, ${day(claim.at)})`;
 }
 
-function verdictNote({ node, down }: Behind): string {
+function downMarkNote({ node, down }: PendingTargetContext): string {
   if (down.standing === "recovered") return `marked down, but its recheck passed on ${day(down.at)}`;
   if (down.standing !== "expired" || node.down === null) return "";
   const { since } = node.down;

@@ -12,9 +12,9 @@ import {
   rotatedSecrets,
   unitOfItem,
 } from "../../observed/recorded-items.ts";
-import { UNSEEN } from "../../resources/upgrade/upgrade-spec.ts";
+import { HEALTH_UNKNOWN } from "../../resources/upgrade/upgrade-spec.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { Ignores } from "./ignored-drift.ts";
+import type { DriftIgnoreMatcher } from "./ignored-drift.ts";
 
 /**
  * Whether a unit's marker on a node still shows that the unit is applied. It is computed on demand and never stored.
@@ -50,7 +50,7 @@ export type ProofStatus =
 export interface ProofContext {
   readonly observedState: ObservedState;
   /** The `drift.ignore` rules. Ignored drift does not invalidate a marker. */
-  readonly ignores: Ignores;
+  readonly ignores: DriftIgnoreMatcher;
 }
 
 /** Evaluates a unit's marker on a node against the declared `digest`. Only the result `valid` means applied. */
@@ -60,11 +60,11 @@ export function proofStatus(
   node: Node,
   context: ProofContext,
 ): ProofStatus {
-  return proofOn({ id, repeats, kin }, digest, seenNode(node, context.observedState), context);
+  return evaluateMarker({ id, repeats, kin }, digest, summarizeObservedNode(node, context.observedState), context);
 }
 
 /** The observed state of one node, gathered once for evaluating all of its units. */
-export interface SeenNode {
+export interface NodeObservedSummary {
   readonly node: Node;
   readonly state: NodeState | undefined;
   readonly report: NodeReport | undefined;
@@ -75,7 +75,7 @@ export interface SeenNode {
   readonly isClean: boolean;
 }
 
-export function seenNode(node: Node, { states, reports, heartbeats }: ObservedState): SeenNode {
+export function summarizeObservedNode(node: Node, { states, reports, heartbeats }: ObservedState): NodeObservedSummary {
   const [state, report] = [states.get(node.name), reports.get(node.name)];
   const observedAt = heartbeats.get(node.name)?.observed_at ?? null;
   const markers = state?.markers ?? [];
@@ -91,10 +91,10 @@ export function seenNode(node: Node, { states, reports, heartbeats }: ObservedSt
   return { node, state, report, observedAt, machine, isClean };
 }
 
-export function proofOn(
+export function evaluateMarker(
   { id, repeats, kin = [] }: Pick<Unit, "id" | "repeats" | "kin">,
   digest: string,
-  seen: SeenNode,
+  seen: NodeObservedSummary,
   context: ProofContext,
 ): ProofStatus {
   const { node } = seen;
@@ -116,7 +116,7 @@ export function proofOn(
     return { kind: "other-machine", marker, known };
   if (repeats && marker.visited_as !== null)
     return { kind: "unread", marker, why: `${marker.visited_as} was at its address since` };
-  return afterLooks(marker, proof, seen, context);
+  return evaluateAgainstReport(marker, proof, seen, context);
 }
 
 function isAfter({ result, at }: Marker, { at: before }: Marker): boolean {
@@ -124,10 +124,10 @@ function isAfter({ result, at }: Marker, { at: before }: Marker): boolean {
 }
 
 /** Evaluates a marker against the latest report, if that report was compared with this marker. */
-function afterLooks(
+function evaluateAgainstReport(
   marker: Marker,
   proof: Proof,
-  { node, report, observedAt, isClean }: SeenNode,
+  { node, report, observedAt, isClean }: NodeObservedSummary,
   context: ProofContext,
 ): ProofStatus {
   const { unit, digest } = marker;
@@ -158,6 +158,6 @@ export function comparedItems(
 }
 
 /** Returns whether an item is an upgrade whose health was never confirmed. */
-export function isUnseen({ action_to_apply: { params } }: RecordedItem): boolean {
-  return Array.isArray(params?.reasons) && params.reasons.includes(UNSEEN);
+export function isHealthUnconfirmed({ action_to_apply: { params } }: RecordedItem): boolean {
+  return Array.isArray(params?.reasons) && params.reasons.includes(HEALTH_UNKNOWN);
 }

@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { READ_FIRST } from "../../strategies/reachability.ts";
+import { READ_FIRST_PLACEHOLDER } from "../../strategies/reachability.ts";
 import { downStatus } from "./down-verdict.ts";
 
 /** The reason why a node's current state is unknown. */
@@ -56,7 +56,7 @@ export function nodeReachability(
     const unreachability = unreachabilityOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
     return {
       down: downStatus(node.down, heartbeat, now).standing === "down",
-      observedAt: heartbeat?.observed_at ?? (readFirst?.has(node.name) ? READ_FIRST : null),
+      observedAt: heartbeat?.observed_at ?? (readFirst?.has(node.name) ? READ_FIRST_PLACEHOLDER : null),
       missedLastContact: unreachability !== null && unreachability.reason !== "never-reported",
       unreachable: unreachability?.reason === "unreachable",
     };

@@ -1,39 +1,44 @@
 import { plural } from "../../kit/text.ts";
-import { wayOn } from "../rollout/fold-rollout-signal.ts";
+import { unblockCommand } from "../rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { auditCommand } from "./authority.ts";
-import type { Behind, PendingCause } from "./behind.ts";
-import { firstSeen, itemsWords } from "./item-words.ts";
+import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
+import { earliestDiscovery, summarizeDriftItems } from "./summarize-drift-items.ts";
 
 /** Explains a pending target by its rollout's state, such as paused or not started, when no other reason applies. */
-export function rolloutCause(behind: Behind): PendingCause {
+export function rolloutCause(behind: PendingTargetContext): PendingCause {
   const { unit, target, node, rollout, held, damage } = behind;
   const idle = target.action === "release" ? "leaving" : "due";
   if (!unit.enforced) return { reason: idle, ...onlyObserved(behind) };
   if (damage !== null) return { reason: "paused", since: rollout?.lastAt ?? null, ...damage };
   if (held !== null) {
     const reason = held.hold.signal === "cancel" ? "canceled" : "paused";
-    return { reason, since: held.lastAt, detail: stopWords(held), hint: wayOn(held) };
+    return { reason, since: held.lastAt, detail: describeStoppedRollout(held), hint: unblockCommand(held) };
   }
   const begin: PendingCause = { reason: idle, since: null, detail: "", hint: "rollcall reconcile" };
   if (rollout === null) return begin;
   if (rollout.skipped.has(node.name))
     return { ...begin, detail: "skipped by an operator", hint: `rollcall rollout retry ${unit.id} ${node.name}` };
   if (rollout.state !== "failed") return begin;
-  return { reason: "paused", since: rollout.lastAt, detail: stopWords(rollout), hint: wayOn(rollout) };
+  return {
+    reason: "paused",
+    since: rollout.lastAt,
+    detail: describeStoppedRollout(rollout),
+    hint: unblockCommand(rollout),
+  };
 }
 
 /** Describes a stopped rollout, in the same words for all of its nodes. */
-export function stopWords({ state, reason }: Pick<Rollout, "state" | "reason">): string {
+export function describeStoppedRollout({ state, reason }: Pick<Rollout, "state" | "reason">): string {
   return `the rollout is ${state}${reason === null ? "" : `: ${reason.detail}`}`;
 }
 
 /** Describes an observe-only unit by what the node's last check found. */
-function onlyObserved({ node, compared }: Behind): Omit<PendingCause, "reason"> {
+function onlyObserved({ node, compared }: PendingTargetContext): Omit<PendingCause, "reason"> {
   const hint = `rollcall check ${node.name}`;
   if (compared === null)
     return { since: null, detail: "not observed since the declaration changed", hint: auditCommand(node.name) };
   if (compared.length === 0) return { since: null, detail: "as declared", hint };
-  const detail = `${plural(compared.length, "difference")}: ${itemsWords(compared)}`;
-  return { since: firstSeen(compared), detail, hint };
+  const detail = `${plural(compared.length, "difference")}: ${summarizeDriftItems(compared)}`;
+  return { since: earliestDiscovery(compared), detail, hint };
 }

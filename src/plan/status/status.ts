@@ -3,25 +3,31 @@ import { ownerOf } from "../../model/unit.ts";
 import { isStateDamaged } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
-import type { Behind } from "./behind.ts";
-import type { Cell } from "./cell.ts";
+import type { BoardCell } from "./cell.ts";
 import { downStatus } from "./down-verdict.ts";
-import type { Ignores } from "./ignored-drift.ts";
+import type { DriftIgnoreMatcher } from "./ignored-drift.ts";
 import { pendingCause } from "./pending-cause.ts";
-import { comparedItems, type ProofStatus, proofOn, type SeenNode, seenNode } from "./proof-status.ts";
+import type { PendingTargetContext } from "./pending-target-context.ts";
+import {
+  comparedItems,
+  evaluateMarker,
+  type NodeObservedSummary,
+  type ProofStatus,
+  summarizeObservedNode,
+} from "./proof-status.ts";
 import { withRunsElsewhere } from "./ran-elsewhere.ts";
 import { unreachableCause } from "./reachability.ts";
-import { orUnrepairable } from "./unrepairable-cause.ts";
+import { withUnrepairableCause } from "./unrepairable-cause.ts";
 
 /** The context needed to compute a unit's state on each of its targets. */
 export interface StatusContext
   extends Pick<
-    Behind,
+    PendingTargetContext,
     "rollout" | "open" | "held" | "damage" | "missing" | "brokenBy" | "now" | "staleMs" | "heal" | "generation"
   > {
   readonly nodes: ReadonlyMap<string, Node>;
   readonly observedState: ObservedState;
-  readonly ignores: Ignores;
+  readonly ignores: DriftIgnoreMatcher;
   /** The units that a later change has undone on some node. */
   readonly contested: ReadonlySet<string>;
   /** The nodes that are out of service for some role. */
@@ -33,13 +39,13 @@ export interface StatusContext
  * unit stays `applied` until it drifts or changes, and then becomes `not-for-me`. A release can be neither declined nor
  * claimed.
  */
-export function cellsOf(unit: Unit, context: StatusContext, proofs = proofsOf(unit, context)): Cell[] {
+export function boardCellsOf(unit: Unit, context: StatusContext, proofs = proofStatusesOf(unit, context)): BoardCell[] {
   const cells = unit.targets.map((target, index) => cellOf(unit, target, proofs[index] ?? NO_PROOF, context));
   return context.drainedNodes.size === 0 ? cells : cells.map((cell) => orDrained(cell, context));
 }
 
 /** Marks a role as pending while its node is drained, whichever unit's change drained it. */
-function orDrained(cell: Cell, { observedState }: StatusContext): Cell {
+function orDrained(cell: BoardCell, { observedState }: StatusContext): BoardCell {
   const { node, unit } = cell;
   const marker = observedState.states.get(node)?.markers.find(({ drained }) => drained?.includes(ownerOf(unit)));
   if (marker === undefined) return cell;
@@ -51,26 +57,26 @@ function orDrained(cell: Cell, { observedState }: StatusContext): Cell {
 const NO_PROOF = { kind: "none" } as const;
 
 /** Returns the verification status of each of a unit's targets, in target order. */
-export function proofsOf(
+export function proofStatusesOf(
   unit: Unit,
   context: Pick<StatusContext, "nodes" | "observedState" | "ignores" | "rollout">,
-  seen: ReadonlyMap<string, SeenNode> = seenNodes(context),
+  seen: ReadonlyMap<string, NodeObservedSummary> = summarizeObservedNodes(context),
 ): readonly ProofStatus[] {
   const proofs = unit.targets.map(({ node: name, digest }) => {
     const node = seen.get(name);
-    return node === undefined ? NO_PROOF : proofOn(unit, digest, node, context);
+    return node === undefined ? NO_PROOF : evaluateMarker(unit, digest, node, context);
   });
   return withRunsElsewhere(unit, proofs, context.rollout, context);
 }
 
-export function seenNodes({
+export function summarizeObservedNodes({
   nodes,
   observedState,
-}: Pick<StatusContext, "nodes" | "observedState">): ReadonlyMap<string, SeenNode> {
-  return new Map([...nodes].map(([name, node]) => [name, seenNode(node, observedState)]));
+}: Pick<StatusContext, "nodes" | "observedState">): ReadonlyMap<string, NodeObservedSummary> {
+  return new Map([...nodes].map(([name, node]) => [name, summarizeObservedNode(node, observedState)]));
 }
 
-function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: StatusContext): Cell {
+function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: StatusContext): BoardCell {
   if (proof.kind === "valid" && unit.provable && target.action === "converge") {
     const { grade, at } = proof.proof;
     return { node: target.node, unit: unit.id, state: "applied", grade, at, lastRead: proof.lastRead };
@@ -102,7 +108,7 @@ function pendingCell(
   node: Node,
   proof: Exclude<ProofStatus, { kind: "valid" }>,
   context: StatusContext,
-): Cell {
+): BoardCell {
   const { observedState, rollout, open, held, damage, missing, contested, brokenBy, now, staleMs, heal, generation } =
     context;
   const heartbeat = observedState.heartbeats.get(node.name);
@@ -114,7 +120,8 @@ function pendingCell(
     node,
     proof,
     heartbeat,
-    silentBy: node.jump === null ? node.name : unreachableCause(node.name, context.nodes, isFailingIn(observedState)),
+    unreachableVia:
+      node.jump === null ? node.name : unreachableCause(node.name, context.nodes, isFailingIn(observedState)),
     down,
     rollout,
     open,
@@ -132,6 +139,6 @@ function pendingCell(
     generation,
   };
   // Avoid object spread here, because this runs for every node of every unit and spreading would dominate the cost.
-  const { reason, since, detail, hint } = orUnrepairable(pendingCause(known), proof, node.name);
+  const { reason, since, detail, hint } = withUnrepairableCause(pendingCause(known), proof, node.name);
   return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, hint };
 }

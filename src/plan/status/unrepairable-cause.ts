@@ -2,11 +2,11 @@ import { abbreviateList } from "../../kit/text.ts";
 import { staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { isStaleSecret, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import type { PendingCause } from "./behind.ts";
+import type { PendingCause } from "./pending-target-context.ts";
 import type { ProofStatus } from "./proof-status.ts";
 
 /** Reclassifies drift that is only a failing health check or a stale secret, since no apply repairs those. */
-export function orUnrepairable(cause: PendingCause, proof: ProofStatus, node: string): PendingCause {
+export function withUnrepairableCause(cause: PendingCause, proof: ProofStatus, node: string): PendingCause {
   if (cause.reason !== "proof-lost" || proof.kind !== "lost") return cause;
   const stale = proof.items.filter(isStaleSecret);
   if (stale.length > 0)

@@ -13,8 +13,8 @@ import {
   fleetFacts,
   grantFacts,
   keptGrantFacts,
+  operatorStatementFacts,
   secretFacts,
-  statementFacts,
   type TrustFact,
 } from "./trust-facts.ts";
 
@@ -50,7 +50,7 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
     if (to === null && (at.code === "secret" || (at.node !== null && !staying.has(at.node)))) return [];
     return [{ code: at.code, node: at.node, subject: at.subject, from, to }];
   });
-  return together(changes);
+  return mergeAcrossNodes(changes);
 }
 
 type Changed = Omit<TrustChange, "nodes"> & { readonly node: string | null };
@@ -88,7 +88,9 @@ function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same) 
   return [
     ...(same.hostKeys ? [] : hostKeyFacts(textOf(files, KNOWN_HOSTS), hosts)),
     ...signerFacts(textOf(files, ALLOWED_SIGNERS)),
-    ...state.nodes.flatMap((node) => (same.nodes.has(node) ? [] : [...connectionFacts(node), ...statementFacts(node)])),
+    ...state.nodes.flatMap((node) =>
+      same.nodes.has(node) ? [] : [...connectionFacts(node), ...operatorStatementFacts(node)],
+    ),
     ...fleetFacts(state.fleet),
     ...grantFacts(state),
     ...secretFacts(state),
@@ -100,9 +102,9 @@ function trustedIn(
   renamed: ReadonlyMap<string | null, string>,
 ): ReadonlyMap<string, Trusted> {
   const places = new Map<string, Trusted>();
-  for (const said of facts) {
-    const now = renamed.get(said.node);
-    const fact = now === undefined ? said : { ...said, node: now };
+  for (const original of facts) {
+    const now = renamed.get(original.node);
+    const fact = now === undefined ? original : { ...original, node: now };
     // A newline is a safe separator, because codes and node names never contain one.
     const place = `${fact.code}\n${fact.node ?? ""}\n${fact.subject}`;
     const there = places.get(place);
@@ -117,7 +119,7 @@ function textOf(files: DesiredFiles, path: string): string {
 }
 
 /** Merges identical changes on several nodes into one entry, in a deterministic order. */
-function together(changes: readonly Changed[]): TrustChange[] {
+function mergeAcrossNodes(changes: readonly Changed[]): TrustChange[] {
   const alike = groupBy(changes, ({ code, node, subject, from, to }) =>
     JSON.stringify([code, node === null, subject, from, to]),
   );

@@ -32,7 +32,14 @@ export function connectionFacts(node: Node): readonly TrustFact[] {
 }
 
 /** Returns the operator statements about a node that runs accept without verification, such as claims and declines. */
-export function statementFacts({ name: node, declines, claims, down, adopt, inactive }: Node): readonly TrustFact[] {
+export function operatorStatementFacts({
+  name: node,
+  declines,
+  claims,
+  down,
+  adopt,
+  inactive,
+}: Node): readonly TrustFact[] {
   return [
     ...(inactive === undefined
       ? []

@@ -1,10 +1,10 @@
 import { plural } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { AgentFinding, AgentStatus } from "../../units/agents/agent-status.ts";
-import type { AgentCode } from "../../units/agents/drift-code.ts";
+import type { AgentDriftCode } from "../../units/agents/drift-code.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { visible } from "../text/printable.ts";
+import { alignColumns } from "../text/columns.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 export interface AgentsView {
   readonly agents: readonly AgentStatus[];
@@ -17,14 +17,18 @@ export interface AgentsView {
 /** Renders the output of `status`, `doctor` and `verify`: one line per agent, followed by its findings. */
 export function renderAgents({ agents, unread, explains }: AgentsView, paint: Paint): string {
   const rows = agents.flatMap((agent) => agentRows(agent, paint));
-  const unreachable = unread.map(({ node, outcome, message }) => [node, paint.red(outcome), visible(message)]);
+  const unreachable = unread.map(({ node, outcome, message }) => [
+    node,
+    paint.red(outcome),
+    escapeUnprintable(message),
+  ]);
   const codes = [...new Set(agents.flatMap(({ findings }) => findings.map(({ code }) => code)))];
   const advice = codes.flatMap((code) => ["", paint.bold(code), ...AGENT_ADVICE[code].map((line) => `  ${line}`)]);
   const declared = agents.filter(({ agent }) => agent !== null);
   const good = declared.filter(({ findings }) => findings.length === 0).length;
   const none = "no agents declared on these nodes; add one: rollcall node agent add NODE NAME launch.command=COMMAND";
   return [
-    ...columns([...rows, ...unreachable]),
+    ...alignColumns([...rows, ...unreachable]),
     ...(explains ? advice : []),
     ...(rows.length + unreachable.length === 0 ? [] : [""]),
     declared.length + unreachable.length === 0 ? none : `${plural(declared.length, "agent")}: ${good} as declared`,
@@ -44,7 +48,7 @@ function agentRows(status: AgentStatus, paint: Paint): string[][] {
 }
 
 function findingCells({ code, detail }: AgentFinding, paint: Paint): string[] {
-  return [paint.yellow(code), visible(detail)];
+  return [paint.yellow(code), escapeUnprintable(detail)];
 }
 
 function runningWords({ active_state, active_for_ms, attached, restarts }: AgentStatus): string {
@@ -65,7 +69,7 @@ function agoWords(ms: number): string {
 const APPLY = "next: rollcall apply NODE";
 
 /** The explanation and fix that `doctor` prints for each finding code. */
-const AGENT_ADVICE: Readonly<Record<AgentCode, readonly string[]>> = {
+const AGENT_ADVICE: Readonly<Record<AgentDriftCode, readonly string[]>> = {
   "ownership-mismatch": [
     "Somebody else has the session, or the tmux server, of that name. rollcall changes nothing until it is gone.",
     "Look at it: rollcall agent attach NODE/NAME --watch. Then rename or close it there.",

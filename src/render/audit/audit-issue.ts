@@ -1,12 +1,12 @@
 import { abbreviateList, plural } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
-import type { NodeFinding } from "../../plan/status/set-aside.ts";
+import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
-import { cut } from "../plan/plan-comment-words.ts";
+import { truncateText } from "../plan/plan-comment-words.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
-import { shownMoment } from "../text/moment.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { type AuditView, nextCommands } from "./audit.ts";
 
@@ -43,7 +43,7 @@ const STAGES: readonly Detail[] = [
  * Returns true if the audit found something to report: drift, unreachable nodes, outdated down marks, damage or an
  * empty result.
  */
-export function isAlert(view: AuditView): boolean {
+export function needsAuditIssue(view: AuditView): boolean {
   const { corrective, intentional, hadObservedState, unreachable, verdicts, damaged, unread, nothing } = view;
   return (
     corrective.length > 0 ||
@@ -79,9 +79,9 @@ export function auditIssue(view: AuditView, frame: AuditFrame, limit: number): s
 }
 
 /** Renders the body with which the audit's issue is closed. */
-export function auditOver(view: AuditView, { run, at }: AuditFrame): string {
+export function closedAuditIssueBody(view: AuditView, { run, at }: AuditFrame): string {
   const where = run === null ? "" : ` ([run](${run}))`;
-  const words = `The audit of ${shownMoment(at.toISOString())}${where} found all ${plural(view.outcomes.length, "node")} in order.`;
+  const words = `The audit of ${formatTimestamp(at.toISOString())}${where} found all ${plural(view.outcomes.length, "node")} in order.`;
   return [AUDIT_MARK, words, ""].join("\n");
 }
 
@@ -98,13 +98,13 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
     hadObservedState,
   } = view;
   const facts = [
-    `Audit of ${shownMoment(at.toISOString())}`,
+    `Audit of ${formatTimestamp(at.toISOString())}`,
     `generation ${view.generation}`,
     plural(view.outcomes.length, "node"),
     ...(run === null ? [] : [`[run](${run}), with the full reports`]),
   ];
   const stale = verdicts.filter(({ standing }) => standing !== "down");
-  const text = (words: string): string => markdownText(cut(words, detail.characters));
+  const text = (words: string): string => markdownText(truncateText(words, detail.characters));
   return [
     AUDIT_MARK,
     facts.join(" · "),
@@ -156,13 +156,13 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
       expiredIgnores,
       detail,
       ({ host, resource, reason, until }) =>
-        `${markdownCode(host)} ${markdownCode(cut(resource, detail.characters))} "${text(reason)}" until ${text(until)}`,
+        `${markdownCode(host)} ${markdownCode(truncateText(resource, detail.characters))} "${text(reason)}" until ${text(until)}`,
     ),
     ...section(
       "Unreadable in the observed state",
       damaged,
       detail,
-      ({ path, message }) => `${markdownCode(cut(path, detail.characters))} ${text(message)}`,
+      ({ path, message }) => `${markdownCode(truncateText(path, detail.characters))} ${text(message)}`,
     ),
     "",
     ...commandLines(view),
@@ -174,8 +174,8 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
     const { action_to_apply: action, discovered_at: since } = item;
     const codes = reasonList(item);
     const reasons = codes.length > 0 ? ` (${text(codes.join(", "))})` : "";
-    const seen = since === undefined ? "" : `, since ${shownMoment(since)}`;
-    return `${markdownCode(node)} ${markdownCode(unit)} ${markdownCode(cut(itemName(item), detail.characters))}: ${action.verb}${reasons}${seen}`;
+    const seen = since === undefined ? "" : `, since ${formatTimestamp(since)}`;
+    return `${markdownCode(node)} ${markdownCode(unit)} ${markdownCode(truncateText(itemName(item), detail.characters))}: ${action.verb}${reasons}${seen}`;
   }
 }
 

@@ -5,23 +5,23 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
-import type { NodeAtWork } from "../../plan/rollout/nodes-at-work.ts";
+import type { BusyNode } from "../../plan/rollout/busy-nodes.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
-import type { NodeFinding } from "../../plan/status/set-aside.ts";
+import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
 import type { FleetView } from "../run/fleet-result.ts";
 import { abbreviateNodes } from "../run/fleet-result.ts";
-import { asideLines, findingCells } from "../run/set-aside.ts";
+import { findingCells, setAsideLines } from "../run/set-aside.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { visible } from "../text/printable.ts";
+import { alignColumns } from "../text/columns.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 /** The findings of an audit, prepared for display. */
 export interface AuditView extends AuditFindings {
   readonly generation: number;
-  readonly atWork: readonly NodeAtWork[];
+  readonly atWork: readonly BusyNode[];
   readonly outcomes: readonly NodeOutcome[];
   readonly reports: readonly Pick<DriftReport, "host" | "items">[];
   readonly unreachable: readonly UnreachableNode[];
@@ -62,18 +62,18 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       findingCells,
       paint,
     ),
-    ...(view.aside.length === 0 ? [] : [[...asideLines(view.aside, paint), ""]]),
+    ...(view.aside.length === 0 ? [] : [[...setAsideLines(view.aside, paint), ""]]),
     section(paint.yellow("secrets not compared (missing in this run)"), view.reports.flatMap(secretless), same, paint),
     section(
       paint.yellow("logins that differ from the repository"),
       unmanagedLogins(view.reports),
-      ({ nodes, account, text }) => [abbreviateNodes(nodes), visible(account), visible(text)],
+      ({ nodes, account, text }) => [abbreviateNodes(nodes), escapeUnprintable(account), escapeUnprintable(text)],
       paint,
     ),
     section(
       paint.yellow("stale facts"),
       staleFacts(view.reports),
-      ({ node, detail }) => [node, visible(detail)],
+      ({ node, detail }) => [node, escapeUnprintable(detail)],
       paint,
     ),
     section(paint.red("not responding"), view.unreachable, unreachableRow, paint),
@@ -83,7 +83,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     section(
       paint.red("unreadable in the observed state"),
       view.damaged,
-      ({ path, message }) => [visible(path), visible(message)],
+      ({ path, message }) => [escapeUnprintable(path), escapeUnprintable(message)],
       paint,
     ),
   ];
@@ -97,7 +97,7 @@ function section<Row>(
   paint: Paint,
 ): string[] {
   if (rows.length === 0) return [];
-  return [`${paint.bold(title)} (${rows.length})`, ...columns(rows.map(cells), "  "), ""];
+  return [`${paint.bold(title)} (${rows.length})`, ...alignColumns(rows.map(cells), "  "), ""];
 }
 
 /** Lists resources whose secrets could not be compared, which "as declared" alone would hide. */
@@ -109,7 +109,7 @@ function secretless({ host, items }: AuditView["reports"][number]): string[][] {
     } = item;
     const { reasons, secrets } = params ?? {};
     if (!Array.isArray(reasons) || !reasons.includes("secret-absent") || !Array.isArray(secrets)) return [];
-    return [[host, unitOfOwner(role), visible(itemName(item)), visible(secrets.join(", "))]];
+    return [[host, unitOfOwner(role), escapeUnprintable(itemName(item)), escapeUnprintable(secrets.join(", "))]];
   });
 }
 
@@ -118,35 +118,35 @@ const same = (row: readonly string[]): readonly string[] => row;
 function unreachableRow(unreachable: UnreachableNode): string[] {
   return [
     unreachable.node,
-    visible(describeUnreachable(unreachable, false)),
+    escapeUnprintable(describeUnreachable(unreachable, false)),
     unreachable.hint === "" ? "" : `next: ${unreachable.hint}`,
   ];
 }
 
 function verdictRow({ node, standing, reason, by, since, message, hint }: VerdictView): string[] {
-  const said = `"${visible(reason)}" (${visible(by)}, ${since})`;
-  return [node, standing, said, [visible(message), hint].filter((part) => part !== "").join(", next: ")];
+  const quoted = `"${escapeUnprintable(reason)}" (${escapeUnprintable(by)}, ${since})`;
+  return [node, standing, quoted, [escapeUnprintable(message), hint].filter((part) => part !== "").join(", next: ")];
 }
 
 function ignoreRow({ host, resource, reason, until }: IgnoredDrift): string[] {
   return [
     host,
-    visible(resource),
-    `"${visible(reason)}"`,
+    escapeUnprintable(resource),
+    `"${escapeUnprintable(reason)}"`,
     `expired ${until}: remove it from drift.ignore or set a later until:`,
   ];
 }
 
 function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
   const { recorded, outcomes, unread, nothing, corrective, intentional } = view;
-  const told =
+  const recordingLines =
     recorded.ok === true
       ? []
       : recorded.ok === null
-        ? [paint.dim(`not recorded: ${visible(recorded.why)}`)]
+        ? [paint.dim(`not recorded: ${escapeUnprintable(recorded.why)}`)]
         : [
-            `${paint.red("error")} ${recorded.code}: nothing was recorded: ${visible(recorded.message)}`,
-            `  ${paint.dim(visible(recorded.hint))}`,
+            `${paint.red("error")} ${recorded.code}: nothing was recorded: ${escapeUnprintable(recorded.message)}`,
+            `  ${paint.dim(escapeUnprintable(recorded.hint))}`,
           ];
   const parts = [
     `${outcomes.filter(({ outcome }) => outcome === "converged").length} as declared`,
@@ -156,11 +156,11 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
   ];
   const total = `audit of ${plural(outcomes.length, "node")}, generation ${view.generation}: ${parts.join(", ")}`;
   return [
-    ...told,
+    ...recordingLines,
     ...(nothing === null ? [] : [paint.red(nothing)]),
     ...(leftOut === 0 ? [] : [paint.dim(`not selected: ${plural(leftOut, "node")}`)]),
     total,
-    ...nextCommands(view).map((command) => paint.bold(`next: ${visible(command)}`)),
+    ...nextCommands(view).map((command) => paint.bold(`next: ${escapeUnprintable(command)}`)),
   ];
 }
 

@@ -6,7 +6,7 @@ import {
   boardBlock,
   boardSummary,
   describeUnreachable,
-  unreachableNote,
+  unlistedUnreachableNodes,
 } from "./board-view.ts";
 
 /**
@@ -77,7 +77,7 @@ function lineText({ names, what, hint }: BoardLine): string {
 }
 
 function unreachableLines(board: Board): readonly string[] {
-  const unreachable = unreachableNote(board);
+  const unreachable = unlistedUnreachableNodes(board);
   if (unreachable.length === 0) return [];
   const lines = unreachable.map(
     (one) =>

@@ -1,12 +1,12 @@
 import { plural } from "../../kit/text.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
-import { GRADES } from "../../model/observed/marker.ts";
-import { isCounted } from "../../plan/fleet/board.ts";
-import { commandFor } from "../../plan/fleet/unit-status.ts";
+import { VERIFICATION_GRADES } from "../../model/observed/marker.ts";
+import { countsOnBoard } from "../../plan/fleet/board.ts";
+import { buildNodeListCommand } from "../../plan/fleet/unit-status.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";
-import { GRADE_WORDS } from "../text/grade-words.ts";
-import { type GroupWords, type NodeWords, sameWords } from "../text/node-groups.ts";
-import { nodeNames } from "../text/node-names.ts";
+import { GRADE_LABELS } from "../text/grade-words.ts";
+import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../text/node-groups.ts";
+import { formatNodeNames } from "../text/node-names.ts";
 import { STATUS_LABELS } from "./status-labels.ts";
 
 /** One of a unit's states with the nodes that are in it, as text for a terminal or page. */
@@ -48,14 +48,14 @@ const MAX_LINES = 12;
  * Builds the display block for one unit. `lasting` omits volatile details such as check times, for a page that is
  * committed.
  */
-export function boardBlock(unit: BoardUnit, lasting: boolean): BoardBlock {
+export function boardBlock(unit: BoardUnit, stableOnly: boolean): BoardBlock {
   const rows: BoardRow[] = [
-    { label: "applied", count: unit.applied.length, lines: appliedLines(unit, lasting) },
+    { label: "applied", count: unit.applied.length, lines: appliedLines(unit, stableOnly) },
     { label: "claimed", count: unit.claimed.length, lines: folded(unit.unit, unit.claims.map(claimWords)) },
     {
       label: unit.enforced ? "pending" : "observed",
       count: unit.pending.length,
-      lines: folded(unit.unit, unit.pending.map(pendingWords(unit, lasting))),
+      lines: folded(unit.unit, unit.pending.map(pendingWords(unit, stableOnly))),
     },
     { label: "not for me", count: unit.not_for_me.length, lines: folded(unit.unit, unit.not_for_me.map(declineWords)) },
   ];
@@ -72,7 +72,7 @@ export function boardBlock(unit: BoardUnit, lasting: boolean): BoardBlock {
 
 /** Returns the board's summary line, such as `2 of 3 units applied.` */
 export function boardSummary({ units, silent }: Board): string {
-  const wanted = units.filter(isCounted);
+  const wanted = units.filter(countsOnBoard);
   if (wanted.length === 0) return "Nothing to apply: no unit is enforced on any node.";
   const applied = wanted.filter((unit) => !unit.behind).length;
   const away = silent.length === 0 ? "" : ` ${plural(countUnreachable(silent), "node")} without a current answer.`;
@@ -80,7 +80,7 @@ export function boardSummary({ units, silent }: Board): string {
 }
 
 /** Returns the unreachable nodes that no pending row mentions, because their units still count as applied. */
-export function unreachableNote({ units, silent }: Board): Board["silent"] {
+export function unlistedUnreachableNodes({ units, silent }: Board): Board["silent"] {
   if (silent.length === 0) return [];
   const rows = units.flatMap(({ pending }) => pending.filter(({ reason }) => IS_SILENT.has(reason)));
   const named = new Set(rows.map(({ node }) => node));
@@ -99,11 +99,14 @@ export function countUnreachable(unreachable: readonly { readonly behind: readon
 }
 
 /** Describes since when a node has been unreachable or unchecked. `lasting` omits the error from the last attempt. */
-export function describeUnreachable({ since, detail, behind }: Readonly<UnreachableWords>, lasting: boolean): string {
+export function describeUnreachable(
+  { since, detail, behind }: Readonly<UnreachableWords>,
+  stableOnly: boolean,
+): string {
   const what = detail === "" ? "not checked" : "no answer";
-  const when = since === null ? "never answered" : `${what} since ${shortMoment(since)}`;
-  const through = behind.length === 0 ? "" : `; cuts off ${behindWords(behind)}`;
-  return `${when}${through}${lasting || detail === "" ? "" : `: ${detail}`}`;
+  const when = since === null ? "never answered" : `${what} since ${shortTimestamp(since)}`;
+  const through = behind.length === 0 ? "" : `; cuts off ${describeNodesBehind(behind)}`;
+  return `${when}${through}${stableOnly || detail === "" ? "" : `: ${detail}`}`;
 }
 
 interface UnreachableWords {
@@ -113,78 +116,81 @@ interface UnreachableWords {
 }
 
 /** Describes the nodes behind a jump host, as in `3 nodes behind it (n2 n3 n4)`. */
-export function behindWords(behind: readonly string[]): string {
-  return `${plural(behind.length, "node")} behind it (${nodeNames(behind)})`;
+export function describeNodesBehind(behind: readonly string[]): string {
+  return `${plural(behind.length, "node")} behind it (${formatNodeNames(behind)})`;
 }
 
-function appliedLines({ applied, grades, oldest_read }: BoardUnit, lasting: boolean): readonly BoardLine[] {
+function appliedLines({ applied, grades, oldest_read }: BoardUnit, stableOnly: boolean): readonly BoardLine[] {
   if (applied.length === 0) return [];
-  const graded = GRADES.flatMap((grade) => (grades[grade] === 0 ? [] : `${grades[grade]} ${GRADE_WORDS[grade]}`));
-  const read = lasting || oldest_read === null ? [] : [`last verified ${shortMoment(oldest_read)}`];
+  const graded = VERIFICATION_GRADES.flatMap((grade) =>
+    grades[grade] === 0 ? [] : `${grades[grade]} ${GRADE_LABELS[grade]}`,
+  );
+  const read = stableOnly || oldest_read === null ? [] : [`last verified ${shortTimestamp(oldest_read)}`];
   const what = [...(graded.length === 0 ? [] : [graded.join(", ")]), ...read].join("; ");
-  return [{ names: nodeNames(applied), nodes: applied.length, what, hint: "" }];
+  return [{ names: formatNodeNames(applied), nodes: applied.length, what, hint: "" }];
 }
 
-function claimWords({ node, note, by, at }: BoardUnit["claims"][number]): NodeWords {
+function claimWords({ node, note, by, at }: BoardUnit["claims"][number]): NodeMessage {
   return { node, kind: "claimed", since: null, what: `"${note}" (${by}, ${at.slice(0, 10)})`, hint: "" };
 }
 
-function declineWords({ node, reason, by }: BoardUnit["not_for_me"][number]): NodeWords {
+function declineWords({ node, reason, by }: BoardUnit["not_for_me"][number]): NodeMessage {
   return { node, kind: "declined", since: null, what: `"${reason}" (${by})`, hint: "" };
 }
 
 /** Pending reasons whose detail comes from the last connection attempt, and so changes between runs. */
-const SAID_ANEW = new Set(["unreachable", "stale"]);
+const VOLATILE_REASONS = new Set(["unreachable", "stale"]);
 /** Pending reasons that the unit's heading already states for all nodes. */
-const SAID_OF_ALL = new Set(["paused", "canceled"]);
+const UNIT_WIDE_REASONS = new Set(["paused", "canceled"]);
 
 /** The empty reason used for observe-only nodes, for which only the detail is shown. */
 const OBSERVED = "";
 
-function pendingWords({ next, enforced }: BoardUnit, lasting: boolean): (pending: PendingNode) => NodeWords {
+function pendingWords({ next, enforced }: BoardUnit, stableOnly: boolean): (pending: PendingNode) => NodeMessage {
   return ({ node, reason, since, detail, hint }) => {
     if (!enforced && reason === "due") return { node, kind: OBSERVED, since, what: detail, hint };
-    if (next.kind === "stopped" && SAID_OF_ALL.has(reason)) return { node, kind: reason, since, what: "", hint: "" };
-    const said = lasting && SAID_ANEW.has(reason) ? "" : detail;
-    return { node, kind: reason, since, what: withoutCode(reason, said), hint };
+    if (next.kind === "stopped" && UNIT_WIDE_REASONS.has(reason))
+      return { node, kind: reason, since, what: "", hint: "" };
+    const detailText = stableOnly && VOLATILE_REASONS.has(reason) ? "" : detail;
+    return { node, kind: reason, since, what: stripReasonPrefix(reason, detailText), hint };
   };
 }
 
-function folded(unit: string, words: readonly NodeWords[]): readonly BoardLine[] {
-  const groups = sameWords(words);
+function folded(unit: string, words: readonly NodeMessage[]): readonly BoardLine[] {
+  const groups = groupNodeMessages(words);
   const shown = groups.length > MAX_LINES ? groups.slice(0, MAX_LINES - 1) : groups;
   const rest = groups.slice(shown.length);
   return [...shown.map((group) => lineOf(group, unit)), ...(rest.length === 0 ? [] : [restLine(rest)])];
 }
 
-function lineOf(group: GroupWords, unit: string): BoardLine {
+function lineOf(group: NodeGroupMessage, unit: string): BoardLine {
   const { nodes, kind, what } = group;
-  const hint = forAll(group.hint, nodes, unit);
-  const who = { names: nodeNames(nodes), nodes: nodes.length };
+  const hint = fillNodePlaceholder(group.hint, nodes, unit);
+  const who = { names: formatNodeNames(nodes), nodes: nodes.length };
   if (kind === OBSERVED || kind === "claimed" || kind === "declined") return { ...who, what, hint };
   return {
     ...who,
-    what: [`${reasonWords(kind)}${sinceOf(group)}`, what].filter((part) => part !== "").join(": "),
+    what: [`${pendingReasonLabel(kind)}${sinceOf(group)}`, what].filter((part) => part !== "").join(": "),
     hint,
   };
 }
 
 /** Fills in a hint's `NODE` placeholder to make one runnable command for a group of nodes. */
-export function forAll(hint: string, nodes: readonly string[], unit: string): string {
+export function fillNodePlaceholder(hint: string, nodes: readonly string[], unit: string): string {
   if (!/ NODE$/.test(hint)) return hint.replace(" NODE ", ` ${nodes[0]} `);
-  return commandFor(hint.slice(0, -" NODE".length), nodes, unit);
+  return buildNodeListCommand(hint.slice(0, -" NODE".length), nodes, unit);
 }
 
-function sinceOf({ since, andLater, what }: GroupWords): string {
+function sinceOf({ since, andLater, what }: NodeGroupMessage): string {
   if (since === null || what.includes(since)) return "";
-  return ` since ${shortMoment(since)}${andLater ? " or later" : ""}`;
+  return ` since ${shortTimestamp(since)}${andLater ? " or later" : ""}`;
 }
 
-function restLine(groups: readonly GroupWords[]): BoardLine {
+function restLine(groups: readonly NodeGroupMessage[]): BoardLine {
   const kinds = new Map<string, number>();
   for (const { kind, nodes } of groups) kinds.set(kind, (kinds.get(kind) ?? 0) + nodes.length);
   const all = [...kinds.values()].reduce((sum, count) => sum + count, 0);
-  const what = [...kinds].map(([kind, count]) => `${count} ${reasonWords(kind) || "only observed"}`).join(", ");
+  const what = [...kinds].map(([kind, count]) => `${count} ${pendingReasonLabel(kind) || "only observed"}`).join(", ");
   return { names: "and more", nodes: all, what, hint: "rollcall board --json" };
 }
 
@@ -193,7 +199,7 @@ const TELLING: ReadonlySet<BoardUnit["next"]["kind"]> = new Set(["start", "stopp
 /** Returns the status text for a unit's heading. Details about single nodes are left to the rows. */
 function statusOf({ standing, next, pending }: BoardUnit): string {
   const failed = pending.filter(({ reason }) => reason === "failed" || reason === "cut-off").map(({ node }) => node);
-  if (standing === "failed" && failed.length > 0) return `failed on ${nodeNames(failed)}`;
+  if (standing === "failed" && failed.length > 0) return `failed on ${formatNodeNames(failed)}`;
   const why = TELLING.has(next.kind) ? next.detail : "";
   return [STATUS_LABELS[standing], why].filter((part) => part !== "").join(": ");
 }
@@ -225,21 +231,21 @@ const REASONS: Readonly<Record<string, string>> = {
   leaving: "to be released",
 } satisfies Partial<Record<PendingReason | "waiting", string>>;
 
-export function reasonWords(code: string): string {
+export function pendingReasonLabel(code: string): string {
   return REASONS[code] ?? code.replaceAll("-", " ");
 }
 
 /** Describes in one line why a unit is pending on a node. */
-export function whyPending({ reason, detail }: Pick<PendingNode, "reason" | "detail">): string {
-  return [reasonWords(reason), withoutCode(reason, detail)].filter((part) => part !== "").join(": ");
+export function describePending({ reason, detail }: Pick<PendingNode, "reason" | "detail">): string {
+  return [pendingReasonLabel(reason), stripReasonPrefix(reason, detail)].filter((part) => part !== "").join(": ");
 }
 
 /** Removes a leading `reason: ` from a detail message, so that the reason is not shown twice. */
-export function withoutCode(reason: string, detail: string): string {
+export function stripReasonPrefix(reason: string, detail: string): string {
   return detail.startsWith(`${reason}: `) ? detail.slice(reason.length + 2) : detail;
 }
 
 /** Removes fractional seconds from a timestamp. */
-export function shortMoment(moment: string): string {
+export function shortTimestamp(moment: string): string {
   return moment.replace(/(:\d{2})\.\d+/, "$1");
 }

@@ -1,16 +1,16 @@
 import type { Board } from "../../model/document/board.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { visible } from "../text/printable.ts";
-import { clipped } from "../text/wrap.ts";
+import { alignColumns } from "../text/columns.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { clipToWidth } from "../text/wrap.ts";
 import {
   type BoardBlock,
   type BoardRow,
   boardBlock,
   boardSummary,
   describeUnreachable,
-  shortMoment,
-  unreachableNote,
+  shortTimestamp,
+  unlistedUnreachableNodes,
 } from "./board-view.ts";
 
 /** Renders the board for the terminal: each unit's states, then a summary line with the exit code. */
@@ -33,19 +33,19 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
 
 /** Lists unreachable nodes, whose units still count as applied based on the last check. */
 function unreachableLines(board: Board, paint: Paint): readonly string[] {
-  const unreachable = unreachableNote(board);
+  const unreachable = unlistedUnreachableNodes(board);
   if (unreachable.length === 0) return [];
   const shown = unreachable.slice(0, MAX_UNREACHABLE);
   const rows = shown.map((one) => [
     one.node,
-    visible(describeUnreachable(one, false)),
+    escapeUnprintable(describeUnreachable(one, false)),
     one.hint === "" ? "" : paint.cyan(`next: ${one.hint}`),
   ]);
   const more = unreachable.length - shown.length;
   return [
     "",
     paint.yellow("Nodes without a current answer (still counted as applied):"),
-    ...columns(rows, "  "),
+    ...alignColumns(rows, "  "),
     ...(more > 0 ? [`  and ${more} more: rollcall board --json`] : []),
   ];
 }
@@ -58,12 +58,13 @@ function top({ generation, desired, at: then, observed, damaged }: Board, paint:
     observed.commit === null
       ? "nothing is recorded yet"
       : `observed state ${observed.commit.slice(0, 7)}${observed.unsigned ? ", unsigned" : ""}`;
-  const read = observed.read_at === null ? "no node has answered yet" : `last answer ${shortMoment(observed.read_at)}`;
-  const when = then === null ? read : `as it was known at ${shortMoment(then)}; when nodes answered is not kept`;
+  const read =
+    observed.read_at === null ? "no node has answered yet" : `last answer ${shortTimestamp(observed.read_at)}`;
+  const when = then === null ? read : `as it was known at ${shortTimestamp(then)}; when nodes answered is not kept`;
   return [
     `generation ${generation}${at} · ${seen} · ${when}`,
-    ...standsOn(desired).map((line) => paint.yellow(line)),
-    ...damagedLines(damaged).map((line) => paint.red(visible(line))),
+    ...boardSourceWarnings(desired).map((line) => paint.yellow(line)),
+    ...damagedLines(damaged).map((line) => paint.red(escapeUnprintable(line))),
   ];
 }
 
@@ -71,11 +72,13 @@ function top({ generation, desired, at: then, observed, damaged }: Board, paint:
  * Returns warnings about the board's source: an unreviewed working tree, a refused main, or local changes that are not
  * shown.
  */
-export function standsOn({ source, branch, unmerged, refused }: Board["desired"]): readonly string[] {
+export function boardSourceWarnings({ source, branch, unmerged, refused }: Board["desired"]): readonly string[] {
   if (source === "working-tree") return ["no main branch found: showing the unreviewed working tree"];
-  const name = visible(branch ?? "main");
+  const name = escapeUnprintable(branch ?? "main");
   return [
-    ...(refused === undefined ? [] : [`no run applies ${name}: ${visible(refused.message)}. ${visible(refused.hint)}`]),
+    ...(refused === undefined
+      ? []
+      : [`no run applies ${name}: ${escapeUnprintable(refused.message)}. ${escapeUnprintable(refused.hint)}`]),
     ...(unmerged ? [`local changes that are not on ${name} are not shown`] : []),
   ];
 }
@@ -92,12 +95,12 @@ function damagedLines(damaged: Board["damaged"]): readonly string[] {
 
 /** Renders the units, aligning all headings with each other and the rows within each unit. */
 function blocksText(blocks: readonly BoardBlock[], paint: Paint): readonly string[] {
-  const headings = columns(
+  const headings = alignColumns(
     blocks.map((block) => [
       block.name,
-      clipped(visible(block.unit.title), TITLE),
+      clipToWidth(escapeUnprintable(block.unit.title), TITLE),
       block.targets,
-      visible(block.standing),
+      escapeUnprintable(block.standing),
     ]),
   );
   return blocks.flatMap((block, index) => {
@@ -110,13 +113,13 @@ function blocksText(blocks: readonly BoardBlock[], paint: Paint): readonly strin
 function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
   // Empty rows are hidden for units that are fully applied or observe-only.
   const rows = block.unit.behind && block.unit.enforced ? block.rows : block.rows.filter(({ count }) => count > 0);
-  const lines = columns(rows.flatMap(cells), "  ");
+  const lines = alignColumns(rows.flatMap(cells), "  ");
   const colours = rows.flatMap((row) => cells(row).map((_, index) => (index === 0 ? colourOf(row, paint) : same)));
   const loud = block.loud.map(({ label, text }) => {
     const colour = label === "OVERRIDE" ? paint.red : paint.yellow;
-    return `  ${colour(label.padEnd(LABEL))}  ${visible(text)}`;
+    return `  ${colour(label.padEnd(LABEL))}  ${escapeUnprintable(text)}`;
   });
-  const next = block.next === "" ? [] : [`  ${paint.cyan(`next: ${visible(block.next)}`)}`];
+  const next = block.next === "" ? [] : [`  ${paint.cyan(`next: ${escapeUnprintable(block.next)}`)}`];
   return [...lines.map((line, index) => paintLine(line, colours[index] ?? same, paint)), ...loud, ...next];
 }
 
@@ -126,9 +129,9 @@ const FEW = 4;
 
 function cells({ label, count, lines }: BoardRow): readonly (readonly string[])[] {
   const [first, ...more] = lines.map(({ names, nodes, what, hint }) => [
-    visible(nodes > FEW && label !== "applied" ? `${nodes} nodes: ${names}` : names),
-    visible(what),
-    hint === "" ? "" : `next: ${visible(hint)}`,
+    escapeUnprintable(nodes > FEW && label !== "applied" ? `${nodes} nodes: ${names}` : names),
+    escapeUnprintable(what),
+    hint === "" ? "" : `next: ${escapeUnprintable(hint)}`,
   ]);
   const begin = [label.padEnd(LABEL), String(count).padStart(5)];
   return [[...begin, ...(first ?? [])], ...more.map((cell) => ["", "", ...cell])];

@@ -1,12 +1,12 @@
 import { plural } from "../../kit/text.ts";
-import type { NodeStatus, UnitThere } from "../../plan/status/node-status.ts";
+import type { NodeStatus, UnitOnNodeStatus } from "../../plan/status/node-status.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { shownMoment } from "../text/moment.ts";
-import { visible } from "../text/printable.ts";
-import { whyPending, withoutCode } from "./board-view.ts";
+import { alignColumns } from "../text/columns.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { describePending, stripReasonPrefix } from "./board-view.ts";
 
-export const CONTACT: Readonly<Record<NodeStatus["contact"], string>> = {
+export const CONTACT_LABELS: Readonly<Record<NodeStatus["contact"], string>> = {
   ok: "answers",
   down: "marked down",
   "never-reported": "never contacted",
@@ -19,15 +19,15 @@ export const CONTACT: Readonly<Record<NodeStatus["contact"], string>> = {
 export function renderNodeList(nodes: readonly NodeStatus[], paint: Paint): string {
   if (nodes.length === 0) return "no nodes yet\nnext: rollcall node add NAME --class CLASS --address ADDRESS\n";
   const head = ["NODE", "CLASS", "ADDRESS", "UNITS", "CONTACT", "LAST ANSWER"];
-  const [title = "", ...lines] = columns([head, ...nodes.map(rowOf)].map((row) => row.map(visible)));
+  const [title = "", ...lines] = alignColumns([head, ...nodes.map(rowOf)].map((row) => row.map(escapeUnprintable)));
   return `${paint.dim(title)}\n${lines.map((line, index) => colourOf(nodes[index], paint)(line)).join("\n")}\n`;
 }
 
 function rowOf({ node, class: kind, address, units, contact, last_answer }: NodeStatus): readonly string[] {
   const counted = units.filter(({ state }) => state !== "observed" && state !== "not-for-me");
   const applied = counted.filter(({ state }) => state === "applied").length;
-  const last = contact === "not-kept" ? "" : last_answer === null ? "never" : shownMoment(last_answer);
-  return [node, kind, address, `${applied} of ${counted.length} applied`, CONTACT[contact], last];
+  const last = contact === "not-kept" ? "" : last_answer === null ? "never" : formatTimestamp(last_answer);
+  return [node, kind, address, `${applied} of ${counted.length} applied`, CONTACT_LABELS[contact], last];
 }
 
 function colourOf(node: NodeStatus | undefined, paint: Paint): (text: string) => string {
@@ -42,34 +42,34 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
   const { user, address, port, jump, contact, detail, last_answer, items } = node;
   const way = `${user}@${address}:${port}${jump === null ? "" : ` through ${jump}`}`;
   const labels = Object.entries(node.labels).map(([key, value]) => `${key}=${value}`);
-  const said = [
-    CONTACT[contact],
-    withoutCode(contact, detail),
-    last_answer === null ? "" : `last answer ${shownMoment(last_answer)}`,
+  const contactParts = [
+    CONTACT_LABELS[contact],
+    stripReasonPrefix(contact, detail),
+    last_answer === null ? "" : `last answer ${formatTimestamp(last_answer)}`,
   ];
   const facts = [
     ["machine", [node.class, node.os, way].join(" · ")],
-    ["contact", said.filter((part) => part !== "").join(" · ")],
+    ["contact", contactParts.filter((part) => part !== "").join(" · ")],
     ["labels", labels.join(", ")],
     ["aliases", node.aliases.join(", ")],
   ];
   const more = items.length > MAX_ITEMS ? [`  and ${items.length - MAX_ITEMS} more: rollcall check ${node.node}`] : [];
   return [
     paint.bold(node.node),
-    ...columns(
-      facts.filter(([, text]) => text !== "").map((row) => row.map(visible)),
+    ...alignColumns(
+      facts.filter(([, text]) => text !== "").map((row) => row.map(escapeUnprintable)),
       "  ",
     ),
     "",
-    ...columns(
+    ...alignColumns(
       node.units.map((unit) => unitRow(unit, paint)),
       "  ",
     ),
     ...(items.length === 0 ? [] : ["", paint.yellow(`  ${plural(items.length, "difference")} when it was last read:`)]),
-    ...columns(
+    ...alignColumns(
       items
         .slice(0, MAX_ITEMS)
-        .map(({ role, resource, action_to_apply }) => [role, resource.id, action_to_apply.verb].map(visible)),
+        .map(({ role, resource, action_to_apply }) => [role, resource.id, action_to_apply.verb].map(escapeUnprintable)),
       "    ",
     ),
     ...more,
@@ -77,23 +77,26 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
   ].join("\n");
 }
 
-function unitRow({ unit, state, reason, detail, hint, last_applied }: UnitThere, paint: Paint): readonly string[] {
+function unitRow(
+  { unit, state, reason, detail, hint, last_applied }: UnitOnNodeStatus,
+  paint: Paint,
+): readonly string[] {
   const last = last_applied === null ? "" : lastWords(last_applied);
   const words = [
-    reason === null ? detail : whyPending({ reason, detail }),
+    reason === null ? detail : describePending({ reason, detail }),
     state === "applied" ? last : last === "" ? "" : `before: ${last}`,
     hint === "" ? "" : `next: ${hint}`,
   ];
   const colour =
     state === "applied" ? paint.green : state === "pending" || state === "claimed" ? paint.yellow : paint.dim;
   return [
-    visible(unit),
+    escapeUnprintable(unit),
     colour(state === "not-for-me" ? "not for me" : state),
-    visible(words.filter((word) => word !== "").join(" · ")),
+    escapeUnprintable(words.filter((word) => word !== "").join(" · ")),
   ];
 }
 
-function lastWords({ at, commit, by }: NonNullable<UnitThere["last_applied"]>): string {
+function lastWords({ at, commit, by }: NonNullable<UnitOnNodeStatus["last_applied"]>): string {
   const from = commit === null ? "not merged" : `commit ${commit.slice(0, 7)}`;
-  return [`applied ${shownMoment(at)}`, from, ...(by === null ? [] : [`by ${by}`])].join(", ");
+  return [`applied ${formatTimestamp(at)}`, from, ...(by === null ? [] : [`by ${by}`])].join(", ");
 }

@@ -1,9 +1,9 @@
 import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { namesWords } from "../plan/plan-words.ts";
+import { formatNames } from "../plan/plan-words.ts";
 import type { Paint } from "../text/colour.ts";
-import { GRADE_WORDS } from "../text/grade-words.ts";
-import { visible } from "../text/printable.ts";
+import { GRADE_LABELS } from "../text/grade-words.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { renderBoard } from "./board.ts";
 
 export interface SimulationView {
@@ -23,14 +23,14 @@ export interface SimulationView {
 export function renderSimulation({ simulated, runs, board, boardExit }: SimulationView, paint: Paint): string {
   const what = simulated.trim() === "" ? "nothing goes wrong" : simulated;
   return [
-    paint.bold(`simulated: ${visible(what)} · no real node was contacted`),
+    paint.bold(`simulated: ${escapeUnprintable(what)} · no real node was contacted`),
     ...runs.flatMap(({ run_id, rollouts, result }) => [
       "",
       paint.bold(run_id),
       ...(rollouts.length === 0 ? ["  no rollout was started"] : []),
       ...rollouts.flatMap(({ id, events }) => [
-        `  ${visible(id)}`,
-        ...events.map((event) => `    ${visible(line(event))}`),
+        `  ${escapeUnprintable(id)}`,
+        ...events.map((event) => `    ${escapeUnprintable(line(event))}`),
       ]),
       ...(result === null ? [paint.red("  the controller was killed")] : []),
       ...(result?.stopped ? [paint.yellow(`  the run ended early: ${result.stopped.reason}`)] : []),
@@ -46,7 +46,7 @@ export function renderSimulation({ simulated, runs, board, boardExit }: Simulati
 function line(event: RolloutEvent): string {
   switch (event.event) {
     case "created":
-      return `waves: ${event.waves.map(namesWords).join(" → ")}`;
+      return `waves: ${event.waves.map(formatNames).join(" → ")}`;
     case "promoted":
       return `promoted to ${event.stage}`;
     case "escape":
@@ -60,7 +60,7 @@ function line(event: RolloutEvent): string {
     case "node-postponed":
       return `  ${event.node} waits for the next run`;
     case "node-succeeded":
-      return `  ${event.node} applied (${GRADE_WORDS[event.grade]})`;
+      return `  ${event.node} applied (${GRADE_LABELS[event.grade]})`;
     case "node-failed":
       return `  ${event.node} ${event.outcome}: ${event.message}`;
     case "drift-found":

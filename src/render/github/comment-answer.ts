@@ -4,7 +4,7 @@ import { codeBlock, markdownCode, markdownText } from "../text/markdown-text.ts"
 const MAX_CHARACTERS = 20_000;
 
 /** Returns the hidden marker of the reply to a comment, by which a redelivered event finds it. */
-export function answerMark(comment: number): string {
+export function replyMarker(comment: number): string {
   return `<!-- rollcall:answer to=${comment} -->`;
 }
 
@@ -25,7 +25,7 @@ export interface CommentAnswer {
  */
 export function renderCommentAnswer({ to, headline, output, after }: CommentAnswer): string {
   const printed = output === null || output.trim() === "" ? [] : [printedLines(output)];
-  return `${[`${answerMark(to)}\n${headline}`, ...printed, ...after].join("\n\n")}\n`;
+  return `${[`${replyMarker(to)}\n${headline}`, ...printed, ...after].join("\n\n")}\n`;
 }
 
 export function renderCommandTable(rows: readonly { readonly usage: string; readonly does: string }[]): string {

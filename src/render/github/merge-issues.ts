@@ -2,9 +2,9 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
-import { cut } from "../plan/plan-comment-words.ts";
+import { truncateText } from "../plan/plan-comment-words.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
-import { shownMoment } from "../text/moment.ts";
 import { escalationLines, failureLine, type MergeRow } from "./merge-summary.ts";
 
 /** The text of a GitHub issue. `mark` is the hidden marker on the first line of the body. */
@@ -46,13 +46,13 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
     `**${STATUS_LABELS[view.standing]}**`,
     `generation ${generation} at ${markdownCode(view.commit?.slice(0, 12) ?? "never merged")}`,
     `round ${round}`,
-    `started by ${markdownText(cut(view.startedBy, 100))} ${shownMoment(view.startedAt)}`,
+    `started by ${markdownText(truncateText(view.startedBy, 100))} ${formatTimestamp(view.startedAt)}`,
     ...(view.run === null ? [] : [`[newest run](${view.run})`]),
   ];
   const body = [
     mark,
     `${markdownCode(id)}: ${facts.join(" · ")}`,
-    ...(detail === "" ? [] : ["", markdownText(cut(detail, 600))]),
+    ...(detail === "" ? [] : ["", markdownText(truncateText(detail, 600))]),
     ...(view.hint === "" ? [] : ["", `**next:** ${view.hint.split(", or ").map(asComment).join(", or ")}`]),
     ...(view.signals.length === 0 ? [] : ["", ...view.signals.map(signalLine)]),
     ...(view.hint === "" && view.signals.length === 0
@@ -71,7 +71,7 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
       .slice(-MAX)
       .map(
         ({ gate, reason, by }) =>
-          `\n**OVERRIDE** past ${markdownText(gate)}: "${markdownText(cut(reason, 300))}" (${markdownText(by)})`,
+          `\n**OVERRIDE** past ${markdownText(gate)}: "${markdownText(truncateText(reason, 300))}" (${markdownText(by)})`,
       ),
     "",
   ].join("\n");
@@ -118,7 +118,7 @@ export function incidentIssue(incident: Incident, run: string | null): IssueText
     mark,
     `${markdownCode(node)}: **${markdownText(code)}**`,
     "",
-    markdownText(cut(message === "" ? code : message, 2000)),
+    markdownText(truncateText(message === "" ? code : message, 2000)),
     "",
     `next: ${markdownText(todo)}`,
     ...(run === null
@@ -155,17 +155,19 @@ export function escalationComment(view: RefusalView): string {
 /** Renders the text that replaces an issue or comment once its problem is resolved. */
 export function resolvedText(mark: string, words: string, run: string | null): string {
   const where = run === null ? "" : ` ([run](${run}))`;
-  return [mark, `${markdownText(cut(words, 1000))}${where}`, ""].join("\n");
+  return [mark, `${markdownText(truncateText(words, 1000))}${where}`, ""].join("\n");
 }
 
 function refusalLines({ code, message, hint, escalations, notes, run }: RefusalView): readonly string[] {
   return [
-    `**Not applied: ${code}.** ${markdownText(cut(message, 1000))}. No node was changed.`,
+    `**Not applied: ${code}.** ${markdownText(truncateText(message, 1000))}. No node was changed.`,
     ...escalationLines({ escalations: escalations.slice(0, MAX), accepted: null }),
     ...(escalations.length > MAX ? [`- and ${escalations.length - MAX} more`] : []),
-    ...(notes.length === 0 ? [] : ["", ...notes.slice(0, 20).map((note) => `- ${markdownText(cut(note, 300))}`)]),
+    ...(notes.length === 0
+      ? []
+      : ["", ...notes.slice(0, 20).map((note) => `- ${markdownText(truncateText(note, 300))}`)]),
     "",
-    `next: ${markdownText(cut(hint, 1000))}`,
+    `next: ${markdownText(truncateText(hint, 1000))}`,
     ...(run === null ? [] : ["", `[The run](${run})`]),
   ];
 }

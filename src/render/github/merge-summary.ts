@@ -1,9 +1,9 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
-import type { Moved } from "../../plan/document/plan-diff.ts";
+import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
-import { cut } from "../plan/plan-comment-words.ts";
+import { truncateText } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 
 /** A unit's row in the summary of a merge run. */
@@ -34,7 +34,7 @@ export interface MergeView {
   readonly escalations: readonly Escalation[];
   /** The reason for accepting the unreviewed changes, or null if there are none or they were not accepted. */
   readonly accepted: string | null;
-  readonly moved: readonly Moved[];
+  readonly moved: readonly PlanDifference[];
   /** Additional notes, each a full sentence. */
   readonly notes: readonly string[];
   readonly problems: readonly ReportProblem[];
@@ -86,7 +86,7 @@ function table(rows: readonly MergeRow[]): readonly string[] {
         wave,
         `${row.applied} of ${row.targets}`,
         String(row.failed.length),
-        markdownText(cut(row.detail, 300)),
+        markdownText(truncateText(row.detail, 300)),
       ];
       return `| ${cells.join(" | ")} |`;
     }),
@@ -100,17 +100,17 @@ function failures({ unit, failed }: MergeRow): readonly string[] {
 }
 
 export function failureLine({ node, outcome, message }: MergeRow["failed"][number]): string {
-  return `- ${markdownCode(node)} **${markdownText(outcome)}** ${markdownText(cut(message, 400))}`.trimEnd();
+  return `- ${markdownCode(node)} **${markdownText(outcome)}** ${markdownText(truncateText(message, 400))}`.trimEnd();
 }
 
 function overrideLines(rows: readonly MergeRow[]): readonly string[] {
-  const told = rows.flatMap(({ unit, escapes }) =>
+  const overrides = rows.flatMap(({ unit, escapes }) =>
     escapes.map(
       ({ gate, reason, by }) =>
-        `- **OVERRIDE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(cut(reason, 400))}" (${markdownText(by)})`,
+        `- **OVERRIDE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(truncateText(reason, 400))}" (${markdownText(by)})`,
     ),
   );
-  return told.length === 0 ? [] : ["", ...bounded(told)];
+  return overrides.length === 0 ? [] : ["", ...bounded(overrides)];
 }
 
 export function escalationLines({
@@ -118,10 +118,11 @@ export function escalationLines({
   accepted,
 }: Pick<MergeView, "escalations" | "accepted">): readonly string[] {
   if (escalations.length === 0) return [];
-  const head = accepted === null ? "Not reviewed:" : `Not reviewed, accepted: "${markdownText(cut(accepted, 400))}"`;
+  const head =
+    accepted === null ? "Not reviewed:" : `Not reviewed, accepted: "${markdownText(truncateText(accepted, 400))}"`;
   const lines = escalations.map(
     ({ code, unit, nodes, text }) =>
-      `- **${code}**${unit === "" ? "" : ` ${markdownCode(unit)}`}: ${markdownText(cut(text, 400))}${nodes.length === 0 ? "" : ` (${markdownCode(abbreviateList(nodes, 8, " "))})`}`,
+      `- **${code}**${unit === "" ? "" : ` ${markdownCode(unit)}`}: ${markdownText(truncateText(text, 400))}${nodes.length === 0 ? "" : ` (${markdownCode(abbreviateList(nodes, 8, " "))})`}`,
   );
   return ["", head, "", ...bounded(lines)];
 }
@@ -130,7 +131,7 @@ function movedLines({ moved }: MergeView): readonly string[] {
   if (moved.length === 0) return [];
   const lines = moved.map(
     ({ unit, node, subject, text }) =>
-      `- ${markdownCode(unit)} ${markdownCode(node)} ${markdownCode(cut(subject, 200))}: ${markdownText(cut(text, 200))}`,
+      `- ${markdownCode(unit)} ${markdownCode(node)} ${markdownCode(truncateText(subject, 200))}: ${markdownText(truncateText(text, 200))}`,
   );
   return ["", "Changed since the review:", "", ...bounded(lines)];
 }
@@ -139,7 +140,7 @@ function problemLines({ problems }: MergeView): readonly string[] {
   if (problems.length === 0) return [];
   const lines = problems.map(
     ({ what, code, message, hint }) =>
-      `> ${markdownText(what)}: **${code}** ${markdownText(cut(message, 300))}. ${markdownText(hint)}`,
+      `> ${markdownText(what)}: **${code}** ${markdownText(truncateText(message, 300))}. ${markdownText(hint)}`,
   );
   return [
     "",

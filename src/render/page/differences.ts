@@ -1,17 +1,17 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
-import { firstSeen } from "../../plan/status/item-words.ts";
-import { nodeNames } from "../text/node-names.ts";
+import { earliestDiscovery } from "../../plan/status/summarize-drift-items.ts";
+import { formatNodeNames } from "../text/node-names.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
-import { number, when } from "./words.ts";
+import { formatCount, renderTime } from "./words.ts";
 
 const MAX_ROWS = 60;
 
 /** Renders the differences found by the last checks, grouped across nodes, with the most common first. */
-export function differences({ nodes, asideReason }: PageView): Html {
+export function differencesSection({ nodes, asideReason }: PageView): Html {
   const items = nodes.flatMap(({ node, items: own }) =>
     own.map((item) => {
       const why = reasonList(item).join(", ");
@@ -28,14 +28,14 @@ export function differences({ nodes, asideReason }: PageView): Html {
     .slice(0, MAX_ROWS)
     .map((group) => {
       const [{ unit, name, verb, why }] = group as [(typeof group)[number]];
-      const since = firstSeen(group.map(({ item }) => item));
-      const many = group.length > 1 ? html` <small>${number(group.length)} nodes</small>` : EMPTY_HTML;
-      return html`<tr class=f><th scope=row>${nodeNames(group.map(({ node }) => node))}${many}<td>${unit}<td><code>${name}</code><td>${why}<td>${verb}<td>${since === null ? "" : when(since)}
+      const since = earliestDiscovery(group.map(({ item }) => item));
+      const many = group.length > 1 ? html` <small>${formatCount(group.length)} nodes</small>` : EMPTY_HTML;
+      return html`<tr class=f><th scope=row>${formatNodeNames(group.map(({ node }) => node))}${many}<td>${unit}<td><code>${name}</code><td>${why}<td>${verb}<td>${since === null ? "" : renderTime(since)}
 `;
     });
   const more = groups.length - rows.length;
   return html`<section id=differences><h2>Differences when nodes were last read</h2><div class=scroll tabindex=0 role=region aria-label=Differences><table class=list><thead><tr><th scope=col>nodes<th scope=col>unit<th scope=col>resource<th scope=col>why<th scope=col>apply would<th scope=col>since</thead><tbody>${rows}</tbody></table></div>${
-    more > 0 ? html`<p>and ${number(more)} more: <code class=cmd>rollcall node show NODE</code></p>` : EMPTY_HTML
+    more > 0 ? html`<p>and ${formatCount(more)} more: <code class=cmd>rollcall node show NODE</code></p>` : EMPTY_HTML
   }</section>
 `;
 }

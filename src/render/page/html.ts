@@ -1,4 +1,4 @@
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 /** Markup that is safe to insert into a page. Only {@link html} and {@link raw} create it. */
 export interface Html {
@@ -15,15 +15,16 @@ export function html(pieces: TemplateStringsArray, ...parts: readonly Part[]): H
 /**
  * Marks a string as safe markup without escaping it. Use it only for rollcall's own text, such as styles and scripts.
  */
-export function raw(markup: string): Html {
+export function rawHtml(markup: string): Html {
   return { markup };
 }
 
-export const EMPTY_HTML = raw("");
+export const EMPTY_HTML = rawHtml("");
 
 function markupOf(part: Part): string {
   if (typeof part === "number") return String(part);
-  if (typeof part === "string") return visible(part).replace(/[&<>"']/g, (character) => ENTITIES[character] ?? "");
+  if (typeof part === "string")
+    return escapeUnprintable(part).replace(/[&<>"']/g, (character) => ENTITIES[character] ?? "");
   if (isList(part)) return part.map(({ markup }) => markup).join("");
   return part.markup;
 }

@@ -1,13 +1,13 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { BoardUnit } from "../../model/document/board.ts";
 import type { NodeStatus } from "../../plan/status/node-status.ts";
-import { reasonWords } from "../board/board-view.ts";
-import { CONTACT } from "../board/nodes.ts";
+import { pendingReasonLabel } from "../board/board-view.ts";
+import { CONTACT_LABELS } from "../board/nodes.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
-import { legend, type Mark, mark, marksOf } from "./mark.ts";
+import { renderStateSymbol, type StateSymbol, stateSymbolsOf, symbolLegend } from "./mark.ts";
 import type { PageView } from "./page-view.ts";
-import { type Column, strip } from "./strip.ts";
-import { number } from "./words.ts";
+import { type Column, renderStateStrip } from "./strip.ts";
+import { formatCount } from "./words.ts";
 
 /** The maximum number of nodes that get a column each. Larger fleets get one column per class. */
 const MAX_COLUMNS = 10;
@@ -22,10 +22,10 @@ export function mapSection({ board, nodes }: PageView): Html {
   const columns = few ? nodes.map(({ node }) => ({ name: node, nodes: [node], width: 0 })) : classes(nodes);
   const kinds = groupBy(board.units, ({ enforced, kind }) => (enforced ? KINDS[kind] : "Only observed, never changed"));
   return html`<section id=where><h2>What is where</h2>
-${legend()}
+${symbolLegend()}
 <div class=scroll tabindex=0 role=region aria-label="Units and nodes"><table class="map ${few ? "few" : "many"}"><thead><tr><th scope=col>unit<th scope=col class=n>applied<th scope=col class=n>claimed<th scope=col class=n>pending<th scope=col class=n>not for me${columns.map(
     ({ name, nodes: own }) =>
-      html`<th scope=col>${name}${few ? EMPTY_HTML : html` <small>${number(own.length)}</small>`}`,
+      html`<th scope=col>${name}${few ? EMPTY_HTML : html` <small>${formatCount(own.length)}</small>`}`,
   )}</thead>
 ${answers(nodes, columns, few)}${[...kinds].map(
   ([title, units]) => html`<tbody><tr class=kind><th colspan=${5 + columns.length} scope=rowgroup>${title}
@@ -53,32 +53,34 @@ function classes(nodes: readonly NodeStatus[]): readonly Column[] {
 }
 
 function row(unit: BoardUnit, columns: readonly Column[], few: boolean): Html {
-  const marks = marksOf(unit);
+  const marks = stateSymbolsOf(unit);
   const counts = [unit.applied, unit.claimed, unit.pending, unit.not_for_me].map((nodes, index) => {
     const kind = nodes.length === 0 ? "zero" : (["applied", "claimed", "pending", "none"][index] ?? "");
-    return html`<td class="n ${kind}">${number(nodes.length)}`;
+    return html`<td class="n ${kind}">${formatCount(nodes.length)}`;
   });
   const words = new Map(
-    unit.pending.map(({ node, reason }) => [node, reason === "waiting" ? "waiting" : reasonWords(reason)]),
+    unit.pending.map(({ node, reason }) => [node, reason === "waiting" ? "waiting" : pendingReasonLabel(reason)]),
   );
-  const cells = columns.map((column) => (few ? cell(column.name, marks, words) : strip(column, marks, TOLD)));
-  const seen = html`<td colspan=4 class="n zero">${number(unit.targets)} observed`;
+  const cells = columns.map((column) =>
+    few ? cell(column.name, marks, words) : renderStateStrip(column, marks, SHOWN_MARKS),
+  );
+  const seen = html`<td colspan=4 class="n zero">${formatCount(unit.targets)} observed`;
   const version = unit.version === null ? EMPTY_HTML : html` <small>v${unit.version}</small>`;
   return html`<tr class=f><th scope=row><a href="#${unit.unit}">${unit.unit.slice(unit.kind.length + 1)}</a>${version}${unit.enforced ? counts : [seen]}${cells}
 `;
 }
 
 /** The marks shown in a unit's row. Unreachable nodes are omitted because the contact row shows them. */
-const TOLD = ["you", "waits", "claimed", "none"] as const satisfies readonly Mark[];
+const SHOWN_MARKS = ["you", "waits", "claimed", "none"] as const satisfies readonly StateSymbol[];
 
-const QUIET: Partial<Record<Mark, string>> = { applied: "applied", none: "not for me", seen: "only observed" };
+const QUIET: Partial<Record<StateSymbol, string>> = { applied: "applied", none: "not for me", seen: "only observed" };
 
-function cell(node: string, marks: ReadonlyMap<string, Mark>, words: ReadonlyMap<string, string>): Html {
+function cell(node: string, marks: ReadonlyMap<string, StateSymbol>, words: ReadonlyMap<string, string>): Html {
   const which = marks.get(node);
   if (which === undefined) return html`<td>`;
   const quiet = QUIET[which];
   const word = quiet === undefined ? html` ${words.get(node) ?? which}` : html`<span class=sr> ${quiet}</span>`;
-  return html`<td class=${which}>${mark(which)}${word}`;
+  return html`<td class=${which}>${renderStateSymbol(which)}${word}`;
 }
 
 /** Renders the row that shows which nodes are reachable. */
@@ -87,11 +89,11 @@ function answers(nodes: readonly NodeStatus[], columns: readonly Column[], few: 
   const cells = few
     ? nodes.map(({ contact }) =>
         contact === "ok"
-          ? html`<td>${mark("applied")}<span class=sr> answers</span>`
-          : html`<td class=you>${mark("silent")} ${CONTACT[contact]}`,
+          ? html`<td>${renderStateSymbol("applied")}<span class=sr> answers</span>`
+          : html`<td class=you>${renderStateSymbol("silent")} ${CONTACT_LABELS[contact]}`,
       )
-    : columns.map((column) => strip(column, marks, ["silent"]));
+    : columns.map((column) => renderStateStrip(column, marks, ["silent"]));
   const count = nodes.filter(({ contact }) => contact === "ok").length;
-  return html`<tbody><tr><th scope=row>answers<td colspan=4 class=n>${number(count)} of ${number(nodes.length)} nodes${cells}</tbody>
+  return html`<tbody><tr><th scope=row>answers<td colspan=4 class=n>${formatCount(count)} of ${formatCount(nodes.length)} nodes${cells}</tbody>
 `;
 }

@@ -1,11 +1,11 @@
 import type { BoardUnit } from "../../model/document/board.ts";
-import { type Sign, signOf } from "./causes.ts";
 import { type Html, html } from "./html.ts";
+import { type PendingSymbol, pendingSymbolOf } from "./todo-items.ts";
 
 /** The symbol that represents a unit's state on a node. */
-export type Mark = "applied" | "claimed" | Sign | "none" | "seen";
+export type StateSymbol = "applied" | "claimed" | PendingSymbol | "none" | "seen";
 
-const MARKS: Readonly<Record<Mark, { readonly glyph: string; readonly meaning: string }>> = {
+const MARKS: Readonly<Record<StateSymbol, { readonly glyph: string; readonly meaning: string }>> = {
   applied: { glyph: "●", meaning: "applied: verified on the node" },
   claimed: { glyph: "◐", meaning: "claimed: reported by an operator" },
   waits: { glyph: "○", meaning: "pending: waits for its turn" },
@@ -15,20 +15,26 @@ const MARKS: Readonly<Record<Mark, { readonly glyph: string; readonly meaning: s
   seen: { glyph: "◌", meaning: "only observed, nothing is due" },
 };
 
-export function mark(which: Mark): Html {
+export function renderStateSymbol(which: StateSymbol): Html {
   return html`<i class=${which}>${MARKS[which].glyph}</i>`;
 }
 
-export function legend(): Html {
-  const marks = Object.keys(MARKS) as Mark[];
-  return html`<ul class=legend>${marks.map((which) => html`<li>${mark(which)} ${MARKS[which].meaning}</li> `)}</ul>`;
+export function symbolLegend(): Html {
+  const marks = Object.keys(MARKS) as StateSymbol[];
+  return html`<ul class=legend>${marks.map((which) => html`<li>${renderStateSymbol(which)} ${MARKS[which].meaning}</li> `)}</ul>`;
 }
 
-export function marksOf({ enforced, applied, claimed, pending, not_for_me }: BoardUnit): ReadonlyMap<string, Mark> {
-  return new Map<string, Mark>([
+export function stateSymbolsOf({
+  enforced,
+  applied,
+  claimed,
+  pending,
+  not_for_me,
+}: BoardUnit): ReadonlyMap<string, StateSymbol> {
+  return new Map<string, StateSymbol>([
     ...applied.map((node) => [node, "applied"] as const),
     ...claimed.map((node) => [node, "claimed"] as const),
-    ...pending.map((one) => [one.node, enforced ? signOf(one) : "seen"] as const),
+    ...pending.map((one) => [one.node, enforced ? pendingSymbolOf(one) : "seen"] as const),
     ...not_for_me.map(({ node }) => [node, "none"] as const),
   ]);
 }

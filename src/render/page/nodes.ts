@@ -1,28 +1,28 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
-import type { NodeStatus, UnitThere } from "../../plan/status/node-status.ts";
-import { whyPending } from "../board/board-view.ts";
-import { CONTACT } from "../board/nodes.ts";
-import { type Cause, withoutRepeats } from "./causes.ts";
+import type { NodeStatus, UnitOnNodeStatus } from "../../plan/status/node-status.ts";
+import { describePending } from "../board/board-view.ts";
+import { CONTACT_LABELS } from "../board/nodes.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
-import { number, when } from "./words.ts";
+import { stripRepeatedErrors, type TodoItem } from "./todo-items.ts";
+import { formatCount, renderTime } from "./words.ts";
 
 /** The maximum number of nodes that get a table row each. In larger fleets, similar nodes are grouped. */
 const MAX_LINES = 500;
 
-export function nodesSection({ nodes: all }: PageView, causes: readonly Cause[]): Html {
+export function nodesSection({ nodes: all }: PageView, causes: readonly TodoItem[]): Html {
   const body = all.length <= MAX_LINES ? table(all, causes) : alike(all);
   return html`<section id=nodes><h2>Nodes</h2>
 ${body}</section>
 `;
 }
 
-function table(all: readonly NodeStatus[], causes: readonly Cause[]): Html {
+function table(all: readonly NodeStatus[], causes: readonly TodoItem[]): Html {
   return html`<div class=scroll tabindex=0 role=region aria-label=Nodes><table class=list><thead><tr><th scope=col>node<th scope=col>class<th scope=col>contact<th scope=col>last answer<th scope=col>units<th scope=col>last applied</thead><tbody>${all.map((node) => line(node, causes))}</tbody></table></div>`;
 }
 
-function line(node: NodeStatus, causes: readonly Cause[]): Html {
+function line(node: NodeStatus, causes: readonly TodoItem[]): Html {
   const { node: name, class: kind, os, contact, detail, last_answer, units } = node;
   const last = units
     .flatMap(({ unit, last_applied }) => (last_applied === null ? [] : { unit, ...last_applied }))
@@ -30,20 +30,21 @@ function line(node: NodeStatus, causes: readonly Cause[]): Html {
       (newest, one) => (newest === null || Date.parse(one.at) > Date.parse(newest.at) ? one : newest),
       null,
     );
-  const said = contact === "ok" ? html`${CONTACT.ok}` : html`<b class=you>${CONTACT[contact]}</b> ${detail}`;
-  return html`<tr class=f><th scope=row>${name}<td>${kind} <small>${os}</small><td>${said}<td>${when(last_answer)}<td>${unitWords(units, causes)}<td>${last === null ? "nothing yet" : html`${last.unit} ${when(last.at)}${last.by === null ? "" : ` by ${last.by}`}`}
+  const said =
+    contact === "ok" ? html`${CONTACT_LABELS.ok}` : html`<b class=you>${CONTACT_LABELS[contact]}</b> ${detail}`;
+  return html`<tr class=f><th scope=row>${name}<td>${kind} <small>${os}</small><td>${said}<td>${renderTime(last_answer)}<td>${unitWords(units, causes)}<td>${last === null ? "nothing yet" : html`${last.unit} ${renderTime(last.at)}${last.by === null ? "" : ` by ${last.by}`}`}
 `;
 }
 
-type Applied = NonNullable<UnitThere["last_applied"]> & Pick<UnitThere, "unit">;
+type Applied = NonNullable<UnitOnNodeStatus["last_applied"]> & Pick<UnitOnNodeStatus, "unit">;
 
 /** Summarizes a node's units, counting the applied ones and naming the rest. */
-function unitWords(units: readonly UnitThere[], causes: readonly Cause[]): Html {
+function unitWords(units: readonly UnitOnNodeStatus[], causes: readonly TodoItem[]): Html {
   const applied = units.filter(({ state }) => state === "applied").length;
   const others = units.filter(({ state }) => state !== "applied");
-  return html`${number(applied)} applied${others.map(
+  return html`${formatCount(applied)} applied${others.map(
     ({ unit, state, reason, detail }) =>
-      html`<br>${unit} <b>${STATES[state]}</b> ${reason === null ? detail : withoutRepeats(whyPending({ reason, detail }), causes)}`,
+      html`<br>${unit} <b>${STATES[state]}</b> ${reason === null ? detail : stripRepeatedErrors(describePending({ reason, detail }), causes)}`,
   )}`;
 }
 
@@ -53,7 +54,7 @@ const STATES = {
   pending: "pending",
   "not-for-me": "not for me",
   observed: "only observed",
-} as const satisfies Record<UnitThere["state"], string>;
+} as const satisfies Record<UnitOnNodeStatus["state"], string>;
 
 function alike(all: readonly NodeStatus[]): Html {
   const groups = groupBy(all, ({ class: kind, contact, units }) =>
@@ -65,7 +66,7 @@ function alike(all: readonly NodeStatus[]): Html {
       const [{ class: kind, contact, units }] = group as [NodeStatus];
       const others = units.filter(({ state }) => state !== "applied");
       const rest = others.map(({ unit, state }) => `${unit} ${STATES[state]}`).join(", ");
-      const away = contact === "ok" ? EMPTY_HTML : html`, <b class=you>${CONTACT[contact]}</b>`;
+      const away = contact === "ok" ? EMPTY_HTML : html`, <b class=you>${CONTACT_LABELS[contact]}</b>`;
       return html`<article class="f alike"><h3>${plural(group.length, "node")} of class ${kind}${away} <small>${plural(units.length - others.length, "unit")} applied${rest === "" ? "" : `; ${rest}`}</small></h3><p class=names>${group.map(({ node }) => node).join(" ")}</p></article>
 `;
     })}`;

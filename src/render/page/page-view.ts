@@ -3,11 +3,11 @@ import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
-import { TERMINAL } from "../../plan/rollout/rollout.ts";
+import { FINAL_ROLLOUT_STATES } from "../../plan/rollout/rollout.ts";
 import { unreachableHint } from "../../plan/status/authority.ts";
-import { ignoredDrift } from "../../plan/status/ignored-drift.ts";
+import { type ExclusionReason, findExclusion, type NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { driftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
-import { type AsideReason, type NodeFinding, setAside } from "../../plan/status/set-aside.ts";
 
 /** All data for the HTML board. It is plain data, so that secrets can be masked before any markup is built. */
 export interface PageView {
@@ -18,7 +18,7 @@ export interface PageView {
   readonly silent: Board["silent"];
   readonly nodes: readonly NodeStatus[];
   /** Returns the reason why `apply` would leave a difference alone, or null if it would fix it. */
-  readonly asideReason: (finding: NodeFinding) => AsideReason | null;
+  readonly asideReason: (finding: NodeFinding) => ExclusionReason | null;
   /** All recorded rollouts, newest first. */
   readonly rollouts: readonly PageRollout[];
 }
@@ -57,11 +57,11 @@ export function pageView(state: DesiredState, observedState: ObservedState, boar
     state.nodes.map((node) => [node.name, unreachableHint(node, observedState.heartbeats.get(node.name), patience)]),
   );
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-  const rules = { state, ignores: ignoredDrift(state.fleet.drift.ignore, now) };
+  const rules = { state, ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now) };
   return {
     asideReason: (finding) => {
       const node = nodes.get(finding.node);
-      return node === undefined ? null : (setAside(finding, node, rules)?.why ?? null);
+      return node === undefined ? null : (findExclusion(finding, node, rules)?.why ?? null);
     },
     at: now.toISOString(),
     board,
@@ -115,7 +115,7 @@ function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
       begun,
       last,
       waves,
-      over: TERMINAL.has(state),
+      over: FINAL_ROLLOUT_STATES.has(state),
       detail: reason?.detail ?? "",
       why: [
         `canary: ${reasons.canary}`,

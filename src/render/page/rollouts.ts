@@ -1,21 +1,21 @@
 import { plural } from "../../kit/text.ts";
 import type { Board } from "../../model/document/board.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { type Cause, movingOn, withoutRepeats } from "./causes.ts";
+import { formatNodeNames } from "../text/node-names.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageRollout, PageView, WaveView } from "./page-view.ts";
-import { commands, number, when } from "./words.ts";
+import { stripRepeatedErrors, type TodoItem, unitsDueNextRun } from "./todo-items.ts";
+import { formatCount, renderCommands, renderTime } from "./words.ts";
 
 /** Renders the "In progress" section: unfinished rollouts and the units due in the next run. */
-export function goingOn({ board, rollouts }: PageView, causes: readonly Cause[]): Html {
+export function inProgressSection({ board, rollouts }: PageView, causes: readonly TodoItem[]): Html {
   const open = rollouts.filter((one) => isOpen(one, board));
-  const next = movingOn(board);
+  const next = unitsDueNextRun(board);
   const waiting = html`<article><h3>Next run</h3><p>${next
     .map(({ unit }) => unit)
     .slice(0, MAX_UNITS)
     .join(
       ", ",
-    )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${commands("rollcall reconcile")}</article>`;
+    )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${renderCommands("rollcall reconcile")}</article>`;
   return html`<section id=now><h2>In progress</h2>
 ${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? EMPTY_HTML : waiting}${
   open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : EMPTY_HTML
@@ -30,13 +30,13 @@ function isOpen({ id, over }: PageRollout, { units }: Board): boolean {
   return !over && units.some(({ rollout }) => rollout?.id === id);
 }
 
-function rolloutArticle(rollout: PageRollout, causes: readonly Cause[]): Html {
+function rolloutArticle(rollout: PageRollout, causes: readonly TodoItem[]): Html {
   const { unit, state, detail, waves, begun, last, why } = rollout;
   const all = waves.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const applied = waves.reduce((sum, wave) => sum + wave.applied, 0);
-  const isRepeated = withoutRepeats(detail, causes) !== detail;
+  const isRepeated = stripRepeatedErrors(detail, causes) !== detail;
   const stopped = state === "running" || state === "pending" ? "waits" : "you";
-  return html`<article class=f><h3><a href="#${unit}">${unit}</a> <b class=${stopped}>${state.replaceAll("_", " ")}</b> <small>${number(applied)} of ${number(all)} nodes applied, begun ${when(begun)}</small></h3>
+  return html`<article class=f><h3><a href="#${unit}">${unit}</a> <b class=${stopped}>${state.replaceAll("_", " ")}</b> <small>${formatCount(applied)} of ${formatCount(all)} nodes applied, begun ${renderTime(begun)}</small></h3>
 ${detail === "" || isRepeated ? EMPTY_HTML : html`<p>${detail}</p>`}<table class=waves><tbody>${waves.map((wave, index) => waveRow(wave, index, { begun, last }))}</tbody></table>
 ${why.map((line) => html`<p class=dim>${line}</p>`)}</article>
 `;
@@ -44,9 +44,9 @@ ${why.map((line) => html`<p class=dim>${line}</p>`)}</article>
 
 function waveRow(wave: WaveView, index: number, span: Pick<PageRollout, "begun" | "last">): Html {
   const { nodes, applied, failed, begun } = wave;
-  const state = begun === null ? "not begun" : `${number(applied)} of ${number(nodes.length)} applied`;
-  const bad = failed === 0 ? EMPTY_HTML : html`, <b class=you>${number(failed)} failed</b>`;
-  return html`<tr><th scope=row>wave ${index + 1}<td>${nodeNames(nodes, 3)}<td>${state}${bad}<td>${bar(wave, span)}<td class=dim>${begun === null ? EMPTY_HTML : when(begun)}
+  const state = begun === null ? "not begun" : `${formatCount(applied)} of ${formatCount(nodes.length)} applied`;
+  const bad = failed === 0 ? EMPTY_HTML : html`, <b class=you>${formatCount(failed)} failed</b>`;
+  return html`<tr><th scope=row>wave ${index + 1}<td>${formatNodeNames(nodes, 3)}<td>${state}${bad}<td>${bar(wave, span)}<td class=dim>${begun === null ? EMPTY_HTML : renderTime(begun)}
 `;
 }
 
@@ -67,14 +67,14 @@ function bar({ begun, ended, failed }: WaveView, span: Pick<PageRollout, "begun"
 const MAX_ROLLOUTS = 12;
 
 /** Renders the table of the most recent rollouts. */
-export function latest({ rollouts }: PageView): Html {
+export function latestRolloutsSection({ rollouts }: PageView): Html {
   if (rollouts.length === 0) return EMPTY_HTML;
   const rows = rollouts
     .slice(0, MAX_ROLLOUTS)
     .map(({ unit, generation, commit, by, begun, last, state, over, waves }) => {
       const nodes = plural(new Set(waves.flatMap((wave) => wave.nodes)).size, "node");
-      const end = over ? html` ${when(last)}` : EMPTY_HTML;
-      return html`<tr class=f><th scope=row>${unit}<td class=n>${generation}<td>${commit === null ? "not merged" : html`<code>${commit.slice(0, 7)}</code>`}<td>${by}<td>${nodes}<td>${when(begun)}<td>${state.replaceAll("_", " ")}${end}
+      const end = over ? html` ${renderTime(last)}` : EMPTY_HTML;
+      return html`<tr class=f><th scope=row>${unit}<td class=n>${generation}<td>${commit === null ? "not merged" : html`<code>${commit.slice(0, 7)}</code>`}<td>${by}<td>${nodes}<td>${renderTime(begun)}<td>${state.replaceAll("_", " ")}${end}
 `;
     });
   return html`<section id=latest><h2>Latest rollouts</h2><div class=scroll tabindex=0 role=region aria-label="Latest rollouts"><table class=list><thead><tr><th scope=col>unit<th scope=col class=n>generation<th scope=col>commit<th scope=col>by<th scope=col>nodes<th scope=col>begun<th scope=col>state</thead><tbody>${rows}</tbody></table></div></section>

@@ -1,5 +1,5 @@
 /** The board page's optional script, which adds the page's age, a filter and copy buttons. */
-export const SCRIPT = `"use strict";
+export const PAGE_SCRIPT = `"use strict";
 const age = document.getElementById("age");
 const minutes = () => Math.max(0, Math.floor((Date.now() - Date.parse(age.querySelector("time").dateTime)) / 60000));
 const words = (count) => count < 60 ? count + " min" : count < 2880 ? Math.floor(count / 60) + " h" : Math.floor(count / 1440) + " days";

@@ -43,4 +43,4 @@ dl{display:grid;grid-template-columns:auto 1fr;gap:2px 12px;margin-top:4px}dt{co
 .map thead th:first-child,.map tbody th[scope=row]{position:sticky;left:0;background:var(--ground)}}
 @media print{input,button{display:none}.scroll{overflow:visible}}`;
 
-export const STYLE = [COLOURS, TEXT, PARTS].join("\n");
+export const PAGE_STYLE = [COLOURS, TEXT, PARTS].join("\n");

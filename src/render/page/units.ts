@@ -1,17 +1,17 @@
 import { type BoardBlock, boardBlock } from "../board/board-view.ts";
-import { type Cause, withoutRepeats } from "./causes.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
-import { commands, number, told } from "./words.ts";
+import { stripRepeatedErrors, type TodoItem } from "./todo-items.ts";
+import { formatCount, renderCommands, textWithTimes } from "./words.ts";
 
 /** Renders the section that describes each unit, with the same text as `rollcall board`. */
-export function unitsSection({ board }: PageView, causes: readonly Cause[]): Html {
+export function unitsSection({ board }: PageView, causes: readonly TodoItem[]): Html {
   return html`<section id=units><h2>Units</h2>
 ${board.units.map((unit) => article(boardBlock(unit, false), causes))}</section>
 `;
 }
 
-function article({ unit, name, targets, standing, rows, loud, next }: BoardBlock, causes: readonly Cause[]): Html {
+function article({ unit, name, targets, standing, rows, loud, next }: BoardBlock, causes: readonly TodoItem[]): Html {
   const filled = rows.filter(({ count }) => count > 0);
   // Each command is shown only once, next to the first line that suggests it.
   const first = new Map(
@@ -20,10 +20,10 @@ function article({ unit, name, targets, standing, rows, loud, next }: BoardBlock
   return html`<article class="f unit" id="${unit.unit}"><h3>${name} <small>${unit.title}</small></h3><p>${standing} <small>${targets}</small></p>
 ${loud.map(({ label, text }) => html`<p class=you><b>${label}</b> ${text}</p>`)}<dl>${filled.map(
     ({ label, count, lines }) =>
-      html`<dt>${label} ${number(count)}${lines.map(
+      html`<dt>${label} ${formatCount(count)}${lines.map(
         (line) =>
-          html`<dd><b>${line.names}</b> ${told(withoutRepeats(line.what, causes))}${first.get(line.hint) === line ? commands(line.hint) : EMPTY_HTML}`,
+          html`<dd><b>${line.names}</b> ${textWithTimes(stripRepeatedErrors(line.what, causes))}${first.get(line.hint) === line ? renderCommands(line.hint) : EMPTY_HTML}`,
       )}`,
-  )}</dl>${commands(next)}</article>
+  )}</dl>${renderCommands(next)}</article>
 `;
 }

@@ -3,7 +3,7 @@ import { EMPTY_HTML, type Html, html } from "./html.ts";
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /** Renders a timestamp as `30 Nov 09:20`. The page header states that times are in UTC. */
-export function when(at: string | null): Html {
+export function renderTime(at: string | null): Html {
   if (at === null) return html`never`;
   const time = new Date(at);
   if (Number.isNaN(time.getTime())) return html`${at}`;
@@ -14,12 +14,12 @@ export function when(at: string | null): Html {
 const MOMENT = /(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)/;
 
 /** Renders text, formatting any timestamps in it like the rest of the page. */
-export function told(text: string): Html {
-  return html`${text.split(MOMENT).map((part, index) => (index % 2 === 1 ? when(part) : html`${part}`))}`;
+export function textWithTimes(text: string): Html {
+  return html`${text.split(MOMENT).map((part, index) => (index % 2 === 1 ? renderTime(part) : html`${part}`))}`;
 }
 
 /** Renders a hint as copyable commands, with one paragraph for each alternative separated by ", or ". */
-export function commands(hint: string): Html {
+export function renderCommands(hint: string): Html {
   if (hint === "") return EMPTY_HTML;
   const ways = hint.split(", or ");
   return html`${ways.map((way, index) => {
@@ -29,6 +29,6 @@ export function commands(hint: string): Html {
 }
 
 /** Formats a number with thousands separators. */
-export function number(count: number): string {
+export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ",");
 }

@@ -1,4 +1,4 @@
-import { manifestOf } from "../../desired/layout.ts";
+import { manifestPathOfUnit } from "../../desired/layout.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { type Annotation, MAX_ANNOTATIONS } from "../../ports/workflow-run.ts";
@@ -9,8 +9,8 @@ import { type Annotation, MAX_ANNOTATIONS } from "../../ports/workflow-run.ts";
  */
 export function planAnnotations({ blocks, warnings, decisions }: PlanDocument): readonly Annotation[] {
   const errors = blocks.map((finding) => ofFinding(finding, "error"));
-  const told = [...decisions.map(ofDecision), ...warnings.map((finding) => ofFinding(finding, "warning"))];
-  return [...bounded(errors, "error"), ...bounded(told, "warning")];
+  const notices = [...decisions.map(ofDecision), ...warnings.map((finding) => ofFinding(finding, "warning"))];
+  return [...bounded(errors, "error"), ...bounded(notices, "warning")];
 }
 
 function ofFinding({ code, message, hint, file, line }: PlanFinding, level: Annotation["level"]): Annotation {
@@ -20,7 +20,7 @@ function ofFinding({ code, message, hint, file, line }: PlanFinding, level: Anno
 /** Builds the annotation for a decision, attached to its unit's manifest. */
 function ofDecision({ code, unit, nodes, text }: PlanDecision): Annotation {
   const on = nodes.length === 0 ? "" : ` (${abbreviateList(nodes, 5, " ")})`;
-  const file = unit === null ? null : manifestOf(unit);
+  const file = unit === null ? null : manifestPathOfUnit(unit);
   return {
     level: "warning",
     title: `rollcall, needs a decision: ${code}`,

@@ -2,8 +2,8 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import { codeBlock, markdownCode, markdownText } from "../text/markdown-text.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { visible } from "../text/printable.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { unitName } from "./plan-comment-words.ts";
 
 /**
@@ -54,14 +54,14 @@ function commandBlock(those: readonly Run[]): readonly string[] {
   if (first === undefined) return [];
   const { label, text, as, unit } = first;
   const nodes = [...new Set(those.map(({ node }) => node))];
-  const on = markdownCode(nodeNames(nodes, Number.POSITIVE_INFINITY));
+  const on = markdownCode(formatNodeNames(nodes, Number.POSITIVE_INFINITY));
   const head = `- ${unitName(unit)} ${label} as ${markdownText(as)} on ${on}:`;
   const written = text.trim().split("\n");
   if (written.length === 1) return [`${head} ${markdownCode(text.trim())}`];
   return [
     head,
     ...codeBlock(
-      written.map((line) => line.split("\t").map(visible).join("\t")),
+      written.map((line) => line.split("\t").map(escapeUnprintable).join("\t")),
       "sh",
     ),
   ];

@@ -9,8 +9,8 @@ import type {
 } from "../../model/document/plan-document.ts";
 import { isPurging } from "../../plan/document/planned-item.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
-import type { Detail, PlanFrame } from "./plan-comment-frame.ts";
-import { cut, isDestructive, namesCode, sentence, unitName } from "./plan-comment-words.ts";
+import type { DetailLevel, PlanCommentContext } from "./plan-comment-frame.ts";
+import { isDestructive, nodeNamesCode, truncatedMarkdown, truncateText, unitName } from "./plan-comment-words.ts";
 
 /** Returns a key that identifies the same decision across two plans. */
 export function decisionKey({ code, unit, subject, nodes }: PlanDecision): string {
@@ -18,37 +18,59 @@ export function decisionKey({ code, unit, subject, nodes }: PlanDecision): strin
 }
 
 /** Renders the problems that block the merge. They are never collapsed. */
-export function blockLines({ blocks }: PlanDocument, frame: PlanFrame, detail: Detail): readonly string[] {
+export function blockLines(
+  { blocks }: PlanDocument,
+  frame: PlanCommentContext,
+  detail: DetailLevel,
+): readonly string[] {
   if (blocks.length === 0) return [];
   return [
     "",
     "> [!CAUTION]",
     `> **Blocked by ${plural(blocks.length, "problem")}.** A merge will be refused; no node is changed.`,
     "",
-    ...bounded(blocks, detail, (finding) => findingLine(finding, frame, detail), countOf("problem")),
-    ...(blocks.some(({ code }) => NUMBERS.includes(code)) ? [BUMP] : []),
+    ...truncatedLines(blocks, detail, (finding) => findingLine(finding, frame, detail), pluralizer("problem")),
+    ...(blocks.some(({ code }) => BUMP_FIXABLE_CODES.includes(code)) ? [BUMP] : []),
   ];
 }
 
 /** The diagnostic codes that `generation bump` fixes. */
-export const NUMBERS = ["stale-generation", "role-version"];
+export const BUMP_FIXABLE_CODES = ["stale-generation", "role-version"];
 const BUMP = "\nTo increment the numbers, comment `/rollcall bump` on the pull request.";
 
-export function warningLines({ warnings }: PlanDocument, frame: PlanFrame, detail: Detail): readonly string[] {
+export function warningLines(
+  { warnings }: PlanDocument,
+  frame: PlanCommentContext,
+  detail: DetailLevel,
+): readonly string[] {
   if (warnings.length === 0) return [];
-  const lines = bounded(warnings, detail, (finding) => findingLine(finding, frame, detail), countOf("warning"));
+  const lines = truncatedLines(
+    warnings,
+    detail,
+    (finding) => findingLine(finding, frame, detail),
+    pluralizer("warning"),
+  );
   return ["", `**${plural(warnings.length, "warning")}**`, ...lines];
 }
 
-function findingLine({ code, message, hint, file, line }: PlanFinding, frame: PlanFrame, detail: Detail): string {
-  const way = hint === "" ? "" : ` → ${sentence(hint, detail)}`;
-  return `- **${markdownText(code)}** ${placeWords(file, line, frame, detail)}${sentence(message, detail)}${way}`;
+function findingLine(
+  { code, message, hint, file, line }: PlanFinding,
+  frame: PlanCommentContext,
+  detail: DetailLevel,
+): string {
+  const way = hint === "" ? "" : ` → ${truncatedMarkdown(hint, detail)}`;
+  return `- **${markdownText(code)}** ${placeWords(file, line, frame, detail)}${truncatedMarkdown(message, detail)}${way}`;
 }
 
 /** Renders a location such as `roster/fleet.yaml:2`, as a link if possible. */
-function placeWords(file: string | null, line: number | null, { files }: PlanFrame, detail: Detail): string {
+function placeWords(
+  file: string | null,
+  line: number | null,
+  { files }: PlanCommentContext,
+  detail: DetailLevel,
+): string {
   if (file === null) return "";
-  const place = markdownCode(cut(`${file}${line === null ? "" : `:${line}`}`, detail.characters));
+  const place = markdownCode(truncateText(`${file}${line === null ? "" : `:${line}`}`, detail.characters));
   if (files === null || file.length > 400) return `${place} `;
   // Lone surrogates are replaced because `encodeURIComponent` would throw on them.
   const whole = file.replace(/[\ud800-\udfff]/gu, "\ufffd");
@@ -76,7 +98,11 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
 };
 
 /** Renders the plan's decisions, most serious first, truncating each kind with a count of the rest. */
-export function decisionLines(document: PlanDocument, frame: PlanFrame, detail: Detail): readonly string[] {
+export function decisionLines(
+  document: PlanDocument,
+  frame: PlanCommentContext,
+  detail: DetailLevel,
+): readonly string[] {
   const { decisions } = document;
   if (decisions.length === 0) return [];
   const whys = removalsByPlace(document);
@@ -87,7 +113,7 @@ export function decisionLines(document: PlanDocument, frame: PlanFrame, detail: 
     "",
     "**To decide**",
     ...kinds.flatMap(([code, those]) =>
-      bounded(
+      truncatedLines(
         those,
         detail,
         (decision) => {
@@ -114,37 +140,37 @@ function removalsByPlace({ units }: PlanDocument): ItemsByPlace {
   );
 }
 
-function decisionWords(decision: PlanDecision, items: ItemsByPlace, detail: Detail): string {
+function decisionWords(decision: PlanDecision, items: ItemsByPlace, detail: DetailLevel): string {
   const { code, unit, subject, nodes, text } = decision;
   const of = unit === null ? [] : [unitName(unit)];
   const where = of.length === 0 ? "" : ` (${of[0]})`;
-  const on = nodes.length === 0 ? "" : `${namesCode(nodes, detail)}${inBrackets([...manyNodes(nodes), ...of])}`;
-  const subjectCode = markdownCode(cut(subject, detail.characters));
+  const on = nodes.length === 0 ? "" : `${nodeNamesCode(nodes, detail)}${inBrackets([...manyNodes(nodes), ...of])}`;
+  const subjectCode = markdownCode(truncateText(subject, detail.characters));
   switch (code) {
     case "removes": {
       const item = items.get(`${unit} ${subject}`);
       if (item !== undefined && isPurging(item)) return `everything undeclared in ${subjectCode} from ${on}`;
-      const extent = item?.detail === undefined ? "" : ` (${sentence(item.detail, detail)})`;
-      return `${subjectCode}${extent} from ${on}: ${sentence(item?.why ?? text, detail)}`;
+      const extent = item?.detail === undefined ? "" : ` (${truncatedMarkdown(item.detail, detail)})`;
+      return `${subjectCode}${extent} from ${on}: ${truncatedMarkdown(item?.why ?? text, detail)}`;
     }
     case "overwrites":
       return `${subjectCode} on ${on}: changed on the node since the last run; the manual change is lost`;
     case "obstacle":
-      return `${sentence(text, detail)} · on ${on}`;
+      return `${truncatedMarkdown(text, detail)} · on ${on}`;
     case "escape":
-      return `${subjectCode}${nodes.length === 0 ? where : ` on ${on}`}: ${sentence(text, detail)}`;
+      return `${subjectCode}${nodes.length === 0 ? where : ` on ${on}`}: ${truncatedMarkdown(text, detail)}`;
     case "node-leaves":
-      return sentence(text, detail);
+      return truncatedMarkdown(text, detail);
     case "second-canary-missing":
-      return `${of.length === 0 ? "" : `for ${of[0]}`}: ${sentence(text, detail)}`;
+      return `${of.length === 0 ? "" : `for ${of[0]}`}: ${truncatedMarkdown(text, detail)}`;
     case "last-healthy":
     case "canary":
     case "unprovable":
     case "unknown-state":
     case "stopped":
     case "no-node": {
-      const those = nodes.length === 0 ? "" : ` · ${namesCode(nodes, detail)}${inBrackets(manyNodes(nodes))}`;
-      return `${of.length === 0 ? "" : `${of[0]}: `}${sentence(text, detail)}${those}`;
+      const those = nodes.length === 0 ? "" : ` · ${nodeNamesCode(nodes, detail)}${inBrackets(manyNodes(nodes))}`;
+      return `${of.length === 0 ? "" : `${of[0]}: `}${truncatedMarkdown(text, detail)}${those}`;
     }
   }
 }
@@ -165,26 +191,26 @@ interface Loss {
 }
 
 /** Renders destructive and released items that no decision covers. Similar items on the same nodes share a line. */
-export function lossLines(document: PlanDocument, detail: Detail): readonly string[] {
+export function destructiveItemLines(document: PlanDocument, detail: DetailLevel): readonly string[] {
   const losses = lossesOf(document);
   if (losses.length === 0) return [];
   const alike = groupBy(losses, (loss) => JSON.stringify([loss.unit, lossWord(loss.item), loss.item.why, loss.nodes]));
-  const lines = bounded([...alike.values()], detail, (those) => lossLine(those, detail), countOf("line"));
+  const lines = truncatedLines([...alike.values()], detail, (those) => lossLine(those, detail), pluralizer("line"));
   return ["", "**Destructive or no longer managed**", ...lines];
 }
 
-function lossLine(losses: readonly Loss[], detail: Detail): string {
+function lossLine(losses: readonly Loss[], detail: DetailLevel): string {
   const [first] = losses;
   if (first === undefined) return "";
   const shown = losses.slice(0, Math.min(30, detail.lines)).map(({ item: { resource, params } }) => {
     const versions = params.downgrade === true ? ` ${String(params.from)} → ${String(params.version)}` : "";
-    return `${markdownCode(cut(resource, detail.characters))}${sentence(versions, detail)}`;
+    return `${markdownCode(truncateText(resource, detail.characters))}${truncatedMarkdown(versions, detail)}`;
   });
   const more = losses.length - shown.length;
   const what = [...shown, ...(more > 0 ? [`${more} more`] : [])].join(", ");
   const { unit, item, nodes } = first;
-  const on = `${namesCode(nodes, detail)}${inBrackets([...manyNodes(nodes), unitName(unit)])}`;
-  return `- **${lossWord(item)}** ${what} on ${on}: ${sentence(item.why, detail)}`;
+  const on = `${nodeNamesCode(nodes, detail)}${inBrackets([...manyNodes(nodes), unitName(unit)])}`;
+  return `- **${lossWord(item)}** ${what} on ${on}: ${truncatedMarkdown(item.why, detail)}`;
 }
 
 function lossesOf({ decisions, units }: PlanDocument): readonly Loss[] {
@@ -212,14 +238,14 @@ function lossWord({ kind, verb }: PlannedItem): string {
   return verb === "stop" ? "Stopped:" : "Disabled:";
 }
 
-export function countOf(word: string): (count: number) => string {
+export function pluralizer(word: string): (count: number) => string {
   return (count) => (count === 1 ? word : `${word}s`);
 }
 
 /** Renders at most `lines` entries, followed by a count of those omitted. */
-export function bounded<One>(
+export function truncatedLines<One>(
   all: readonly One[],
-  { lines }: Pick<Detail, "lines">,
+  { lines }: Pick<DetailLevel, "lines">,
   line: (one: One) => string,
   /** Returns the singular or plural noun for a count. */
   word: (count: number) => string,

@@ -1,8 +1,8 @@
-import type { Moved } from "../../plan/document/plan-diff.ts";
+import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import type { PlanMark } from "./plan-mark.ts";
 
 /** The context that a plan comment shows in addition to the plan itself. */
-export interface PlanFrame {
+export interface PlanCommentContext {
   /** The plan's hidden marker, or null when rendering a job summary instead of a comment. */
   readonly mark: PlanMark | null;
   /** The URL of the workflow run that has the artifact, or null if there is none. */
@@ -24,7 +24,7 @@ export type PreviousPlan =
       readonly head: { readonly from: string; readonly to: string };
       readonly base: { readonly from: string | null; readonly to: string | null };
       readonly observed: { readonly from: string | null; readonly to: string | null };
-      readonly moved: readonly Moved[];
+      readonly moved: readonly PlanDifference[];
       /** The `decisionKey` of each decision that the previous plan already had. */
       readonly seen: ReadonlySet<string>;
     }
@@ -32,7 +32,7 @@ export type PreviousPlan =
   | { readonly kind: "gone"; readonly head: string; readonly why: string };
 
 /** A level of detail for the plan comment. {@link STAGES} lists the levels from most to least detailed. */
-export interface Detail {
+export interface DetailLevel {
   /** The maximum number of lines in each diff, or 0 to omit diffs. */
   readonly diffLines: number;
   /** True to merge node groups that differ only in file content, showing the first one's diff as an example. */
@@ -51,7 +51,7 @@ export interface Detail {
   readonly left: string;
 }
 
-const ALL: Detail = {
+const ALL: DetailLevel = {
   diffLines: 400,
   merged: false,
   items: "full",
@@ -63,7 +63,7 @@ const ALL: Detail = {
 };
 
 /** The levels of detail for the plan comment, from the fullest to one that fits any plan. */
-export const STAGES: readonly Detail[] = [
+export const DETAIL_LEVELS: readonly DetailLevel[] = [
   ALL,
   { ...ALL, diffLines: 60, left: "diffs are cut after 60 lines" },
   { ...ALL, diffLines: 60, merged: true, left: "one diff is shown for files that differ between nodes" },
@@ -83,7 +83,7 @@ export const STAGES: readonly Detail[] = [
   few({ sections: 0, rows: 0, lines: 2, characters: 160 }),
 ];
 
-function few(some: Pick<Detail, "sections" | "rows" | "lines" | "characters">): Detail {
+function few(some: Pick<DetailLevel, "sections" | "rows" | "lines" | "characters">): DetailLevel {
   const { sections, lines } = some;
   const units =
     sections === 0

@@ -3,16 +3,28 @@ import { plural } from "../../kit/text.ts";
 import type { PlannedContent, PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
 import { contentSentence } from "../text/content-diff.ts";
 import { codeBlock, markdownCode } from "../text/markdown-text.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { visible } from "../text/printable.ts";
-import type { Detail } from "./plan-comment-frame.ts";
-import { codeCell, cut, htmlCode, htmlText, knownFrom, type NodesByName, sentence } from "./plan-comment-words.ts";
-import { verbWords } from "./plan-words.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import type { DetailLevel } from "./plan-comment-frame.ts";
+import {
+  codeCell,
+  describeFactSource,
+  htmlCode,
+  htmlText,
+  type NodesByName,
+  truncatedMarkdown,
+  truncateText,
+} from "./plan-comment-words.ts";
+import { formatItemAction } from "./plan-words.ts";
 
 /** Renders a unit's items in collapsible blocks by class. Classes with identical items share a block. */
-export function groupBlocks(groups: readonly PlannedGroup[], nodes: NodesByName, detail: Detail): readonly string[] {
+export function groupBlocks(
+  groups: readonly PlannedGroup[],
+  nodes: NodesByName,
+  detail: DetailLevel,
+): readonly string[] {
   if (detail.items === "none") return [];
-  const alike = [...groupBy(groups, (group) => (detail.merged ? looksOf(group) : group.same)).values()];
+  const alike = [...groupBy(groups, (group) => (detail.merged ? keyWithoutContent(group) : group.same)).values()];
   if (detail.items === "counts") {
     return alike.flatMap((those) => [
       "",
@@ -33,7 +45,7 @@ export function groupBlocks(groups: readonly PlannedGroup[], nodes: NodesByName,
 const OPEN_LINES = 60;
 
 /** Returns a key for a group's items that ignores file content. */
-function looksOf({ items }: PlannedGroup): string {
+function keyWithoutContent({ items }: PlannedGroup): string {
   const looks = items.map(({ role, resource, kind, verb, params, severity, reasons, basis, why, content, detail }) => {
     const { sha256: _digest, size: _size, ...rest } = params;
     return [role, resource, kind, verb, rest, severity, reasons, basis, why, detail, content?.status ?? null];
@@ -42,9 +54,9 @@ function looksOf({ items }: PlannedGroup): string {
 }
 
 /** A level of detail, plus the set of diffs that have already been shown. */
-type Telling = Detail & { readonly told: Set<string> };
+type RenderState = DetailLevel & { readonly told: Set<string> };
 
-function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: Telling): readonly string[] {
+function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: RenderState): readonly string[] {
   const items = those[0]?.items ?? [];
   const names = those.flatMap((group) => group.nodes);
   const variants = new Set(those.map(({ same }) => same)).size;
@@ -64,10 +76,9 @@ function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: 
   return [
     `<summary>${headOf(mergedGroups(those), htmlCode, detail)} · ${same}</summary>`,
     "",
-    ...[...(shared === undefined ? [] : [`Known: ${sentence(shared, detail)}.`]), ...differing].flatMap((line) => [
-      line,
-      "",
-    ]),
+    ...[...(shared === undefined ? [] : [`Known: ${truncatedMarkdown(shared, detail)}.`]), ...differing].flatMap(
+      (line) => [line, ""],
+    ),
     "| | item | verb | why |",
     "|---|---|---|---|",
     ...items.map((item) => itemRow(item, shared === undefined ? known(item) : "", detail)),
@@ -83,18 +94,18 @@ function mergedGroups(those: readonly PlannedGroup[]): readonly PlannedGroup[] {
   });
 }
 
-function headOf(those: readonly PlannedGroup[], code: (text: string) => string, { characters }: Detail): string {
+function headOf(those: readonly PlannedGroup[], code: (text: string) => string, { characters }: DetailLevel): string {
   return those
     .map(
       (group) =>
-        `${code(cut(group.class, characters))} ${code(cut(nodeNames(group.nodes), Math.max(120, characters)))}`,
+        `${code(truncateText(group.class, characters))} ${code(truncateText(formatNodeNames(group.nodes), Math.max(120, characters)))}`,
     )
     .join(" · ");
 }
 
 /** Describes the evidence for a planned item, such as a live check or an earlier audit. */
 function basisWords({ basis }: PlannedItem, names: readonly string[], nodes: NodesByName): string {
-  const from = knownFrom(names, nodes);
+  const from = describeFactSource(names, nodes);
   switch (basis) {
     case "live":
       return "read now";
@@ -117,19 +128,19 @@ const MARKS: Readonly<Record<PlannedItem["kind"], string>> = {
   obstacle: "**cannot**",
 };
 
-function itemRow(item: PlannedItem, known: string, detail: Detail): string {
+function itemRow(item: PlannedItem, known: string, detail: DetailLevel): string {
   const why = [
     [item.reasons.join(", "), item.why].filter((part) => part !== "").join(": "),
     known === item.why ? "" : known,
   ]
     .filter((part) => part !== "")
     .join(" · ");
-  const what = codeCell(cut(item.resource, detail.characters));
-  return `| ${MARKS[item.kind]} | ${what} | ${verbCell(item, detail)} | ${sentence(why, detail)} |`;
+  const what = codeCell(truncateText(item.resource, detail.characters));
+  return `| ${MARKS[item.kind]} | ${what} | ${verbCell(item, detail)} | ${truncatedMarkdown(why, detail)} |`;
 }
 
 /** Renders an item's action, such as `write 0644 root:root` or `upgrade 2.6 → 2.7`. */
-function verbCell(item: PlannedItem, detail: Detail): string {
+function verbCell(item: PlannedItem, detail: DetailLevel): string {
   const { params } = item;
   const text = (key: string) => (typeof params[key] === "string" ? (params[key] as string) : "");
   const owner = [text("owner"), text("group")].filter((part) => part !== "").join(":");
@@ -137,20 +148,25 @@ function verbCell(item: PlannedItem, detail: Detail): string {
   const change = [text("mode"), owner, versions, item.detail ?? ""].filter((part) => part !== "").join(" ");
   const also = params.enable === true ? ", enable" : params.enable === false ? ", disable" : "";
   const back = params.downgrade === true ? " **(downgrade)**" : "";
-  return `${verbWords(item)}${also}${change === "" ? "" : ` ${codeCell(cut(change, detail.characters))}`}${back}`;
+  return `${formatItemAction(item)}${also}${change === "" ? "" : ` ${codeCell(truncateText(change, detail.characters))}`}${back}`;
 }
 
-function contentBlock({ content, resource }: PlannedItem, detail: Telling): readonly string[] {
+function contentBlock({ content, resource }: PlannedItem, detail: RenderState): readonly string[] {
   if (content === null) return [];
   if (content.status !== "text") {
-    return ["", `${markdownCode(cut(resource, detail.characters))}: ${sentence(contentWords(content), detail)}`];
+    return [
+      "",
+      `${markdownCode(truncateText(resource, detail.characters))}: ${truncatedMarkdown(contentWords(content), detail)}`,
+    ];
   }
   if (detail.diffLines === 0) return [];
   if (detail.told.has(content.diff))
-    return ["", `${markdownCode(cut(resource, detail.characters))}: the same diff as above.`];
+    return ["", `${markdownCode(truncateText(resource, detail.characters))}: the same diff as above.`];
   detail.told.add(content.diff);
   const lines = content.diff.replace(/\n$/, "").split("\n");
-  const shown = wholeHunks(lines, detail.diffLines).map((line) => cut(line.split("\t").map(visible).join("\t"), 2000));
+  const shown = wholeHunks(lines, detail.diffLines).map((line) =>
+    truncateText(line.split("\t").map(escapeUnprintable).join("\t"), 2000),
+  );
   const more = lines.length - shown.length;
   const rest = more === 0 ? [] : [`${plural(more, "more line")} in the full plan.`];
   return ["", ...codeBlock(shown, "diff"), ...rest];

@@ -1,27 +1,27 @@
 import type { PlanDocument, PlannedItem, PlannedNode, PlannedUnit } from "../../model/document/plan-document.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { markdownCode, markdownText, unlinked } from "../text/markdown-text.ts";
-import { shownMoment } from "../text/moment.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { visible } from "../text/printable.ts";
-import type { Detail } from "./plan-comment-frame.ts";
-import { versionWords } from "./plan-words.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
+import { disableAutolinks, markdownCode, markdownText } from "../text/markdown-text.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import type { DetailLevel } from "./plan-comment-frame.ts";
+import { formatVersionChange } from "./plan-words.ts";
 
 /** Truncates untrusted text and escapes it for Markdown. */
-export function sentence(text: string, { characters }: Pick<Detail, "characters">): string {
-  return markdownText(cut(text, characters));
+export function truncatedMarkdown(text: string, { characters }: Pick<DetailLevel, "characters">): string {
+  return markdownText(truncateText(text, characters));
 }
 
 /** Truncates text with an ellipsis, without splitting a surrogate pair. */
-export function cut(text: string, characters: number): string {
+export function truncateText(text: string, characters: number): string {
   if (text.length <= characters) return text;
   const kept = text.slice(0, characters - 1).replace(/[\ud800-\udbff]$/, "");
   return `${kept}…`;
 }
 
 /** Renders node names as inline code, abbreviating consecutive names as ranges. */
-export function namesCode(names: readonly string[], { characters }: Pick<Detail, "characters">): string {
-  return markdownCode(cut(nodeNames(names), Math.max(120, characters)));
+export function nodeNamesCode(names: readonly string[], { characters }: Pick<DetailLevel, "characters">): string {
+  return markdownCode(truncateText(formatNodeNames(names), Math.max(120, characters)));
 }
 
 /**
@@ -34,8 +34,8 @@ export function codeCell(text: string): string {
 
 /** Escapes text for use inside HTML in a GitHub comment, and disables mentions and references. */
 export function htmlText(text: string): string {
-  const escaped = visible(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
-  return unlinked(escaped.replaceAll('"', "&quot;"));
+  const escaped = escapeUnprintable(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  return disableAutolinks(escaped.replaceAll('"', "&quot;"));
 }
 
 export function htmlCode(text: string): string {
@@ -44,7 +44,7 @@ export function htmlCode(text: string): string {
 
 /** Renders a unit's name with its version change, such as ``role `edge` 7 → 8``. */
 export function unitTitle({ unit, version }: Pick<PlannedUnit, "unit" | "version">): string {
-  return version === null ? unitName(unit) : `${unitName(unit)} ${versionWords(version)}`;
+  return version === null ? unitName(unit) : `${unitName(unit)} ${formatVersionChange(version)}`;
 }
 
 /** Renders a unit ID as Markdown, such as ``role `edge` `` for `role:edge`. */
@@ -67,10 +67,10 @@ export function nodesByName({ nodes }: Pick<PlanDocument, "nodes">): NodesByName
 }
 
 /** Describes where the facts about these nodes come from, such as `audit of 2026-11-29 06:00 UTC`. */
-export function knownFrom(names: readonly string[], nodes: NodesByName): string {
+export function describeFactSource(names: readonly string[], nodes: NodesByName): string {
   const facts = names.flatMap((name) => nodes.get(name) ?? []);
   const moments = [
-    ...new Set(facts.flatMap(({ observed_at }) => (observed_at === null ? [] : [shownMoment(observed_at)]))),
+    ...new Set(facts.flatMap(({ observed_at }) => (observed_at === null ? [] : [formatTimestamp(observed_at)]))),
   ].sort();
   const never = facts.filter(({ basis }) => basis === "never").length;
   const live = facts.filter(({ basis }) => basis === "live").length;

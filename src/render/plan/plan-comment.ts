@@ -1,24 +1,39 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { PlanDocument, PlannedNode } from "../../model/document/plan-document.ts";
-import type { Moved } from "../../plan/document/plan-diff.ts";
+import type { PlanDifference } from "../../plan/document/plan-diff.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode } from "../text/markdown-text.ts";
-import { shownMoment } from "../text/moment.ts";
 import { commandSection } from "./plan-comment-commands.ts";
-import { blockLines, bounded, countOf, decisionLines, lossLines, warningLines } from "./plan-comment-decisions.ts";
-import { type Detail, type PlanFrame, type PreviousPlan, STAGES } from "./plan-comment-frame.ts";
+import {
+  blockLines,
+  decisionLines,
+  destructiveItemLines,
+  pluralizer,
+  truncatedLines,
+  warningLines,
+} from "./plan-comment-decisions.ts";
+import { DETAIL_LEVELS, type DetailLevel, type PlanCommentContext, type PreviousPlan } from "./plan-comment-frame.ts";
 import { unitSections, unitTable } from "./plan-comment-units.ts";
-import { cut, htmlCode, htmlText, namesCode, nodesByName, sentence, unitName } from "./plan-comment-words.ts";
+import {
+  htmlCode,
+  htmlText,
+  nodeNamesCode,
+  nodesByName,
+  truncatedMarkdown,
+  truncateText,
+  unitName,
+} from "./plan-comment-words.ts";
 import { planMarkLines } from "./plan-mark.ts";
-import { countsWords, durationWords, generationWords } from "./plan-words.ts";
+import { formatCounts, formatGeneration, formatRoundedDuration } from "./plan-words.ts";
 import { trustSection } from "./trust-words.ts";
 
 /**
  * Renders the plan as a pull request comment of at most `limit` characters, using the most detailed of the {@link
  * STAGES} that fits. The output is deterministic.
  */
-export function planComment(document: PlanDocument, frame: PlanFrame, limit: number): string {
-  const [all, ...less] = STAGES.map((detail) => () => withDetail(document, frame, detail));
+export function planComment(document: PlanDocument, frame: PlanCommentContext, limit: number): string {
+  const [all, ...less] = DETAIL_LEVELS.map((detail) => () => withDetail(document, frame, detail));
   const whole = all?.() ?? "";
   if (whole.length <= limit) return whole;
   // A binary search is used because each level is shorter than the one before, and rendering a large plan is slow.
@@ -33,7 +48,7 @@ export function planComment(document: PlanDocument, frame: PlanFrame, limit: num
   return fitting;
 }
 
-function withDetail(document: PlanDocument, frame: PlanFrame, detail: Detail): string {
+function withDetail(document: PlanDocument, frame: PlanCommentContext, detail: DetailLevel): string {
   const nodes = nodesByName(document);
   return [
     ...(frame.mark === null ? [] : planMarkLines(frame.mark)),
@@ -42,11 +57,11 @@ function withDetail(document: PlanDocument, frame: PlanFrame, detail: Detail): s
     ...trustSection(document.trust).lines,
     ...commandSection(document.units).lines,
     ...decisionLines(document, frame, detail),
-    ...lossLines(document, detail),
+    ...destructiveItemLines(document, detail),
     ...warningLines(document, frame, detail),
     ...countLines(document, frame, detail),
     ...unitTable(document, detail),
-    ...lookLines(frame.previous, detail),
+    ...previousPlanLines(frame.previous, detail),
     ...unitSections(document.units, nodes, detail),
     ...(document.units.length === 0 ? [] : factLines(document, detail)),
     ...footer(document, frame, detail),
@@ -56,7 +71,7 @@ function withDetail(document: PlanDocument, frame: PlanFrame, detail: Detail): s
 
 function headline(document: PlanDocument): string {
   const { blocks, counts, units, trust } = document;
-  const generation = generationWords(document);
+  const generation = formatGeneration(document);
   if (blocks.length > 0 && units.length === 0) return `${generation} · **blocked**`;
   const nodes = plural(counts.of_nodes, "node");
   const scope =
@@ -69,7 +84,7 @@ function headline(document: PlanDocument): string {
   return [generation, ...(blocks.length > 0 ? ["**blocked**"] : []), ...trusted, ...scope].join(" · ");
 }
 
-function countLines(document: PlanDocument, { run }: PlanFrame, detail: Detail): readonly string[] {
+function countLines(document: PlanDocument, { run }: PlanCommentContext, detail: DetailLevel): readonly string[] {
   const { counts, worst_risk, units, blocks, trust } = document;
   if (units.length === 0) {
     if (blocks.length > 0) return [];
@@ -79,7 +94,7 @@ function countLines(document: PlanDocument, { run }: PlanFrame, detail: Detail):
   }
   const risk = worst_risk === "none" ? [] : [`highest risk: ${worst_risk}`];
   const full = run === null ? [] : [`[full plan](${run})`];
-  const line = [`**${countsWords(counts)}**`, ...risk, ...durations(document), ...full].join(" · ");
+  const line = [`**${formatCounts(counts)}**`, ...risk, ...durations(document), ...full].join(" · ");
   return ["", line];
 }
 
@@ -91,40 +106,40 @@ function durations({ units }: PlanDocument): readonly string[] {
   const sum = known.reduce((total, ms) => total + ms, 0);
 
   if (attempted.length === 0) return [];
-  return known.length < attempted.length ? [] : [`about ${durationWords(sum)}`];
+  return known.length < attempted.length ? [] : [`about ${formatRoundedDuration(sum)}`];
 }
 
 /** Renders the "Based on" line, which groups nodes by when they were last checked. */
-function factLines({ nodes, observed, live }: PlanDocument, detail: Detail): readonly string[] {
+function factLines({ nodes, observed, live }: PlanDocument, detail: DetailLevel): readonly string[] {
   const record =
     observed.commit === null
       ? "nothing is recorded yet"
       : `observed state ${markdownCode(observed.commit.slice(0, 7))}`;
-  const stories = [...groupBy(nodes, storyOf)].sort(([, a], [, b]) => b.length - a.length);
-  const told = stories.slice(0, 8).map(([story, those]) => {
+  const stories = [...groupBy(nodes, describeBasis)].sort(([, a], [, b]) => b.length - a.length);
+  const parts = stories.slice(0, 8).map(([story, those]) => {
     const names = those.map(({ node }) => node);
-    return `${those.length > 3 ? `${those.length} nodes` : namesCode(names, detail)} ${sentence(story, detail)}`;
+    return `${those.length > 3 ? `${those.length} nodes` : nodeNamesCode(names, detail)} ${truncatedMarkdown(story, detail)}`;
   });
-  const more = stories.length - told.length;
+  const more = stories.length - parts.length;
   const rest = more > 0 ? [`and ${more} more groups of nodes in the full plan`] : [];
   return [
     "",
-    `Based on: ${[...(live ? ["read now from nodes that answered"] : []), record, ...told, ...rest].join(" · ")}`,
+    `Based on: ${[...(live ? ["read now from nodes that answered"] : []), record, ...parts, ...rest].join(" · ")}`,
   ];
 }
 
-function storyOf({ basis, observed_at, silent, down }: PlannedNode): string {
+function describeBasis({ basis, observed_at, silent, down }: PlannedNode): string {
   const read =
     basis === "live"
       ? "live"
       : observed_at === null
         ? "never observed"
-        : `from the audit of ${shownMoment(observed_at)}`;
-  const since = down === null ? [] : [`down since ${shownMoment(down.since)}: ${down.reason}`];
+        : `from the audit of ${formatTimestamp(observed_at)}`;
+  const since = down === null ? [] : [`down since ${formatTimestamp(down.since)}: ${down.reason}`];
   return [read, ...(silent ? ["no answer since"] : []), ...since].join(", ");
 }
 
-function lookLines(previous: PreviousPlan, detail: Detail): readonly string[] {
+function previousPlanLines(previous: PreviousPlan, detail: DetailLevel): readonly string[] {
   switch (previous.kind) {
     case "first":
       return [];
@@ -133,7 +148,7 @@ function lookLines(previous: PreviousPlan, detail: Detail): readonly string[] {
     case "gone":
       return [
         "",
-        `**Since the last plan (${short(previous.head)}):** comparison not possible, ${sentence(previous.why, detail)}. Review the whole plan.`,
+        `**Since the last plan (${short(previous.head)}):** comparison not possible, ${truncatedMarkdown(previous.why, detail)}. Review the whole plan.`,
       ];
     case "moved": {
       const { head, base, observed, moved } = previous;
@@ -142,11 +157,11 @@ function lookLines(previous: PreviousPlan, detail: Detail): readonly string[] {
         ...(base.from === base.to ? [] : [`base ${short(base.from)} → ${short(base.to)}`]),
         ...(observed.from === observed.to ? [] : [`observed state ${short(observed.from)} → ${short(observed.to)}`]),
       ].join(", ");
-      const lines = bounded(
+      const lines = truncatedLines(
         movedTogether(moved),
         { lines: Math.min(40, detail.lines) },
         (one) => movedLine(one, detail),
-        countOf("move"),
+        pluralizer("move"),
       );
       return ["", `**Changed since the last plan** (${why})`, ...lines];
     }
@@ -157,11 +172,11 @@ function short(commit: string | null): string {
   return commit === null ? "nothing" : markdownCode(commit.slice(0, 7));
 }
 
-interface MovedOn extends Omit<Moved, "node"> {
+interface MovedOn extends Omit<PlanDifference, "node"> {
   readonly nodes: readonly string[];
 }
 
-function movedTogether(moved: readonly Moved[]): readonly MovedOn[] {
+function movedTogether(moved: readonly PlanDifference[]): readonly MovedOn[] {
   const alike = groupBy(moved, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
   return [...alike.values()].flatMap((those) => {
     const [first] = those;
@@ -169,14 +184,18 @@ function movedTogether(moved: readonly Moved[]): readonly MovedOn[] {
   });
 }
 
-const MOVES: Readonly<Record<Moved["code"], string>> = { new: "New", gone: "No longer", changed: "Changed" };
+const MOVES: Readonly<Record<PlanDifference["code"], string>> = { new: "New", gone: "No longer", changed: "Changed" };
 
-function movedLine({ code, unit, subject, text, nodes }: MovedOn, detail: Detail): string {
+function movedLine({ code, unit, subject, text, nodes }: MovedOn, detail: DetailLevel): string {
   const count = nodes.length > 3 ? `${nodes.length} nodes, ` : "";
-  return `- **${MOVES[code]}** ${markdownCode(cut(subject, detail.characters))} on ${namesCode(nodes, detail)} (${count}${unitName(unit)}): ${sentence(text, detail)}`;
+  return `- **${MOVES[code]}** ${markdownCode(truncateText(subject, detail.characters))} on ${nodeNamesCode(nodes, detail)} (${count}${unitName(unit)}): ${truncatedMarkdown(text, detail)}`;
 }
 
-function footer({ counts, units }: PlanDocument, { notes, run, mark }: PlanFrame, { left }: Detail): readonly string[] {
+function footer(
+  { counts, units }: PlanDocument,
+  { notes, run, mark }: PlanCommentContext,
+  { left }: DetailLevel,
+): readonly string[] {
   const where = run === null ? "the plan's document" : `[the artifact \`rollcall-plan\`](${run})`;
   const cutShort = left === "" ? [] : ["", "> [!NOTE]", `> Shortened to fit: ${left}. The full plan is in ${where}.`];
   const first = units.find(({ waves }) => waves.length > 0)?.waves[0]?.nodes[0];

@@ -5,7 +5,7 @@ import { restartOf } from "../../plan/document/blast-radius.ts";
 /** The maximum number of node names to list. The rest are only counted. */
 const MAX_NAMES = 12;
 
-export function namesWords(names: readonly string[]): string {
+export function formatNames(names: readonly string[]): string {
   return abbreviateList(names, MAX_NAMES, " ");
 }
 
@@ -19,41 +19,41 @@ const COUNTED: Readonly<Record<keyof PlanCounts, string>> = {
   obstacle: "not possible",
 };
 
-/** Formats the non-zero counts, as in `4 to create · up to 2 to remove`. `unread` comes from {@link unreadRemovals}. */
-export function countsWords(counts: PlanCounts, unread = 0): string {
+/** Formats the non-zero counts, as in `4 to create · up to 2 to remove`. `unread` comes from {@link countUnverifiedRemovals}. */
+export function formatCounts(counts: PlanCounts, unread = 0): string {
   const kinds = ["create", "change", "unknown", "remove", "restart", "keep", "obstacle"] as const;
-  const told = kinds
+  const parts = kinds
     .filter((kind) => counts[kind] > 0)
     .map((kind) => `${kind === "remove" && unread > 0 ? "up to " : ""}${counts[kind]} ${COUNTED[kind]}`);
-  return told.length === 0 ? "nothing to change" : told.join(" · ");
+  return parts.length === 0 ? "nothing to change" : parts.join(" · ");
 }
 
 /** Counts the planned removals of resources that are not known to exist on their nodes. */
-export function unreadRemovals(units: readonly Pick<PlannedUnit, "groups">[]): number {
+export function countUnverifiedRemovals(units: readonly Pick<PlannedUnit, "groups">[]): number {
   let count = 0;
   for (const { nodes, items } of units.flatMap(({ groups }) => groups))
     count += nodes.length * items.filter(({ kind, basis }) => kind === "remove" && basis === "unknown").length;
   return count;
 }
 
-export function generationWords({ base, head, blocks }: Pick<PlanDocument, "base" | "head" | "blocks">): string {
+export function formatGeneration({ base, head, blocks }: Pick<PlanDocument, "base" | "head" | "blocks">): string {
   const to = head.generation === null ? "unreadable" : String(head.generation);
   if (base === null) return blocks.length > 0 ? `generation ${to}` : `generation ${to}, first run`;
   return String(base.generation) === to ? `generation ${to}` : `generation ${base.generation} → ${to}`;
 }
 
 /** Formats a unit with its version change, such as `role:edge 7 → 8`. */
-export function unitWords({ unit, version }: Pick<PlannedUnit, "unit" | "version">): string {
-  return version === null ? unit : `${unit} ${versionWords(version)}`;
+export function formatUnit({ unit, version }: Pick<PlannedUnit, "unit" | "version">): string {
+  return version === null ? unit : `${unit} ${formatVersionChange(version)}`;
 }
 
-export function versionWords({ from, to }: NonNullable<PlannedUnit["version"]>): string {
+export function formatVersionChange({ from, to }: NonNullable<PlannedUnit["version"]>): string {
   if (from === null) return `${to}, new`;
   return from === to ? `${to}` : `${from} → ${to}`;
 }
 
 /** Describes what the next run will do with a unit. */
-export function nextWords({ next }: Pick<PlannedUnit, "next">): string {
+export function describeNextAction({ next }: Pick<PlannedUnit, "next">): string {
   switch (next.kind) {
     case "start":
       return BECAUSE[next.because ?? "first"];
@@ -80,34 +80,34 @@ const BECAUSE: Readonly<Record<NonNullable<PlannedUnit["next"]["because"]>, stri
 };
 
 /** Describes the state of a rollout that a newer version is about to supersede. */
-export function endedWords(state: string): string {
+export function describeSupersededState(state: string): string {
   return state === "running" || state === "pending" ? "not finished" : state;
 }
 
-export function secondCanaryWords(reasons: PlannedUnit["reasons"]): string {
+export function describeSecondCanary(reasons: PlannedUnit["reasons"]): string {
   if (reasons === null || reasons.second_canary.why === "") return "";
   return `${reasons.second_canary.missing ? "none: " : ""}${reasons.second_canary.why}`;
 }
 
 export function durationLine({ expected_ms, worst_wait_ms }: PlannedUnit["duration"]): string {
-  const expected = expected_ms === null ? "unknown, no earlier run" : `about ${durationWords(expected_ms)}`;
+  const expected = expected_ms === null ? "unknown, no earlier run" : `about ${formatRoundedDuration(expected_ms)}`;
   if (worst_wait_ms === null) return expected;
-  return `${expected}; if the run hits its time limit, the next one continues within ${durationWords(worst_wait_ms)}`;
+  return `${expected}; if the run hits its time limit, the next one continues within ${formatRoundedDuration(worst_wait_ms)}`;
 }
 
-export function rollbackWords({ how, tier }: PlannedUnit["rollback"]): string {
+export function formatRollback({ how, tier }: PlannedUnit["rollback"]): string {
   return tier === "none" ? `none: ${how}` : how;
 }
 
 /** Formats milliseconds as a rounded duration, such as `2 min` for 90000. */
-export function durationWords(ms: number): string {
+export function formatRoundedDuration(ms: number): string {
   if (ms < 60_000) return `${Math.max(1, Math.round(ms / 1000))} s`;
   if (ms < 5_400_000) return `${Math.round(ms / 60_000)} min`;
   return `${(ms / 3_600_000).toFixed(1)} h`;
 }
 
 /** Describes an item's action, adding any restart or reload in parentheses. */
-export function verbWords(item: PlannedItem): string {
+export function formatItemAction(item: PlannedItem): string {
   const restart = restartOf(item);
   if (item.kind === "restart" && restart !== null) return restart;
   if (item.kind === "keep") return "keep";
@@ -119,7 +119,7 @@ export function verbWords(item: PlannedItem): string {
  * Lists an item's reason codes. It omits restart reasons for a service that is only being started, and all reasons for
  * an unverified removal.
  */
-export function reasonsWords(item: PlannedItem): string {
+export function formatItemReasons(item: PlannedItem): string {
   const { kind, basis, verb, reasons } = item;
   if (kind === "remove" && basis === "unknown") return "";
   const starts = verb === "start" && restartOf(item) === null;
@@ -130,7 +130,10 @@ export function reasonsWords(item: PlannedItem): string {
  * Describes the impact of a unit that declares no restarts. Commands may still restart services, which a plan cannot
  * know.
  */
-export function quietWords({ blast_radius, groups }: Pick<PlannedUnit, "blast_radius" | "groups">): readonly string[] {
+export function describeRestartRisk({
+  blast_radius,
+  groups,
+}: Pick<PlannedUnit, "blast_radius" | "groups">): readonly string[] {
   const first = new Set(blast_radius.nodes);
   const here = groups.filter(({ nodes }) => nodes.some((node) => first.has(node)));
   const runs = here.some(({ items }) => items.some(({ verb }) => verb === "run"));
@@ -138,6 +141,6 @@ export function quietWords({ blast_radius, groups }: Pick<PlannedUnit, "blast_ra
   return blast_radius.reboots ? [] : ["nothing restarts"];
 }
 
-export function rebootWords({ blast_radius }: Pick<PlannedUnit, "blast_radius">): readonly string[] {
+export function describeReboots({ blast_radius }: Pick<PlannedUnit, "blast_radius">): readonly string[] {
   return blast_radius.reboots ? ["nodes reboot where their system asks for it after the change"] : [];
 }

@@ -12,28 +12,28 @@ import type {
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import type { Paint } from "../text/colour.ts";
-import { length } from "../text/columns.ts";
+import { codePointLength } from "../text/columns.ts";
 import { contentLines } from "../text/content-diff.ts";
-import { shownMoment } from "../text/moment.ts";
-import { visible } from "../text/printable.ts";
-import { broken, clipped, fittedColumns, PAGE_WIDTH } from "../text/wrap.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { clipToWidth, fittedColumns, PAGE_WIDTH, wrapWords } from "../text/wrap.ts";
 import {
-  countsWords,
+  countUnverifiedRemovals,
+  describeNextAction,
+  describeReboots,
+  describeRestartRisk,
+  describeSecondCanary,
+  describeSupersededState,
   durationLine,
-  endedWords,
-  generationWords,
-  namesWords,
-  nextWords,
-  quietWords,
-  reasonsWords,
-  rebootWords,
-  rollbackWords,
-  secondCanaryWords,
-  unitWords,
-  unreadRemovals,
-  verbWords,
+  formatCounts,
+  formatGeneration,
+  formatItemAction,
+  formatItemReasons,
+  formatNames,
+  formatRollback,
+  formatUnit,
 } from "./plan-words.ts";
-import { trustWords } from "./trust-words.ts";
+import { formatTrustChange } from "./trust-words.ts";
 
 export interface PlanView {
   /** True to show changes to file content. */
@@ -62,17 +62,17 @@ function headline(document: PlanDocument, paint: Paint): string[] {
   const { counts, units, worst_risk } = document;
   const scope = `${plural(counts.units, "unit")} on ${counts.nodes} of ${plural(counts.of_nodes, "node")}`;
   const isUnknown = document.blocks.length > 0 && units.length === 0;
-  const what = isUnknown ? ["blocked"] : [scope, countsWords(counts, unreadRemovals(units))];
-  const parts = [generationWords(document), ...what];
+  const what = isUnknown ? ["blocked"] : [scope, formatCounts(counts, countUnverifiedRemovals(units))];
+  const parts = [formatGeneration(document), ...what];
   const risk = worst_risk === "none" ? [] : [`highest risk: ${worst_risk}`];
-  const facts = factsLine(document).flatMap((line) => broken(visible(line), PAGE_WIDTH));
-  return [...broken([...parts, ...risk].join(" · "), PAGE_WIDTH).map(paint.bold), ...facts.map(paint.dim)];
+  const facts = factsLine(document).flatMap((line) => wrapWords(escapeUnprintable(line), PAGE_WIDTH));
+  return [...wrapWords([...parts, ...risk].join(" · "), PAGE_WIDTH).map(paint.bold), ...facts.map(paint.dim)];
 }
 
 /** Describes what the plan is based on, grouping nodes by when they were last checked. */
 function factsLine({ nodes, observed, live }: PlanDocument): string[] {
   if (nodes.length === 0) return [];
-  const stories = groupBy(nodes, storyOf);
+  const stories = groupBy(nodes, describeBasis);
   const told = [...stories].map(([story, those]) =>
     those.length === 1 ? `${those[0]?.node} ${story}` : `${those.length} nodes ${story}`,
   );
@@ -81,8 +81,9 @@ function factsLine({ nodes, observed, live }: PlanDocument): string[] {
   return [[live ? "based on what nodes answered now" : record, ...told].join(" · ")];
 }
 
-function storyOf({ basis, observed_at, silent, down }: PlannedNode): string {
-  const read = basis === "live" ? "read now" : observed_at === null ? "never read" : `read ${shownMoment(observed_at)}`;
+function describeBasis({ basis, observed_at, silent, down }: PlannedNode): string {
+  const read =
+    basis === "live" ? "read now" : observed_at === null ? "never read" : `read ${formatTimestamp(observed_at)}`;
   return [read, ...(silent ? ["no answer since"] : []), ...(down === null ? [] : [`down: ${down.reason}`])].join(", ");
 }
 
@@ -92,18 +93,20 @@ function section(title: string, lines: readonly string[], paint: Paint): string[
 
 function findingLines(findings: readonly PlanFinding[], colour: (text: string) => string, paint: Paint): string[] {
   return findings.flatMap(({ code, file, line, message, hint }) => {
-    const place = file === null ? "" : `${visible(file)}${line === null ? "" : `:${line}`} `;
-    const told = broken(`${place}${code}: ${visible(message)}`, PAGE_WIDTH - 4);
+    const place = file === null ? "" : `${escapeUnprintable(file)}${line === null ? "" : `:${line}`} `;
+    const told = wrapWords(`${place}${code}: ${escapeUnprintable(message)}`, PAGE_WIDTH - 4);
     return [
       ...told.map((text, index) => (index === 0 ? `  ${text.replace(`${code}:`, `${colour(code)}:`)}` : `    ${text}`)),
-      paint.dim(`    ${visible(hint)}`),
+      paint.dim(`    ${escapeUnprintable(hint)}`),
     ];
   });
 }
 
 /** Wraps a trust change across lines without ever truncating it. */
 function trustLines(change: TrustChange): string[] {
-  return broken(trustWords(change), PAGE_WIDTH - 4).map((line, index) => (index === 0 ? `  ${line}` : `    ${line}`));
+  return wrapWords(formatTrustChange(change), PAGE_WIDTH - 4).map((line, index) =>
+    index === 0 ? `  ${line}` : `    ${line}`,
+  );
 }
 
 /** Renders the plan's decisions, merging those that are the same for several units. */
@@ -116,10 +119,14 @@ function decisionLines(decisions: readonly PlanDecision[], paint: Paint): string
     const text = those.length === 1 ? first.text : factOf(first);
     const told = [
       text,
-      ...(units.length > 1 ? [namesWords(units)] : []),
-      ...(nodes.length > 0 ? [namesWords(nodes)] : []),
+      ...(units.length > 1 ? [formatNames(units)] : []),
+      ...(nodes.length > 0 ? [formatNames(nodes)] : []),
     ];
-    return [first.code, units.length > 1 ? plural(units.length, "unit") : (units[0] ?? ""), visible(told.join(" · "))];
+    return [
+      first.code,
+      units.length > 1 ? plural(units.length, "unit") : (units[0] ?? ""),
+      escapeUnprintable(told.join(" · ")),
+    ];
   });
   return fittedColumns(rows, "  ").flatMap((lines, index) => painted(lines, rows[index]?.[0] ?? "", paint.yellow));
 }
@@ -135,10 +142,10 @@ function painted(lines: readonly string[], cell: string, colour: (text: string) 
 }
 
 function unitLines(unit: PlannedUnit, view: PlanView, paint: Paint): string[] {
-  const facts = unitFacts(unit).map(([name, text]) => [name, visible(text)]);
+  const facts = unitFacts(unit).map(([name, text]) => [name, escapeUnprintable(text)]);
   return [
-    `${paint.bold(unitWords(unit))} · ${unit.risk} · ${unit.strategy} · ${visible(nextWords(unit))}`,
-    ...(unit.title === "" ? [] : [paint.dim(`  ${clipped(visible(unit.title), PAGE_WIDTH - 2)}`)]),
+    `${paint.bold(formatUnit(unit))} · ${unit.risk} · ${unit.strategy} · ${escapeUnprintable(describeNextAction(unit))}`,
+    ...(unit.title === "" ? [] : [paint.dim(`  ${clipToWidth(escapeUnprintable(unit.title), PAGE_WIDTH - 2)}`)]),
     ...fittedColumns(facts, "  ").flat(),
     ...[...groupBy(unit.groups, ({ same }) => same).values()].flatMap(([first, ...more]) =>
       first === undefined ? [] : groupLines([first, ...more], view, paint),
@@ -155,7 +162,12 @@ function unitFacts(unit: PlannedUnit): Fact[] {
     ...left_out.map(({ node, reason, detail }): Fact => ["skipped", `${node}: ${reason}${inBrackets(detail)}`]),
     ...pending.map(({ node, reason, detail }): Fact => ["stays pending", `${node}: ${reason}${inBrackets(detail)}`]),
     ...(supersedes.length > 0
-      ? [["ends", supersedes.map(({ id, state }) => `${id} (${endedWords(state)})`).join(", ")] satisfies Fact]
+      ? [
+          [
+            "ends",
+            supersedes.map(({ id, state }) => `${id} (${describeSupersededState(state)})`).join(", "),
+          ] satisfies Fact,
+        ]
       : []),
     ...(next.hint === "" ? [] : [["next", next.hint] satisfies Fact]),
   ];
@@ -164,13 +176,13 @@ function unitFacts(unit: PlannedUnit): Fact[] {
 function waveFacts(unit: PlannedUnit): Fact[] {
   const { waves, reasons, after, duration } = unit;
   const facts: readonly Fact[] = [
-    ["waves", waves.map((wave) => namesWords(wave.nodes)).join(" → ")],
+    ["waves", waves.map((wave) => formatNames(wave.nodes)).join(" → ")],
     ["canary", reasons?.canary ?? ""],
-    ["second canary", secondCanaryWords(reasons)],
+    ["second canary", describeSecondCanary(reasons)],
     ["after", after.join(", ")],
     ["blast radius", radiusWords(unit)],
     ...waves.map(({ restarts }, index): Fact => {
-      const told = restarts.map(({ unit: name, how, nodes }) => `${name} ${how} on ${namesWords(nodes)}`);
+      const told = restarts.map(({ unit: name, how, nodes }) => `${name} ${how} on ${formatNames(nodes)}`);
       return [`wave ${index + 1}`, told.join(", ")];
     }),
     ...changeFacts(unit),
@@ -184,7 +196,7 @@ function changeFacts(unit: PlannedUnit): Fact[] {
   if (affectedNodes(unit).length === 0) return [];
   const { rollback } = unit;
   return [
-    ["rollback", rollbackWords(rollback)],
+    ["rollback", formatRollback(rollback)],
     ["if it fails", rollback.on_failure],
     ...unit.notes.map((note): Fact => ["note", note]),
   ];
@@ -196,9 +208,11 @@ function inBrackets(detail: string): string {
 
 function radiusWords(unit: PlannedUnit): string {
   const { nodes, restarts, last_healthy } = unit.blast_radius;
-  const what = restarts.length === 0 ? quietWords(unit) : [`restarts or reloads ${restarts.join(", ")}`];
+  const what = restarts.length === 0 ? describeRestartRisk(unit) : [`restarts or reloads ${restarts.join(", ")}`];
   const last = last_healthy.map(({ class: name, wave }) => `no healthy ${name} is left in wave ${wave + 1}`);
-  return [`${plural(nodes.length, "node")} before the first gate`, ...what, ...rebootWords(unit), ...last].join("; ");
+  return [`${plural(nodes.length, "node")} before the first gate`, ...what, ...describeReboots(unit), ...last].join(
+    "; ",
+  );
 }
 
 /** Renders node groups with identical items together. An explanation that most items share is printed once. */
@@ -206,17 +220,26 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   const [{ items }] = groups;
   const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const same = count === 1 ? plural(items.length, "item") : `the same ${plural(items.length, "item")} on all ${count}`;
-  const shared = sharedGround(items);
+  const shared = sharedExplanation(items);
   const rows = items.map((item) => {
-    const ground = groundWords(item);
-    const why = [reasonsWords(item), ...(ground === shared ? [] : [ground])].filter((part) => part !== "");
-    return [item.kind, verbWords(item), visible(item.resource), visible([item.detail ?? [], why].flat().join(" · "))];
+    const explanation = explanationOf(item);
+    const why = [formatItemReasons(item), ...(explanation === shared ? [] : [explanation])].filter(
+      (part) => part !== "",
+    );
+    return [
+      item.kind,
+      formatItemAction(item),
+      escapeUnprintable(item.resource),
+      escapeUnprintable([item.detail ?? [], why].flat().join(" · ")),
+    ];
   });
-  const heads = groups.map(({ class: name, nodes }) => visible(`${name} · ${namesWords(nodes)}`)).join("; ");
-  const told = [same, ...(shared === null ? [] : [visible(shared)])].join(" · ");
+  const heads = groups.map(({ class: name, nodes }) => escapeUnprintable(`${name} · ${formatNames(nodes)}`)).join("; ");
+  const told = [same, ...(shared === null ? [] : [escapeUnprintable(shared)])].join(" · ");
   const oneLine = `${heads}  ${told}`;
   const head =
-    length(oneLine) + 2 <= PAGE_WIDTH ? [oneLine] : [...broken(heads, PAGE_WIDTH - 2), ...broken(told, PAGE_WIDTH - 2)];
+    codePointLength(oneLine) + 2 <= PAGE_WIDTH
+      ? [oneLine]
+      : [...wrapWords(heads, PAGE_WIDTH - 2), ...wrapWords(told, PAGE_WIDTH - 2)];
   const fitted = fittedColumns(rows, "    ");
   return [
     ...head.map((line) => `  ${line}`),
@@ -232,18 +255,18 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
 function runLines({ step, text, as }: PlannedItem["runs"][number], paint: Paint): string[] {
   const lines = text.trim().split("\n");
   return [
-    `      ${paint.dim(`${step} as ${visible(as)}:`)}`,
-    ...lines.map((line) => `      ${paint.dim("│")} ${line.split("\t").map(visible).join("\t")}`),
+    `      ${paint.dim(`${step} as ${escapeUnprintable(as)}:`)}`,
+    ...lines.map((line) => `      ${paint.dim("│")} ${line.split("\t").map(escapeUnprintable).join("\t")}`),
   ];
 }
 
 /** Returns the explanation that more than half of the items share, or null. */
-function sharedGround(items: readonly PlannedItem[]): string | null {
-  const grounds = [...groupBy(items.map(groundWords), (ground) => ground).values()];
+function sharedExplanation(items: readonly PlannedItem[]): string | null {
+  const grounds = [...groupBy(items.map(explanationOf), (explanation) => explanation).values()];
   return grounds.find((those) => those.length * 2 > items.length)?.[0] ?? null;
 }
 
-function groundWords({ why }: PlannedItem): string {
+function explanationOf({ why }: PlannedItem): string {
   return why;
 }
 
@@ -251,7 +274,7 @@ function contentOf({ content }: PlannedItem, paint: Paint): string[] {
   if (content === null) return [];
   const lines =
     content.status === "changed"
-      ? [`${paint.dim("│")} ${paint.dim(visible(content.message))}`]
+      ? [`${paint.dim("│")} ${paint.dim(escapeUnprintable(content.message))}`]
       : contentLines(content, paint);
   return lines.map((line) => `      ${line}`);
 }
@@ -265,7 +288,7 @@ function ending(document: PlanDocument, { diff, next = null }: PlanView, paint: 
   const { blocks, counts, trust, units, live } = document;
   if (blocks.length > 0)
     return [paint.red(`blocked by ${plural(blocks.length, "problem")}: to be fixed before the merge`)];
-  const then = next === null ? [] : [paint.bold(`next: ${visible(next)}`)];
+  const then = next === null ? [] : [paint.bold(`next: ${escapeUnprintable(next)}`)];
   if (counts.units === 0) {
     return [
       trust.length === 0 ? "nothing to do" : `no unit changes; ${plural(trust.length, "trust change")}, listed above`,
@@ -274,7 +297,7 @@ function ending(document: PlanDocument, { diff, next = null }: PlanView, paint: 
   }
   const hidden = !diff && units.some(({ groups }) => groups.some(({ items }) => items.some(({ content }) => content)));
   return [
-    `${countsWords(counts, unreadRemovals(units))} · nothing runs before the merge`,
+    `${formatCounts(counts, countUnverifiedRemovals(units))} · nothing runs before the merge`,
     ...(hidden ? [paint.dim("show file changes: rollcall plan --diff")] : []),
     ...(live ? [] : [paint.dim("no node was asked for this plan; to ask them now: rollcall plan --live")]),
     ...then,

@@ -1,8 +1,8 @@
 import { plural } from "../../kit/text.ts";
 import type { TrustChange, TrustCode } from "../../model/document/trust-change.ts";
 import { markdownCode } from "../text/markdown-text.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { visible } from "../text/printable.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 const LABELS: Readonly<Record<TrustCode, string>> = {
   "host-key": "Host key",
@@ -33,15 +33,17 @@ function labelOf({ code, from }: TrustChange): string {
 }
 
 /** Formats a trust change in full on one line, such as `Login web-01: deploy → root`. */
-export function trustWords(change: TrustChange): string {
+export function formatTrustChange(change: TrustChange): string {
   const { subject, from, to } = change;
-  const about = [nodeNames(change.nodes, ALL), subject].filter((part) => part !== "").join(" ");
-  return visible(`${labelOf(change)}${about === "" ? "" : ` ${about}`}: ${movement(from, to, (text) => text)}`);
+  const about = [formatNodeNames(change.nodes, ALL), subject].filter((part) => part !== "").join(" ");
+  return escapeUnprintable(
+    `${labelOf(change)}${about === "" ? "" : ` ${about}`}: ${movement(from, to, (text) => text)}`,
+  );
 }
 
 function trustLine(change: TrustChange): string {
   const { nodes, subject, from, to } = change;
-  const about = [nodeNames(nodes, ALL), subject].filter((part) => part !== "").map(markdownCode);
+  const about = [formatNodeNames(nodes, ALL), subject].filter((part) => part !== "").map(markdownCode);
   return `- **${labelOf(change)}**${about.map((part) => ` ${part}`).join("")}: ${movement(from, to, markdownCode)}`;
 }
 

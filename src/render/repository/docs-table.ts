@@ -2,20 +2,20 @@ import type { ResourceField } from "../../desired/schema/resource-fields.ts";
 
 /** Renders the reference table for the keys of a file or one of its sections. */
 export function fieldTable(fields: readonly ResourceField[]): string {
-  return table(["Key", "Type", "Default", "Description"], fields.map(fieldRow));
+  return markdownTable(["Key", "Type", "Default", "Description"], fields.map(fieldRow));
 }
 
 function fieldRow({ key, kind, fallback, required, meaning }: ResourceField): readonly string[] {
-  const standing = required ? "**required**" : fallback === null ? "–" : code(fallback);
-  return [code(key), kind, standing, meaning];
+  const standing = required ? "**required**" : fallback === null ? "–" : inlineCode(fallback);
+  return [inlineCode(key), kind, standing, meaning];
 }
 
-export function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
+export function markdownTable(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((cell) => cell.replaceAll("|", "\\|").replaceAll("\n", " ")).join(" | ")} |`;
   return [line(heads), `|${heads.map(() => "---|").join("")}`, ...rows.map(line)].join("\n");
 }
 
-export function code(text: string): string {
+export function inlineCode(text: string): string {
   return `\`${text}\``;
 }

@@ -1,19 +1,23 @@
 import { FINDING_LEVELS, type FindingLevel, type RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Paint } from "../text/colour.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 /** Renders the findings of `doctor --repo`, with problems first and passed checks last. */
 export function renderDoctorRepo(repository: string, findings: readonly RepoFinding[], paint: Paint): string {
   const sorted = FINDING_LEVELS.flatMap((level) => findings.filter((one) => one.level === level));
   const lines = sorted.flatMap(({ level, code, about, found, change }) => [
-    `${PAINTED[level](paint)(level.padEnd(7))} ${visible(about)} ${paint.dim(`(${code})`)}`,
-    ...(level === "fine" && found === FINE ? [] : [`        ${visible(found)}`]),
-    ...(change === "" ? [] : [`        ${paint.dim("→")} ${visible(change)}`]),
+    `${PAINTED[level](paint)(level.padEnd(7))} ${escapeUnprintable(about)} ${paint.dim(`(${code})`)}`,
+    ...(level === "fine" && found === FINE ? [] : [`        ${escapeUnprintable(found)}`]),
+    ...(change === "" ? [] : [`        ${paint.dim("→")} ${escapeUnprintable(change)}`]),
   ]);
   const counts = FINDING_LEVELS.map((level) => `${findings.filter((one) => one.level === level).length} ${level}`);
-  return [`${paint.bold(visible(repository))}`, ...lines, "", `${counts.join(", ")}${endingOf(findings)}`, ""].join(
-    "\n",
-  );
+  return [
+    `${paint.bold(escapeUnprintable(repository))}`,
+    ...lines,
+    "",
+    `${counts.join(", ")}${endingOf(findings)}`,
+    "",
+  ].join("\n");
 }
 
 const FINE = "ok";

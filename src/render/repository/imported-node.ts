@@ -1,10 +1,10 @@
 import { roleManifest } from "../../desired/layout.ts";
-import type { Missed, MissedReason, ProposedResource } from "../../importers/machine/proposed-role.ts";
+import type { OmittedItemReason, OmittedMachineItem, ProposedResource } from "../../importers/machine/proposed-role.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { adoptCommand } from "../../plan/status/authority.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { fittedColumns } from "../text/wrap.ts";
 
 interface ImportedNodeAnswer {
@@ -17,10 +17,10 @@ interface ImportedNodeAnswer {
   readonly isForeign: boolean;
   readonly changed: readonly string[];
   readonly resources: readonly ProposedResource[];
-  readonly missed: readonly Missed[];
+  readonly missed: readonly OmittedMachineItem[];
 }
 
-const WHY: Readonly<Record<MissedReason, string>> = {
+const WHY: Readonly<Record<OmittedItemReason, string>> = {
   secret: "looks like a secret; write it as env or template with a secret_ref",
   private: "not world-readable, so it may hold a secret; copy it yourself if it does not",
   local: "made or edited on the machine; declare it if it matters",
@@ -44,7 +44,9 @@ export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): st
   const { generation, role, isShared, changed, missed } = answer;
   const rows = missed.map(({ what, reason, detail }) => {
     const why = isShared ? [] : [WHY[reason]];
-    return [what, [...why, ...(detail === "" ? [] : [isShared ? detail : `(${detail})`])].join(" ")].map(visible);
+    return [what, [...why, ...(detail === "" ? [] : [isShared ? detail : `(${detail})`])].join(" ")].map(
+      escapeUnprintable,
+    );
   });
   const heading = isShared ? `differs from the role ${role}, which stays as it is:` : "not taken over:";
   const told = isShared && rows.length === 0 ? [`It is as the role ${role} says.`] : isShared ? [] : taken(answer);

@@ -1,10 +1,10 @@
-import { nodesIn } from "../../desired/layout.ts";
-import type { Note, TaskReport } from "../../importers/ansible/playbooks/findings.ts";
+import { nodeNamesInPaths } from "../../desired/layout.ts";
+import type { ImportNote, TaskReport } from "../../importers/ansible/playbooks/findings.ts";
 import type { PlaybookReport } from "../../importers/ansible/playbooks/import-playbooks.ts";
 import { plural } from "../../kit/text.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { COPY_HOST_KEYS } from "./inventory.ts";
 
 export function renderPlaybookImport(
@@ -15,9 +15,12 @@ export function renderPlaybookImport(
   const having = (...statuses: TaskReport["status"][]): readonly TaskReport[] =>
     tasks.filter(({ status }) => statuses.includes(status));
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : [paint.bold(heading), ...lines.map((line) => `  ${visible(line)}`), ""];
-  const explained = ({ file, line, reason, instead }: Note): string[] => [`${file}:${line}: ${reason}`, `  ${instead}`];
-  const nodes = nodesIn(changed).length;
+    lines.length === 0 ? [] : [paint.bold(heading), ...lines.map((line) => `  ${escapeUnprintable(line)}`), ""];
+  const explained = ({ file, line, reason, instead }: ImportNote): string[] => [
+    `${file}:${line}: ${reason}`,
+    `  ${instead}`,
+  ];
+  const nodes = nodeNamesInPaths(changed).length;
   const summary = [
     `${paint.green("wrote")} ${plural(roles.length, "role")} in mode: observe, and ${plural(nodes, "node")}`,
     `tasks and handlers: ${having("translated", "command").length} translated, ${having("partial").length} with a difference, ${having("untranslated").length} not translated, ${having("not-needed").length} not needed`,

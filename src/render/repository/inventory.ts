@@ -1,7 +1,7 @@
 import type { LeftOutReason } from "../../importers/ansible/inventory/host-node.ts";
 import type { ImportedInventory } from "../../importers/ansible/inventory/import-inventory.ts";
 import type { UnreadFile, UnreadReason } from "../../importers/ansible/inventory/inventory.ts";
-import type { Note } from "../../importers/ansible/playbooks/findings.ts";
+import type { ImportNote } from "../../importers/ansible/playbooks/findings.ts";
 import type { ImportedNode } from "../../importers/machine/node-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../kit/text.ts";
@@ -10,7 +10,7 @@ import { nextSteps } from "../text/next-steps.ts";
 import { fittedColumns } from "../text/wrap.ts";
 
 /** An inventory setting that could not be imported, with all hosts that have it. */
-export interface LeftOutOfAll {
+export interface OmittedSettingGroup {
   /** The name of the omitted variable, or null if the hosts themselves were omitted. */
   readonly what: string | null;
   readonly reason: LeftOutReason;
@@ -20,7 +20,7 @@ export interface LeftOutOfAll {
 interface InventoryAnswer {
   readonly generation: number | null;
   readonly nodes: readonly ImportedNode[];
-  readonly leftOut: readonly LeftOutOfAll[];
+  readonly leftOut: readonly OmittedSettingGroup[];
   readonly unread: readonly UnreadFile[];
   readonly emptyGroups: readonly string[];
 }
@@ -80,7 +80,7 @@ export const COPY_HOST_KEYS = `for a in $(sed -n 's/^address: //p' roster/nodes/
 const NEXT = [COPY_HOST_KEYS, "rollcall check"];
 
 /** Lists the inventory files, hosts and connection settings that a playbook import omits. */
-export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly Note[] {
+export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly ImportNote[] {
   const hosts = leftOut.filter(({ what, host }) => what === host || what.startsWith("ansible_"));
   return [
     ...unread.map(({ path, line = 1, reason }) => ({

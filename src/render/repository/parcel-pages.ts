@@ -9,7 +9,7 @@ import { profileSchema } from "../../desired/schema/profile.ts";
 import { fileFields } from "../../desired/schema/resource-fields.ts";
 import { STEP_GATES, TARGET_GATES } from "../../registration/index.ts";
 import { resourceType } from "../../resources/index.ts";
-import { code, fieldTable, table } from "./docs-table.ts";
+import { fieldTable, inlineCode, markdownTable } from "./docs-table.ts";
 import { exampleFile } from "./example-files.ts";
 import { reasonRow } from "./resource-pages.ts";
 
@@ -26,11 +26,11 @@ export function parcelPages(): ReadonlyMap<string, string> {
 /** Generates the table of registration checks for docs/parcels.md. */
 export function gateTable(): string {
   const rows = [...TARGET_GATES, ...STEP_GATES].map(({ name, blocks, overrideFlag: flag }) => [
-    code(name),
+    inlineCode(name),
     blocks,
-    flag === null ? "–" : code(flag),
+    flag === null ? "–" : inlineCode(flag),
   ]);
-  return table(["Check", "What it blocks", "Override"], rows);
+  return markdownTable(["Check", "What it blocks", "Override"], rows);
 }
 
 function page(): string {
@@ -50,7 +50,7 @@ ${exampleFile("parcels/2026-11-utc/parcel.yaml")}
 
 ${fieldTable(fileFields(patchSchema))}
 
-${table(["severity", "reason", "when"], resourceType("patch").docs.reasons.map(reasonRow))}
+${markdownTable(["severity", "reason", "when"], resourceType("patch").docs.reasons.map(reasonRow))}
 
 ## registration.yaml
 
@@ -86,7 +86,7 @@ ${fieldTable(fileFields(groupSchema))}
 
 ## Reported differences
 
-${table(
+${markdownTable(
   ["severity", "reason", "when"],
   TYPES.flatMap((type) => resourceType(type).docs.reasons.map(reasonRow)),
 )}

@@ -5,7 +5,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
 import { diagnosticLines } from "../text/diagnostics.ts";
 import { overrideLines } from "../text/overrides.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { renderEdit } from "./edit.ts";
 
 export interface RegisteredParcel {
@@ -25,7 +25,7 @@ export function renderRegistration(parcel: RegisteredParcel, paint: Paint): stri
   const lines = [
     ...diagnosticLines(warnings, paint),
     `registered ${paint.bold(id)} for ${plural(targets.length, "node")}: ${abbreviateList(targets, 10)}`,
-    ...(signer === null ? [] : [`signed by ${visible(signer)}`]),
+    ...(signer === null ? [] : [`signed by ${escapeUnprintable(signer)}`]),
     renderEdit(generation, writes, paint),
   ];
   return overrideLines(registration.escapes, paint) + lines.join("\n");

@@ -2,8 +2,8 @@ import { resourceFields } from "../../desired/schema/resource-fields.ts";
 import { SEVERITIES, type Severity } from "../../model/node/drift-item.ts";
 import type { ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../resources/index.ts";
-import type { ReasonDoc, VerbDoc } from "../../resources/resource-docs.ts";
-import { code, fieldTable, table } from "./docs-table.ts";
+import type { ReasonDoc, ResourceVerbDoc } from "../../resources/resource-docs.ts";
+import { fieldTable, inlineCode, markdownTable } from "./docs-table.ts";
 
 const GENERATED = "<!-- Generated from src/resources/ by `npm run docs`; a test keeps it fresh. -->";
 
@@ -23,7 +23,7 @@ function indexPage(types: readonly ResourceType[]): string {
   const rows = types.map(({ type, summary, docs }) => [
     `[\`${type}\`](${type}.md)`,
     summary,
-    docs.verbs.map(({ verb }) => code(verb)).join(" "),
+    docs.verbs.map(({ verb }) => inlineCode(verb)).join(" "),
   ]);
   return `${GENERATED}
 
@@ -32,14 +32,14 @@ function indexPage(types: readonly ResourceType[]): string {
 The resources that a role can declare. Resources are compared and applied in the order of
 the role's list.
 
-${table(["type", "what it is", "verbs"], rows)}
+${markdownTable(["type", "what it is", "verbs"], rows)}
 
 Each resource that differs from its declaration is one *drift item*. It names one verb; \`params\` has the details, and
 \`params.reasons\` the reasons, most important first. Severities:
 
-${table(
+${markdownTable(
   ["severity", "means", "converged with it", "exit of check"],
-  SEVERITIES.map((severity) => [code(severity), ...SEVERITY_ROWS[severity]]),
+  SEVERITIES.map((severity) => [inlineCode(severity), ...SEVERITY_ROWS[severity]]),
 )}
 
 A resource that rollcall created and that no role of the node declares any more is *released*: a \`warn\` whose first reason is
@@ -48,11 +48,11 @@ apply of its role, and a kept [login](../access.md#removing-a-person) until it i
 
 A parcel is one resource on its nodes, of the type \`procedure\`: ${PROCEDURE.summary}
 
-${table(["severity", "reason", "when"], PROCEDURE.docs.reasons.map(reasonRow))}
+${markdownTable(["severity", "reason", "when"], PROCEDURE.docs.reasons.map(reasonRow))}
 
 An [agent](../agents.md) is its environment file, its service, and a resource of the type \`session\`: ${SESSION.summary}
 
-${table(["severity", "reason", "when"], SESSION.docs.reasons.map(reasonRow))}
+${markdownTable(["severity", "reason", "when"], SESSION.docs.reasons.map(reasonRow))}
 
 JSON Schema for editors: [\`schemas/role.json\`](../../schemas/role.json) · drift items:
 [\`schemas/drift-item.v1.json\`](../../schemas/drift-item.v1.json), and with the types of parcels and agents
@@ -87,21 +87,21 @@ One read-only query for all resources of the type: ${type.query}.
 
 ## Verbs
 
-${table(["verb", "what it does", "params"], type.docs.verbs.map(verbRow))}
+${markdownTable(["verb", "what it does", "params"], type.docs.verbs.map(verbRow))}
 
 ## What differs
 
-${table(["severity", "reason", "when"], type.docs.reasons.map(reasonRow))}
+${markdownTable(["severity", "reason", "when"], type.docs.reasons.map(reasonRow))}
 
 [All types](README.md)
 `;
 }
 
-function verbRow({ verb, does, params }: VerbDoc): readonly string[] {
-  const list = Object.entries(params).map(([name, meaning]) => `${code(name)}: ${meaning}`);
-  return [code(verb), does, list.join("<br>") || "–"];
+function verbRow({ verb, does, params }: ResourceVerbDoc): readonly string[] {
+  const list = Object.entries(params).map(([name, meaning]) => `${inlineCode(name)}: ${meaning}`);
+  return [inlineCode(verb), does, list.join("<br>") || "–"];
 }
 
 export function reasonRow({ codes, severity, means }: ReasonDoc): readonly string[] {
-  return [severity, codes.map(code).join(" "), means];
+  return [severity, codes.map(inlineCode).join(" "), means];
 }

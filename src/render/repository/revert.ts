@@ -1,6 +1,6 @@
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { renderEdit } from "./edit.ts";
 
 export interface PreparedRevert {
@@ -13,5 +13,5 @@ export interface PreparedRevert {
 }
 
 export function renderRevert({ generation, writes, why, next }: PreparedRevert, paint: Paint): string {
-  return `${visible(why)}\n${renderEdit(generation, writes, paint, next)}`;
+  return `${escapeUnprintable(why)}\n${renderEdit(generation, writes, paint, next)}`;
 }

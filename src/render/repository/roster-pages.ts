@@ -2,7 +2,7 @@ import { agentSchema } from "../../desired/schema/agent.ts";
 import { fleetSchema } from "../../desired/schema/fleet.ts";
 import { nodeSchema } from "../../desired/schema/node.ts";
 import { fileFields } from "../../desired/schema/resource-fields.ts";
-import { wholeRoleSchema } from "../../desired/schema/role.ts";
+import { completeRoleSchema } from "../../desired/schema/role.ts";
 import { fieldTable } from "./docs-table.ts";
 import { type ExampleFile, exampleFile } from "./example-files.ts";
 
@@ -19,7 +19,7 @@ export function rosterPages(): ReadonlyMap<string, string> {
         `${fieldTable(fileFields(nodeSchema))}\n\n## An agent, in \`agents:\`\n\n${fieldTable(fileFields(agentSchema))}`,
       ),
     ],
-    ["role-keys.md", page("role", "a role", "host-roles/shop.yaml", fieldTable(fileFields(wholeRoleSchema)))],
+    ["role-keys.md", page("role", "a role", "host-roles/shop.yaml", fieldTable(fileFields(completeRoleSchema)))],
   ]);
 }
 

@@ -1,7 +1,7 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { visible } from "../text/printable.ts";
+import { alignColumns } from "../text/columns.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 interface Answers {
   readonly answers: readonly { readonly answer: string; readonly nodes: readonly string[] }[];
@@ -10,9 +10,9 @@ interface Answers {
 
 /** Renders the result of `ask`: one line per distinct answer, followed by the nodes that could not be read. */
 export function renderAnswers({ answers, outcomes }: Answers, paint: Paint): string {
-  const rows = answers.map(({ answer, nodes }) => [visible(answer), String(nodes.length), nodes.join(", ")]);
+  const rows = answers.map(({ answer, nodes }) => [escapeUnprintable(answer), String(nodes.length), nodes.join(", ")]);
   const unreachable = outcomes.map(({ node, outcome, message }) =>
-    paint.yellow(visible(`${node} ${outcome}: ${message}`)),
+    paint.yellow(escapeUnprintable(`${node} ${outcome}: ${message}`)),
   );
-  return [...columns(rows), ...unreachable, ""].join("\n");
+  return [...alignColumns(rows), ...unreachable, ""].join("\n");
 }

@@ -1,8 +1,8 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Paint } from "../text/colour.ts";
-import { nodeNames } from "../text/node-names.ts";
+import { formatNodeNames } from "../text/node-names.ts";
 import { overrideLines, type ShownOverride } from "../text/overrides.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { type FleetResult, type FleetView, renderApply } from "./fleet-result.ts";
 import { type StopView, statusLines, stopLine, type UnitView, unitCells, unrecordedLines } from "./reconcile.ts";
 
@@ -23,15 +23,15 @@ export interface RecordedApplyView extends FleetResult {
 export function renderRecordedApply(view: RecordedApplyView, fleet: FleetView, paint: Paint): string {
   const { despiteVerdict, retried, tookOver, units, stopped, unrecorded } = view;
   const before = [
-    ...(tookOver === null ? [] : [paint.yellow(`lock taken over: ${visible(tookOver)}`)]),
-    ...retried.map(({ unit, nodes }) => paint.dim(`${unit} failed earlier; retried on ${nodeNames(nodes)}`)),
+    ...(tookOver === null ? [] : [paint.yellow(`lock taken over: ${escapeUnprintable(tookOver)}`)]),
+    ...retried.map(({ unit, nodes }) => paint.dim(`${unit} failed earlier; retried on ${formatNodeNames(nodes)}`)),
     ...despiteVerdict.map((node) => paint.yellow(`${node} is marked down; tried anyway because you named it`)),
   ];
   const open = units.filter(({ standing }) => standing !== "applied" && standing !== "observed");
   const after = [
     ...open.flatMap((unit) => [unitCells(unit, paint).join("  "), ...statusLines(unit, [], paint)]),
     ...(stopped === null ? [] : [stopLine(stopped, paint)]),
-    ...(stopped?.reason === "unrecorded" ? [`next: ${visible(stopped.hint)}`] : []),
+    ...(stopped?.reason === "unrecorded" ? [`next: ${escapeUnprintable(stopped.hint)}`] : []),
     ...unrecordedLines(unrecorded).map((line) => paint.red(line)),
   ];
   const lines = (list: readonly string[]): string => list.map((line) => `${line}\n`).join("");

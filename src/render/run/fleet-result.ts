@@ -2,31 +2,31 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
-import type { DriftReport, LeftOut } from "../../model/node/drift-report.ts";
+import type { DriftReport, UncheckedScope } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { itemName } from "../../model/node/resource-name.ts";
-import type { AsideFinding } from "../../plan/status/set-aside.ts";
+import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
+import { alignColumns } from "../text/columns.ts";
 import { contentLines } from "../text/content-diff.ts";
 import { type NodeBlock, nodeBlockLines } from "../text/node-blocks.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
-import { asideLines } from "./set-aside.ts";
+import { setAsideLines } from "./set-aside.ts";
 
 export interface FleetResult {
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
   readonly diffs?: readonly ContentDiff[];
   /** Differences that do not count as drift, such as ignored or declined ones. */
-  readonly aside?: readonly AsideFinding[];
+  readonly aside?: readonly ExcludedFinding[];
 }
 
 /** Context about the fleet that is needed to render a run's result. */
 export interface FleetView {
   /** Returns the class of the named node. */
   readonly classOf: (node: string) => string;
-  readonly leftOut: LeftOut;
+  readonly leftOut: UncheckedScope;
 }
 
 /** Renders the result of `check` or `apply --dry-run`: each node's differences, then a summary line. */
@@ -54,8 +54,8 @@ export function renderApply(result: FleetResult, view: FleetView, paint: Paint):
     const after = own.find(({ stage }) => stage === "after");
     const remaining = new Set(after?.items.map(itemKey));
     const done = after === undefined ? [] : (before?.items ?? []).filter((item) => !remaining.has(itemKey(item)));
-    const doneLines = columns(
-      done.map((item) => [paint.green(doneWord(item)), verb(item), visible(itemName(item))]),
+    const doneLines = alignColumns(
+      done.map((item) => [paint.green(doneWord(item)), verb(item), escapeUnprintable(itemName(item))]),
       "  ",
     );
     const lines = [...doneLines, ...itemLines(after?.items ?? before?.items ?? [], [], paint)];
@@ -71,7 +71,7 @@ function ending(
   goodWord: string,
   paint: Paint,
 ): string {
-  const aside = asideLines(result.aside ?? [], paint, result.diffs);
+  const aside = setAsideLines(result.aside ?? [], paint, result.diffs);
   return [
     ...nodeBlockLines(blocks, paint),
     "",
@@ -90,7 +90,7 @@ function blockOf(outcome: NodeOutcome, { classOf }: FleetView, paint: Paint): No
     node,
     class: classOf(node),
     outcome: colour(outcome.outcome),
-    message: visible(message),
+    message: escapeUnprintable(message),
     count: "",
     lines: [],
   };
@@ -109,10 +109,10 @@ function itemLines(list: readonly DriftItem[], diffs: readonly ContentDiff[], pa
   const rows = list.map((item) => [
     severityWord(item, paint),
     verb(item),
-    visible(itemName(item)),
-    paint.dim(`${item.role} · ${visible(reasons(item))}`),
+    escapeUnprintable(itemName(item)),
+    paint.dim(`${item.role} · ${escapeUnprintable(reasons(item))}`),
   ]);
-  const lines = columns(rows, "  ");
+  const lines = alignColumns(rows, "  ");
   return list.flatMap((item, index) => {
     const diff = diffs.find(({ role, resource }) => role === item.role && resource === item.resource.id);
     const below = diff === undefined ? [] : contentLines(diff, paint).map((line) => `    ${line}`);
@@ -168,7 +168,7 @@ function summary(result: FleetResult, goodWord: string): string {
 }
 
 /** Lists the nodes and roles that a partial run did not select. */
-function leftOutLines({ nodes, roles }: LeftOut): readonly string[] {
+function leftOutLines({ nodes, roles }: UncheckedScope): readonly string[] {
   const parts = [
     ...(nodes.length === 0 ? [] : [`${plural(nodes.length, "node")} (${abbreviateNodes(nodes)})`]),
     ...(roles.length === 0 ? [] : [`${plural(roles.length, "role")} (${abbreviateNodes(roles)})`]),

@@ -1,8 +1,8 @@
 import type { GroupStatus } from "../../plan/groups/group-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { visible } from "../text/printable.ts";
+import { alignColumns } from "../text/columns.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 export function renderGroup({ id, state, components, next }: GroupStatus, paint: Paint): string {
   const rows = components.map(({ component, version, unit, applied, targets, status }) => [
@@ -11,12 +11,12 @@ export function renderGroup({ id, state, components, next }: GroupStatus, paint:
     `${applied}/${targets} applied`,
     status === null
       ? "superseded"
-      : [STATUS_LABELS[status.standing], visible(status.detail)].filter(Boolean).join(": "),
+      : [STATUS_LABELS[status.standing], escapeUnprintable(status.detail)].filter(Boolean).join(": "),
   ]);
   return [
     `${paint.bold(id)}  ${state.replace("_", " ")}`,
-    ...columns(rows).map((row) => `  ${row}`),
-    ...(next === "" ? [] : ["", paint.bold(`next: ${visible(next)}`)]),
+    ...alignColumns(rows).map((row) => `  ${row}`),
+    ...(next === "" ? [] : ["", paint.bold(`next: ${escapeUnprintable(next)}`)]),
     "",
   ].join("\n");
 }

@@ -1,15 +1,15 @@
 import type { LogEntry } from "../../plan/rollout/log-entries.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { shownMoment } from "../text/moment.ts";
-import { visible } from "../text/printable.ts";
+import { alignColumns } from "../text/columns.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 /** Renders `log` with one line per entry, newest first. */
 export function renderLog(entries: readonly LogEntry[], more: number, paint: Paint): string {
   if (entries.length === 0) return "nothing is recorded yet\nnext: rollcall reconcile\n";
-  const rows = columns(
+  const rows = alignColumns(
     entries.map(({ at, rollout, node, actor, what }) =>
-      [shownMoment(at), rollout, node ?? "", actor, what].map(visible),
+      [formatTimestamp(at), rollout, node ?? "", actor, what].map(escapeUnprintable),
     ),
   );
   const hidden = more === 0 ? [] : [paint.dim(`${more} older: rollcall log --most ${entries.length + more}`)];

@@ -1,26 +1,29 @@
 import { groupBy } from "../../kit/group-by.ts";
-import type { CourseNode, UnitCourse } from "../../plan/rollout/progress.ts";
+import type { RolloutSummary, RolloutSummaryNode } from "../../plan/rollout/summarize-rollout.ts";
 import type { Paint } from "../text/colour.ts";
-import { length } from "../text/columns.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { visible } from "../text/printable.ts";
-import { broken, PAGE_WIDTH } from "../text/wrap.ts";
+import { codePointLength } from "../text/columns.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { PAGE_WIDTH, wrapWords } from "../text/wrap.ts";
 
 /**
  * Renders a rollout's waves in order, such as `db-01 → web-01 (failed) → db-02 (not yet)`, and the choice of canary.
  */
-export function courseLines({ waves, canary, second_canary_missing, warnings }: UnitCourse, paint: Paint): string[] {
+export function waveProgressLines(
+  { waves, canary, second_canary_missing, warnings }: RolloutSummary,
+  paint: Paint,
+): string[] {
   const loud = [...(second_canary_missing === null ? [] : [`no second canary: ${second_canary_missing}`]), ...warnings];
   return [
     ...inLines(waves.map((wave) => groupsOf(wave, paint)).map(joined), paint),
-    ...wrapped(`canary: ${canary}`, "    ", paint.dim),
-    ...loud.flatMap((line) => wrapped(`! ${line}`, "  ", paint.yellow)),
+    ...wrapAndIndent(`canary: ${canary}`, "    ", paint.dim),
+    ...loud.flatMap((line) => wrapAndIndent(`! ${line}`, "  ", paint.yellow)),
   ];
 }
 
 /** Escapes untrusted text and wraps it to the page width with the given indent. */
-export function wrapped(text: string, indent: string, colour: (line: string) => string = same): string[] {
-  return broken(visible(text), PAGE_WIDTH - indent.length).map((line) => `${indent}${colour(line)}`);
+export function wrapAndIndent(text: string, indent: string, colour: (line: string) => string = same): string[] {
+  return wrapWords(escapeUnprintable(text), PAGE_WIDTH - indent.length).map((line) => `${indent}${colour(line)}`);
 }
 
 /** A piece of text with and without colours. The plain form is used to measure its width. */
@@ -30,12 +33,12 @@ interface Piece {
 }
 
 /** Groups a wave's nodes by result: applied first, then problems, then those not started. */
-function groupsOf(wave: readonly CourseNode[], paint: Paint): Piece[] {
+function groupsOf(wave: readonly RolloutSummaryNode[], paint: Paint): Piece[] {
   const weight = (fate: string): number => (fate === APPLIED ? 0 : fate === LATER ? 2 : 1);
   return [...groupBy(wave, fateOf)]
     .sort(([a], [b]) => weight(a) - weight(b))
     .map(([fate, nodes]) => {
-      const names = visible(nodeNames(nodes.map(({ node }) => node)));
+      const names = escapeUnprintable(formatNodeNames(nodes.map(({ node }) => node)));
       const plain = fate === APPLIED ? names : `${names} (${fate})`;
       const colour = fate === APPLIED ? paint.green : fate === LATER ? paint.dim : paint.red;
       return { plain, painted: colour(plain) };
@@ -45,7 +48,7 @@ function groupsOf(wave: readonly CourseNode[], paint: Paint): Piece[] {
 const APPLIED = "applied";
 const LATER = "not yet";
 
-function fateOf({ state, outcome }: CourseNode): string {
+function fateOf({ state, outcome }: RolloutSummaryNode): string {
   switch (state) {
     case "succeeded":
       return APPLIED;
@@ -76,7 +79,7 @@ function inLines(waves: readonly Piece[], paint: Paint): string[] {
   for (const wave of waves) {
     const last = lines.at(-1);
     const arrow = last === undefined ? "  " : `${paint.dim("→")} `;
-    if (last !== undefined && length(last.plain) + 3 + length(wave.plain) <= PAGE_WIDTH) {
+    if (last !== undefined && codePointLength(last.plain) + 3 + codePointLength(wave.plain) <= PAGE_WIDTH) {
       last.plain += ` → ${wave.plain}`;
       last.painted += ` ${arrow}${wave.painted}`;
     } else if (last === undefined) lines.push({ plain: `  ${wave.plain}`, painted: `  ${wave.painted}` });

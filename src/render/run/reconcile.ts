@@ -2,13 +2,13 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import type { UnitCourse } from "../../plan/rollout/progress.ts";
+import type { RolloutSummary } from "../../plan/rollout/summarize-rollout.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { visible } from "../text/printable.ts";
-import { courseLines, wrapped } from "./progress.ts";
+import { alignColumns } from "../text/columns.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { waveProgressLines, wrapAndIndent } from "./progress.ts";
 
 /** A unit's status after a run, prepared for display. */
 export interface UnitView {
@@ -27,13 +27,13 @@ export type StopView =
   | { readonly reason: "lock-lost"; readonly by: string }
   | { readonly reason: "unrecorded"; readonly code: string; readonly message: string; readonly hint: string };
 
-export interface LeftToJobs {
+export interface ShardedWaveSummary {
   readonly unit: string;
   readonly nodes: number;
   readonly jobs: number;
 }
 
-export function leftWords({ unit, nodes, jobs }: LeftToJobs): string {
+export function describeShardedWave({ unit, nodes, jobs }: ShardedWaveSummary): string {
   return `${unit}: ${nodes} nodes are left to ${plural(jobs, "job")} of this run`;
 }
 
@@ -44,7 +44,7 @@ export interface ReconcileView {
   readonly commit: string | null;
   readonly units: readonly UnitView[];
   /** The progress of each rollout that this run worked on. */
-  readonly courses: readonly UnitCourse[];
+  readonly courses: readonly RolloutSummary[];
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
   /** The names of the nodes that were unreachable. */
   readonly silent: readonly string[];
@@ -53,7 +53,7 @@ export interface ReconcileView {
   readonly unpublished: { readonly code: string; readonly message: string } | null;
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
   /** The wave that was handed to shard jobs, or null if there is none. */
-  readonly left: LeftToJobs | null;
+  readonly left: ShardedWaveSummary | null;
   /** The previous lock holder and the reason for the takeover, or null if the lock was free. */
   readonly tookOver: string | null;
   /** The command that gets local changes onto main, or null if there are none. */
@@ -65,10 +65,10 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
   const courses = new Map(view.courses.map((course) => [course.unit, course]));
   const quiet = view.units.filter(({ unit, standing }) => !courses.has(unit) && QUIET.has(standing));
   const told = view.units.filter((unit) => !quiet.includes(unit));
-  const headings = columns(told.map((unit) => unitCells(unit, paint)));
+  const headings = alignColumns(told.map((unit) => unitCells(unit, paint)));
   const stories = told.map((unit) => unitLines(unit, courses.get(unit.unit), view, paint).join("\n"));
   const lines = [
-    ...loudLines(view, paint),
+    ...warningHeaderLines(view, paint),
     // Consecutive units with identical details print those details only once.
     ...headings.flatMap((heading, index) => {
       const story = stories[index] ?? "";
@@ -92,7 +92,11 @@ function releasedLines({ units, outcomes }: ReconcileView, paint: Paint): readon
     ({ unit }) => unit,
   );
   return [...gone].flatMap(([unit, own]) =>
-    wrapped(`released: ${unit} from ${nodeNames([...new Set(own.map(({ node }) => node))].sort())}`, "", paint.dim),
+    wrapAndIndent(
+      `released: ${unit} from ${formatNodeNames([...new Set(own.map(({ node }) => node))].sort())}`,
+      "",
+      paint.dim,
+    ),
   );
 }
 
@@ -103,7 +107,7 @@ function quietLines(units: readonly UnitView[], paint: Paint): readonly string[]
   const folded = (label: string, standing: UnitStatusCode): readonly string[] => {
     // Roles that no node has are not listed.
     const names = units.filter((one) => one.standing === standing && one.targets > 0).map(({ unit }) => unit);
-    return names.length === 0 ? [] : wrapped(`${label}: ${names.join(" ")}`, "", paint.dim);
+    return names.length === 0 ? [] : wrapAndIndent(`${label}: ${names.join(" ")}`, "", paint.dim);
   };
   return [
     ...folded("up to date", "applied"),
@@ -115,7 +119,7 @@ function quietLines(units: readonly UnitView[], paint: Paint): readonly string[]
 /** Renders a unit's waves, failures, status and next command, without repeating any message. */
 function unitLines(
   unit: UnitView,
-  course: UnitCourse | undefined,
+  course: RolloutSummary | undefined,
   { outcomes }: Pick<ReconcileView, "outcomes">,
   paint: Paint,
 ): readonly string[] {
@@ -125,18 +129,18 @@ function unitLines(
   const alike = [...groupBy(failed, outcomeWords)];
   const shown = alike.slice(0, MAX_FAILED);
   const more = alike.length - shown.length;
-  const said = failed.map((one) => `${one.node} ${outcomeWords(one)}`);
-  const isSaid = unit.standing === "silent" && failed.length > 0;
+  const printed = failed.map((one) => `${one.node} ${outcomeWords(one)}`);
+  const isPrinted = unit.standing === "silent" && failed.length > 0;
   return [
-    ...(course === undefined ? [] : courseLines(course, paint)),
+    ...(course === undefined ? [] : waveProgressLines(course, paint)),
     ...shown.flatMap(([words, nodes]) =>
-      wrapped(`${nodeNames(nodes.map(({ node }) => node).sort())} ${words}`, "    ", paint.red),
+      wrapAndIndent(`${formatNodeNames(nodes.map(({ node }) => node).sort())} ${words}`, "    ", paint.red),
     ),
     ...(more > 0 ? [paint.red(`    and ${more} more`)] : []),
     ...[...groupBy(remarked, ({ message }) => message)].flatMap(([words, nodes]) =>
-      wrapped(`${nodeNames(nodes.map(({ node }) => node).sort())}: ${words}`, "    ", paint.yellow),
+      wrapAndIndent(`${formatNodeNames(nodes.map(({ node }) => node).sort())}: ${words}`, "    ", paint.yellow),
     ),
-    ...statusLines(isSaid ? { ...unit, detail: "" } : unit, said, paint),
+    ...statusLines(isPrinted ? { ...unit, detail: "" } : unit, printed, paint),
   ];
 }
 
@@ -144,30 +148,33 @@ function unitLines(
 const MAX_FAILED = 10;
 
 /** Renders a unit's status detail and next command, omitting messages that are already in `said`. */
-export function statusLines({ detail, hint }: UnitView, said: readonly string[], paint: Paint): readonly string[] {
+export function statusLines({ detail, hint }: UnitView, printed: readonly string[], paint: Paint): readonly string[] {
   // Printed messages are split the same way as the detail, because they may contain semicolons too.
-  const told = new Set(said.flatMap((words) => words.split("; ")));
+  const told = new Set(printed.flatMap((words) => words.split("; ")));
   const why = detail
     .split("; ")
     .filter((part) => !told.has(part))
     .join("; ");
   return [
-    ...(why === "" ? [] : wrapped(why, "  ", paint.yellow)),
-    ...(hint === "" ? [] : wrapped(`next: ${hint}`, "  ")),
+    ...(why === "" ? [] : wrapAndIndent(why, "  ", paint.yellow)),
+    ...(hint === "" ? [] : wrapAndIndent(`next: ${hint}`, "  ")),
   ];
 }
 
-function loudLines({ tookOver, units, damaged }: ReconcileView, paint: Paint): readonly string[] {
+function warningHeaderLines({ tookOver, units, damaged }: ReconcileView, paint: Paint): readonly string[] {
   const loud = (words: string): string => paint.red(paint.bold(words));
   const escapes = units.flatMap(({ unit, escapes: own }) =>
     own.map(
-      ({ gate, reason, by }) => `${loud(`OVERRIDE ${visible(gate)}`)} ${unit}: "${visible(reason)}" (${visible(by)})`,
+      ({ gate, reason, by }) =>
+        `${loud(`OVERRIDE ${escapeUnprintable(gate)}`)} ${unit}: "${escapeUnprintable(reason)}" (${escapeUnprintable(by)})`,
     ),
   );
   return [
-    ...(tookOver === null ? [] : [`${loud("LOCK TAKEN OVER")}: ${visible(tookOver)}`]),
+    ...(tookOver === null ? [] : [`${loud("LOCK TAKEN OVER")}: ${escapeUnprintable(tookOver)}`]),
     ...escapes,
-    ...damaged.map(({ path, message }) => `${paint.red("damaged")} ${visible(path)}: ${visible(message)}`),
+    ...damaged.map(
+      ({ path, message }) => `${paint.red("damaged")} ${escapeUnprintable(path)}: ${escapeUnprintable(message)}`,
+    ),
   ];
 }
 
@@ -198,7 +205,9 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
 function stoppedLines({ stopped, unrecorded, unpublished }: ReconcileView, paint: Paint): readonly string[] {
   const changed = unrecordedLines(unrecorded).map((line) => `  ${line}`);
   const live =
-    unpublished === null ? [] : [`${paint.yellow("not pushed")} ${unpublished.code}: ${visible(unpublished.message)}`];
+    unpublished === null
+      ? []
+      : [`${paint.yellow("not pushed")} ${unpublished.code}: ${escapeUnprintable(unpublished.message)}`];
   return [...(stopped === null ? [] : [stopLine(stopped, paint)]), ...changed, ...live];
 }
 
@@ -213,16 +222,16 @@ export function stopLine(stopped: StopView, paint: Paint): string {
     case "interrupted":
       return `${paint.yellow("interrupted")}; progress is recorded, the next run continues`;
     case "lock-lost":
-      return `${paint.red("error")} lock-lost: this run lost the fleet lock and stopped; holder now: ${visible(stopped.by)}`;
+      return `${paint.red("error")} lock-lost: this run lost the fleet lock and stopped; holder now: ${escapeUnprintable(stopped.by)}`;
     case "unrecorded":
-      return `${paint.red("error")} ${stopped.code}: ${visible(stopped.message)}`;
+      return `${paint.red("error")} ${stopped.code}: ${escapeUnprintable(stopped.message)}`;
   }
 }
 
 /** Renders the suggested next command. It comes last, so that it stays on the screen. */
 function nextLine({ units, stopped, toMain, left }: ReconcileView, paint: Paint): readonly string[] {
-  const told = (words: string): readonly string[] => [paint.bold(`next: ${visible(words)}`)];
-  if (left !== null) return [paint.bold(leftWords(left))];
+  const told = (words: string): readonly string[] => [paint.bold(`next: ${escapeUnprintable(words)}`)];
+  if (left !== null) return [paint.bold(describeShardedWave(left))];
   if (stopped?.reason === "unrecorded") return told(stopped.hint);
   if (stopped !== null) return told("rollcall reconcile");
   if (toMain !== null) return told(toMain);

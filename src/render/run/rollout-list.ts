@@ -2,10 +2,10 @@ import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { shownMoment } from "../text/moment.ts";
-import { visible } from "../text/printable.ts";
-import { stateWord } from "./rollout.ts";
+import { alignColumns } from "../text/columns.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { formatRolloutState } from "./rollout.ts";
 
 /** One rollout in a list, with the field names of `rollout list --json`. */
 export interface RolloutLine {
@@ -37,15 +37,15 @@ export function renderRolloutList(
   { leftOut, damaged }: { readonly leftOut: number; readonly damaged: readonly string[] },
   paint: Paint,
 ): string {
-  const rows = columns(
+  const rows = alignColumns(
     lines.map((line) => [
       line.id,
       line.standing === null
-        ? stateWord(line, paint)
+        ? formatRolloutState(line, paint)
         : statusColour(line.standing, paint)(STATUS_LABELS[line.standing]),
       `${line.applied}/${line.targets} applied${line.failed === 0 ? "" : `, ${line.failed} failed`}`,
       line.ended ? `round ${line.round}` : `wave ${Math.max(line.wave, 1)} of ${line.waves}, round ${line.round}`,
-      `${shownMoment(line.last_at)}${line.current === false ? paint.dim(" · not the version on main") : ""}`,
+      `${formatTimestamp(line.last_at)}${line.current === false ? paint.dim(" · not the version on main") : ""}`,
     ]),
   );
   const hidden =
@@ -54,7 +54,7 @@ export function renderRolloutList(
   return [
     ...(rows.length > 0 ? rows : none),
     ...(leftOut > 0 ? [paint.dim(hidden)] : []),
-    ...damaged.map((one) => `${paint.red("damaged")} ${visible(one)}`),
+    ...damaged.map((one) => `${paint.red("damaged")} ${escapeUnprintable(one)}`),
     "",
   ].join("\n");
 }

@@ -4,13 +4,13 @@ import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
 import type { Rollout, RolloutNode } from "../../plan/rollout/rollout.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
-import { GRADE_WORDS } from "../text/grade-words.ts";
-import { shownMoment } from "../text/moment.ts";
-import { visible } from "../text/printable.ts";
+import { alignColumns } from "../text/columns.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
+import { GRADE_LABELS } from "../text/grade-words.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 /** The additional information that `rollout status` shows with a rollout. */
-export interface RolloutAspects {
+export interface RolloutStatusDetails {
   /** The unit's status, or null for a finished rollout of an older version. */
   readonly status: UnitStatus | null;
   readonly signals: readonly AllowedSignal[];
@@ -18,7 +18,7 @@ export interface RolloutAspects {
 }
 
 /** Renders `rollout status`: the status, its reason, the waves and the next command. */
-export function renderRolloutStatus(rollout: Rollout, aspects: RolloutAspects, paint: Paint): string {
+export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDetails, paint: Paint): string {
   const { id, generation, commit, createdBy, createdAt, lastAt, reasons } = rollout;
   const { status, signals, damaged } = aspects;
   const { missing, why } = reasons.second_canary;
@@ -26,18 +26,20 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutAspects, p
   const lines = [
     ...(status === null ? [`${paint.bold(id)}  ${rollout.state}`] : headLines(id, status, paint)),
     paint.dim(
-      `  generation ${generation}, ${commit === null ? "never merged" : `commit ${commit.slice(0, 12)}`}, created by ${visible(createdBy)} ${shownMoment(createdAt)}, last event ${shownMoment(lastAt)}`,
+      `  generation ${generation}, ${commit === null ? "never merged" : `commit ${commit.slice(0, 12)}`}, created by ${escapeUnprintable(createdBy)} ${formatTimestamp(createdAt)}, last event ${formatTimestamp(lastAt)}`,
     ),
     "",
     ...waveLines(rollout, paint),
-    `  ${paint.dim(`canary: ${visible(reasons.canary)}`)}`,
-    ...loud.map((line) => `  ${paint.yellow("!")} ${visible(line)}`),
+    `  ${paint.dim(`canary: ${escapeUnprintable(reasons.canary)}`)}`,
+    ...loud.map((line) => `  ${paint.yellow("!")} ${escapeUnprintable(line)}`),
     ...rollout.escapes.map(
       ({ gate, reason: said, by, at }) =>
-        `  ${paint.red(paint.bold(`OVERRIDE ${visible(gate)}`))}: "${visible(said)}" by ${visible(by)} ${shownMoment(at)}`,
+        `  ${paint.red(paint.bold(`OVERRIDE ${escapeUnprintable(gate)}`))}: "${escapeUnprintable(said)}" by ${escapeUnprintable(by)} ${formatTimestamp(at)}`,
     ),
-    ...rollout.ignored.slice(-3).map(({ event, why: because }) => paint.dim(`  ignored ${event}: ${visible(because)}`)),
-    ...damaged.map((one) => `  ${paint.red("damaged")} ${visible(one)}`),
+    ...rollout.ignored
+      .slice(-3)
+      .map(({ event, why: because }) => paint.dim(`  ignored ${event}: ${escapeUnprintable(because)}`)),
+    ...damaged.map((one) => `  ${paint.red("damaged")} ${escapeUnprintable(one)}`),
     ...(status === null ? [] : nextLines(status, paint)),
     ...signalLines(signals, paint),
   ];
@@ -51,15 +53,15 @@ export function renderUnitStatus(unit: string, status: UnitStatus, paint: Paint)
 
 function headLines(name: string, { standing, detail }: UnitStatus, paint: Paint): readonly string[] {
   const word = statusColour(standing, paint)(STATUS_LABELS[standing]);
-  return [`${paint.bold(name)}  ${word}`, ...(detail === "" ? [] : [`  ${visible(detail)}`])];
+  return [`${paint.bold(name)}  ${word}`, ...(detail === "" ? [] : [`  ${escapeUnprintable(detail)}`])];
 }
 
 function nextLines({ hint }: UnitStatus, paint: Paint): readonly string[] {
-  return hint === "" ? [] : ["", paint.bold(`next: ${visible(hint)}`)];
+  return hint === "" ? [] : ["", paint.bold(`next: ${escapeUnprintable(hint)}`)];
 }
 
 function signalLines(signals: readonly AllowedSignal[], paint: Paint): readonly string[] {
-  const rows = columns(signals.map(({ command, effect }) => [command, paint.dim(effect)]));
+  const rows = alignColumns(signals.map(({ command, effect }) => [command, paint.dim(effect)]));
   return rows.map((row, index) => `${index === 0 ? "also: " : "      "}${row}`);
 }
 
@@ -71,41 +73,48 @@ function waveLines(rollout: Rollout, paint: Paint): readonly string[] {
     const forced = rollout.forced ? paint.red("forced") : "";
     return [here, `${applied}/${nodes.length} applied`, [memberWords(nodes, paint), forced].filter(Boolean).join("  ")];
   });
-  return columns(rows);
+  return alignColumns(rows);
 }
 
 /** Lists a wave's nodes with their states. For a large wave, succeeded and pending nodes are omitted. */
 function memberWords(nodes: readonly RolloutNode[], paint: Paint): string {
   const telling = nodes.length > 4 ? nodes.filter(({ state }) => state !== "succeeded" && state !== "pending") : nodes;
-  const words = telling.slice(0, 6).map((node) => `${visible(node.node)} ${nodeWord(node, paint)}`);
+  const words = telling.slice(0, 6).map((node) => `${escapeUnprintable(node.node)} ${nodeWord(node, paint)}`);
   return [...words, ...(telling.length > 6 ? [`and ${telling.length - 6} more`] : [])].join(", ");
 }
 
 /** Renders `rollout nodes`: one line per node in wave order, followed by the skipped nodes. */
 export function renderRolloutNodes(rollout: Rollout, paint: Paint): string {
   const rows = [...rollout.nodes.values()].map((node) => [
-    visible(node.node),
+    escapeUnprintable(node.node),
     `wave ${node.wave}`,
     nodeWord(node, paint),
     node.attempts === 0 ? "" : `${plural(node.attempts, "attempt")}`,
-    node.at === null ? "" : shownMoment(node.at),
-    visible([node.outcome === "converged" ? gradeWord(node) : node.outcome, node.message].filter(Boolean).join(": ")),
+    node.at === null ? "" : formatTimestamp(node.at),
+    escapeUnprintable(
+      [node.outcome === "converged" ? gradeWord(node) : node.outcome, node.message].filter(Boolean).join(": "),
+    ),
   ]);
   const out = rollout.leftOut.map(({ node, reason, detail }) => [
-    visible(node),
+    escapeUnprintable(node),
     paint.dim("skipped"),
     reason,
-    visible(detail),
+    escapeUnprintable(detail),
   ]);
-  return [`${paint.bold(rollout.id)}  ${stateWord(rollout, paint)}`, ...columns(rows), ...columns(out), ""].join("\n");
+  return [
+    `${paint.bold(rollout.id)}  ${formatRolloutState(rollout, paint)}`,
+    ...alignColumns(rows),
+    ...alignColumns(out),
+    "",
+  ].join("\n");
 }
 
 function gradeWord({ grade }: RolloutNode): string {
-  return grade === null ? "" : GRADE_WORDS[grade];
+  return grade === null ? "" : GRADE_LABELS[grade];
 }
 
 /** Formats a rollout's state with its reason, such as `paused (signal)`. */
-export function stateWord({ state, reason }: Pick<Rollout, "state" | "reason">, paint: Paint): string {
+export function formatRolloutState({ state, reason }: Pick<Rollout, "state" | "reason">, paint: Paint): string {
   const why = reason !== null && reason.code !== state ? ` (${reason.code})` : "";
   return `${COLOURS[state](paint)(state)}${why}`;
 }
@@ -127,7 +136,7 @@ function nodeWord({ state }: RolloutNode, paint: Paint): string {
 }
 
 /** A recorded operator signal, with the rollout before and after it and a description of its effect. */
-export interface Signalled {
+export interface RecordedSignalView {
   readonly word: {
     readonly say: string;
     readonly nodes: readonly string[];
@@ -139,12 +148,12 @@ export interface Signalled {
   readonly effect: string;
 }
 
-export function renderSignalled({ word, before, after, effect }: Signalled, paint: Paint): string {
+export function renderRecordedSignal({ word, before, after, effect }: RecordedSignalView, paint: Paint): string {
   const moved = before.state === after.state ? after.state : `${before.state} → ${after.state}`;
-  const nodes = word.nodes.length === 0 ? "" : ` ${word.nodes.map(visible).join(" ")}`;
-  const why = word.reason === null ? "" : `: "${visible(word.reason)}"`;
+  const nodes = word.nodes.length === 0 ? "" : ` ${word.nodes.map(escapeUnprintable).join(" ")}`;
+  const why = word.reason === null ? "" : `: "${escapeUnprintable(word.reason)}"`;
   return [
-    `${paint.bold(`${word.say} ${after.id}`)}${nodes} by ${visible(word.by)}${why}`,
+    `${paint.bold(`${word.say} ${after.id}`)}${nodes} by ${escapeUnprintable(word.by)}${why}`,
     `  ${moved}; ${effect}`,
     "",
   ].join("\n");

@@ -1,22 +1,22 @@
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import { unitId } from "../../model/unit.ts";
-import type { AsideFinding, NodeFinding } from "../../plan/status/set-aside.ts";
-import { shortMoment } from "../board/board-view.ts";
+import type { ExcludedFinding, NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { shortTimestamp } from "../board/board-view.ts";
 import type { Paint } from "../text/colour.ts";
-import { columns } from "../text/columns.ts";
+import { alignColumns } from "../text/columns.ts";
 import { contentLines } from "../text/content-diff.ts";
-import { visible } from "../text/printable.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
 
 /** Lists differences that do not count as drift, each with the reason and any content diff. */
-export function asideLines(
-  aside: readonly AsideFinding[],
+export function setAsideLines(
+  aside: readonly ExcludedFinding[],
   paint: Paint,
   diffs: readonly ContentDiff[] = [],
 ): readonly string[] {
   if (aside.length === 0) return [];
-  const rows = columns(
-    aside.map((one) => [...findingCells(one), `${one.why}: ${visible(one.detail)}`]),
+  const rows = alignColumns(
+    aside.map((one) => [...findingCells(one), `${one.why}: ${escapeUnprintable(one.detail)}`]),
     "  ",
   );
   const lines = aside.flatMap(({ node, unit, item }, index) => {
@@ -36,8 +36,8 @@ export function findingCells({ node, unit, item }: NodeFinding): string[] {
     node,
     unit,
     action.verb,
-    visible(resource.id),
-    visible(reasons),
-    since === undefined ? "" : `since ${shortMoment(since)}`,
+    escapeUnprintable(resource.id),
+    escapeUnprintable(reasons),
+    since === undefined ? "" : `since ${shortTimestamp(since)}`,
   ];
 }

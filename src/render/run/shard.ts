@@ -2,8 +2,8 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { Paint } from "../text/colour.ts";
-import { nodeNames } from "../text/node-names.ts";
-import { visible } from "../text/printable.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
 
 export interface ShardView {
   readonly unit: string;
@@ -16,10 +16,10 @@ export interface ShardView {
 export function renderShard({ unit, nodes, outcomes }: ShardView, paint: Paint): string {
   const groups = [...groupBy(outcomes, ({ outcome }) => outcome)].map(([outcome, members]) => {
     const colour = OUTCOMES[outcome].good ? paint.green : paint.red;
-    return `  ${colour(outcome)}  ${members.length}: ${nodeNames(members.map(({ node }) => node))}`;
+    return `  ${colour(outcome)}  ${members.length}: ${formatNodeNames(members.map(({ node }) => node))}`;
   });
   const why = outcomes.flatMap(({ node, outcome, message }) =>
-    OUTCOMES[outcome].good || message === "" ? [] : [`  ${node}: ${visible(message)}`],
+    OUTCOMES[outcome].good || message === "" ? [] : [`  ${node}: ${escapeUnprintable(message)}`],
   );
   const rest = nodes - outcomes.length;
   const later = rest === 0 ? [] : [`  not begun: ${rest}; the next run continues`];

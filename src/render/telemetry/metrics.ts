@@ -3,7 +3,7 @@ import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { rolloutProgress } from "../../plan/rollout/notifications.ts";
-import { type Rollout, type RolloutNodeState, TERMINAL } from "../../plan/rollout/rollout.ts";
+import { FINAL_ROLLOUT_STATES, type Rollout, type RolloutNodeState } from "../../plan/rollout/rollout.ts";
 
 type Labels = Readonly<Record<string, string>>;
 interface Sample {
@@ -19,7 +19,7 @@ const NODE_BUCKETS = [1, 5, 15, 60, 300, 1800];
 const NODE_STATES: readonly RolloutNodeState[] = ["pending", "in_progress", "succeeded", "failed"];
 
 /**
- * Renders deterministic metrics from the rollout logs, so that counters persist across runs. `profileOf` gives each
+ * Renders deterministic metrics from the rollout logs, so that counters persist across runs. `metricProfileLookup` gives each
  * unit's `profile` label.
  *
  * OpenMetrics and Prometheus declare counters differently. Without a `format`, counters have no type, which is valid in
@@ -109,7 +109,7 @@ export function metricsText(
 }
 
 function hasEnded({ state }: Rollout): boolean {
-  return TERMINAL.has(state) || state === "canceled" || state === "rolled_back";
+  return FINAL_ROLLOUT_STATES.has(state) || state === "canceled" || state === "rolled_back";
 }
 
 /** Returns the status and duration of each finished node change in a rollout's events. */
@@ -132,28 +132,28 @@ function secondsBetween(from: string | undefined, to: string): number {
 }
 
 function counter(name: string, help: string, of: readonly Labels[], format: MetricsFormat | undefined): string {
-  const alike = [...groupBy(of, lettersOf)].sort(([a], [b]) => (a < b ? -1 : 1));
+  const alike = [...groupBy(of, formatLabels)].sort(([a], [b]) => (a < b ? -1 : 1));
   const family = format === "openmetrics" ? name.replace(/_total$/, "") : name;
   const type = format === undefined ? "" : `# TYPE ${family} counter\n`;
   return `# HELP ${family} ${help}\n${type}${alike.map(([labels, those]) => `${name}${labels} ${those.length}\n`).join("")}`;
 }
 
 function gauge(name: string, help: string, samples: readonly Sample[]): string {
-  const lines = samples.map(({ labels, value }) => `${name}${lettersOf(labels)} ${value}\n`);
+  const lines = samples.map(({ labels, value }) => `${name}${formatLabels(labels)} ${value}\n`);
   return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${lines.join("")}`;
 }
 
 function histogram(name: string, help: string, buckets: readonly number[], samples: readonly Sample[]): string {
-  const alike = [...groupBy(samples, ({ labels }) => lettersOf(labels))].sort(([a], [b]) => (a < b ? -1 : 1));
+  const alike = [...groupBy(samples, ({ labels }) => formatLabels(labels))].sort(([a], [b]) => (a < b ? -1 : 1));
   const lines = alike.flatMap(([letters, those]) => {
     const labels = those[0]?.labels ?? {};
     const sum = those.reduce((total, { value }) => total + value, 0);
     return [
       ...buckets.map((le) => {
         const count = those.filter(({ value }) => value <= le).length;
-        return `${name}_bucket${lettersOf({ ...labels, le: le.toFixed(1) })} ${count}\n`;
+        return `${name}_bucket${formatLabels({ ...labels, le: le.toFixed(1) })} ${count}\n`;
       }),
-      `${name}_bucket${lettersOf({ ...labels, le: "+Inf" })} ${those.length}\n`,
+      `${name}_bucket${formatLabels({ ...labels, le: "+Inf" })} ${those.length}\n`,
       `${name}_count${letters} ${those.length}\n`,
       `${name}_sum${letters} ${Number(sum.toFixed(3))}\n`,
     ];
@@ -161,7 +161,7 @@ function histogram(name: string, help: string, buckets: readonly number[], sampl
   return `# HELP ${name} ${help}\n# TYPE ${name} histogram\n${lines.join("")}`;
 }
 
-function lettersOf(labels: Labels): string {
+function formatLabels(labels: Labels): string {
   const pairs = Object.entries(labels).map(
     ([name, value]) => `${name}="${value.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n")}"`,
   );

@@ -2,11 +2,11 @@
 const WIDEST = 60;
 
 /** Aligns rows into columns separated by two spaces. Widths are measured in code points. */
-export function columns(rows: readonly (readonly string[])[], indent = ""): string[] {
+export function alignColumns(rows: readonly (readonly string[])[], indent = ""): string[] {
   const widths = columnWidths(rows);
   return rows.map((row) => {
     const cells = row.map((cell, index) =>
-      index === row.length - 1 ? cell : cell + " ".repeat(Math.max(0, (widths[index] ?? 0) - length(cell))),
+      index === row.length - 1 ? cell : cell + " ".repeat(Math.max(0, (widths[index] ?? 0) - codePointLength(cell))),
     );
     return `${indent}${cells.join("  ")}`.trimEnd();
   });
@@ -16,7 +16,7 @@ export function columnWidths(rows: readonly (readonly string[])[]): readonly num
   const widths: number[] = [];
   for (const row of rows) {
     row.forEach((cell, index) => {
-      widths[index] = Math.max(widths[index] ?? 0, Math.min(length(cell), WIDEST));
+      widths[index] = Math.max(widths[index] ?? 0, Math.min(codePointLength(cell), WIDEST));
     });
   }
   return widths;
@@ -26,6 +26,6 @@ export function columnWidths(rows: readonly (readonly string[])[]): readonly num
 const COLOUR_CODE = /\u001b\[\d+m/g;
 
 /** Returns the length of a string in code points, without its colour codes. */
-export function length(cell: string): number {
+export function codePointLength(cell: string): number {
   return /^[ -~]*$/.test(cell) ? cell.length : [...cell.replace(COLOUR_CODE, "")].length;
 }

@@ -1,6 +1,6 @@
 import type { ContentComparison } from "../../model/node/content-diff.ts";
 import type { Paint } from "./colour.ts";
-import { visible } from "./printable.ts";
+import { escapeUnprintable } from "./printable.ts";
 
 /** The maximum number of lines of one diff on a terminal. The JSON output has all of them. */
 const MAX_LINES = 400;
@@ -11,7 +11,7 @@ const MAX_LINES = 400;
  */
 export function contentLines(comparison: ContentComparison, paint: Paint): readonly string[] {
   const bar = paint.dim("│");
-  if (comparison.status !== "text") return [`${bar} ${paint.dim(visible(contentSentence(comparison)))}`];
+  if (comparison.status !== "text") return [`${bar} ${paint.dim(escapeUnprintable(contentSentence(comparison)))}`];
   const lines = comparison.diff.replace(/\n$/, "").split("\n");
   const shown = lines.slice(0, MAX_LINES).map((line) => `${bar} ${painted(line, paint)}`);
   const more = lines.length - shown.length;
@@ -44,7 +44,7 @@ function size(bytes: number | null): string {
 
 function painted(line: string, paint: Paint): string {
   // Tabs are kept because they are harmless and preserve indentation.
-  const safe = line.split("\t").map(visible).join("\t");
+  const safe = line.split("\t").map(escapeUnprintable).join("\t");
   if (line.startsWith("@@")) return paint.cyan(safe);
   if (line.startsWith("--- ") || line.startsWith("+++ ")) return paint.bold(safe);
   if (line.startsWith("+")) return paint.green(safe);

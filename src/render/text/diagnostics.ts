@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { plural } from "../../kit/text.ts";
 import type { Paint } from "./colour.ts";
-import { visible } from "./printable.ts";
+import { escapeUnprintable } from "./printable.ts";
 
 /** Renders diagnostics with their location, code, message and hint, followed by a count. */
 export function renderDiagnostics(diagnostics: readonly Diagnostic[], paint: Paint): string {
@@ -13,8 +13,8 @@ export function diagnosticLines(diagnostics: readonly Diagnostic[], paint: Paint
     const { file, line, column, code, message, hint, severity } = diagnostic;
     const word = severity === "error" ? paint.red(severity) : paint.yellow(severity);
     return [
-      `${paint.bold(`${visible(file)}:${line}:${column}`)} ${word} ${code}: ${visible(message)}`,
-      paint.dim(`  ${visible(hint)}`),
+      `${paint.bold(`${escapeUnprintable(file)}:${line}:${column}`)} ${word} ${code}: ${escapeUnprintable(message)}`,
+      paint.dim(`  ${escapeUnprintable(hint)}`),
     ];
   });
 }

@@ -1,4 +1,4 @@
-import { visible } from "./printable.ts";
+import { escapeUnprintable } from "./printable.ts";
 
 /**
  * Matches a colon that GitHub would treat as the start of an emoji, as in `root:x:0`. Times and labels such as
@@ -11,8 +11,8 @@ const EMOJI_START = /:(?!\d{1,2}:)(?!(?<=\w:)[\w-]+:(?: |$))(?=[a-z0-9_+-]+:)/g;
  * is not safe at the start of a line.
  */
 export function markdownText(text: string): string {
-  return unlinked(
-    visible(text)
+  return disableAutolinks(
+    escapeUnprintable(text)
       .replace(EMOJI_START, ":\u200b")
       .replace(/[\\`*_[\]<>|~$&]/g, "\\$&"),
   );
@@ -21,7 +21,7 @@ export function markdownText(text: string): string {
 /**
  * Breaks mentions, references and URLs with a zero-width space, because GitHub links them even when they are escaped.
  */
-export function unlinked(text: string): string {
+export function disableAutolinks(text: string): string {
   return text
     .replace(/@(?=[A-Za-z0-9])/g, "@\u200b")
     .replace(/#(?=[0-9])/g, "#\u200b")
@@ -39,7 +39,7 @@ export function codeBlock(lines: readonly string[], language: string): readonly 
 
 /** Formats untrusted text as inline code that it cannot break out of. In a table cell, use `codeCell` instead. */
 export function markdownCode(text: string): string {
-  const shown = visible(text);
+  const shown = escapeUnprintable(text);
   const longest = Math.max(0, ...[...shown.matchAll(/`+/g)].map(([ticks]) => ticks.length));
   const fence = "`".repeat(longest + 1);
   const edge = shown.startsWith("`") || shown.endsWith("`") ? " " : "";

@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 
 /** A status message about one node. */
-export interface NodeWords {
+export interface NodeMessage {
   readonly node: string;
   /** The reason code. Messages with different codes are never grouped. */
   readonly kind: string;
@@ -10,7 +10,7 @@ export interface NodeWords {
   readonly hint: string;
 }
 
-export interface GroupWords {
+export interface NodeGroupMessage {
   /** The names of the nodes in the group, sorted. */
   readonly nodes: readonly string[];
   readonly kind: string;
@@ -28,7 +28,7 @@ export interface GroupWords {
 const APART = 3;
 
 /** Groups nodes whose messages differ only in the node's name, which is replaced with `NODE`. */
-export function sameWords(words: readonly NodeWords[]): readonly GroupWords[] {
+export function groupNodeMessages(words: readonly NodeMessage[]): readonly NodeGroupMessage[] {
   const all = words.map((one, place) => ({ one, place, what: nameless(one.what, one), hint: nameless(one.hint, one) }));
   const alike = groupBy(all, ({ one, what, hint }) => JSON.stringify([one.kind, what, hint]));
   const groups = [...alike.values()].flatMap((group) => {
@@ -47,7 +47,7 @@ export function sameWords(words: readonly NodeWords[]): readonly GroupWords[] {
   return groups.sort((a, b) => a.place - b.place).map((group) => group.words);
 }
 
-function nameless(text: string, { node }: NodeWords): string {
+function nameless(text: string, { node }: NodeMessage): string {
   if (!text.includes(node)) return text;
   return text
     .split(/([\s"',;:()]+)/)

@@ -6,7 +6,7 @@ const MAX_PARTS = 6;
 const RUN = 4;
 
 /** Formats node names on one line, such as `web-01 … web-12 and 40 more`. A range never spans a missing name. */
-export function nodeNames(names: readonly string[], max = MAX_PARTS): string {
+export function formatNodeNames(names: readonly string[], max = MAX_PARTS): string {
   if (names.length < 2) return names.join();
   const runs = runsOf(names);
   const parts = runs.flatMap((run) => (run.length >= RUN ? [`${run[0]} … ${run.at(-1)}`] : run));

@@ -1,5 +1,5 @@
 import type { Paint } from "./colour.ts";
-import { visible } from "./printable.ts";
+import { escapeUnprintable } from "./printable.ts";
 
 /** A bypassed check and the reason for it, which is always displayed prominently. */
 export interface ShownOverride {
@@ -11,8 +11,8 @@ export interface ShownOverride {
 
 export function overrideLines(escapes: readonly ShownOverride[], paint: Paint): string {
   const lines = escapes.map(({ gate, reason, by }) => {
-    const who = by === undefined ? "" : ` by ${visible(by)}`;
-    return `${paint.red(paint.bold(`OVERRIDE ${gate}`))}${who}: "${visible(reason)}"\n`;
+    const who = by === undefined ? "" : ` by ${escapeUnprintable(by)}`;
+    return `${paint.red(paint.bold(`OVERRIDE ${gate}`))}${who}: "${escapeUnprintable(reason)}"\n`;
   });
   return lines.join("");
 }

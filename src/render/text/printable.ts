@@ -2,7 +2,7 @@
  * Escapes control characters, invisible characters and lookalike letters, so that untrusted text can neither control a
  * terminal nor impersonate other text.
  */
-export function visible(text: string): string {
+export function escapeUnprintable(text: string): string {
   if (/^[ -~]*$/.test(text)) return text;
   return text.replace(UNSEEN, escapeCharacter).replace(/\p{L}+/gu, withoutLookAlikes);
 }
@@ -35,7 +35,7 @@ function escapeCharacter(character: string): string {
  * Serializes a document for `--json`, also escaping the control and invisible characters that `JSON.stringify` leaves
  * as they are.
  */
-export function visibleJson(document: unknown): string {
+export function terminalSafeJson(document: unknown): string {
   return JSON.stringify(document, null, 2).replace(
     /[\u007f-\u009f\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu,
     escapeInJson,

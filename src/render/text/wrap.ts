@@ -1,20 +1,21 @@
-import { columnWidths, length } from "./columns.ts";
+import { codePointLength, columnWidths } from "./columns.ts";
 
 /** The width in columns to which terminal output is wrapped. */
 export const PAGE_WIDTH = 120;
 
 /** Truncates text to `width` code points, ending it with an ellipsis. */
-export function clipped(text: string, width: number): string {
+export function clipToWidth(text: string, width: number): string {
   const letters = [...text];
   return letters.length > width ? `${letters.slice(0, width - 1).join("")}…` : text;
 }
 
 /** Wraps text between words into lines of at most `width` code points. A longer word gets its own line. */
-export function broken(text: string, width: number): readonly string[] {
+export function wrapWords(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of wordsOf(text)) {
     const last = lines.at(-1);
-    if (last !== undefined && length(last) + 1 + length(word) <= width) lines[lines.length - 1] = `${last} ${word}`;
+    if (last !== undefined && codePointLength(last) + 1 + codePointLength(word) <= width)
+      lines[lines.length - 1] = `${last} ${word}`;
     else lines.push(word);
   }
   return lines;
@@ -40,12 +41,12 @@ export function fittedColumns(rows: readonly (readonly string[])[], indent: stri
   return rows.map((row) => {
     const before = row
       .slice(0, -1)
-      .map((cell, index) => cell.padEnd((widths[index] ?? 0) + cell.length - length(cell)));
+      .map((cell, index) => cell.padEnd((widths[index] ?? 0) + cell.length - codePointLength(cell)));
     const start = [...before, ""].join("  ");
     // The last cell gets a minimum width, because very narrow wrapping is unreadable.
-    const room = Math.max(PAGE_WIDTH - indent.length - length(start), NARROWEST);
-    const below = " ".repeat(length(start));
-    return broken(row.at(-1) ?? "", room).map((line, index) =>
+    const room = Math.max(PAGE_WIDTH - indent.length - codePointLength(start), NARROWEST);
+    const below = " ".repeat(codePointLength(start));
+    return wrapWords(row.at(-1) ?? "", room).map((line, index) =>
       `${indent}${index === 0 ? start : below}${line}`.trimEnd(),
     );
   });

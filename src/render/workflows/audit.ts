@@ -1,14 +1,14 @@
 import {
-  action,
-  artifact,
-  deploySite,
-  identity,
+  actionStep,
+  deploySiteStep,
+  githubExpression,
+  idTokenPermission,
   ifReachesNodes,
-  pushingCheckout,
-  site,
-  sshKey,
+  packSiteSteps,
+  pushingCheckoutSteps,
+  sshKeyInput,
+  uploadArtifactStep,
   type WorkflowSetup,
-  x,
 } from "./parts.ts";
 
 export const auditWorkflow = (setup: WorkflowSetup): string => `name: rollcall audit
@@ -31,35 +31,35 @@ jobs:
     permissions:
       # For the record alone.
       contents: write
-      issues: write${identity(setup)}
+      issues: write${idTokenPermission(setup)}
     steps:
-${pushingCheckout(setup)}
-${action(setup, {
+${pushingCheckoutSteps(setup)}
+${actionStep(setup, {
   id: "audit",
   command: "audit",
   inputs: {
-    ...sshKey(setup),
-    "signing-key": x("secrets.ROLLCALL_SIGNING_KEY"),
+    ...sshKeyInput(setup),
+    "signing-key": githubExpression("secrets.ROLLCALL_SIGNING_KEY"),
   },
   secrets: true,
 })}
-${artifact("audit", "rollcall-audit")}
-${site("audit")}
+${uploadArtifactStep("audit", "rollcall-audit")}
+${packSiteSteps("audit")}
     outputs:
-      site: ${x("steps.site.outcome")}
+      site: ${githubExpression("steps.site.outcome")}
 
   # Only where the repository's variable ROLLCALL_PAGES is true: the board names nodes and what they said.
   pages:
     needs: audit
-    if: ${x("!cancelled() && needs.audit.outputs.site == 'success'")}
+    if: ${githubExpression("!cancelled() && needs.audit.outputs.site == 'success'")}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     environment:
       name: github-pages
-      url: ${x("steps.pages.outputs.page_url")}
+      url: ${githubExpression("steps.pages.outputs.page_url")}
     permissions:
       pages: write
       id-token: write
     steps:
-${deploySite}
+${deploySiteStep}
 `;

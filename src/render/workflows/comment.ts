@@ -1,15 +1,15 @@
 import {
-  action,
-  artifact,
-  checkout,
+  actionStep,
+  checkoutSteps,
   DEFAULT_BRANCH,
-  identity,
+  githubExpression,
+  idTokenPermission,
   ifReachesNodes,
-  pushingCheckout,
-  SCHEDULE,
-  sshKey,
+  pushingCheckoutSteps,
+  SCHEDULE_ARGUMENTS,
+  sshKeyInput,
+  uploadArtifactStep,
   type WorkflowSetup,
-  x,
 } from "./parts.ts";
 
 export const commentWorkflow = (setup: WorkflowSetup): string => `name: rollcall comment
@@ -25,13 +25,13 @@ on:
 permissions: {}
 
 concurrency:
-  group: rollcall-comment-${x("github.event.issue.number || github.event.workflow_run.id")}
+  group: rollcall-comment-${githubExpression("github.event.issue.number || github.event.workflow_run.id")}
   queue: max
 
 jobs:
   # Asks GitHub whether the author may; has no key to any node.
   command:
-    if: ${x("github.event_name == 'issue_comment' && startsWith(github.event.comment.body, '/rollcall')")}
+    if: ${githubExpression("github.event_name == 'issue_comment' && startsWith(github.event.comment.body, '/rollcall')")}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     # Its one secret signs the record. Without reviewers: a pause cannot wait for an approval.
@@ -45,14 +45,14 @@ jobs:
       checks: write
       actions: write
     outputs:
-      live: ${x("steps.comment.outputs.live")}
+      live: ${githubExpression("steps.comment.outputs.live")}
     steps:
-${pushingCheckout(setup)}
-${action(setup, {
+${pushingCheckoutSteps(setup)}
+${actionStep(setup, {
   id: "comment",
   command: "comment",
-  inputs: { "signing-key": x("secrets.ROLLCALL_SIGNING_KEY") },
-  words: SCHEDULE,
+  inputs: { "signing-key": githubExpression("secrets.ROLLCALL_SIGNING_KEY") },
+  words: SCHEDULE_ARGUMENTS,
 })}
 
   # \`/rollcall plan --live\`, after the job above has seen write permission: reads nodes, from main's code, and changes nothing.
@@ -65,13 +65,13 @@ ${action(setup, {
       contents: read
       checks: read
       issues: write
-      pull-requests: write${identity(setup)}
+      pull-requests: write${idTokenPermission(setup)}
     steps:
-${checkout(setup, DEFAULT_BRANCH)}
-${action(setup, {
+${checkoutSteps(setup, DEFAULT_BRANCH)}
+${actionStep(setup, {
   id: null,
   command: "comment",
-  inputs: sshKey(setup),
+  inputs: sshKeyInput(setup),
   words: ["--live"],
 })}
 
@@ -88,7 +88,7 @@ ${action(setup, {
       pull-requests: write
       checks: write
     steps:
-${checkout(setup, DEFAULT_BRANCH)}
-${action(setup, { id: "plan", command: "pull-request", words: ["--from-run", ...SCHEDULE] })}
-${artifact("plan", "rollcall-plan")}
+${checkoutSteps(setup, DEFAULT_BRANCH)}
+${actionStep(setup, { id: "plan", command: "pull-request", words: ["--from-run", ...SCHEDULE_ARGUMENTS] })}
+${uploadArtifactStep("plan", "rollcall-plan")}
 `;

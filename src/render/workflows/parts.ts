@@ -1,6 +1,6 @@
 /** The settings from which a fleet's GitHub workflows are generated. */
 export interface WorkflowSetup {
-  readonly controller: Controller;
+  readonly controller: ActionSource;
   /** The repository's default branch. It defaults to `main`. */
   readonly branch?: string;
   /** The fleet's directory within the repository. It is absent or empty for the root. */
@@ -15,16 +15,16 @@ export interface WorkflowSetup {
   readonly shardSize: number | null;
 }
 
-export type Controller =
+export type ActionSource =
   /** The action is pinned as `OWNER/rollcall@COMMIT`, with `version` shown in a comment next to it. */
   | { readonly kind: "released"; readonly action: string; readonly version: string }
   /** Each job builds the action from the default branch. Only rollcall's own repository uses this. */
   | { readonly kind: "built" };
 
 /** Wraps text in GitHub Actions expression syntax. */
-export const x = (expression: string): string => `\${{ ${expression} }}`;
+export const githubExpression = (expression: string): string => `\${{ ${expression} }}`;
 
-export const DEFAULT_BRANCH = x("github.event.repository.default_branch");
+export const DEFAULT_BRANCH = githubExpression("github.event.repository.default_branch");
 const CHECKOUT = "actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1";
 const SETUP_NODE = "actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0";
 const UPLOAD = "actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1";
@@ -33,13 +33,13 @@ const DOWNLOAD = "actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a546
 const DEPLOY_PAGES = "actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0";
 
 /** The arguments that tell a plan how often reconcile.yml runs, so that it can estimate the longest wait. */
-export const SCHEDULE = ["--schedule", "1h"];
+export const SCHEDULE_ARGUMENTS = ["--schedule", "1h"];
 
 /**
  * Renders the steps that check out the fleet at `ref`. A null `ref` checks out the pull request, which is only read as
  * data.
  */
-export function checkout({ controller }: WorkflowSetup, ref: string | null, history = true): string {
+export function checkoutSteps({ controller }: WorkflowSetup, ref: string | null, history = true): string {
   const beside = controller.kind === "built";
   return lines(
     ...(beside ? BUILT : []),
@@ -55,18 +55,18 @@ export function checkout({ controller }: WorkflowSetup, ref: string | null, hist
  * Renders the checkout for jobs that push observed state. If the deploy key secret is not set, git uses the job's
  * token.
  */
-export function pushingCheckout(setup: WorkflowSetup): string {
+export function pushingCheckoutSteps(setup: WorkflowSetup): string {
   // The `ssh-key` line is kept away from the action's pin, so that an upgrade still merges into an edited file that
   // lacks it.
   const history = lines("    fetch-depth: 0");
   return [
-    checkout(setup, DEFAULT_BRANCH, false),
-    lines(`    ssh-key: ${x("secrets.ROLLCALL_PUSH_KEY")}`),
+    checkoutSteps(setup, DEFAULT_BRANCH, false),
+    lines(`    ssh-key: ${githubExpression("secrets.ROLLCALL_PUSH_KEY")}`),
     history,
   ].join("\n");
 }
 
-export function reporting({ reports = [] }: WorkflowSetup): string {
+export function reportingPermissions({ reports = [] }: WorkflowSetup): string {
   return reports.map((permission) => `\n      ${permission}: write`).join("");
 }
 
@@ -78,7 +78,7 @@ const REAL_FLEET = "vars.ROLLCALL_FLEET == 'true'";
  */
 export function ifReachesNodes({ controller }: WorkflowSetup, ...conditions: readonly string[]): string {
   const all = controller.kind === "built" ? [REAL_FLEET, ...conditions] : conditions;
-  return all.length === 0 ? "" : `\n    if: ${x(all.join(" && "))}`;
+  return all.length === 0 ? "" : `\n    if: ${githubExpression(all.join(" && "))}`;
 }
 
 /** Quotes a name unless YAML reads it as the same string anyway. */
@@ -113,7 +113,10 @@ export interface ActionCall {
   readonly secrets?: boolean;
 }
 
-export function action(setup: WorkflowSetup, { id, command, inputs = {}, words = [], secrets }: ActionCall): string {
+export function actionStep(
+  setup: WorkflowSetup,
+  { id, command, inputs = {}, words = [], secrets }: ActionCall,
+): string {
   const { controller } = setup;
   const uses = controller.kind === "built" ? "./controller/action" : `${controller.action} # v${controller.version}`;
   const named = secrets ? setup.secrets : [];
@@ -125,17 +128,19 @@ export function action(setup: WorkflowSetup, { id, command, inputs = {}, words =
     ...(setup.directory ? [`    directory: ${yamlName(setup.directory)}`] : []),
     ...Object.entries(inputs).map(([name, value]) => `    ${name}: ${value}`),
     ...(words.length === 0 ? [] : ["    arguments: |", ...words.map((word) => `      ${word}`)]),
-    ...(named.length === 0 ? [] : ["  env:", ...named.map((name) => `    ${name}: ${x(`secrets.${name}`)}`)]),
+    ...(named.length === 0
+      ? []
+      : ["  env:", ...named.map((name) => `    ${name}: ${githubExpression(`secrets.${name}`)}`)]),
   );
 }
 
 /** Returns the action input that gives a job SSH access: either the key or the certificate signer. */
-export function sshKey({ signer }: WorkflowSetup): Readonly<Record<string, string>> {
-  return signer === null ? { "ssh-key": x("secrets.ROLLCALL_SSH_KEY") } : { "ssh-signer": signer };
+export function sshKeyInput({ signer }: WorkflowSetup): Readonly<Record<string, string>> {
+  return signer === null ? { "ssh-key": githubExpression("secrets.ROLLCALL_SSH_KEY") } : { "ssh-signer": signer };
 }
 
 /** Renders the `id-token` permission that a job needs if an SSH certificate signer is configured. */
-export function identity({ signer }: WorkflowSetup): string {
+export function idTokenPermission({ signer }: WorkflowSetup): string {
   return signer === null ? "" : "\n      # Proves to the signer of its SSH key which job it is.\n      id-token: write";
 }
 
@@ -150,51 +155,57 @@ interface ArtifactOptions {
  * Renders the step that uploads the output of step `id`. By default a failure is ignored, so that full storage cannot
  * block merges.
  */
-export function artifact(
+export function uploadArtifactStep(
   id: string,
   name: string,
   { always = false, optional = "true" }: ArtifactOptions = {},
 ): string {
   return lines(
     `- name: Keep the full ${name === "rollcall-plan" ? "plan" : "reports"}`,
-    `  if: ${x(`${always ? "always" : "!cancelled"}() && steps.${id}.outputs.folder != ''`)}`,
+    `  if: ${githubExpression(`${always ? "always" : "!cancelled"}() && steps.${id}.outputs.folder != ''`)}`,
     `  continue-on-error: ${optional}`,
     `  uses: ${UPLOAD}`,
     "  with:",
     `    name: ${name}`,
     "    retention-days: 7",
-    `    path: ${x(`steps.${id}.outputs.folder`)}`,
+    `    path: ${githubExpression(`steps.${id}.outputs.folder`)}`,
     "    if-no-files-found: ignore",
   );
 }
 
-/** The directory into which {@link handedOver} downloads the artifacts of this run's earlier jobs. */
-export const HANDED = `${x("runner.temp")}/handed`;
+/** The directory into which {@link downloadArtifactsStep} downloads the artifacts of this run's earlier jobs. */
+export const ARTIFACT_DIRECTORY = `${githubExpression("runner.temp")}/handed`;
 
-export const handedOver = (pattern: string): string =>
-  lines(`- uses: ${DOWNLOAD}`, "  with:", `    pattern: ${pattern}`, "    merge-multiple: true", `    path: ${HANDED}`);
+export const downloadArtifactsStep = (pattern: string): string =>
+  lines(
+    `- uses: ${DOWNLOAD}`,
+    "  with:",
+    `    pattern: ${pattern}`,
+    "    merge-multiple: true",
+    `    path: ${ARTIFACT_DIRECTORY}`,
+  );
 
 /** Renders the steps that package the board from step `id` for GitHub Pages, if the variable ROLLCALL_PAGES is true. */
-export function site(id: string): string {
+export function packSiteSteps(id: string): string {
   const directory = `steps.${id}.outputs.folder`;
   return lines(
     "- id: site",
     "  name: Pack the board for GitHub Pages",
-    `  if: ${x(`!cancelled() && vars.ROLLCALL_PAGES == 'true' && ${directory} != ''`)}`,
+    `  if: ${githubExpression(`!cancelled() && vars.ROLLCALL_PAGES == 'true' && ${directory} != ''`)}`,
     "  env:",
-    `    FOLDER: ${x(directory)}`,
+    `    FOLDER: ${githubExpression(directory)}`,
     // The site is built in the runner's temporary directory, because the checkout may already have a `site` directory.
     '  run: cd "$RUNNER_TEMP" && mkdir site && cp "$FOLDER/board.html" site/index.html && tar -cf artifact.tar -C site .',
-    `- if: ${x("!cancelled() && steps.site.outcome == 'success'")}`,
+    `- if: ${githubExpression("!cancelled() && steps.site.outcome == 'success'")}`,
     `  uses: ${UPLOAD}`,
     "  with:",
     "    name: github-pages",
-    `    path: ${x("runner.temp")}/artifact.tar`,
+    `    path: ${githubExpression("runner.temp")}/artifact.tar`,
     "    retention-days: 1",
   );
 }
 
-export const deploySite = lines("- id: pages", `  uses: ${DEPLOY_PAGES}`);
+export const deploySiteStep = lines("- id: pages", `  uses: ${DEPLOY_PAGES}`);
 
 /** Joins lines, indenting them to the level of a job's steps. */
 function lines(...all: readonly string[]): string {

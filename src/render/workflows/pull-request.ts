@@ -1,4 +1,11 @@
-import { action, artifact, checkout, SCHEDULE, type WorkflowSetup, x } from "./parts.ts";
+import {
+  actionStep,
+  checkoutSteps,
+  githubExpression,
+  SCHEDULE_ARGUMENTS,
+  uploadArtifactStep,
+  type WorkflowSetup,
+} from "./parts.ts";
 
 export const pullRequestWorkflow = (setup: WorkflowSetup): string => `name: rollcall pull request
 # What a merge would do, from git and the observed branch alone. Nothing here has keys to any node, and of the pull request
@@ -14,7 +21,7 @@ on:
 permissions: {}
 
 concurrency:
-  group: rollcall-pull-request-${x("github.event.pull_request.number || github.ref")}
+  group: rollcall-pull-request-${githubExpression("github.event.pull_request.number || github.ref")}
   cancel-in-progress: true
 
 jobs:
@@ -28,20 +35,20 @@ jobs:
       # Keeps what was shown where only this app can change it: the merge is compared with it.
       checks: write
     steps:
-${checkout(setup, null)}
-${action(setup, { id: "plan", command: "pull-request", words: SCHEDULE })}
-${artifact("plan", "rollcall-plan")}
+${checkoutSteps(setup, null)}
+${actionStep(setup, { id: "plan", command: "pull-request", words: SCHEDULE_ARGUMENTS })}
+${uploadArtifactStep("plan", "rollcall-plan")}
 
   # The one required check: a job that is skipped counts as passed, so this one always runs and looks.
   rollcall:
-    if: ${x("always()")}
+    if: ${githubExpression("always()")}
     needs: [plan]
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions: {}
     steps:
       - env:
-          RESULT: ${x("needs.plan.result")}
+          RESULT: ${githubExpression("needs.plan.result")}
         run: |
           if [ "$RESULT" != success ]; then
             echo "::error title=rollcall::the plan is blocked or failed ($RESULT); see the job \\"plan\\""

@@ -1,21 +1,21 @@
 import {
-  action,
-  artifact,
-  checkout,
+  ARTIFACT_DIRECTORY,
+  actionStep,
+  checkoutSteps,
   DEFAULT_BRANCH,
-  HANDED,
-  handedOver,
-  identity,
+  downloadArtifactsStep,
+  githubExpression,
+  idTokenPermission,
   ifReachesNodes,
-  pushingCheckout,
-  reporting,
-  sshKey,
+  pushingCheckoutSteps,
+  reportingPermissions,
+  sshKeyInput,
+  uploadArtifactStep,
   type WorkflowSetup,
-  x,
   yamlName,
 } from "./parts.ts";
 
-const SIGNING = { "signing-key": x("secrets.ROLLCALL_SIGNING_KEY") };
+const SIGNING = { "signing-key": githubExpression("secrets.ROLLCALL_SIGNING_KEY") };
 
 export const reconcileWorkflow = (setup: WorkflowSetup): string => `name: rollcall reconcile
 # The merge run: all that is due on main's tip, in waves, resumable. It always reconciles HEAD, so the order of runs does not
@@ -58,39 +58,39 @@ jobs:
     permissions:
       contents: write
       issues: write
-      pull-requests: write${reporting(setup)}
+      pull-requests: write${reportingPermissions(setup)}
       # What was reviewed is kept there.
       checks: read
-      actions: read${identity(setup)}${setup.shardSize === null ? "" : OUTPUTS}
+      actions: read${idTokenPermission(setup)}${setup.shardSize === null ? "" : OUTPUTS}
     steps:
-${pushingCheckout(setup)}
-${action(setup, {
+${pushingCheckoutSteps(setup)}
+${actionStep(setup, {
   id: "reconcile",
   command: "reconcile",
   inputs: {
-    accept_escalation: x("inputs.accept_escalation"),
+    accept_escalation: githubExpression("inputs.accept_escalation"),
     take_over_lock: reason("take_over_lock"),
     main_rewritten: reason("main_rewritten"),
-    instead: x("inputs.instead"),
-    answer_to: x("inputs.answer_to"),
-    ...sshKey(setup),
+    instead: githubExpression("inputs.instead"),
+    answer_to: githubExpression("inputs.answer_to"),
+    ...sshKeyInput(setup),
     ...SIGNING,
   },
   words: ["--budget", "50m", ...(setup.shardSize === null ? [] : ["--shard-size", String(setup.shardSize)])],
   secrets: true,
 })}
-${artifact("reconcile", "rollcall-reconcile", { optional: x("steps.reconcile.outputs.wave == ''") })}
+${uploadArtifactStep("reconcile", "rollcall-reconcile", { optional: githubExpression("steps.reconcile.outputs.wave == ''") })}
 ${setup.shardSize === null ? "" : shardJobs(setup)}`;
 
 /** Passes an override input only on the first attempt, because a rerun may meet a different lock or history. */
-const reason = (input: string): string => x(`github.run_attempt == 1 && inputs.${input} || ''`);
+const reason = (input: string): string => githubExpression(`github.run_attempt == 1 && inputs.${input} || ''`);
 
 const OUTPUTS = `
     outputs:
-      shards: ${x("steps.reconcile.outputs.shard_names")}
-      wave: ${x("steps.reconcile.outputs.wave")}
+      shards: ${githubExpression("steps.reconcile.outputs.shard_names")}
+      wave: ${githubExpression("steps.reconcile.outputs.wave")}
       # The runner drops an output that contains a line of a secret. This one is too short for that.
-      sharded: ${x("steps.reconcile.outputs.wave != '' && '✓' || ''")}`;
+      sharded: ${githubExpression("steps.reconcile.outputs.wave != '' && '✓' || ''")}`;
 
 const HAS_OUTPUTS = "needs.reconcile.outputs.shards != '' && needs.reconcile.outputs.wave != ''";
 
@@ -98,32 +98,32 @@ const shardJobs = (setup: WorkflowSetup): string => `
   # Its part of a wave that is too large for one job. It has the key, and a token that can write nothing.
   shard:
     needs: reconcile
-    if: ${x(`!cancelled() && ${HAS_OUTPUTS}`)}
+    if: ${githubExpression(`!cancelled() && ${HAS_OUTPUTS}`)}
     strategy:
       fail-fast: false
       matrix:
-        shard: ${x(`fromJSON(format('["{0}"]', needs.reconcile.outputs.shards))`)}
+        shard: ${githubExpression(`fromJSON(format('["{0}"]', needs.reconcile.outputs.shards))`)}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: rollcall
     permissions:
-      contents: read${identity(setup)}
+      contents: read${idTokenPermission(setup)}
     steps:
-${checkout(setup, DEFAULT_BRANCH, false)}
-${handedOver("rollcall-reconcile")}
-${action(setup, {
+${checkoutSteps(setup, DEFAULT_BRANCH, false)}
+${downloadArtifactsStep("rollcall-reconcile")}
+${actionStep(setup, {
   id: "shard",
   command: "reconcile",
-  inputs: sshKey(setup),
-  words: ["--shard", x("matrix.shard"), "--handed", HANDED],
+  inputs: sshKeyInput(setup),
+  words: ["--shard", githubExpression("matrix.shard"), "--handed", ARTIFACT_DIRECTORY],
   secrets: true,
 })}
-${artifact("shard", `rollcall-${x("matrix.shard")}`, { always: true, optional: "false" })}
+${uploadArtifactStep("shard", `rollcall-${githubExpression("matrix.shard")}`, { always: true, optional: "false" })}
 
   # Records what these did, whatever became of them, and starts the run of the next wave unless one was cancelled.
   collect:
     needs: [reconcile, shard]
-    if: ${x("always() && needs.reconcile.outputs.sharded != ''")}
+    if: ${githubExpression("always() && needs.reconcile.outputs.sharded != ''")}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     # Its one secret signs the record. Without reviewers: what was done is recorded whoever is away.
@@ -133,23 +133,23 @@ ${artifact("shard", `rollcall-${x("matrix.shard")}`, { always: true, optional: "
     permissions:
       contents: write
       issues: write
-      pull-requests: write${reporting(setup)}
+      pull-requests: write${reportingPermissions(setup)}
       checks: read
       actions: write
     steps:
-${pushingCheckout(setup)}
-${handedOver("rollcall-*")}
-${action(setup, {
+${pushingCheckoutSteps(setup)}
+${downloadArtifactsStep("rollcall-*")}
+${actionStep(setup, {
   id: "collect",
   command: "reconcile",
   inputs: SIGNING,
   words: [
-    `--wave=${x("needs.reconcile.outputs.wave")}`,
+    `--wave=${githubExpression("needs.reconcile.outputs.wave")}`,
     "--handed",
-    HANDED,
-    x(`!(${HAS_OUTPUTS}) && '--outputs-missing' || ''`),
-    x("needs.shard.result == 'cancelled' && '--cancelled' || ''"),
+    ARTIFACT_DIRECTORY,
+    githubExpression(`!(${HAS_OUTPUTS}) && '--outputs-missing' || ''`),
+    githubExpression("needs.shard.result == 'cancelled' && '--cancelled' || ''"),
   ],
 })}
-${artifact("collect", "rollcall-collect")}
+${uploadArtifactStep("collect", "rollcall-collect")}
 `;

@@ -3,22 +3,24 @@ import { sha256Hex } from "../../kit/digest.ts";
 const STAMP = /^# Written by rollcall .*? \(([0-9a-f]{16})\)\.[^\n]*\n/;
 
 /** Prepends a header with rollcall's version and a digest of the text, so that later versions can detect edits. */
-export function stamped(text: string, version: string): string {
+export function withVersionStamp(text: string, version: string): string {
   const keeps = "Change it as you like: `rollcall workflows --write` keeps that.";
-  return `# Written by rollcall ${version} (${digestOf(text)}). ${keeps}\n${text}`;
+  return `# Written by rollcall ${version} (${workflowDigestOf(text)}). ${keeps}\n${text}`;
 }
 
 /** Parses the header line of a generated workflow, or returns null if there is none. */
-export function stampIn(text: string): { readonly line: string; readonly digest: string } | null {
+export function readVersionStamp(text: string): { readonly line: string; readonly digest: string } | null {
   const [line, digest] = STAMP.exec(text) ?? [];
   return line === undefined || digest === undefined ? null : { line, digest };
 }
 
 /** Returns true if a workflow file has not been edited since rollcall generated it. */
-export function isAsWritten(text: string): boolean {
-  const stamp = stampIn(text);
-  if (stamp !== null) return stamp.digest === digestOf(text.slice(stamp.line.length));
-  return UNSTAMPED.includes(digestOf(text.replace(/uses: \S*\.github\/actions\/rollcall\b.*/g, "uses: rollcall")));
+export function isUneditedWorkflow(text: string): boolean {
+  const stamp = readVersionStamp(text);
+  if (stamp !== null) return stamp.digest === workflowDigestOf(text.slice(stamp.line.length));
+  return UNSTAMPED.includes(
+    workflowDigestOf(text.replace(/uses: \S*\.github\/actions\/rollcall\b.*/g, "uses: rollcall")),
+  );
 }
 
 /** Digests of the first release's four workflows, without the action's pin. Users copied them, so they have no stamp. */
@@ -30,4 +32,4 @@ export function newerVersionIn(text: string, own: string): string | null {
   return version !== undefined && version.localeCompare(own, "en", { numeric: true }) > 0 ? version : null;
 }
 
-export const digestOf = (text: string): string => sha256Hex(text).slice(0, 16);
+export const workflowDigestOf = (text: string): string => sha256Hex(text).slice(0, 16);

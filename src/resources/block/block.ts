@@ -1,9 +1,9 @@
 import * as z from "zod";
 import { absolutePath } from "../../model/scalar.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
-import { commonKeys, singleLine, withDefaultId } from "../common-keys.ts";
-import type { Declared, ResourceType } from "../contract.ts";
-import type { Edit } from "../edits/file-edit.ts";
+import { commonKeys, singleLineSchema, withDefaultId } from "../common-keys.ts";
+import type { DeclaredResource, ResourceType } from "../contract.ts";
+import type { LineEdit } from "../edits/file-edit.ts";
 import {
   EDIT_REASONS,
   EDIT_VERBS,
@@ -11,22 +11,22 @@ import {
   editProblems,
   fileEditor,
   fileLines,
-  insertion,
+  insertionSplice,
 } from "../edits/file-edit.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
-import { error } from "../paths/path-problems.ts";
+import { resourceError } from "../paths/path-problems.ts";
 
 const schema = z
   .strictObject({
     type: z.literal("block"),
     ...commonKeys,
     path: absolutePath.describe("Absolute path of the file."),
-    name: singleLine.max(200).describe("Identifies the block in its file."),
+    name: singleLineSchema.max(200).describe("Identifies the block in its file."),
     content: z
       .string()
       .optional()
       .describe("The lines between the markers. With `template: true` in a Jinja role, they are rendered."),
-    marker: singleLine
+    marker: singleLineSchema
       .regex(/\{mark\}/, "must contain {mark}")
       .optional()
       .describe("The marker lines, where `{mark}` becomes BEGIN and END. Default: `# {mark} rollcall NAME`."),
@@ -58,7 +58,9 @@ export const block: ResourceType<BlockSpec> = {
     ...requiredWhenPresent(spec, "content"),
     ...markers(spec)
       .filter((marker) => spec.content?.split(/\r?\n/).includes(marker))
-      .map(() => error("invalid-value", "content", "the content contains the block's own marker", "remove that line")),
+      .map(() =>
+        resourceError("invalid-value", "content", "the content contains the block's own marker", "remove that line"),
+      ),
   ],
   claims: (spec) => [`block:${spec.path} ${markers(spec)[0].trim()}`],
   stands: ({ spec }, facts) => fileLines(spec.path, facts).some((line) => line.trim() === markers(spec)[0].trim()),
@@ -72,7 +74,7 @@ function markers({ name, marker = `# {mark} rollcall ${name}` }: BlockSpec): rea
   return [marker.replaceAll("{mark}", "BEGIN"), marker.replaceAll("{mark}", "END")];
 }
 
-function edit({ spec, content }: Declared<BlockSpec>, lines: readonly string[]): Edit {
+function edit({ spec, content }: DeclaredResource<BlockSpec>, lines: readonly string[]): LineEdit {
   const [begin, end] = markers(spec);
   const text = new TextDecoder().decode(content?.bytes() ?? new Uint8Array());
   const body = text === "" ? [] : text.replace(/\r?\n$/, "").split(/\r?\n/);
@@ -81,7 +83,7 @@ function edit({ spec, content }: Declared<BlockSpec>, lines: readonly string[]):
   const isMarker = (index: number, marker: string): boolean => lines[index]?.trim() === marker.trim();
   const at = [...lines.keys()].filter((index) => isMarker(index, begin) || isMarker(index, end));
   const [start, last = -1] = at;
-  if (start === undefined) return wanted.length === 0 ? [] : [insertion(spec, lines, wanted)];
+  if (start === undefined) return wanted.length === 0 ? [] : [insertionSplice(spec, lines, wanted)];
   if (at.length !== 2 || !isMarker(start, begin) || !isMarker(last, end)) return { reason: "broken-markers", at };
   const isSame = lines.slice(start, last + 1).join("\n") === wanted.join("\n");
   return isSame ? [] : [{ start, count: last + 1 - start, lines: wanted }];

@@ -1,11 +1,11 @@
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import { CHECK_SECONDS } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
-import { callStep, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
+import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
-import type { Declared, ResourceSpec } from "../contract.ts";
+import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 
 /** The user, working directory and environment for a command's `run`, `unless` and `undo`. */
 export interface CommandSetting extends ResourceSpec {
@@ -18,7 +18,7 @@ export interface CommandSetting extends ResourceSpec {
  * Builds a command's script with its environment exported inline. The script is passed on a file descriptor, so secrets
  * never appear in the process list.
  */
-export function scriptText(
+export function buildCommandScript(
   text: string,
   { cwd, env = {} }: Pick<CommandSetting, "cwd" | "env">,
   secretOf: (reference: string) => string | null,
@@ -30,8 +30,8 @@ export function scriptText(
   return [...(cwd === undefined ? [] : [`cd ${quote(cwd)} || exit`]), ...exports.sort(), text].join("\n");
 }
 
-export function commandStep(text: string, { spec, secrets }: Declared<CommandSetting>): StepText {
-  const run = scriptText(text, spec, (reference) => secrets?.valueOf(reference) ?? null);
+export function commandStep(text: string, { spec, secrets }: DeclaredResource<CommandSetting>): StepText {
+  const run = buildCommandScript(text, spec, (reference) => secrets?.valueOf(reference) ?? null);
   return { run, shell: "sh", runAs: spec.user ?? null, parcel: "none", node: "", payload: null };
 }
 
@@ -49,18 +49,18 @@ interface Execution {
 }
 
 function timed(step: StepText): string {
-  return `${callStep(step, '"$rc_timeout"')}
+  return `${renderStepCall(step, '"$rc_timeout"')}
 set -- $?
 [ "$1" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"
 return "$1"`;
 }
 
 /** Runs a command resource. The conditions are tested again first, because an earlier step may have satisfied them. */
-export const execute = defineOperation<Execution>("execute", {
+export const executeCommandOperation = defineOperation<Execution>("execute", {
   shell: ({ key, run, creates, unless, isTriggered }) => {
     const conditions = [
       ...(creates === null ? [] : [`{ [ -e ${quote(creates)} ] || [ -L ${quote(creates)} ]; }`]),
-      ...(unless === null ? [] : [`{ ${callStep(unless.step, String(CHECK_SECONDS))}\n} >/dev/null 2>&1`]),
+      ...(unless === null ? [] : [`{ ${renderStepCall(unless.step, String(CHECK_SECONDS))}\n} >/dev/null 2>&1`]),
     ];
     const skip = isTriggered || conditions.length === 0 ? "" : `${conditions.join(" && ")} && return 0\n`;
     return `${skip}[ -z "$rc_attempt" ] || { : >"$rc_attempt/${key}" && sync "$rc_attempt"; } || return 1\n${timed(run)}`;

@@ -10,29 +10,36 @@ import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, environmentName, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, Problem, ResourceType, RunText } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  ResourceFinding,
+  ResourceProblem,
+  ResourceType,
+  ReviewableScript,
+} from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { isHealthCheck } from "../health-check.ts";
-import { inlineSecrets } from "../key-problems.ts";
+import { inlineSecretProblems } from "../key-problems.ts";
 import { declaredPath } from "../paths/declared-path.ts";
-import { standsAt } from "../paths/path-comparison.ts";
-import { error } from "../paths/path-problems.ts";
+import { pathExistsOnNode } from "../paths/path-comparison.ts";
+import { resourceError } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { validateCommand } from "../validate-key.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { shellCommandSchema } from "../validate-key.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
-import { commandStep, execute, scriptText } from "./command-script.ts";
+import { buildCommandScript, commandStep, executeCommandOperation } from "./command-script.ts";
 import { hasNewSecrets, recordUsedSecrets, usedSecretsQuery } from "./used-secrets.ts";
 
 const schema = z
   .strictObject({
     type: z.literal("command"),
     ...commonKeys,
-    run: validateCommand.describe(
+    run: shellCommandSchema.describe(
       "Shell lines, run by sh with `LC_ALL=C` and stdin closed. The last exit status counts, so begin a script with `set -e`.",
     ),
     creates: absolutePath.optional().describe("A path that the command creates. It runs only while that is missing."),
-    unless: validateCommand
+    unless: shellCommandSchema
       .optional()
       .describe(
         "A read-only check, limited to 30 seconds. The command runs when it fails, and it must pass afterwards. Audits run it too.",
@@ -44,7 +51,7 @@ const schema = z
       .describe(
         "Ids of resources above. The command also runs when one of them changes, even if that run is interrupted.",
       ),
-    undo: validateCommand
+    undo: shellCommandSchema
       .optional()
       .describe(
         "Reverses the command in a rollback, and must be safe to repeat. It runs first, or after the files are restored if only `run_on` caused the run.",
@@ -89,13 +96,13 @@ export const command: ResourceType<CommandSpec> = {
     ...conditionProblems(spec),
     ...(spec.creates?.includes("*") ? [CREATES_PATTERN] : []),
     ...triggerProblems(spec, siblings),
-    ...inlineSecrets("env", spec.env ?? {}),
+    ...inlineSecretProblems("env", spec.env ?? {}),
   ],
   bind: (resource, { secrets }) => (resource.spec.env === undefined ? resource : { ...resource, secrets }),
   secretRefs,
   runs,
   auditChecks: ({ unless, env }) =>
-    unless === undefined ? {} : { unless: scriptText(unless, { env }, () => "hidden") },
+    unless === undefined ? {} : { unless: buildCommandScript(unless, { env }, () => "hidden") },
   // Only `unless` still needs the directory and the account after the command has run.
   needs: ({ unless, cwd, user }) => (unless === undefined ? {} : { paths: [cwd], accounts: [user] }),
   claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
@@ -129,30 +136,32 @@ function secretRefs({ env = {} }: CommandSpec): readonly string[] {
   return Object.values(env).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
 }
 
-function missingSecrets({ spec, secrets }: Declared<CommandSpec>): readonly string[] {
+function missingSecrets({ spec, secrets }: DeclaredResource<CommandSpec>): readonly string[] {
   return secretRefs(spec).filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
 }
 
-function runs(spec: CommandSpec): readonly RunText[] {
+function runs(spec: CommandSpec): readonly ReviewableScript[] {
   const steps = [
     ["apply", spec.run],
     ["verify", spec.unless],
     ["rollback", spec.undo],
   ] as const;
   return steps.flatMap(([step, lines]) =>
-    lines === undefined ? [] : { step, text: scriptText(lines, spec, secretPlaceholder), as: spec.user ?? "root" },
+    lines === undefined
+      ? []
+      : { step, text: buildCommandScript(lines, spec, secretPlaceholder), as: spec.user ?? "root" },
   );
 }
 
 /** Returns the query for `unless`. Its key hashes all inputs, so that a plan expects a changed check to fail. */
-function checkOf(resource: Declared<CommandSpec>): CheckQuery | null {
+function checkOf(resource: DeclaredResource<CommandSpec>): CheckQuery | null {
   const { unless, user, cwd, env } = resource.spec;
   if (unless === undefined) return null;
   return { key: `unless:${sha256Hex(stableJson({ unless, user, cwd, env }))}`, step: commandStep(unless, resource) };
 }
 
 /** Returns the command's `unless` check if the command uses secrets, and otherwise an empty list. */
-function secretChecks(resource: Declared<CommandSpec>): readonly CheckQuery[] {
+function secretChecks(resource: DeclaredResource<CommandSpec>): readonly CheckQuery[] {
   const check = secretRefs(resource.spec).length === 0 ? null : checkOf(resource);
   return check === null ? [] : [check];
 }
@@ -160,7 +169,7 @@ function secretChecks(resource: Declared<CommandSpec>): readonly CheckQuery[] {
 /**
  * Returns the pseudo unit name under which a command's pending trigger is stored on the node, like a pending restart.
  */
-function triggerName({ role, spec }: Declared): UnitName {
+function triggerName({ role, spec }: DeclaredResource): UnitName {
   return { name: `command-${sha256Hex(`${role} ${spec.id}`).slice(0, 16)}`, user: null };
 }
 
@@ -168,7 +177,7 @@ function triggerName({ role, spec }: Declared): UnitName {
  * Returns whether a command has run, or null if the node cannot show it. A skipped check, as in a pull request's live
  * plan, counts as failed.
  */
-function hasRun(resource: Declared<CommandSpec>, facts: NodeFacts): boolean | null {
+function hasRun(resource: DeclaredResource<CommandSpec>, facts: NodeFacts): boolean | null {
   const { creates } = resource.spec;
   const path = creates === undefined ? undefined : facts.paths.get(creates);
   const check = checkOf(resource);
@@ -177,7 +186,11 @@ function hasRun(resource: Declared<CommandSpec>, facts: NodeFacts): boolean | nu
   return result?.kind === "ran" && result.exit === 0 && path?.found !== null;
 }
 
-function compare(resource: Declared<CommandSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  resource: DeclaredResource<CommandSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const { run, creates, unless, run_on, idempotent } = resource.spec;
   const secrets = missingSecrets(resource);
   if (secrets.length > 0) return { verb: "noop", severity: "warn", reasons: ["secret-absent"], params: { secrets } };
@@ -185,10 +198,10 @@ function compare(resource: Declared<CommandSpec>, facts: NodeFacts, context: Com
   const due = triggered(resource, done, facts, context);
   if (due !== null) return due;
   if (!idempotent) return notIdempotent(resource.spec, done ?? run_on !== undefined);
-  if (done === null) return creates === undefined ? null : unsatisfiable("not-observed");
+  if (done === null) return creates === undefined ? null : unsatisfiableFinding("not-observed");
   if (done) return null;
   const isRotation = secretChecks(resource).some((check) => hasNewSecrets(check, facts));
-  return drifted("run", [unless === undefined ? "has-not-run" : "unless-fails"], {
+  return driftFinding("run", [unless === undefined ? "has-not-run" : "unless-fails"], {
     run,
     creates,
     new_secret: isRotation || undefined,
@@ -196,11 +209,11 @@ function compare(resource: Declared<CommandSpec>, facts: NodeFacts, context: Com
 }
 
 function triggered(
-  resource: Declared<CommandSpec>,
+  resource: DeclaredResource<CommandSpec>,
   done: boolean | null,
   facts: NodeFacts,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   const { run, unless, run_on } = resource.spec;
   if (run_on === undefined) return null;
   const pending = facts.pending.get(unitKey(triggerName(resource)))?.because ?? [];
@@ -210,25 +223,28 @@ function triggered(
   const inputs = context.siblings
     .filter(({ spec }) => because.includes(spec.id))
     .flatMap((one) => declaredPath(one) ?? []);
-  const repeats = done ?? inputs.every((path) => standsAt(path, facts));
-  return drifted("run", ["run-due"], { run, because, repeats, unverified: isVerified ? undefined : true });
+  const repeats = done ?? inputs.every((path) => pathExistsOnNode(path, facts));
+  return driftFinding("run", ["run-due"], { run, because, repeats, unverified: isVerified ? undefined : true });
 }
 
 /**
  * Returns the warning for a non-idempotent command. Every report includes it, because the node's state cannot verify
  * the command.
  */
-function notIdempotent({ run, creates, reason }: CommandSpec, isDone: boolean): Finding {
+function notIdempotent({ run, creates, reason }: CommandSpec, isDone: boolean): ResourceFinding {
   const params = isDone ? { reason } : { run, creates, reason };
-  return { ...drifted(isDone ? "noop" : "run", ["not-idempotent"], params), severity: "warn" };
+  return { ...driftFinding(isDone ? "noop" : "run", ["not-idempotent"], params), severity: "warn" };
 }
 
-function operations(resource: Declared<CommandSpec>, { reasons, params }: Finding): readonly NodeOperation[] {
+function operations(
+  resource: DeclaredResource<CommandSpec>,
+  { reasons, params }: ResourceFinding,
+): readonly NodeOperation[] {
   const { run, creates = null, unless, run_on, undo, user, cwd, env } = resource.spec;
   if ((unless ?? run_on ?? undo ?? user ?? cwd ?? env) === undefined) return [{ do: "run-command", run, creates }];
   const unit = triggerName(resource);
   const isTriggered = reasons.includes("run-due");
-  const execution = execute({
+  const execution = executeCommandOperation({
     key: unit.name,
     run: commandStep(run, resource),
     creates,
@@ -241,7 +257,7 @@ function operations(resource: Declared<CommandSpec>, { reasons, params }: Findin
   return isTriggered ? [...done, { do: "clear-pending", unit }] : done;
 }
 
-function conditionProblems({ idempotent, creates, unless, run_on, reason }: CommandSpec): readonly Problem[] {
+function conditionProblems({ idempotent, creates, unless, run_on, reason }: CommandSpec): readonly ResourceProblem[] {
   if (!idempotent) return reason === undefined ? [REASON_MISSING] : [];
   return [
     ...((creates ?? unless ?? run_on) === undefined ? [CREATES_MISSING] : []),
@@ -249,24 +265,32 @@ function conditionProblems({ idempotent, creates, unless, run_on, reason }: Comm
   ];
 }
 
-function triggerProblems({ id, run_on = [] }: CommandSpec, siblings: readonly Declared[]): readonly Problem[] {
+function triggerProblems(
+  { id, run_on = [] }: CommandSpec,
+  siblings: readonly DeclaredResource[],
+): readonly ResourceProblem[] {
   const ids = siblings.map(({ spec }) => spec.id);
   const above = ids.slice(0, ids.lastIndexOf(id));
   return run_on.flatMap((wanted, index) => {
     if (above.includes(wanted)) return [];
     const meant = above.find((known) => known.endsWith(`:${wanted}`));
     const hint = meant === undefined ? "name the id of a resource above in this role" : `did you mean ${meant}?`;
-    return error("unknown-resource", `run_on.${index}`, `no resource above this command has the id ${wanted}`, hint);
+    return resourceError(
+      "unknown-resource",
+      `run_on.${index}`,
+      `no resource above this command has the id ${wanted}`,
+      hint,
+    );
   });
 }
 
-const CREATES_MISSING = error(
+const CREATES_MISSING = resourceError(
   "creates-missing",
   "run",
   "rollcall cannot tell whether this command has run",
   "add creates: /path, unless: with a check, run_on: with what triggers it, or idempotent: false with a reason",
 );
-const CREATES_PATTERN: Problem = {
+const CREATES_PATTERN: ResourceProblem = {
   code: "invalid-value",
   severity: "warning",
   key: "creates",
@@ -274,13 +298,13 @@ const CREATES_PATTERN: Problem = {
   hint: "for a pattern, write unless: ls -d PATTERN",
 };
 
-const REASON_MISSING = error(
+const REASON_MISSING = resourceError(
   "reason-missing",
   "idempotent",
   "a command that is not idempotent needs a reason",
   'add reason: "…"; every report repeats it',
 );
-const REASON_UNUSED = error(
+const REASON_UNUSED = resourceError(
   "reason-unused",
   "reason",
   "only a command with idempotent: false has a reason",

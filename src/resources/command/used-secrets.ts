@@ -3,9 +3,9 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
-import { answerTo } from "../../model/node/probe.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
-import { defineProbe, setValue } from "../../simulation/assumptions.ts";
+import { defineProbe, setSimulatedValue } from "../../simulation/assumptions.ts";
 
 /**
  * Reads the digest of the check and secrets that a command last ran with, which distinguishes a secret rotation from
@@ -19,7 +19,7 @@ const USED = defineProbe({
 
 const storeDigest = defineOperation<{ readonly key: string; readonly digest: string }>("store-secret-digest", {
   shell: ({ key, digest }) => `rc_store commands/${key} ${digest} || rc_fail write-failed`,
-  simulate: (node, { key, digest }) => setValue(node, key, digest),
+  simulate: (node, { key, digest }) => setSimulatedValue(node, key, digest),
   inverse: () => [],
 });
 
@@ -32,5 +32,5 @@ export function recordUsedSecrets({ key, step }: CheckQuery): NodeOperation {
 }
 
 export function hasNewSecrets(check: CheckQuery, facts: NodeFacts): boolean {
-  return answerTo(usedSecretsQuery(check), facts)[0] !== sha256Hex(check.step.run);
+  return probeAnswerLines(usedSecretsQuery(check), facts)[0] !== sha256Hex(check.step.run);
 }

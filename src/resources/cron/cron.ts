@@ -4,11 +4,11 @@ import { account } from "../../model/scalar.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
-import { commonKeys, environmentName, presence, withDefaultId } from "../common-keys.ts";
-import type { Problem, ResourceType } from "../contract.ts";
-import { inlineSecrets, requiredWhenPresent } from "../key-problems.ts";
-import { standsAt } from "../paths/path-comparison.ts";
-import { error } from "../paths/path-problems.ts";
+import { commonKeys, environmentName, presenceSchema, withDefaultId } from "../common-keys.ts";
+import type { ResourceProblem, ResourceType } from "../contract.ts";
+import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
+import { pathExistsOnNode } from "../paths/path-comparison.ts";
+import { resourceError } from "../paths/path-problems.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
@@ -20,7 +20,7 @@ import {
   seedRegularFile,
 } from "../paths/regular-file.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { isCronSchedule } from "./schedule.ts";
 
 const schema = z
@@ -47,7 +47,7 @@ const schema = z
       .record(environmentName, z.string().regex(/^[^\p{Cc}"]*$/u, "must be one line without double quotes"))
       .optional()
       .describe("Variables such as `MAILTO` or `PATH`. Every user can read them."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(withDefaultId);
 
@@ -69,13 +69,15 @@ function cronCommand(run: string): string {
   return `eval "$(printf '${octal}')"`;
 }
 
-function problems(spec: CronSpec): readonly Problem[] {
+function problems(spec: CronSpec): readonly ResourceProblem[] {
   const size = new TextEncoder().encode(cronCommand(spec.run ?? "")).length;
   const message = `the escaped command has ${size} bytes, and cron's limit is ${COMMAND_BYTES}`;
   return [
     ...requiredWhenPresent(spec, "schedule", "run"),
-    ...(size > COMMAND_BYTES ? [error("invalid-value", "run", message, "put it in a script, and run that")] : []),
-    ...inlineSecrets("env", spec.env ?? {}).map((problem) => ({
+    ...(size > COMMAND_BYTES
+      ? [resourceError("invalid-value", "run", message, "put it in a script, and run that")]
+      : []),
+    ...inlineSecretProblems("env", spec.env ?? {}).map((problem) => ({
       ...problem,
       hint: "every user can read a cron job: keep the secret in a file that the job reads, and rotate it",
     })),
@@ -125,7 +127,7 @@ export const cron: ResourceType<CronSpec> = {
   problems: ({ spec }) => problems(spec),
   needs: ({ user }) => ({ accounts: [user] }),
   claims: (spec) => [`path:${fileOf(spec).path}`],
-  stands: ({ spec }, facts) => standsAt(fileOf(spec).path, facts),
+  stands: ({ spec }, facts) => pathExistsOnNode(fileOf(spec).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   shownPath: (spec) => fileOf(spec).path,
   shownContent: ({ spec }) => fileOf(spec).content,
@@ -135,8 +137,9 @@ export const cron: ResourceType<CronSpec> = {
     mergeQueries([pathQueries(fileOf(spec).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
   observe: ({ spec }, facts) => observePath(fileOf(spec).path, facts),
   compare: ({ spec }, facts, context) => {
-    const canRun = spec.state === "absent" || context.earlierDrift || DAEMONS.some((path) => standsAt(path, facts));
-    return canRun ? compareRegularFile(fileOf(spec), facts, context) : unsatisfiable("no-cron");
+    const canRun =
+      spec.state === "absent" || context.earlierDrift || DAEMONS.some((path) => pathExistsOnNode(path, facts));
+    return canRun ? compareRegularFile(fileOf(spec), facts, context) : unsatisfiableFinding("no-cron");
   },
   actions: ({ spec }, { verb }) =>
     singleAction(verb, [

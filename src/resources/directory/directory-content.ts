@@ -2,20 +2,20 @@ import { isWithin } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
-import { answerTo } from "../../model/node/probe.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
-import type { CompareContext, Declared, Finding } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { ownsFile, resourcesBelow } from "../paths/filled-directory.ts";
-import type { StatedAttributes } from "../paths/path-comparison.ts";
-import type { Attributes } from "../paths/tree-operations.ts";
+import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
+import type { TreeAttributes } from "../paths/tree-operations.ts";
 import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import script from "./mismatches.sh";
 
-export interface DirectoryContent extends StatedAttributes {
+export interface DirectoryContent extends OptionalFileAttributes {
   readonly path: string;
   readonly purge?: boolean | undefined;
   readonly recurse?: boolean | undefined;
@@ -23,7 +23,7 @@ export interface DirectoryContent extends StatedAttributes {
 }
 
 /** A placeholder entry for plans, which do not know what a directory contains. */
-const STAND_IN = "(every undeclared entry)";
+const PLACEHOLDER_ENTRY = "(every undeclared entry)";
 const MAX_ENTRIES = 5000;
 
 const ENTRIES = defineProbe({
@@ -31,7 +31,7 @@ const ENTRIES = defineProbe({
   script: `find "$@" -mindepth 1 -maxdepth 1 -name '*[[:cntrl:]]*' -printf 'entries %H\\t/\\n' -o -printf 'entries %H\\t%f\\n'`,
   simulate: (node, path) => [
     ...node.files.list(path),
-    ...(node.savedTrees.has(`${path}/${STAND_IN}`) ? [] : [STAND_IN]),
+    ...(node.savedTrees.has(`${path}/${PLACEHOLDER_ENTRY}`) ? [] : [PLACEHOLDER_ENTRY]),
   ],
 });
 
@@ -42,10 +42,11 @@ const ENTRIES = defineProbe({
 const MISMATCHES = defineProbe({
   name: "mismatches",
   script: `rc_most=${MAX_ENTRIES}\n${script}`,
-  simulate: (node, key) => (node.values.get(`attributes ${key.slice(key.indexOf("/"))}`) === key ? [] : [STAND_IN]),
+  simulate: (node, key) =>
+    node.values.get(`attributes ${key.slice(key.indexOf("/"))}`) === key ? [] : [PLACEHOLDER_ENTRY],
 });
 
-function attributesOf({ path, owner, group, mode, file_mode }: DirectoryContent): Attributes {
+function attributesOf({ path, owner, group, mode, file_mode }: DirectoryContent): TreeAttributes {
   return { path, owner, group, directoryMode: mode, fileMode: file_mode ?? mode };
 }
 
@@ -57,25 +58,27 @@ export function contentQueries(spec: DirectoryContent): readonly ProbeQuery[] {
 }
 
 /** Adds the differences that `purge` and `recurse` detect to the finding about the directory itself. */
-export function withContent(
-  own: Finding | null,
+export function withDirectoryContentDrift(
+  own: ResourceFinding | null,
   spec: DirectoryContent,
   facts: NodeFacts,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   if (own?.severity === "error" || !(spec.purge || spec.recurse)) return own;
-  const names = spec.purge ? answerTo({ probe: ENTRIES, key: spec.path }, facts) : [];
-  if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiable("unreadable");
+  const names = spec.purge ? probeAnswerLines({ probe: ENTRIES, key: spec.path }, facts) : [];
+  if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiableFinding("unreadable");
   const purges = undeclaredNames(spec.path, names, context);
   const except = resourcesBelow(spec.path, context)
     .filter((one) => ownsFile(one) || contradicts(one, spec))
     .flatMap((one) => declaredPath(one) ?? []);
-  const found = spec.recurse ? answerTo({ probe: MISMATCHES, key: attributesKey(attributesOf(spec)) }, facts) : [];
-  if (found.includes("/")) return unsatisfiable("unreadable");
+  const found = spec.recurse
+    ? probeAnswerLines({ probe: MISMATCHES, key: attributesKey(attributesOf(spec)) }, facts)
+    : [];
+  if (found.includes("/")) return unsatisfiableFinding("unreadable");
   const differs = found.some((name) => !except.some((other) => isWithin(`${spec.path}/${name}`, other)));
   const reasons = [...(purges.length > 0 ? ["undeclared-entries"] : []), ...(differs ? ["nested-attributes"] : [])];
-  if (reasons.length === 0) return own ?? (found.length < MAX_ENTRIES ? null : unsatisfiable("unreadable"));
-  return drifted(own?.verb ?? "write", [...(own?.reasons ?? []), ...reasons], {
+  if (reasons.length === 0) return own ?? (found.length < MAX_ENTRIES ? null : unsatisfiableFinding("unreadable"));
+  return driftFinding(own?.verb ?? "write", [...(own?.reasons ?? []), ...reasons], {
     ...own?.params,
     purges: purges.length > 0 ? purges : undefined,
     except: differs ? except : undefined,
@@ -83,8 +86,8 @@ export function withContent(
 }
 
 /** Returns whether a resource inside the directory declares an attribute that `recurse` would set differently. */
-function contradicts({ spec }: Declared, outer: DirectoryContent): boolean {
-  const inner = attributesOf(spec as Declared["spec"] & DirectoryContent);
+function contradicts({ spec }: DeclaredResource, outer: DirectoryContent): boolean {
+  const inner = attributesOf(spec as DeclaredResource["spec"] & DirectoryContent);
   const wanted = attributesOf(outer);
   // chown would clear a declared set-id bit.
   if (inner.owner === undefined && /^[2-7]/.test(inner.fileMode ?? "")) return true;
@@ -104,7 +107,7 @@ function undeclaredNames(path: string, names: readonly string[], context: Compar
     .slice(0, MAX_ENTRIES);
 }
 
-export function contentOperations(spec: DirectoryContent, { params }: Finding): readonly NodeOperation[] {
+export function contentOperations(spec: DirectoryContent, { params }: ResourceFinding): readonly NodeOperation[] {
   const { purges = [], except } = params as {
     readonly purges?: readonly string[];
     readonly except?: readonly string[];
@@ -115,7 +118,10 @@ export function contentOperations(spec: DirectoryContent, { params }: Finding): 
   ];
 }
 
-export function describeContent({ owner, group, mode, file_mode }: DirectoryContent, { params }: Finding): string {
+export function describeContent(
+  { owner, group, mode, file_mode }: DirectoryContent,
+  { params }: ResourceFinding,
+): string {
   const stated = Object.entries({ owner, group, mode, file_mode }).filter(([, value]) => value !== undefined);
   return [
     ...(Array.isArray(params.purges) ? [`removes ${params.purges.join(", ")}`] : []),

@@ -8,26 +8,26 @@ import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, relativePaths, sourcePath, withDefaultId } from "../common-keys.ts";
 import type {
   CompareContext,
-  Declared,
-  Finding,
-  Observed,
-  Problem,
+  DeclaredResource,
+  ObservedResourceState,
+  ResourceFinding,
+  ResourceProblem,
   ResourceType,
   WrittenResource,
 } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { agreeExceptFor } from "../key-problems.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
-import { attributeFinding, missingDirectory, withAttributeDefaults } from "../paths/path-comparison.ts";
+import { attributeFinding, missingParentFinding, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
-import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
-import { error, pathProblems } from "../paths/path-problems.ts";
+import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
+import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import { removeTree } from "../paths/tree-operations.ts";
-import { directoryQueries, onSafePath } from "../paths/unsafe-path.ts";
+import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { DirectoryContent } from "./directory-content.ts";
-import { contentOperations, contentQueries, describeContent, withContent } from "./directory-content.ts";
+import { contentOperations, contentQueries, describeContent, withDirectoryContentDrift } from "./directory-content.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
 import { parentOperations } from "./parent-operations.ts";
 
@@ -45,7 +45,7 @@ const schema = z
     ...commonKeys,
     path: absolutePath.describe("Absolute path of the directory, without //, /./ or /../."),
     mode: mode.optional().meta({ default: "0755" }).describe('Octal, quoted: "0755".'),
-    ...statedOwnerKeys,
+    ...optionalOwnerKeys,
     parents: boolean
       .optional()
       .describe(
@@ -98,7 +98,7 @@ export const directory: ResourceType<DirectorySpec> = {
   docs: DIRECTORY_DOCS,
   schema,
   problems: ({ spec }) => [...pathProblems(spec.path), ...contentProblems(spec)],
-  ...pathOwner,
+  ...pathOwnerHooks,
   agrees: (one, other) => one.recurse === other.recurse && agreeExceptFor(one, other, "parents"),
   expand,
   describe,
@@ -110,11 +110,11 @@ export const directory: ResourceType<DirectorySpec> = {
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
-    onSafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
+    rejectUnsafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
 
-function describe(spec: DirectorySpec, finding: Finding): string {
+function describe(spec: DirectorySpec, finding: ResourceFinding): string {
   if (finding.verb === "remove") return spec.purge ? "with all that it contains" : "";
   const parents = finding.verb === "install" && spec.parents ? "with any missing parents" : "";
   return [parents, describeContent(spec, finding)].filter((part) => part !== "").join("; ");
@@ -131,16 +131,23 @@ function contentProblems({
   state,
   exclude,
   force,
-}: DirectorySpec): readonly Problem[] {
+}: DirectorySpec): readonly ResourceProblem[] {
   if (exclude !== undefined && source === undefined)
     return [
-      error("invalid-value", "exclude", "exclude only applies to the files of source", "add source, or remove exclude"),
+      resourceError(
+        "invalid-value",
+        "exclude",
+        "exclude only applies to the files of source",
+        "add source, or remove exclude",
+      ),
     ];
   if (force && !(purge && state === "absent"))
-    return [error("invalid-value", "force", "force only applies to a removal", "add state: absent and purge: true")];
+    return [
+      resourceError("invalid-value", "force", "force only applies to a removal", "add state: absent and purge: true"),
+    ];
   if ((purge || recurse) && SYSTEM_DIRECTORY.test(path))
     return [
-      error(
+      resourceError(
         "not-ours",
         purge ? "purge" : "recurse",
         `the content of ${path} belongs to the system`,
@@ -148,10 +155,10 @@ function contentProblems({
       ),
     ];
   if (state === "absent" && source !== undefined)
-    return [error("content-of-absent", "source", "an absent directory has no content", "remove source")];
+    return [resourceError("content-of-absent", "source", "an absent directory has no content", "remove source")];
   return file_mode === undefined || recurse
     ? []
-    : [error("invalid-value", "file_mode", "file_mode applies to no file", "add source or recurse: true")];
+    : [resourceError("invalid-value", "file_mode", "file_mode applies to no file", "add source or recurse: true")];
 }
 
 /**
@@ -201,7 +208,7 @@ function effective(spec: DirectorySpec, facts: NodeFacts): OwnedPath {
   return withAttributeDefaults({ path, mode: bits, owner, group }, "0755");
 }
 
-function observe(spec: DirectorySpec, facts: NodeFacts): Observed | null {
+function observe(spec: DirectorySpec, facts: NodeFacts): ObservedResourceState | null {
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
@@ -217,45 +224,53 @@ function observe(spec: DirectorySpec, facts: NodeFacts): Observed | null {
   };
 }
 
-function compare({ spec }: Declared<DirectorySpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  { spec }: DeclaredResource<DirectorySpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const fact = facts.paths.get(spec.path);
-  if (fact === undefined) return unsatisfiable("not-observed");
+  if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (spec.state === "absent") return compareAbsent(spec, fact.found, context);
   const wanted = effective(spec, facts);
-  const obstacle = spec.parents ? null : missingDirectory(spec.path, facts, context);
+  const obstacle = spec.parents ? null : missingParentFinding(spec.path, facts, context);
   const own = fact.found === null ? (obstacle ?? install(wanted)) : comparePresent(wanted, fact.found);
-  return withContent(own, spec, facts, context);
+  return withDirectoryContentDrift(own, spec, facts, context);
 }
 
 /**
  * Compares a directory that should be absent. It must be empty, unless `purge` or an earlier resource is about to empty
  * it.
  */
-function compareAbsent(spec: DirectorySpec, found: PathFact["found"], context: CompareContext): Finding | null {
+function compareAbsent(spec: DirectorySpec, found: PathFact["found"], context: CompareContext): ResourceFinding | null {
   if (found === null) return null;
-  if (spec.force && found.type !== "other") return drifted("remove", ["exists"]);
-  if (found.type === "link") return unsatisfiable("link-in-the-way");
-  if (found.type !== "directory") return unsatisfiable("special-in-the-way");
+  if (spec.force && found.type !== "other") return driftFinding("remove", ["exists"]);
+  if (found.type === "link") return unsatisfiableFinding("link-in-the-way");
+  if (found.type !== "directory") return unsatisfiableFinding("special-in-the-way");
   const inside = `path:${spec.path}/`;
   const emptied = spec.purge === true || [...context.changing].some((claim) => claim.startsWith(inside));
-  if (found.empty === null && !emptied) return unsatisfiable("unreadable");
-  if (found.empty === false && !emptied) return unsatisfiable("not-empty");
+  if (found.empty === null && !emptied) return unsatisfiableFinding("unreadable");
+  if (found.empty === false && !emptied) return unsatisfiableFinding("not-empty");
   return { verb: "remove", severity: "drift", reasons: ["exists"], params: {} };
 }
 
 /** Returns the finding for a missing directory, whose `install` action also sets its mode and owner. */
-function install({ mode: declaredMode, owner, group }: OwnedPath): Finding {
+function install({ mode: declaredMode, owner, group }: OwnedPath): ResourceFinding {
   const params = { mode: declaredMode, owner, group };
   return { verb: "install", severity: "drift", reasons: ["missing"], params };
 }
 
-function comparePresent(spec: OwnedPath, found: Found): Finding | null {
-  if (found.type === "link") return unsatisfiable("link-in-the-way");
-  if (found.type !== "directory") return unsatisfiable("special-in-the-way");
+function comparePresent(spec: OwnedPath, found: Found): ResourceFinding | null {
+  if (found.type === "link") return unsatisfiableFinding("link-in-the-way");
+  if (found.type !== "directory") return unsatisfiableFinding("special-in-the-way");
   return attributeFinding(spec, found);
 }
 
-function operations({ spec }: Declared<DirectorySpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+function operations(
+  { spec }: DeclaredResource<DirectorySpec>,
+  finding: ResourceFinding,
+  facts: NodeFacts,
+): readonly NodeOperation[] {
   const { path, mode: declaredMode, owner, group } = effective(spec, facts);
   if (finding.verb === "remove") return [spec.purge ? removeTree({ path }) : { do: "remove-directory", path }];
   const dropsAcl = finding.reasons.includes("acl");

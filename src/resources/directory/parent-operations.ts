@@ -6,7 +6,7 @@ import { renderOperation } from "../../shell/operations/index.ts";
 import { quote } from "../../shell/text.ts";
 import { makeDirectory, removeDirectory } from "../../simulation/files/file-operations.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
-import { standsAt } from "../paths/path-comparison.ts";
+import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
 
 interface Parent {
@@ -21,7 +21,7 @@ interface Parent {
 /** Creates the directories above a path that do not exist yet, outermost first. */
 export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly NodeOperation[] {
   return directoriesAbove(child.path)
-    .filter((path) => !standsAt(path, facts))
+    .filter((path) => !pathExistsOnNode(path, facts))
     .map((path) => makeParent({ ...child, path, child: child.path }));
 }
 

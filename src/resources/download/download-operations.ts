@@ -1,12 +1,12 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { answerTo } from "../../model/node/probe.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
 import { textContent } from "../../model/text-content.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { COPY_FUNCTIONS } from "../../shell/functions/saved-copies.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { defineOperation, restoreDirectory, restoreFile } from "../../shell/operations/contract.ts";
 import { quoteWords } from "../../shell/text.ts";
-import { defineProbe, setValue } from "../../simulation/assumptions.ts";
+import { defineProbe, setSimulatedValue } from "../../simulation/assumptions.ts";
 import { removeDirectory, writeFile } from "../../simulation/files/file-operations.ts";
 import asOwner from "../paths/as-owner.sh";
 import type { OwnedPath } from "../paths/path-comparison.ts";
@@ -21,26 +21,26 @@ interface Remote {
   readonly sha256: string;
 }
 
-export interface Unpacked {
+export interface UnpackedArchive {
   readonly path: string;
   /** The name under which the node stores the list of unpacked files. */
   readonly key: string;
 }
 
-interface Unpacking extends Unpacked {
+interface Unpacking extends UnpackedArchive {
   /** Paths such as `./conf/app.ini` that belong to other resources. */
   readonly kept: readonly string[];
 }
 
 /** The paths to keep when an archive's files are removed, even though the archive lists them. */
-export interface Sharing {
+export interface SharedArchivePaths {
   /** Paths such as `./logs` that other resources need. */
   readonly spared: readonly string[];
   /** The {@link unpackedKey} of each archive that may list the same paths. */
   readonly neighbours: readonly string[];
 }
 
-function findShared({ path, spared, neighbours }: Unpacked & Sharing): string {
+function findShared({ path, spared, neighbours }: UnpackedArchive & SharedArchivePaths): string {
   return `rc_my_find_shared ${quoteWords(path, spared.join("\n"), ...neighbours)}`;
 }
 
@@ -48,13 +48,13 @@ function findShared({ path, spared, neighbours }: Unpacked & Sharing): string {
  * Reads the state of an unpacked archive: its version, `created` if rollcall made the directory, and then `unreadable`
  * or a `./path` per modified file and a `mode ./path` per lost execute bit.
  */
-export const UNPACKED = defineProbe({
+export const UNPACKED_ARCHIVE_PROBE = defineProbe({
   name: "unpacked",
   script: probeScript,
   simulate: (node, key) => node.values.get(key)?.split("\n") ?? [],
 });
 
-export function unpackedKey({ key, path }: Unpacked): string {
+export function unpackedKey({ key, path }: UnpackedArchive): string {
   return `${key} ${path}`;
 }
 
@@ -83,17 +83,17 @@ export const stageArchive = defineOperation<
 });
 
 export const unpackArchive = defineOperation<
-  Unpacking & Sharing & { readonly version: string; readonly created: boolean }
+  Unpacking & SharedArchivePaths & { readonly version: string; readonly created: boolean }
 >("unpack-archive", {
   shell: (input) => `${findShared(input)}
 rc_my_unpack ${quoteWords(input.path, input.key, input.kept.join("\n"), input.created ? "yes" : "")}`,
   functions,
-  simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
+  simulate: (node, input) => setSimulatedValue(node, unpackedKey(input), input.version),
   inverse: (input, facts) => [restoration(input, facts)],
   writes: ({ path }) => [`${path}/`],
 });
 
-export const removeUnpacked = defineOperation<Unpacking & Sharing>("remove-unpacked", {
+export const removeUnpacked = defineOperation<Unpacking & SharedArchivePaths>("remove-unpacked", {
   shell: (input) => `${findShared(input)}
 rc_my_remove_unpacked ${quoteWords(input.path, input.key, input.kept.join("\n"))}`,
   functions,
@@ -101,7 +101,7 @@ rc_my_remove_unpacked ${quoteWords(input.path, input.key, input.kept.join("\n"))
     // Remove the directories that the plan assumed to come from the archive, innermost first.
     const assumed = [...node.assumedDirectories.values()].flat().flatMap((path) => [...directoriesAbove(path), path]);
     for (const path of assumed.sort().reverse()) if (path.startsWith(`${input.path}/`)) removeDirectory(node, path);
-    return setValue(node, unpackedKey(input), undefined);
+    return setSimulatedValue(node, unpackedKey(input), undefined);
   },
   inverse: (input, facts) => [restoreDirectory(input.path, facts), restoration(input, facts)],
   writes: ({ path }) => [`${path}/`],
@@ -110,11 +110,11 @@ rc_my_remove_unpacked ${quoteWords(input.path, input.key, input.kept.join("\n"))
 const restoreUnpacked = defineOperation<Unpacking & { readonly version: string | undefined }>("restore-unpacked", {
   shell: ({ path, key, kept }) => `rc_my_restore_unpacked ${quoteWords(path, key, kept.join("\n"))}`,
   functions,
-  simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
+  simulate: (node, input) => setSimulatedValue(node, unpackedKey(input), input.version),
   inverse: () => [],
 });
 
 function restoration({ path, key, kept }: Unpacking, facts: NodeFacts): RollbackStep {
-  const [version] = answerTo({ probe: UNPACKED, key: unpackedKey({ path, key }) }, facts);
+  const [version] = probeAnswerLines({ probe: UNPACKED_ARCHIVE_PROBE, key: unpackedKey({ path, key }) }, facts);
   return { phase: "path", operation: restoreUnpacked({ path, key, kept, version }) };
 }

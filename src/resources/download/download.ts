@@ -3,17 +3,17 @@ import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
-import { answerTo } from "../../model/node/probe.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
 import { absolutePath, account, boolean, mode, sha256 } from "../../model/scalar.ts";
-import { putUnread } from "../../simulation/from-report.ts";
-import { commonKeys, presence, publicUrl, relativePaths, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Finding, ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import { putFileWithUnknownContent } from "../../simulation/from-report.ts";
+import { commonKeys, presenceSchema, publicUrl, relativePaths, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, ResourceFinding, ResourceType } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import { isDeclaredPresent } from "../paths/declared-path.ts";
 import {
-  describeStated,
+  describeDeclaredAttributes,
   directoryObstacle,
   FILLING_PARAMS,
   keptFiles,
@@ -22,19 +22,19 @@ import {
   withKeptFiles,
 } from "../paths/filled-directory.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
-import { differingStated, standsAt } from "../paths/path-comparison.ts";
+import { differingDeclaredAttributes, pathExistsOnNode } from "../paths/path-comparison.ts";
 import { IN_USE } from "../paths/path-docs.ts";
-import { error, pathProblems } from "../paths/path-problems.ts";
+import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import { compareRegularFile, observePath, pathQueries, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
-import { onSafePath } from "../paths/unsafe-path.ts";
+import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import type { Sharing, Unpacked } from "./download-operations.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import type { SharedArchivePaths, UnpackedArchive } from "./download-operations.ts";
 import {
   downloadFile,
   removeUnpacked,
   stageArchive,
-  UNPACKED,
+  UNPACKED_ARCHIVE_PROBE,
   unpackArchive,
   unpackedKey,
 } from "./download-operations.ts";
@@ -75,7 +75,7 @@ const schema = z
       .optional()
       .describe("Of `path`; root by default. Unpacked files belong to the directory's owner and group."),
     group: account.optional().describe("Of `path`; root by default."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(withDefaultId);
 
@@ -129,10 +129,10 @@ export const download: ResourceType<DownloadSpec> = {
     ...requiredWhenPresent(spec, "url", "sha256"),
     ...(["strip_components", "exclude"] as const)
       .filter((key) => spec[key] !== undefined && !spec.unpack)
-      .map((key) => error("invalid-value", key, `${key} only applies to an archive`, "add unpack: true")),
+      .map((key) => resourceError("invalid-value", key, `${key} only applies to an archive`, "add unpack: true")),
   ],
   claims: (spec) => [spec.unpack ? `unpacked:${spec.path} ${spec.id}` : `path:${spec.path}`],
-  stands: ({ spec }, facts) => (spec.unpack ? answers(spec, facts).length > 0 : standsAt(spec.path, facts)),
+  stands: ({ spec }, facts) => (spec.unpack ? answers(spec, facts).length > 0 : pathExistsOnNode(spec.path, facts)),
   removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
   queries: (spec) => ({
     ...pathQueries(spec.path, { hash: true }),
@@ -144,13 +144,14 @@ export const download: ResourceType<DownloadSpec> = {
     const finding = spec.unpack
       ? withSharing(withKeptFiles(compareArchive(spec, facts, context), spec.path, facts, context), spec, context)
       : compareRegularFile({ ...fileOf(spec), content }, facts, context);
-    return onSafePath(spec.path, facts, context, finding);
+    return rejectUnsafePath(spec.path, facts, context, finding);
   },
   actions: ({ spec }, finding, facts) => singleAction(finding.verb, operations(spec, finding, facts)),
-  describe: (spec, { verb }) => (verb === "write" ? `${spec.url} sha256:${spec.sha256}${describeStated(spec)}` : ""),
+  describe: (spec, { verb }) =>
+    verb === "write" ? `${spec.url} sha256:${spec.sha256}${describeDeclaredAttributes(spec)}` : "",
   seed: (node, spec, isLeaving) => {
     if (isLeaving && spec.unpack) node.values.set(query(spec).key, "unknown");
-    else if (isLeaving) putUnread(node, spec.path);
+    else if (isLeaving) putFileWithUnknownContent(node, spec.path);
   },
 };
 
@@ -158,16 +159,16 @@ function fileOf({ path, mode: bits = "0644", owner = "root", group = "root" }: D
   return { path, mode: bits, owner, group };
 }
 
-function placeOf({ path, id }: DownloadSpec): Unpacked {
+function placeOf({ path, id }: DownloadSpec): UnpackedArchive {
   return { path, key: sha256Hex(`${path}\n${id}`).slice(0, 24) };
 }
 
 function query(spec: DownloadSpec): ProbeQuery {
-  return { probe: UNPACKED, key: unpackedKey(placeOf(spec)) };
+  return { probe: UNPACKED_ARCHIVE_PROBE, key: unpackedKey(placeOf(spec)) };
 }
 
 function answers(spec: DownloadSpec, facts: NodeFacts): readonly string[] {
-  return answerTo(query(spec), facts);
+  return probeAnswerLines(query(spec), facts);
 }
 
 function versionOf(spec: DownloadSpec): string {
@@ -175,25 +176,30 @@ function versionOf(spec: DownloadSpec): string {
   return `${spec.sha256} ${spec.strip_components ?? 0}${excluded}`;
 }
 
-function compareArchive(spec: DownloadSpec, facts: NodeFacts, context: CompareContext): Finding | null {
+function compareArchive(spec: DownloadSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
   const { path } = spec;
   const [version, ...lines] = answers(spec, facts);
-  if (spec.state === "absent") return version === undefined ? null : drifted("remove", ["exists"]);
+  if (spec.state === "absent") return version === undefined ? null : driftFinding("remove", ["exists"]);
   const obstacle = directoryObstacle(path, facts, context);
   const found = facts.paths.get(path)?.found ?? null;
-  if (obstacle !== null || version === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
-  if (version !== versionOf(spec)) return drifted("write", ["content"]);
-  if (lines.includes("unreadable")) return unsatisfiable("unreadable");
+  if (obstacle !== null || version === undefined || found === null)
+    return obstacle ?? driftFinding("write", ["missing"]);
+  if (version !== versionOf(spec)) return driftFinding("write", ["content"]);
+  if (lines.includes("unreadable")) return unsatisfiableFinding("unreadable");
   const listed = (label: string): readonly string[] =>
     lines.flatMap((line) => (line.startsWith(`${label}./`) ? path + line.slice(label.length + 1) : []));
   const modified = modifiedFiles(path, { changed: listed(""), notExecutable: listed("mode ") }, context);
   if (modified !== null) return modified;
-  const reasons = differingStated(spec, found);
-  return reasons.length === 0 ? null : drifted("write", reasons);
+  const reasons = differingDeclaredAttributes(spec, found);
+  return reasons.length === 0 ? null : driftFinding("write", reasons);
 }
 
 /** Adds to a finding the paths that must be kept when the archive's files are removed. */
-function withSharing(finding: Finding | null, spec: DownloadSpec, context: CompareContext): Finding | null {
+function withSharing(
+  finding: ResourceFinding | null,
+  spec: DownloadSpec,
+  context: CompareContext,
+): ResourceFinding | null {
   if (finding === null || finding.verb === "noop") return finding;
   const needed = neededPaths(spec.path, spec.id, context);
   const neighbours = overlappingArchives(spec, context);
@@ -201,7 +207,7 @@ function withSharing(finding: Finding | null, spec: DownloadSpec, context: Compa
   const targets = finding.verb === "remove" ? needed.filter(({ isLinkTarget }) => isLinkTarget) : [];
   const whole = targets.find(({ name }) => name === ".");
   if (whole !== undefined && !neighbours.some(({ path }) => path === spec.path))
-    return unsatisfiable("in-use", whole.id);
+    return unsatisfiableFinding("in-use", whole.id);
   const lists = {
     kept: [...keptFiles(finding), ...targets.map(({ name }) => name).filter((name) => name !== ".")],
     spared: [...new Set(needed.filter(({ isLinkTarget }) => !isLinkTarget).map(({ name }) => name))],
@@ -219,15 +225,15 @@ function overlappingArchives(own: DownloadSpec, { everyResource = [] }: CompareC
     .filter(({ path }) => (pathInside(path, own.path) ?? pathInside(own.path, path)) !== null);
 }
 
-function operations(spec: DownloadSpec, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+function operations(spec: DownloadSpec, finding: ResourceFinding, facts: NodeFacts): readonly NodeOperation[] {
   const { path, unpack, state } = spec;
-  const { spared = [], neighbours = [] } = finding.params as Partial<Sharing>;
+  const { spared = [], neighbours = [] } = finding.params as Partial<SharedArchivePaths>;
   const place = { ...placeOf(spec), kept: keptFiles(finding), spared, neighbours };
   if (state === "absent") return [unpack ? removeUnpacked(place) : { do: "remove-file", path }];
   const remote = { url: spec.url ?? "", sha256: spec.sha256 ?? "" };
   if (!unpack) return [downloadFile({ ...remote, ...fileOf(spec) })];
   const version = versionOf(spec);
-  const created = !standsAt(path, facts) || answers(spec, facts).includes("created");
+  const created = !pathExistsOnNode(path, facts) || answers(spec, facts).includes("created");
   return [
     stageArchive({ ...remote, strip: spec.strip_components ?? 0, exclude: spec.exclude ?? [], version }),
     ...prepareDirectory(spec, created, facts),

@@ -7,13 +7,20 @@ import type { SecretTextQuery } from "../../model/node/node-query.ts";
 import { boolean } from "../../model/scalar.ts";
 import { byteContent } from "../../model/text-content.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
-import { latin1Bytes, latin1Of, quote, textOf } from "../../shell/text.ts";
-import { presence } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, Problem, ResourceSpec, ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
-import { exclusiveKeys } from "../key-problems.ts";
+import { latin1Bytes, latin1ToText, quote, textToLatin1 } from "../../shell/text.ts";
+import { presenceSchema } from "../common-keys.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  ResourceFinding,
+  ResourceProblem,
+  ResourceSpec,
+  ResourceType,
+} from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
+import { exclusiveKeyProblems } from "../key-problems.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
-import { missingDirectory, notRegular, standsAt } from "../paths/path-comparison.ts";
+import { missingParentFinding, nonRegularFileFinding, pathExistsOnNode } from "../paths/path-comparison.ts";
 import {
   DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
@@ -24,11 +31,11 @@ import {
 } from "../paths/path-docs.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
-import { onSafePath } from "../paths/unsafe-path.ts";
-import type { ReasonDoc, VerbDoc } from "../resource-docs.ts";
+import { rejectUnsafePath } from "../paths/unsafe-path.ts";
+import type { ReasonDoc, ResourceVerbDoc } from "../resource-docs.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { validateCandidate, validationRuns } from "../validate-key.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { validateKeySchema, validationRuns } from "../validate-key.ts";
 import { narrowedMode, SECRET_MODE_REASONS, withSecretMode } from "./secret-mode.ts";
 
 /** The keys shared by `line` and `block`, which change part of a file and preserve the rest. */
@@ -53,7 +60,7 @@ export interface Splice {
  * The splices to apply in ascending order (none if the file already matches), or the reason why the position is
  * ambiguous.
  */
-export type Edit = readonly Splice[] | { readonly reason: string; readonly at: readonly number[] };
+export type LineEdit = readonly Splice[] | { readonly reason: string; readonly at: readonly number[] };
 
 export const linePattern = z
   .string()
@@ -66,18 +73,18 @@ export const linePattern = z
         message: "must be a JavaScript regular expression: write \\s for [[:space:]], ^ for \\A and $ for \\Z",
       });
     try {
-      compile(pattern);
+      compileLinePattern(pattern);
     } catch (cause) {
       context.addIssue({ code: "custom", message: `must be a regular expression: ${(cause as Error).message}` });
     }
   });
 
-export function compile(pattern: string): RegExp {
+export function compileLinePattern(pattern: string): RegExp {
   return pattern.startsWith("(?i)") ? new RegExp(pattern.slice(4), "i") : new RegExp(pattern);
 }
 
 export function matchingLines(lines: readonly string[], pattern: string): number[] {
-  const expression = compile(pattern);
+  const expression = compileLinePattern(pattern);
   return lines.flatMap((line, index) => (expression.test(line) ? index : []));
 }
 
@@ -105,19 +112,19 @@ export const editKeys = {
   create: boolean
     .prefault("false")
     .describe("true: create a missing file, owned by root with mode 0644, or 0600 for a secret."),
-  validate: validateCandidate,
-  state: presence,
+  validate: validateKeySchema,
+  state: presenceSchema,
 };
 
-export function occurrenceOf(indexes: readonly number[], which: "first" | "last"): number | undefined {
+export function pickOccurrence(indexes: readonly number[], which: "first" | "last"): number | undefined {
   return indexes.at(which === "first" ? 0 : -1);
 }
 
-export function insertion(spec: EditSpec, file: readonly string[], lines: readonly string[]): Splice {
+export function insertionSplice(spec: EditSpec, file: readonly string[], lines: readonly string[]): Splice {
   const { after, before, occurrence = after === undefined ? "first" : "last" } = spec;
   if (before === "^") return { start: 0, count: 0, lines };
   const pattern = after ?? before;
-  const at = pattern === undefined ? undefined : occurrenceOf(matchingLines(file, pattern), occurrence);
+  const at = pattern === undefined ? undefined : pickOccurrence(matchingLines(file, pattern), occurrence);
   if (at === undefined) return { start: file.length, count: 0, lines };
   const [first, last] = enclosingBlock(file, at) ?? [at, at];
   return { start: after === undefined ? first : last + 1, count: 0, lines };
@@ -134,8 +141,8 @@ function enclosingBlock(file: readonly string[], at: number): readonly [number, 
   return last < at ? null : [first, last];
 }
 
-export function editProblems({ path, after, before }: EditSpec): readonly Problem[] {
-  return [...pathProblems(path), ...exclusiveKeys({ after, before })];
+export function editProblems({ path, after, before }: EditSpec): readonly ResourceProblem[] {
+  return [...pathProblems(path), ...exclusiveKeyProblems({ after, before })];
 }
 
 interface TextFile {
@@ -158,7 +165,7 @@ function textFile(path: string, facts: NodeFacts): TextFile {
   const text = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
   const mark = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK : "";
   const raw = text.slice(mark.length).match(/[^\n]*\n|[^\n]+/g) ?? [];
-  const file = { mark, raw, lines: raw.map((line) => textOf(line).replace(/\r?\n$/, "")) };
+  const file = { mark, raw, lines: raw.map((line) => latin1ToText(line).replace(/\r?\n$/, "")) };
   parsedFiles.set(bytes, file);
   return file;
 }
@@ -172,7 +179,7 @@ function spliced(path: string, splices: readonly Splice[], facts: NodeFacts): Fi
   const raw = [...file.raw];
   const ending = raw[0]?.endsWith("\r\n") ? "\r\n" : "\n";
   for (const { start, count, lines } of splices.toReversed())
-    raw.splice(start, count, ...lines.map((line) => latin1Of(line) + ending));
+    raw.splice(start, count, ...lines.map((line) => textToLatin1(line) + ending));
   const ended = raw.map((line, index) => (line.endsWith("\n") || index === raw.length - 1 ? line : line + ending));
   return byteContent(latin1Bytes(file.mark + ended.join("")));
 }
@@ -212,10 +219,10 @@ type Hooks =
 
 /** Builds the hooks of a resource type that edits lines in a file, given the function that computes the edit. */
 export function fileEditor<R extends EditSpec>(
-  edit: (resource: Declared<R>, lines: readonly string[]) => Edit,
+  edit: (resource: DeclaredResource<R>, lines: readonly string[]) => LineEdit,
   displaces: (spec: R) => ((line: string) => boolean) | null = () => null,
 ): Required<Pick<ResourceType<R>, Hooks>> {
-  const editOf = (resource: Declared<R>, facts: NodeFacts): Edit =>
+  const editOf = (resource: DeclaredResource<R>, facts: NodeFacts): LineEdit =>
     facts.texts.get(resource.spec.path)?.includes(0)
       ? { reason: "not-text", at: [] }
       : edit(resource, fileLines(resource.spec.path, facts));
@@ -241,14 +248,14 @@ export function fileEditor<R extends EditSpec>(
         isInPlace: () => !("reason" in splices) && splices.every(({ count }) => count > 0),
       };
       const finding = compareEdit(resource.spec, splices, facts, context);
-      return onSafePath(path, facts, context, withSecretMode(finding, resource, file, context));
+      return rejectUnsafePath(path, facts, context, withSecretMode(finding, resource, file, context));
     },
     actions: (resource, finding, facts) =>
       singleAction(finding.verb, editOperations(resource, editOf(resource, facts), finding, facts)),
   };
 }
 
-function insertedLines(edit: Edit): readonly string[] {
+function insertedLines(edit: LineEdit): readonly string[] {
   return "reason" in edit ? [] : edit.flatMap(({ lines }) => lines);
 }
 
@@ -256,7 +263,10 @@ function insertedLines(edit: Edit): readonly string[] {
  * Returns a query that truncates lines where a secret begins. If a secret spans several lines, all lines are truncated,
  * because its continuation lines cannot be recognized.
  */
-function secretText({ spec: { path }, content, shown }: Declared<EditSpec>, inEmptyFile: Edit): SecretTextQuery {
+function secretText(
+  { spec: { path }, content, shown }: DeclaredResource<EditSpec>,
+  inEmptyFile: LineEdit,
+): SecretTextQuery {
   const expected = insertedLines(inEmptyFile);
   if (!content || !shown?.content) return { path, expected, prefixes: [] };
   const [filled = [], masked = []] = [content, shown.content].map((text) =>
@@ -268,25 +278,27 @@ function secretText({ spec: { path }, content, shown }: Declared<EditSpec>, inEm
 
 function compareEdit(
   { path, create, state }: EditSpec,
-  edit: Edit,
+  edit: LineEdit,
   facts: NodeFacts,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   const found = facts.paths.get(path)?.found;
-  if (found === undefined) return unsatisfiable("not-observed");
-  if (found === null && state === "present" && !create && !context.earlierDrift) return unsatisfiable("file-missing");
+  if (found === undefined) return unsatisfiableFinding("not-observed");
+  if (found === null && state === "present" && !create && !context.earlierDrift)
+    return unsatisfiableFinding("file-missing");
   const isBlocked = "reason" in edit || (found !== null && !facts.texts.get(path));
   if (isBlocked && followsRemoval(path, context))
-    return state === "absent" ? drifted("remove", ["exists"]) : drifted("write", ["content"]);
-  if (found !== null && !facts.texts.get(path)) return notRegular(found) ?? unsatisfiable("too-large");
+    return state === "absent" ? driftFinding("remove", ["exists"]) : driftFinding("write", ["content"]);
+  if (found !== null && !facts.texts.get(path))
+    return nonRegularFileFinding(found) ?? unsatisfiableFinding("too-large");
   if ("reason" in edit)
-    return unsatisfiable(edit.reason, ...edit.at.slice(0, 5).map((index) => `${path}:${index + 1}`));
+    return unsatisfiableFinding(edit.reason, ...edit.at.slice(0, 5).map((index) => `${path}:${index + 1}`));
   if (edit.length === 0) return null;
-  const obstacle = found === null ? missingDirectory(path, facts, context) : null;
+  const obstacle = found === null ? missingParentFinding(path, facts, context) : null;
   if (obstacle !== null) return obstacle;
   return state === "absent"
-    ? drifted("remove", ["exists"])
-    : drifted("write", [edit[0]?.count === 0 ? "missing" : "content"]);
+    ? driftFinding("remove", ["exists"])
+    : driftFinding("write", [edit[0]?.count === 0 ? "missing" : "content"]);
 }
 
 /**
@@ -298,9 +310,9 @@ function followsRemoval(path: string, { siblings, changingIds }: CompareContext)
 }
 
 function editOperations(
-  { spec }: Declared<EditSpec>,
-  edit: Edit,
-  finding: Finding,
+  { spec }: DeclaredResource<EditSpec>,
+  edit: LineEdit,
+  finding: ResourceFinding,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
   const { path, create, validate } = spec;
@@ -308,7 +320,7 @@ function editOperations(
     return [refuseEdit({ detail: [`${edit.reason} in ${path}`, ...edit.at.map((at) => `line ${at + 1}`)].join(", ") })];
   if (edit.length === 0) return [];
   const old = facts.texts.get(path) ?? null;
-  if (old === null && standsAt(path, facts))
+  if (old === null && pathExistsOnNode(path, facts))
     return [refuseEdit({ detail: `${path} is too large, or not a regular file` })];
   if (old === null && !create)
     return [refuseEdit({ detail: `${path} does not exist; declare what creates it above, or set create: true` })];
@@ -330,7 +342,7 @@ function editOperations(
   ];
 }
 
-export const EDIT_VERBS: readonly VerbDoc[] = [
+export const EDIT_VERBS: readonly ResourceVerbDoc[] = [
   {
     verb: "write",
     does: "inserts or replaces it; the file is replaced atomically and keeps its owner, mode, line endings and all other bytes; new text is UTF-8",

@@ -1,9 +1,9 @@
 import type { PathFact } from "../../model/node/node-facts.ts";
-import type { CompareContext, Declared, Finding } from "../contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
-import { statedModeOf } from "../paths/filled-directory.ts";
+import { declaredModeOf } from "../paths/filled-directory.ts";
 import type { ReasonDoc } from "../resource-docs.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 type Found = NonNullable<PathFact["found"]>;
 
@@ -27,25 +27,25 @@ export const SECRET_MODE_REASONS: readonly ReasonDoc[] = [
  * returns whether the file already has the line or block, with any value.
  */
 export function withSecretMode(
-  finding: Finding | null,
-  resource: Declared,
+  finding: ResourceFinding | null,
+  resource: DeclaredResource,
   { found, isInPlace }: { readonly found: Found | null; readonly isInPlace: () => boolean },
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   if (resource.marked === undefined || !isDeclaredPresent(resource) || finding?.verb === "noop") return finding;
   const path = declaredPath(resource) ?? "";
-  const stated = (context.everyResource ?? context.siblings).flatMap((one) => statedModeOf(one, path) ?? []).at(-1);
+  const stated = (context.everyResource ?? context.siblings).flatMap((one) => declaredModeOf(one, path) ?? []).at(-1);
   // The stated mode may be set by a later step, and an earlier edit of this apply may create the file as 0644.
   const mode = stated ?? (found === null ? "0600" : undefined);
   if (mode !== undefined) return finding && { ...finding, params: { ...finding.params, mode } };
   if (found === null || !isReadableByOthers(found)) return finding;
   const reasons = [READABLE, `mode ${found.mode}`];
-  if (!(context.isApplied ?? isInPlace())) return unsatisfiable(READABLE, `mode ${found.mode}`);
+  if (!(context.isApplied ?? isInPlace())) return unsatisfiableFinding(READABLE, `mode ${found.mode}`);
   return finding ?? { verb: "noop", severity: "warn", reasons, params: {} };
 }
 
 /** Returns the file's mode without the group and world read bits that the finding's mode lacks. */
-export function narrowedMode(mode: string, { params }: Finding): string {
+export function narrowedMode(mode: string, { params }: ResourceFinding): string {
   if (typeof params.mode !== "string") return mode;
   const denied = (GROUP_READS | OTHERS_READ) & ~Number.parseInt(params.mode, 8);
   return (Number.parseInt(mode, 8) & ~denied).toString(8).padStart(4, "0");

@@ -1,15 +1,21 @@
 import { parseEnvironmentFile } from "../../kit/environment-file/environment-file.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import type { CompareContext, Declared, Finding, Observed, ResourceSpec } from "../contract.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  ObservedResourceState,
+  ResourceFinding,
+  ResourceSpec,
+} from "../contract.ts";
 import {
   attributeFinding,
+  compareAbsentFile,
   differingAttributes,
-  fileToRemove,
-  missingDirectory,
-  notRegular,
+  missingParentFinding,
+  nonRegularFileFinding,
   type OwnedPath,
 } from "../paths/path-comparison.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 interface ComparedEnv extends ResourceSpec, OwnedPath {
   readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
@@ -20,7 +26,10 @@ interface ComparedEnv extends ResourceSpec, OwnedPath {
  * Returns the observed state of an environment file. Values that match a plaintext declaration are shown, and all
  * others are hashed because they may be secrets.
  */
-export function observeEnv({ spec, secrets }: Declared<ComparedEnv>, facts: NodeFacts): Observed | null {
+export function observeEnv(
+  { spec, secrets }: DeclaredResource<ComparedEnv>,
+  facts: NodeFacts,
+): ObservedResourceState | null {
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
@@ -36,12 +45,17 @@ export function observeEnv({ spec, secrets }: Declared<ComparedEnv>, facts: Node
   return { ...known, vars: Object.fromEntries(shown) };
 }
 
-export function compareEnv(resource: Declared<ComparedEnv>, facts: NodeFacts, context: CompareContext): Finding | null {
+export function compareEnv(
+  resource: DeclaredResource<ComparedEnv>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const { spec, content } = resource;
   const fact = facts.paths.get(spec.path);
-  if (fact === undefined) return unsatisfiable("not-observed");
-  if (spec.state === "absent") return fileToRemove(fact.found);
-  const obstacle = fact.found === null ? missingDirectory(spec.path, facts, context) : notRegular(fact.found);
+  if (fact === undefined) return unsatisfiableFinding("not-observed");
+  if (spec.state === "absent") return compareAbsentFile(fact.found);
+  const obstacle =
+    fact.found === null ? missingParentFinding(spec.path, facts, context) : nonRegularFileFinding(fact.found);
   if (obstacle !== null) return obstacle;
   if (content === null) return withoutContent(resource, facts, fact.found);
   if (fact.found === null) return write(spec, ["missing"], Object.keys(spec.vars));
@@ -59,10 +73,14 @@ export function compareEnv(resource: Declared<ComparedEnv>, facts: NodeFacts, co
  * Compares an environment file when a secret is unavailable or unusable. A missing secret alone is only a warning, but
  * all other differences are still reported as drift.
  */
-function withoutContent({ spec, secrets }: Declared<ComparedEnv>, facts: NodeFacts, found: PathFact["found"]): Finding {
+function withoutContent(
+  { spec, secrets }: DeclaredResource<ComparedEnv>,
+  facts: NodeFacts,
+  found: PathFact["found"],
+): ResourceFinding {
   const references = Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
   const absent = references.filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
-  if (absent.length === 0) return unsatisfiable("secret-unfit");
+  if (absent.length === 0) return unsatisfiableFinding("secret-unfit");
   const differing = found === null ? ["missing"] : differingInClear(spec, facts, found);
   const params = { secrets: absent };
   return differing.length === 0
@@ -90,7 +108,7 @@ function differingInClear(
 /**
  * Returns a `write` finding with variable names only, because a digest or size would leak information about secrets.
  */
-function write(spec: ComparedEnv, reasons: readonly string[], vars: readonly string[]): Finding {
+function write(spec: ComparedEnv, reasons: readonly string[], vars: readonly string[]): ResourceFinding {
   const { mode, owner, group } = spec;
   return { verb: "write", severity: "drift", reasons, params: { mode, owner, group, vars } };
 }

@@ -1,6 +1,6 @@
 import { formatEnvironmentFile } from "../../kit/environment-file/environment-file-format.ts";
-import type { Problem } from "../contract.ts";
-import { inlineSecrets } from "../key-problems.ts";
+import type { ResourceProblem } from "../contract.ts";
+import { inlineSecretProblems } from "../key-problems.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 
 interface EnvDeclaration {
@@ -13,11 +13,11 @@ interface EnvDeclaration {
  * Validates what the `env` schema cannot express: plaintext secrets, and names or values that an environment file
  * cannot hold.
  */
-export function envProblems({ path, vars, state }: EnvDeclaration): readonly Problem[] {
-  return [...pathProblems(path), ...absentProblems(state, vars), ...inlineSecrets("vars", vars), ...unfit(vars)];
+export function envProblems({ path, vars, state }: EnvDeclaration): readonly ResourceProblem[] {
+  return [...pathProblems(path), ...absentProblems(state, vars), ...inlineSecretProblems("vars", vars), ...unfit(vars)];
 }
 
-function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["vars"]): readonly Problem[] {
+function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["vars"]): readonly ResourceProblem[] {
   if (state === "present" || Object.keys(vars).length === 0) return [];
   const hint = "remove vars, or set state: present";
   return [
@@ -29,7 +29,7 @@ function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["va
  * Reports variables that an environment file cannot hold. Secret values are unknown here, so only their names are
  * checked.
  */
-function unfit(vars: EnvDeclaration["vars"]): readonly Problem[] {
+function unfit(vars: EnvDeclaration["vars"]): readonly ResourceProblem[] {
   const values = Object.entries(vars).map(([name, value]) => [name, typeof value === "string" ? value : ""] as const);
   const formatted = formatEnvironmentFile(new Map(values));
   if (formatted.kind === "formatted") return [];

@@ -7,10 +7,10 @@ import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { textContent } from "../../model/text-content.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys } from "../common-keys.ts";
-import type { Binding, Declared, ResourceType } from "../contract.ts";
+import type { DeclaredResource, ResourceBinding, ResourceType } from "../contract.ts";
 import { fileOperations } from "../paths/file-operations.ts";
-import { ownerKeys, type PathSpec, pathOwner } from "../paths/path-owner.ts";
-import { directoryQueries, onSafePath } from "../paths/unsafe-path.ts";
+import { ownerKeys, type PathSpec, pathOwnerHooks } from "../paths/path-owner.ts";
+import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
@@ -49,7 +49,7 @@ export const env: ResourceType<EnvSpec> = {
   docs: ENV_DOCS,
   schema,
   problems: ({ spec }) => envProblems(spec),
-  ...pathOwner,
+  ...pathOwnerHooks,
   shownPath: (spec) => spec.path,
   secretRefs: (spec) =>
     Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
@@ -69,7 +69,7 @@ export const env: ResourceType<EnvSpec> = {
   }),
   observe: observeEnv,
   compare: (resource, facts, context) =>
-    onSafePath(resource.spec.path, facts, context, compareEnv(resource, facts, context)),
+    rejectUnsafePath(resource.spec.path, facts, context, compareEnv(resource, facts, context)),
   // If a secret is missing, nothing is written, and the role waits for a run that has the secret (docs/decisions/017).
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
@@ -82,7 +82,12 @@ export const env: ResourceType<EnvSpec> = {
  * Returns the query that reads the file without its secrets. Common quoting styles count as equal, so an existing file
  * can be adopted.
  */
-function secretText({ spec: { path, vars }, secrets, marked, content }: Declared<EnvSpec>): SecretTextQuery | null {
+function secretText({
+  spec: { path, vars },
+  secrets,
+  marked,
+  content,
+}: DeclaredResource<EnvSpec>): SecretTextQuery | null {
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
   const expected = Object.entries(vars).flatMap(([name, written]) => {
     const value = typeof written === "string" ? written : (secrets?.valueOf(written.secret_ref) ?? "");
@@ -100,7 +105,7 @@ function secretText({ spec: { path, vars }, secrets, marked, content }: Declared
  * Renders the file's content with the secret values. If any secret is missing, the content stays null and nothing is
  * written.
  */
-function bind(resource: Declared<EnvSpec>, { secrets }: Binding): Declared<EnvSpec> {
+function bind(resource: DeclaredResource<EnvSpec>, { secrets }: ResourceBinding): DeclaredResource<EnvSpec> {
   const vars = new Map<string, string>();
   for (const [name, value] of Object.entries(resource.spec.vars)) {
     const known = typeof value === "string" ? value : secrets.valueOf(value.secret_ref);

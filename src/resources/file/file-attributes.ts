@@ -1,14 +1,14 @@
 import type { PathFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { CompareContext, Finding } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
-import type { StatedAttributes } from "../paths/path-comparison.ts";
-import { differingStated, notRegular } from "../paths/path-comparison.ts";
+import type { CompareContext, ResourceFinding } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
+import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
+import { differingDeclaredAttributes, nonRegularFileFinding } from "../paths/path-comparison.ts";
 import { setAttributes } from "../paths/tree-operations.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 /** A `file` resource without content, for which only the declared mode, owner and group are managed. */
-interface AttributesSpec extends StatedAttributes {
+interface AttributesSpec extends OptionalFileAttributes {
   readonly path: string;
 }
 
@@ -24,13 +24,13 @@ export function compareAttributes(
   spec: AttributesSpec,
   found: PathFact["found"],
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   const { mode, owner, group } = spec;
-  if (found === null && !context.earlierDrift) return unsatisfiable("file-missing");
-  const obstacle = found === null ? null : notRegular(found);
-  const reasons = found === null ? ["missing"] : differingStated(spec, found);
+  if (found === null && !context.earlierDrift) return unsatisfiableFinding("file-missing");
+  const obstacle = found === null ? null : nonRegularFileFinding(found);
+  const reasons = found === null ? ["missing"] : differingDeclaredAttributes(spec, found);
   if (obstacle !== null || reasons.length === 0) return obstacle;
-  return drifted((owner ?? group) === undefined ? "chmod" : "chown", reasons, { mode, owner, group });
+  return driftFinding((owner ?? group) === undefined ? "chmod" : "chown", reasons, { mode, owner, group });
 }
 
 export function attributeOperations({ path, mode, owner, group }: AttributesSpec): readonly NodeOperation[] {

@@ -1,9 +1,9 @@
-import { headOf, INLINE_LIMIT } from "../../model/file-content.ts";
-import type { Declared, Problem, ResourceSpec } from "../contract.ts";
-import type { StatedAttributes } from "../paths/path-comparison.ts";
-import { error, pathProblems } from "../paths/path-problems.ts";
+import { firstBytesOf, INLINE_LIMIT } from "../../model/file-content.ts";
+import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
+import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
+import { pathProblems, resourceError } from "../paths/path-problems.ts";
 
-interface FileDeclaration extends ResourceSpec, StatedAttributes {
+interface FileDeclaration extends ResourceSpec, OptionalFileAttributes {
   readonly path: string;
   readonly content?: string | undefined;
   readonly source?: string | undefined;
@@ -11,32 +11,39 @@ interface FileDeclaration extends ResourceSpec, StatedAttributes {
 }
 
 /** Validates what the `file` schema cannot express: its content keys, its path and its line endings. */
-export function fileProblems({ spec, content }: Declared<FileDeclaration>): readonly Problem[] {
+export function fileProblems({ spec, content }: DeclaredResource<FileDeclaration>): readonly ResourceProblem[] {
   return [
     ...contentProblems(spec),
     ...pathProblems(spec.path),
-    ...textProblems(content === null ? null : headOf(content, INLINE_LIMIT)),
+    ...textProblems(content === null ? null : firstBytesOf(content, INLINE_LIMIT)),
   ];
 }
 
-function contentProblems({ state, content, source, mode, owner, group }: FileDeclaration): readonly Problem[] {
+function contentProblems({ state, content, source, mode, owner, group }: FileDeclaration): readonly ResourceProblem[] {
   if (state === "absent") {
     if (content === undefined && source === undefined) return [];
     const hint = "remove content and source, or set state: present";
     return [
-      error("content-of-absent", content === undefined ? "source" : "content", "an absent file has no content", hint),
+      resourceError(
+        "content-of-absent",
+        content === undefined ? "source" : "content",
+        "an absent file has no content",
+        hint,
+      ),
     ];
   }
   const hint = 'write content: | with the text (content: "" for an empty file), or source: with a name below files/';
   if ((content ?? source ?? mode ?? owner ?? group) === undefined)
-    return [error("content-missing", "content", "a file needs content or source", hint)];
+    return [resourceError("content-missing", "content", "a file needs content or source", hint)];
   if (content !== undefined && source !== undefined)
-    return [error("content-twice", "source", "a file has content or source, not both", "remove one of the two")];
+    return [
+      resourceError("content-twice", "source", "a file has content or source, not both", "remove one of the two"),
+    ];
   return [];
 }
 
 /** Warns about CRLF line endings. They reach the node unchanged, where `#!/bin/sh\r` does not run. */
-function textProblems(bytes: Uint8Array | null): readonly Problem[] {
+function textProblems(bytes: Uint8Array | null): readonly ResourceProblem[] {
   if (bytes === null || bytes.includes(0)) return [];
   const at = bytes.indexOf(0x0d);
   if (at === -1 || bytes[at + 1] !== 0x0a) return [];

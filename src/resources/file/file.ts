@@ -8,28 +8,36 @@ import { assumeFile } from "../../simulation/assumptions.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import { commonKeys, sourcePath, withDefaultId } from "../common-keys.ts";
-import type { Binding, CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  ObservedResourceState,
+  ResourceBinding,
+  ResourceFinding,
+  ResourceProblem,
+  ResourceType,
+} from "../contract.ts";
 import { fileOperations } from "../paths/file-operations.ts";
-import type { OwnedPath, StatedAttributes } from "../paths/path-comparison.ts";
+import type { OptionalFileAttributes, OwnedPath } from "../paths/path-comparison.ts";
 import {
   attributeFinding,
+  compareAbsentFile,
   differingAttributes,
-  fileToRemove,
-  missingDirectory,
-  notRegular,
+  missingParentFinding,
+  nonRegularFileFinding,
   withAttributeDefaults,
 } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
-import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
-import { directoryQueries, onSafePath } from "../paths/unsafe-path.ts";
+import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
+import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { validateCandidate, validationRuns } from "../validate-key.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { validateKeySchema, validationRuns } from "../validate-key.ts";
 import { attributeOperations, compareAttributes, isAttributesOnly } from "./file-attributes.ts";
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
 
-export interface FileSpec extends PathDeclaration, StatedAttributes {
+export interface FileSpec extends PathDeclaration, OptionalFileAttributes {
   readonly type: "file";
   /** The inline content, which is written as UTF-8. */
   readonly content?: string | undefined;
@@ -59,13 +67,13 @@ const schema = z
         "A file of the repository, below `host-roles/<role>/files/`. May be binary. Use either source or content.",
       ),
     mode: mode.optional().meta({ default: "0644" }).describe('Octal, quoted: "0644".'),
-    ...statedOwnerKeys,
+    ...optionalOwnerKeys,
     template: boolean
       .prefault("false")
       .describe(
         "Render the content: as Jinja in a role with `syntax: jinja`, otherwise by substituting `{{ node.name }}` and the node's address, class, os, labels and vars.",
       ),
-    validate: validateCandidate,
+    validate: validateKeySchema,
     create_only: boolean
       .prefault("false")
       .describe(
@@ -88,12 +96,12 @@ export const file: ResourceType<FileSpec> = {
   query: "lstat of all paths and their parent directories; sha256sum of regular files",
   docs: FILE_DOCS,
   schema,
-  problems: (resource): readonly Problem[] => fileProblems(resource),
+  problems: (resource): readonly ResourceProblem[] => fileProblems(resource),
   shownPath: (spec) => spec.path,
   runs: validationRuns,
-  ...pathOwner,
-  removal: (spec) => (isAttributesOnly(spec) ? "stays" : pathOwner.removal(spec)),
-  stands: (resource, facts) => isAttributesOnly(resource.spec) || pathOwner.stands(resource, facts),
+  ...pathOwnerHooks,
+  removal: (spec) => (isAttributesOnly(spec) ? "stays" : pathOwnerHooks.removal(spec)),
+  stands: (resource, facts) => isAttributesOnly(resource.spec) || pathOwnerHooks.stands(resource, facts),
   seed: (node, spec) => {
     if (isAttributesOnly(spec)) assumeFile(node, spec.path, "");
   },
@@ -107,7 +115,7 @@ export const file: ResourceType<FileSpec> = {
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
-    onSafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
+    rejectUnsafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
       finding.verb,
@@ -121,7 +129,7 @@ export const file: ResourceType<FileSpec> = {
  * Renders a templated file for one node. Validation guarantees that every variable is defined, so a failure here is a
  * bug.
  */
-function bind(resource: Declared<FileSpec>, { scope }: Binding): Declared<FileSpec> {
+function bind(resource: DeclaredResource<FileSpec>, { scope }: ResourceBinding): DeclaredResource<FileSpec> {
   const { spec, content } = resource;
   if (!spec.template || content === null) return resource;
   const rendered = renderTemplate(content.bytes(), scope);
@@ -129,7 +137,7 @@ function bind(resource: Declared<FileSpec>, { scope }: Binding): Declared<FileSp
   return { ...resource, content: textContent(rendered.text) };
 }
 
-function observe(spec: FileSpec, facts: NodeFacts): Observed | null {
+function observe(spec: FileSpec, facts: NodeFacts): ObservedResourceState | null {
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
@@ -146,29 +154,33 @@ function observe(spec: FileSpec, facts: NodeFacts): Observed | null {
   };
 }
 
-function compare(resource: Declared<FileSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  resource: DeclaredResource<FileSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const { content } = resource;
   const spec = withAttributeDefaults(resource.spec, "0644");
   const fact = facts.paths.get(spec.path);
-  if (fact === undefined) return unsatisfiable("not-observed");
-  if (spec.state === "absent") return fileToRemove(fact.found);
+  if (fact === undefined) return unsatisfiableFinding("not-observed");
+  if (spec.state === "absent") return compareAbsentFile(fact.found);
   if (isAttributesOnly(spec)) return compareAttributes(resource.spec, fact.found, context);
   if (content === null) throw new Error(`${spec.id} of role ${resource.role} is present and has no content`);
-  if (fact.found === null) return missingDirectory(spec.path, facts, context) ?? write(spec, content, ["missing"]);
+  if (fact.found === null) return missingParentFinding(spec.path, facts, context) ?? write(spec, content, ["missing"]);
   if (spec.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
   return comparePresent(spec, content, fact.found);
 }
 
-function comparePresent(spec: OwnedPath, content: FileContent, found: Found): Finding | null {
-  const obstacle = notRegular(found);
+function comparePresent(spec: OwnedPath, content: FileContent, found: Found): ResourceFinding | null {
+  const obstacle = nonRegularFileFinding(found);
   if (obstacle !== null) return obstacle;
-  if (found.sha256 === null) return unsatisfiable("unreadable");
+  if (found.sha256 === null) return unsatisfiableFinding("unreadable");
   if (found.sha256 === content.sha256 || content.earlierForms?.includes(found.sha256))
     return attributeFinding(spec, found);
   return write(spec, content, ["content", ...differingAttributes(spec, found)]);
 }
 
-function write(spec: OwnedPath, content: FileContent, reasons: readonly string[]): Finding {
+function write(spec: OwnedPath, content: FileContent, reasons: readonly string[]): ResourceFinding {
   const { mode: declaredMode, owner, group } = spec;
   const { sha256, size } = content;
   return { verb: "write", severity: "drift", reasons, params: { mode: declaredMode, owner, group, sha256, size } };

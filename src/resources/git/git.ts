@@ -2,23 +2,23 @@ import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
-import { answerTo } from "../../model/node/probe.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
 import { absolutePath, account } from "../../model/scalar.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { COPY_FUNCTIONS } from "../../shell/functions/saved-copies.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quoteWords } from "../../shell/text.ts";
-import { defineProbe, setValue } from "../../simulation/assumptions.ts";
+import { defineProbe, setSimulatedValue } from "../../simulation/assumptions.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
-import { commonKeys, hasNoPassword, presence, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import { commonKeys, hasNoPassword, presenceSchema, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import asOwner from "../paths/as-owner.sh";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { TreeChanges } from "../paths/filled-directory.ts";
 import {
-  describeStated,
+  describeDeclaredAttributes,
   directoryObstacle,
   FILLING_PARAMS,
   keptFiles,
@@ -28,15 +28,15 @@ import {
   resourcesBelow,
   withKeptFiles,
 } from "../paths/filled-directory.ts";
-import { differingStated } from "../paths/path-comparison.ts";
+import { differingDeclaredAttributes } from "../paths/path-comparison.ts";
 import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } from "../paths/path-docs.ts";
-import { pathOwner } from "../paths/path-owner.ts";
+import { pathOwnerHooks } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { removeTree } from "../paths/tree-operations.ts";
-import { onSafePath } from "../paths/unsafe-path.ts";
+import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import probeScript from "./checkouts.sh";
 import script from "./git.sh";
 import secretEdits from "./secret-edits.sh";
@@ -64,7 +64,7 @@ const schema = z
       .describe("A full hash, so that the plan says exactly what will be there."),
     owner: account.optional().describe("Owns the checkout and runs git. Default: root for a new directory."),
     group: account.optional().describe("The checkout's group. Default: root for a new directory."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(withDefaultId);
 
@@ -91,7 +91,7 @@ function checkoutOf(
   spec: Pick<GitSpec, "path" | "state">,
   facts: NodeFacts,
 ): TreeChanges & { readonly commit: string | undefined } {
-  const lines = answerTo(query(spec), facts);
+  const lines = probeAnswerLines(query(spec), facts);
   return {
     commit: lines.find((line) => line.startsWith(HEAD_LINE))?.slice(HEAD_LINE.length, 80),
     notExecutable: lines
@@ -121,7 +121,7 @@ const checkOut = defineOperation<{
   shell: ({ path, repo, commit, kept, secretFiles }) =>
     `rc_my_check_out ${quoteWords(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"))}`,
   functions,
-  simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
+  simulate: (node, { path, commit }) => setSimulatedValue(node, `git ${path}`, commit),
   inverse: ({ path, kept }, facts) => [
     {
       phase: "path",
@@ -139,7 +139,7 @@ const restoreCheckout = defineOperation<{
 }>("restore-checkout", {
   shell: ({ path, kept }) => `rc_my_restore_checkout ${quoteWords(path, journalOf(path), kept.join("\n"))}`,
   functions,
-  simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
+  simulate: (node, { path, commit }) => setSimulatedValue(node, `git ${path}`, commit),
   inverse: () => [],
 });
 
@@ -184,14 +184,14 @@ export const git: ResourceType<GitSpec> = {
   problems: ({ spec }) => [...pathProblems(spec.path), ...requiredWhenPresent(spec, "repo", "commit")],
   claims: ({ path }) => [`checkout:${path}`],
   stands: ({ spec }, facts) => checkoutOf(spec, facts).commit !== undefined,
-  removal: pathOwner.removal,
+  removal: pathOwnerHooks.removal,
   queries: (spec) => ({ ...pathQueries(spec.path), probes: [query(spec)] }),
   observe: ({ spec }, facts) => {
     const { commit } = checkoutOf(spec, facts);
     return commit === undefined ? null : { ...observePath(spec.path, facts), commit };
   },
   compare: ({ spec }, facts, context) =>
-    onSafePath(
+    rejectUnsafePath(
       spec.path,
       facts,
       context,
@@ -209,7 +209,9 @@ export const git: ResourceType<GitSpec> = {
     ]);
   },
   describe: (spec, { verb }) =>
-    verb === "write" ? `${spec.repo} at ${spec.commit}${describeStated(spec)}` : "with its local commits and stashes",
+    verb === "write"
+      ? `${spec.repo} at ${spec.commit}${describeDeclaredAttributes(spec)}`
+      : "with its local commits and stashes",
   seed: (node, { path }, isLeaving) => {
     if (!isLeaving) return;
     putDirectories(node, path);
@@ -217,26 +219,33 @@ export const git: ResourceType<GitSpec> = {
   },
 };
 
-function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
   const { commit, changed, notExecutable } = checkoutOf(spec, facts);
   if (spec.state === "absent" && commit === undefined) return null;
   const obstacle = directoryObstacle(spec.path, facts, context);
   const found = facts.paths.get(spec.path)?.found ?? null;
-  if (obstacle !== null || commit === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
+  if (obstacle !== null || commit === undefined || found === null)
+    return obstacle ?? driftFinding("write", ["missing"]);
   if (spec.state === "absent")
-    return changed.length > 0 ? unsatisfiable("local-files", ...changed.slice(0, 3)) : drifted("remove", ["exists"]);
-  if (commit !== spec.commit) return drifted("write", ["commit"]);
+    return changed.length > 0
+      ? unsatisfiableFinding("local-files", ...changed.slice(0, 3))
+      : driftFinding("remove", ["exists"]);
+  if (commit !== spec.commit) return driftFinding("write", ["commit"]);
   const modified = modifiedFiles(spec.path, { changed, notExecutable }, context);
   if (modified !== null) return modified;
-  const reasons = differingStated(spec, found);
-  return reasons.length === 0 ? null : drifted("write", reasons);
+  const reasons = differingDeclaredAttributes(spec, found);
+  return reasons.length === 0 ? null : driftFinding("write", reasons);
 }
 
 /**
  * Adds to a finding the paths that may hold secrets and must stay out of the stash. Files that another resource owns
  * are never stashed anyway.
  */
-function withSecretFiles(finding: Finding | null, { path }: GitSpec, context: CompareContext): Finding | null {
+function withSecretFiles(
+  finding: ResourceFinding | null,
+  { path }: GitSpec,
+  context: CompareContext,
+): ResourceFinding | null {
   if (finding?.verb !== "write") return finding;
   const unstashed = context.everyResource?.some(runsWithSecret)
     ? ["."]
@@ -247,7 +256,7 @@ function withSecretFiles(finding: Finding | null, { path }: GitSpec, context: Co
 }
 
 /** Returns whether a resource is a command that uses a secret, which it could write into any file. */
-function runsWithSecret({ spec, marked }: Declared): boolean {
+function runsWithSecret({ spec, marked }: DeclaredResource): boolean {
   if (spec.type !== "command") return false;
   const variables = Object.values(Reflect.get(spec, "env") ?? {});
   return marked !== undefined || variables.some((value) => typeof value !== "string");

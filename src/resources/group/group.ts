@@ -2,16 +2,16 @@ import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { account, boolean, positiveInteger } from "../../model/scalar.ts";
-import type { Inverse } from "../../shell/operations/contract.ts";
+import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote, quoteWords } from "../../shell/text.ts";
-import { commonKeys, presence, withDefaultId } from "../common-keys.ts";
+import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
 import type { ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { agreeExceptFor } from "../key-problems.ts";
 import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 const schema = z
   .strictObject({
@@ -20,7 +20,7 @@ const schema = z
     name: account.describe("The group's name. Members are declared with `groups` of a user."),
     gid: positiveInteger.optional().describe("Numeric id. Changing it does not change the group of existing files."),
     system: boolean.prefault("false").describe("true: a new group gets an id from the system range."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(withDefaultId);
 
@@ -49,7 +49,7 @@ function find(name: string, facts: NodeFacts): Group | null | undefined {
 }
 
 /** Returns the rollback of a group change. A group is restored before its members, and removed after them. */
-function inverse({ name }: Group, facts: NodeFacts): Inverse {
+function inverse({ name }: Group, facts: NodeFacts): OperationRollback {
   const before = find(name, facts);
   return [before ? { phase: "own", operation: setGroup(before) } : { phase: "gone", operation: removeGroup({ name }) }];
 }
@@ -114,10 +114,10 @@ export const group: ResourceType<GroupSpec> = {
   },
   compare: ({ spec: { name, gid, state } }, facts) => {
     const found = find(name, facts);
-    if (found === undefined) return unsatisfiable("not-observed");
-    if (state === "absent") return found === null ? null : drifted("remove", ["exists"]);
-    if (found === null) return drifted("install", ["missing"], { gid });
-    return gid === undefined || gid === found.gid ? null : drifted("write", ["gid"], { gid });
+    if (found === undefined) return unsatisfiableFinding("not-observed");
+    if (state === "absent") return found === null ? null : driftFinding("remove", ["exists"]);
+    if (found === null) return driftFinding("install", ["missing"], { gid });
+    return gid === undefined || gid === found.gid ? null : driftFinding("write", ["gid"], { gid });
   },
   actions: ({ spec: { name, gid, system } }, { verb }) =>
     singleAction(verb, [verb === "remove" ? removeGroup({ name }) : setGroup({ name, gid, system })]),

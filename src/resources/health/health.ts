@@ -3,7 +3,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ResourceType } from "../contract.ts";
 import type { HealthSpec } from "../health-check.ts";
 import { healthCommand } from "../health-check.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 export const health: ResourceType<HealthSpec> = {
   type: "health",
@@ -32,7 +32,7 @@ export const health: ResourceType<HealthSpec> = {
   },
   compare({ spec }, { checks }) {
     const result = checks.get(spec.id);
-    if (result?.kind !== "ran") return unsatisfiable("not-observed");
+    if (result?.kind !== "ran") return unsatisfiableFinding("not-observed");
     if (result.exit === 0) return null;
     return { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };
   },

@@ -3,23 +3,23 @@ import { absolutePath } from "../../model/scalar.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
 import { containsSecret } from "../../templates/jinja/secret-marks.ts";
 import { commonKeys, withDefaultId } from "../common-keys.ts";
-import type { Declared, ResourceType } from "../contract.ts";
-import type { Edit } from "../edits/file-edit.ts";
+import type { DeclaredResource, ResourceType } from "../contract.ts";
+import type { LineEdit } from "../edits/file-edit.ts";
 import {
-  compile,
+  compileLinePattern,
   EDIT_REASONS,
   EDIT_VERBS,
   editKeys,
   editProblems,
   fileEditor,
   fileLines,
-  insertion,
+  insertionSplice,
   linePattern,
   matchingLines,
-  occurrenceOf,
+  pickOccurrence,
 } from "../edits/file-edit.ts";
 import { agreeExceptFor, requiredWhenPresent } from "../key-problems.ts";
-import { error } from "../paths/path-problems.ts";
+import { resourceError } from "../paths/path-problems.ts";
 
 const schema = z
   .strictObject({
@@ -44,7 +44,7 @@ const schema = z
 
 type LineSpec = z.output<typeof schema>;
 
-const SECRET_NEEDS_MATCH = error(
+const SECRET_NEEDS_MATCH = resourceError(
   "missing-key",
   "line",
   "a line with a secret needs match, or the old value would stay in the file after a rotation",
@@ -88,11 +88,11 @@ export const line: ResourceType<LineSpec> = {
   },
   ...fileEditor(edit, displaces),
   seed: (node, { path, match, line: text }, isLeaving) =>
-    assumeFile(node, path, isLeaving ? `${match === undefined ? text : standIn(match)}\n` : ""),
+    assumeFile(node, path, isLeaving ? `${match === undefined ? text : placeholderLine(match)}\n` : ""),
 };
 
 /** Returns a placeholder for the lines that match a pattern, because a plan does not know the file's content. */
-function standIn(match: string): string {
+function placeholderLine(match: string): string {
   return `(every line that matches ${match})`;
 }
 
@@ -101,34 +101,34 @@ function standIn(match: string): string {
  * depend on the order in the file.
  */
 function displaces({ line: text, match, occurrence, state }: LineSpec): ((line: string) => boolean) | null {
-  const expression = match === undefined ? null : compile(match);
+  const expression = match === undefined ? null : compileLinePattern(match);
   if (state === "absent" && occurrence !== undefined && text !== undefined) return (other) => other === text;
   if (state === "absent") return (other) => other === text || expression?.test(other) === true;
   return expression === null || occurrence !== undefined ? null : (other) => other !== text && expression.test(other);
 }
 
-function wantedLine({ spec, content }: Declared<LineSpec>): string | undefined {
+function wantedLine({ spec, content }: DeclaredResource<LineSpec>): string | undefined {
   return content === null ? spec.line : new TextDecoder().decode(content.bytes());
 }
 
-function locate(resource: Declared<LineSpec>, lines: readonly string[]): readonly number[] {
+function locate(resource: DeclaredResource<LineSpec>, lines: readonly string[]): readonly number[] {
   const { match, occurrence, state } = resource.spec;
   const matching = match === undefined ? [] : matchingLines(lines, match);
-  const texts = [wantedLine(resource), ...(match === undefined ? [] : [standIn(match)])];
+  const texts = [wantedLine(resource), ...(match === undefined ? [] : [placeholderLine(match)])];
   const equal = lines.flatMap((one, index) => (texts.includes(one) ? index : []));
   const all = [...new Set([...matching, ...equal])].sort((a, b) => a - b);
   if (state === "absent") return occurrence !== undefined && resource.spec.line !== undefined ? equal : all;
   // The declared line is a candidate even if `match` does not fit it. Otherwise each apply would replace one more line.
-  if (occurrence !== undefined) return all.filter((index) => index === occurrenceOf(all, occurrence));
+  if (occurrence !== undefined) return all.filter((index) => index === pickOccurrence(all, occurrence));
   return matching.length > 0 ? matching : equal;
 }
 
-function edit(resource: Declared<LineSpec>, lines: readonly string[]): Edit {
+function edit(resource: DeclaredResource<LineSpec>, lines: readonly string[]): LineEdit {
   const at = locate(resource, lines);
   if (resource.spec.state === "absent") return at.map((start) => ({ start, count: 1, lines: [] }));
   const wanted = wantedLine(resource) ?? "";
   const [start] = at;
-  if (start === undefined) return [insertion(resource.spec, lines, [wanted])];
+  if (start === undefined) return [insertionSplice(resource.spec, lines, [wanted])];
   if (at.every((index) => lines[index] === wanted)) return [];
   return at.length > 1 ? { reason: "ambiguous-match", at } : [{ start, count: 1, lines: [wanted] }];
 }

@@ -8,11 +8,11 @@ import { quoteWords } from "../../shell/text.ts";
 import { putDirectories, putLink } from "../../simulation/files/file-operations.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import { commonKeys, presence, singleLine, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Finding, ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import { commonKeys, presenceSchema, singleLineSchema, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, ResourceFinding, ResourceType } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { agreeExceptFor, requiredWhenPresent } from "../key-problems.ts";
-import { missingDirectory, notRegular } from "../paths/path-comparison.ts";
+import { missingParentFinding, nonRegularFileFinding } from "../paths/path-comparison.ts";
 import {
   DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
@@ -21,12 +21,12 @@ import {
   NOT_OBSERVED,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
-import { pathOwner } from "../paths/path-owner.ts";
+import { pathOwnerHooks } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
-import { onSafePath } from "../paths/unsafe-path.ts";
+import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import script from "./link.sh";
 
 const schema = z
@@ -36,11 +36,11 @@ const schema = z
     path: absolutePath.describe(
       "Absolute path of the link. Other resources must use the real path of anything below it.",
     ),
-    target: singleLine
+    target: singleLineSchema
       .optional()
       .describe("Where it points: absolute, or relative to the link's directory. It need not exist."),
     force: boolean.prefault("false").describe("true: also replace a regular file. A directory is never replaced."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(withDefaultId);
 
@@ -81,12 +81,12 @@ export const link: ResourceType<LinkSpec> = {
   },
   schema,
   problems: ({ spec }) => [...pathProblems(spec.path), ...requiredWhenPresent(spec, "target")],
-  ...pathOwner,
+  ...pathOwnerHooks,
   needs: ({ path, target = "" }) => ({ paths: [linkTarget(path, target)] }),
   agrees: (one, other) => agreeExceptFor(one, other, "force"),
   queries: ({ path }) => pathQueries(path),
   observe: ({ spec }, facts) => observePath(spec.path, facts),
-  compare: ({ spec }, facts, context) => onSafePath(spec.path, facts, context, compare(spec, facts, context)),
+  compare: ({ spec }, facts, context) => rejectUnsafePath(spec.path, facts, context, compare(spec, facts, context)),
   actions: ({ spec: { path, target = "" } }, { verb }) =>
     singleAction(verb, [verb === "remove" ? { do: "remove-file", path } : setLink({ path, target })]),
   describe: ({ target }, { verb }) => (verb === "write" ? `→ ${target}` : ""),
@@ -98,15 +98,19 @@ export const link: ResourceType<LinkSpec> = {
   replay: replayPath,
 };
 
-function compare({ path, target, force, state }: LinkSpec, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  { path, target, force, state }: LinkSpec,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const found = facts.paths.get(path)?.found;
-  if (found === undefined) return unsatisfiable("not-observed");
+  if (found === undefined) return unsatisfiableFinding("not-observed");
   if (found === null)
     return state === "absent"
       ? null
-      : (missingDirectory(path, facts, context) ?? drifted("write", ["missing"], { target }));
-  if (found.type === "directory" || found.type === "other") return notRegular(found);
-  if (found.type === "file" && !force) return unsatisfiable("file-in-the-way");
-  if (state === "absent") return drifted("remove", ["exists"]);
-  return found.target === target ? null : drifted("write", ["target"], { target });
+      : (missingParentFinding(path, facts, context) ?? driftFinding("write", ["missing"], { target }));
+  if (found.type === "directory" || found.type === "other") return nonRegularFileFinding(found);
+  if (found.type === "file" && !force) return unsatisfiableFinding("file-in-the-way");
+  if (state === "absent") return driftFinding("remove", ["exists"]);
+  return found.target === target ? null : driftFinding("write", ["target"], { target });
 }

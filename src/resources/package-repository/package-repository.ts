@@ -5,15 +5,15 @@ import { mergeQueries } from "../../model/node/node-query.ts";
 import { boolean } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
 import { PACKAGE_FUNCTIONS } from "../../shell/functions/packages.ts";
-import type { Inverse } from "../../shell/operations/contract.ts";
+import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
-import { commonKeys, presence, publicUrl, sourcePath, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, Problem, ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
-import { exclusiveKeys, requiredWhenPresent } from "../key-problems.ts";
-import { standsAt } from "../paths/path-comparison.ts";
-import { error } from "../paths/path-problems.ts";
+import { commonKeys, presenceSchema, publicUrl, sourcePath, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceType } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
+import { exclusiveKeyProblems, requiredWhenPresent } from "../key-problems.ts";
+import { pathExistsOnNode } from "../paths/path-comparison.ts";
+import { resourceError } from "../paths/path-problems.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
@@ -25,7 +25,7 @@ import {
   seedRegularFile,
 } from "../paths/regular-file.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 const wordList = z.array(z.string().regex(/^[\w./+~$()-]+$/, "must be one word")).min(1);
 
@@ -57,7 +57,7 @@ const schema = z
     trusted: boolean
       .prefault("false")
       .describe("true: do not check signatures. Without this or a key, the node's own keys must verify it."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(withDefaultId);
 
@@ -81,7 +81,7 @@ function definitionPath(spec: RepositorySpec): string {
  * Returns every file that a package repository can have, with its definition first. Files that this declaration does
  * not use are marked absent.
  */
-function filesOf({ spec, content }: Declared<RepositorySpec>): readonly RegularFile[] {
+function filesOf({ spec, content }: DeclaredResource<RepositorySpec>): readonly RegularFile[] {
   const paths = pathsOf(spec);
   const wanted = new Map<string, FileContent | null>();
   if (spec.state === "present") {
@@ -109,10 +109,10 @@ function cleanKey(key: FileContent | null): FileContent | null {
 /** The first byte of a binary public key packet, in the old and the new packet format. */
 const PUBLIC_KEY_TAGS = [0x98, 0x99, 0x9a, 0xc6];
 
-function keyProblems(key: FileContent | null): readonly Problem[] {
+function keyProblems(key: FileContent | null): readonly ResourceProblem[] {
   if (key === null || isArmored(key) || PUBLIC_KEY_TAGS.includes(key.bytes()[0] ?? 0)) return [];
   return [
-    error(
+    resourceError(
       "invalid-value",
       "source",
       "this file is not an OpenPGP public key",
@@ -153,7 +153,7 @@ const refreshLists = defineOperation<{ readonly name: string; readonly mayFail: 
   shell: ({ name, mayFail }) => `rc_my_refresh_repository ${quote(name)}${mayFail ? " || :" : ""}`,
   functions: [PACKAGE_FUNCTIONS],
   simulate: () => null,
-  inverse: ({ name }): Inverse => [{ phase: "daemon", operation: refreshLists({ name, mayFail: true }) }],
+  inverse: ({ name }): OperationRollback => [{ phase: "daemon", operation: refreshLists({ name, mayFail: true }) }],
   runsProgram: true,
 });
 
@@ -190,17 +190,17 @@ export const packageRepository: ResourceType<RepositorySpec> = {
     ...keyProblems(content),
     ...requiredWhenPresent(spec, "url"),
     ...((spec.components ?? spec.architectures) === undefined ? [] : requiredWhenPresent(spec, "suites")),
-    ...exclusiveKeys({ key: spec.key, source: spec.source, trusted: spec.trusted || undefined }),
+    ...exclusiveKeyProblems({ key: spec.key, source: spec.source, trusted: spec.trusted || undefined }),
   ],
   needs: (spec) => ({ paths: Object.values(pathsOf(spec)) }),
   claims: (spec) => [`repository:${spec.name}`, `path:${definitionPath(spec)}`],
-  stands: ({ spec }, facts) => standsAt(definitionPath(spec), facts),
+  stands: ({ spec }, facts) => pathExistsOnNode(definitionPath(spec), facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   queries: (spec) => mergeQueries(Object.values(pathsOf(spec)).map((path) => pathQueries(path, { hash: true }))),
   observe: ({ spec }, facts) => observePath(definitionPath(spec), facts) ?? observePath(pathsOf(spec).apt, facts),
   compare,
   actions: (resource, { verb }, facts) => {
-    const files = filesOf(resource).filter(({ path, content }) => content !== null || standsAt(path, facts));
+    const files = filesOf(resource).filter(({ path, content }) => content !== null || pathExistsOnNode(path, facts));
     const refresh = refreshLists({ name: resource.spec.name, mayFail: verb === "remove" });
     return singleAction(verb, [...files.toReversed().map(putRegularFile), refresh]);
   },
@@ -213,11 +213,15 @@ export const packageRepository: ResourceType<RepositorySpec> = {
   },
 };
 
-function compare(resource: Declared<RepositorySpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  resource: DeclaredResource<RepositorySpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const { state, suites } = resource.spec;
   if (state === "present" && !facts.identity.has.has(suites === undefined ? "rpm" : "dpkg"))
-    return unsatisfiable("wrong-package-manager");
+    return unsatisfiableFinding("wrong-package-manager");
   const findings = filesOf(resource).flatMap((file) => compareRegularFile(file, facts, context) ?? []);
   const first = findings.find(({ severity }) => severity === "error") ?? findings[0] ?? null;
-  return first?.verb === "remove" && state === "present" ? drifted("write", ["content"]) : first;
+  return first?.verb === "remove" && state === "present" ? driftFinding("write", ["content"]) : first;
 }

@@ -1,10 +1,10 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { PACKAGE_FUNCTIONS } from "../../shell/functions/packages.ts";
-import type { Inverse } from "../../shell/operations/contract.ts";
+import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
-import { plainName } from "../../simulation/packages/packages.ts";
+import { packageNameWithoutArchitecture } from "../../simulation/packages/packages.ts";
 
 interface PackageOptions {
   readonly name: string;
@@ -17,7 +17,7 @@ interface PackageOptions {
  * Wraps a package change with its `hold` and `purge` operations. A declared hold is lifted during the change. Neither
  * option applies to rpm.
  */
-export function withOptions(
+export function withHoldAndPurge(
   { name, state, hold, purge }: PackageOptions,
   change: readonly NodeOperation[],
   facts: NodeFacts,
@@ -38,17 +38,19 @@ const setHold = defineOperation<{ readonly name: string; readonly hold: boolean 
   functions: [PACKAGE_FUNCTIONS],
   simulate: (node, { name, hold }) => {
     for (const [key, one] of node.packages)
-      if (one.name === plainName(name)) node.packages.set(key, { ...one, want: hold ? "hold" : "install" });
+      if (one.name === packageNameWithoutArchitecture(name))
+        node.packages.set(key, { ...one, want: hold ? "hold" : "install" });
     return null;
   },
-  inverse: ({ name, hold }): Inverse => [{ phase: "package", operation: setHold({ name, hold: !hold }) }],
+  inverse: ({ name, hold }): OperationRollback => [{ phase: "package", operation: setHold({ name, hold: !hold }) }],
 });
 
 const purgePackage = defineOperation<{ readonly name: string }>("purge-package", {
   shell: ({ name }) => `rc_my_unattended\nrc_my_unlocked rc_timed dpkg --purge ${quote(name)}`,
   functions: [PACKAGE_FUNCTIONS],
   simulate: (node, { name }) => {
-    for (const [key, one] of node.packages) if (one.name === plainName(name)) node.packages.delete(key);
+    for (const [key, one] of node.packages)
+      if (one.name === packageNameWithoutArchitecture(name)) node.packages.delete(key);
     return null;
   },
   inverse: () => "purges a package",

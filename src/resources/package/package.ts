@@ -4,16 +4,23 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { boolean } from "../../model/scalar.ts";
 import { replayPackage } from "../../simulation/from-report.ts";
-import { commonKeys, presence } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
-import { agreeExceptFor, exclusiveKeys } from "../key-problems.ts";
-import { error } from "../paths/path-problems.ts";
+import { commonKeys, presenceSchema } from "../common-keys.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  ObservedResourceState,
+  ResourceFinding,
+  ResourceProblem,
+  ResourceType,
+} from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
+import { agreeExceptFor, exclusiveKeyProblems } from "../key-problems.ts";
+import { resourceError } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { compareDebianVersions } from "./debian-version.ts";
 import { PACKAGE_DOCS } from "./package-docs.ts";
-import { withOptions } from "./package-options.ts";
+import { withHoldAndPurge } from "./package-options.ts";
 
 export interface PackageSpec {
   readonly type: "package";
@@ -60,7 +67,7 @@ const schema = z
     recommends: boolean
       .optional()
       .describe("Whether recommended packages are installed with it. Default: the node's own setting."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(
     (written): PackageSpec => ({
@@ -105,15 +112,15 @@ export const packageType: ResourceType<PackageSpec> = {
   observe: ({ spec }, facts) => observe(spec, facts),
   compare,
   actions: (resource, finding, facts) =>
-    singleAction(finding.verb, withOptions(resource.spec, operations(resource, finding, facts), facts)),
+    singleAction(finding.verb, withHoldAndPurge(resource.spec, operations(resource, finding, facts), facts)),
   interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),
 };
 
-function problems({ spec }: Declared<PackageSpec>): readonly Problem[] {
-  if (spec.name === "") return [error("missing-key", "name", "name is missing", "add name: or names:")];
-  if (spec.names !== undefined) return exclusiveKeys({ name: spec.name, names: spec.names });
+function problems({ spec }: DeclaredResource<PackageSpec>): readonly ResourceProblem[] {
+  if (spec.name === "") return [resourceError("missing-key", "name", "name is missing", "add name: or names:")];
+  if (spec.names !== undefined) return exclusiveKeyProblems({ name: spec.name, names: spec.names });
   if (spec.purge && spec.state === "present")
-    return [error("invalid-value", "purge", "only a removal purges", "add state: absent, or remove purge")];
+    return [resourceError("invalid-value", "purge", "only a removal purges", "add state: absent, or remove purge")];
   if (spec.state === "present" || spec.version === "present") return [];
   return [
     {
@@ -126,7 +133,7 @@ function problems({ spec }: Declared<PackageSpec>): readonly Problem[] {
   ];
 }
 
-function observe(spec: PackageSpec, facts: NodeFacts): Observed | null {
+function observe(spec: PackageSpec, facts: NodeFacts): ObservedResourceState | null {
   const fact = facts.packages.get(spec.name);
   if (fact === undefined) return { installed: null, version: "" };
   const instance = representative(spec, fact);
@@ -150,40 +157,44 @@ function observe(spec: PackageSpec, facts: NodeFacts): Observed | null {
  * downgrade.
  */
 function withSharedOptions(
-  finding: Finding | null,
+  finding: ResourceFinding | null,
   spec: PackageSpec,
   { everyResource = [] }: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   if (finding?.verb !== "install") return finding;
   const same = everyResource
     .map((other) => other.spec as PackageSpec)
     .filter(({ type, name }) => type === spec.type && name === spec.name);
   const version = [spec, ...same].find((one) => one.version !== "present")?.version;
   const recommends = [spec, ...same].find((one) => one.recommends !== undefined)?.recommends;
-  return drifted("install", finding.reasons, { ...finding.params, version, recommends });
+  return driftFinding("install", finding.reasons, { ...finding.params, version, recommends });
 }
 
-function compare({ spec }: Declared<PackageSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  { spec }: DeclaredResource<PackageSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const { has } = facts.identity;
-  if (!has.has("dpkg") && !has.has("rpm")) return unsatisfiable("no-dpkg");
-  if (!has.has("dpkg") && spec.hold === true) return unsatisfiable("hold-unsupported");
+  if (!has.has("dpkg") && !has.has("rpm")) return unsatisfiableFinding("no-dpkg");
+  if (!has.has("dpkg") && spec.hold === true) return unsatisfiableFinding("hold-unsupported");
   const fact = facts.packages.get(spec.name);
-  if (fact === undefined) return unsatisfiable("not-observed");
+  if (fact === undefined) return unsatisfiableFinding("not-observed");
   return spec.state === "absent"
     ? compareAbsent(spec, fact)
     : (withSharedOptions(comparePresent(spec, fact), spec, context) ?? compareHold(spec, fact));
 }
 
-function compareHold(spec: PackageSpec, fact: PackageFact): Finding | null {
+function compareHold(spec: PackageSpec, fact: PackageFact): ResourceFinding | null {
   const isHeld = representative(spec, fact)?.want === "hold";
-  return (spec.hold ?? isHeld) === isHeld ? null : drifted("write", ["hold"], { name: spec.name });
+  return (spec.hold ?? isHeld) === isHeld ? null : driftFinding("write", ["hold"], { name: spec.name });
 }
 
-function compareAbsent(spec: PackageSpec, fact: PackageFact): Finding | null {
+function compareAbsent(spec: PackageSpec, fact: PackageFact): ResourceFinding | null {
   const there = spec.purge ? matching(spec, fact) : present(matching(spec, fact));
   if (there.length === 0) return null;
   if (spec.hold === undefined && there.some((instance) => instance.want === "hold"))
-    return unsatisfiable("package-held");
+    return unsatisfiableFinding("package-held");
   return {
     verb: "remove",
     severity: "drift",
@@ -192,14 +203,14 @@ function compareAbsent(spec: PackageSpec, fact: PackageFact): Finding | null {
   };
 }
 
-function comparePresent(spec: PackageSpec, fact: PackageFact): Finding | null {
+function comparePresent(spec: PackageSpec, fact: PackageFact): ResourceFinding | null {
   const pinned = spec.version === "present" ? null : spec.version;
   const instance = representative(spec, fact);
   if (instance === undefined || !isPresent(instance)) {
     if (fact.providedBy.length > 0 && instance === undefined) {
       // apt cannot install a specific version of a virtual package. Without a version, any provider satisfies the
       // declaration.
-      return pinned === null ? null : unsatisfiable("virtual-version");
+      return pinned === null ? null : unsatisfiableFinding("virtual-version");
     }
     return install(spec, [instance === undefined ? "missing" : instance.status], {});
   }
@@ -208,7 +219,7 @@ function comparePresent(spec: PackageSpec, fact: PackageFact): Finding | null {
     return install(spec, [instance.status], { repair: true });
   }
   if (pinned === null || pinned === instance.version) return null;
-  if (instance.want === "hold" && spec.hold === undefined) return unsatisfiable("package-held", "version");
+  if (instance.want === "hold" && spec.hold === undefined) return unsatisfiableFinding("package-held", "version");
   const downgrade = compareDebianVersions(pinned, instance.version) < 0;
   return {
     verb: "upgrade",
@@ -218,12 +229,20 @@ function comparePresent(spec: PackageSpec, fact: PackageFact): Finding | null {
   };
 }
 
-function install(spec: PackageSpec, reasons: readonly string[], more: Readonly<Record<string, unknown>>): Finding {
+function install(
+  spec: PackageSpec,
+  reasons: readonly string[],
+  more: Readonly<Record<string, unknown>>,
+): ResourceFinding {
   const version = spec.version === "present" ? {} : { version: spec.version };
   return { verb: "install", severity: "drift", reasons, params: { name: spec.name, ...version, ...more } };
 }
 
-function operations({ spec }: Declared<PackageSpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+function operations(
+  { spec }: DeclaredResource<PackageSpec>,
+  finding: ResourceFinding,
+  facts: NodeFacts,
+): readonly NodeOperation[] {
   if (finding.verb !== "remove") {
     const shared = finding.params as Partial<Pick<PackageSpec, "version" | "recommends">>;
     const { version = spec.version === "present" ? null : spec.version, recommends = spec.recommends } = shared;

@@ -3,7 +3,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ResourceType } from "../contract.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { PatchSpec } from "./patch-spec.ts";
 
 /**
@@ -43,7 +43,7 @@ export const patch: ResourceType<PatchSpec> = {
   observe: ({ spec }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(spec))?.found) }),
   compare: ({ spec }, facts) => {
     const fact = facts.paths.get(receiptPath(spec));
-    if (fact === undefined) return unsatisfiable("not-observed");
+    if (fact === undefined) return unsatisfiableFinding("not-observed");
     if (fact.found !== null) return null;
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
     return {

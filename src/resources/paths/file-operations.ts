@@ -1,7 +1,7 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { Finding, ResourceSpec } from "../contract.ts";
+import type { ResourceFinding, ResourceSpec } from "../contract.ts";
 import type { OwnedPath } from "./path-comparison.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { OwnedPath } from "./path-comparison.ts";
 export function fileOperations(
   spec: ResourceSpec & OwnedPath & { readonly validate?: string | undefined },
   content: FileContent | null,
-  finding: Finding,
+  finding: ResourceFinding,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
   const { path, mode, owner, group, validate } = spec;

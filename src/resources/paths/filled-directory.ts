@@ -1,29 +1,29 @@
 import { isWithin } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { CompareContext, Declared, Finding } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { declaredPath, isDeclaredPresent, wholeContent } from "./declared-path.ts";
-import type { StatedAttributes } from "./path-comparison.ts";
-import { differingStated, missingDirectory, standsAt } from "./path-comparison.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { declaredPath, isDeclaredPresent, wholeFileContent } from "./declared-path.ts";
+import type { OptionalFileAttributes } from "./path-comparison.ts";
+import { differingDeclaredAttributes, missingParentFinding, pathExistsOnNode } from "./path-comparison.ts";
 import { setAttributes } from "./tree-operations.ts";
 
 /** A directory that an archive or a checkout fills. Attributes that are not stated are not managed. */
-interface FilledDirectory extends StatedAttributes {
+interface FilledDirectory extends OptionalFileAttributes {
   readonly path: string;
 }
 
-export function directoryObstacle(path: string, facts: NodeFacts, context: CompareContext): Finding | null {
+export function directoryObstacle(path: string, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
   const found = facts.paths.get(path)?.found;
-  if (found === undefined) return unsatisfiable("not-observed");
-  if (found === null) return missingDirectory(path, facts, context);
-  if (found.type === "link") return unsatisfiable("link-in-the-way");
-  return found.type === "directory" ? null : unsatisfiable("special-in-the-way");
+  if (found === undefined) return unsatisfiableFinding("not-observed");
+  if (found === null) return missingParentFinding(path, facts, context);
+  if (found.type === "link") return unsatisfiableFinding("link-in-the-way");
+  return found.type === "directory" ? null : unsatisfiableFinding("special-in-the-way");
 }
 
 /** Formats the declared owner, group and mode as a suffix for a line of the plan. */
-export function describeStated({ owner, group, mode }: StatedAttributes): string {
+export function describeDeclaredAttributes({ owner, group, mode }: OptionalFileAttributes): string {
   return Object.entries({ owner, group, mode })
     .map(([key, value]) => (value === undefined ? "" : `, ${key} ${value}`))
     .join("");
@@ -40,7 +40,7 @@ export function prepareDirectory(
 ): readonly NodeOperation[] {
   const { path } = spec;
   const found = facts.paths.get(path)?.found ?? null;
-  if (found !== null && differingStated(spec, found).length === 0) return [];
+  if (found !== null && differingDeclaredAttributes(spec, found).length === 0) return [];
   const { mode = found?.mode ?? "0755", owner = found?.owner ?? "root", group = found?.group ?? "root" } = spec;
   const content = found !== null && ownsContent ? [setAttributes({ path, owner: spec.owner, group: spec.group })] : [];
   return [...content, { do: "make-directory", path, mode, owner, group }];
@@ -60,7 +60,7 @@ export function modifiedFiles(
   directory: string,
   { changed, notExecutable }: TreeChanges,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   const unintended = notExecutable.filter((path) => !context.everyResource?.some((one) => statesModeOf(one, path)));
   const paths = [...new Set([...changed, ...unintended])];
   if (paths.length === 0) return null;
@@ -69,10 +69,10 @@ export function modifiedFiles(
     .flatMap((one) => declaredPath(one) ?? []);
   const modified = paths.filter((path) => !intended.some((other) => isWithin(path, other)));
   if (modified.length === 0) return null;
-  return drifted("write", ["modified", ...modified.slice(0, 3)], { modified: modified.slice(0, 10) });
+  return driftFinding("write", ["modified", ...modified.slice(0, 3)], { modified: modified.slice(0, 10) });
 }
 
-function statesModeOf(resource: Declared, file: string): boolean {
+function statesModeOf(resource: DeclaredResource, file: string): boolean {
   const path = declaredPath(resource);
   if (path === null || ["mode", "file_mode"].every((key) => Reflect.get(resource.spec, key) === undefined))
     return false;
@@ -80,7 +80,7 @@ function statesModeOf(resource: Declared, file: string): boolean {
 }
 
 /** Returns the mode that a resource declares for a file, directly or through a directory with `recurse`. */
-export function statedModeOf(resource: Declared, file: string): string | undefined {
+export function declaredModeOf(resource: DeclaredResource, file: string): string | undefined {
   if (!isDeclaredPresent(resource) || !statesModeOf(resource, file)) return undefined;
   return Reflect.get(resource.spec, declaredPath(resource) === file ? "mode" : "file_mode");
 }
@@ -90,24 +90,24 @@ export function statedModeOf(resource: Declared, file: string): string | undefin
  * nor copied.
  */
 export function withKeptFiles(
-  finding: Finding | null,
+  finding: ResourceFinding | null,
   directory: string,
   facts: NodeFacts,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   if (finding === null || finding.verb === "noop") return finding;
   const kept = resourcesBelow(directory, context)
     .filter((one) => isDeclaredPresent(one) && ownsFile(one))
     .flatMap((one) => {
       const path = declaredPath(one) ?? "";
       // A command may need the original before it is first replaced. A link, though, could never replace a directory.
-      const isNew = facts.paths.has(path) && !standsAt(path, facts) && !("target" in one.spec);
+      const isNew = facts.paths.has(path) && !pathExistsOnNode(path, facts) && !("target" in one.spec);
       return isNew ? [] : `.${path.slice(directory.length)}`;
     });
   return kept.length === 0 ? finding : { ...finding, params: { ...finding.params, kept } };
 }
 
-export function keptFiles({ params }: Finding): readonly string[] {
+export function keptFiles({ params }: ResourceFinding): readonly string[] {
   return (params.kept as readonly string[] | undefined) ?? [];
 }
 
@@ -116,16 +116,16 @@ export const FILLING_PARAMS = {
   kept: "the files that other resources declare, which are left alone",
 } as const;
 
-export function resourcesBelow(directory: string, { everyResource = [] }: CompareContext): readonly Declared[] {
+export function resourcesBelow(directory: string, { everyResource = [] }: CompareContext): readonly DeclaredResource[] {
   return everyResource.filter((one) => declaredPath(one)?.startsWith(`${directory}/`));
 }
 
-export function ownsFile(resource: Declared): boolean {
+export function ownsFile(resource: DeclaredResource): boolean {
   const { spec } = resource;
   if ("url" in spec) return !isSet(resource, "unpack");
-  return wholeContent(resource) !== null || "target" in spec || "vars" in spec;
+  return wholeFileContent(resource) !== null || "target" in spec || "vars" in spec;
 }
 
-function isSet({ spec }: Declared, key: string): boolean {
+function isSet({ spec }: DeclaredResource, key: string): boolean {
   return Reflect.get(spec, key) === true;
 }

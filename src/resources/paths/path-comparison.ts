@@ -1,7 +1,7 @@
 import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import type { CompareContext, Finding } from "../contract.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import type { CompareContext, ResourceFinding } from "../contract.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 /** A path with its declared mode, owner and group. */
 export interface OwnedPath {
@@ -13,15 +13,15 @@ export interface OwnedPath {
 
 type Found = NonNullable<PathFact["found"]>;
 
-export function standsAt(path: string, facts: NodeFacts): boolean {
+export function pathExistsOnNode(path: string, facts: NodeFacts): boolean {
   return (facts.paths.get(path)?.found ?? null) !== null;
 }
 
 /** Compares a file that should be absent. Only a regular file or a link is removed, and anything else is an error. */
-export function fileToRemove(found: PathFact["found"]): Finding | null {
+export function compareAbsentFile(found: PathFact["found"]): ResourceFinding | null {
   if (found === null) return null;
-  if (found.type === "directory") return unsatisfiable("directory-in-the-way");
-  if (found.type === "other") return unsatisfiable("special-in-the-way");
+  if (found.type === "directory") return unsatisfiableFinding("directory-in-the-way");
+  if (found.type === "other") return unsatisfiableFinding("special-in-the-way");
   return { verb: "remove", severity: "drift", reasons: [found.type === "link" ? "link" : "exists"], params: {} };
 }
 
@@ -29,22 +29,24 @@ export function fileToRemove(found: PathFact["found"]): Finding | null {
  * Returns an error finding if a path's parent directory is missing and no earlier resource may create it, and otherwise
  * null.
  */
-export function missingDirectory(path: string, facts: NodeFacts, context: CompareContext): Finding | null {
+export function missingParentFinding(path: string, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
   const directory = facts.paths.get(directoryOf(path));
   if (directory === undefined || context.earlierDrift) return null;
-  if (directory.found === null) return unsatisfiable("parent-missing");
+  if (directory.found === null) return unsatisfiableFinding("parent-missing");
   // A link may point to a directory, which is checked when the file is written.
-  return directory.found.type === "file" || directory.found.type === "other" ? unsatisfiable("parent-missing") : null;
+  return directory.found.type === "file" || directory.found.type === "other"
+    ? unsatisfiableFinding("parent-missing")
+    : null;
 }
 
 /**
  * Returns an error finding if a path is not a regular file. Links such as /etc/resolv.conf or a masked unit are never
  * followed or replaced.
  */
-export function notRegular(found: Found): Finding | null {
-  if (found.type === "link") return unsatisfiable("link-in-the-way");
-  if (found.type === "directory") return unsatisfiable("directory-in-the-way");
-  return found.type === "other" ? unsatisfiable("special-in-the-way") : null;
+export function nonRegularFileFinding(found: Found): ResourceFinding | null {
+  if (found.type === "link") return unsatisfiableFinding("link-in-the-way");
+  if (found.type === "directory") return unsatisfiableFinding("directory-in-the-way");
+  return found.type === "other" ? unsatisfiableFinding("special-in-the-way") : null;
 }
 
 /** Returns which of `owner`, `group`, `mode` and `acl` differ from the declaration. */
@@ -53,7 +55,7 @@ export function differingAttributes(spec: OwnedPath, found: Found): readonly str
     ...(sameAccount(spec.owner, found.owner, found.uid) ? [] : ["owner"]),
     ...(sameAccount(spec.group, found.group, found.gid) ? [] : ["group"]),
     ...(spec.mode === found.mode ? [] : ["mode"]),
-    ...(isModeTrue(spec.mode, found.acl) ? [] : ["acl"]),
+    ...(aclAgreesWithMode(spec.mode, found.acl) ? [] : ["acl"]),
   ];
 }
 
@@ -61,7 +63,7 @@ export function differingAttributes(spec: OwnedPath, found: Found): readonly str
  * Returns whether a file's ACL agrees with the declared mode. It does not if it is unreadable, grants others more, or
  * grants the owning group less.
  */
-function isModeTrue(mode: string, acl: readonly string[] | undefined): boolean {
+function aclAgreesWithMode(mode: string, acl: readonly string[] | undefined): boolean {
   if (acl === undefined) return true;
   const [group = 0, others = 0] = mode.slice(-2).split("").map(Number);
   return (
@@ -78,7 +80,7 @@ function isModeTrue(mode: string, acl: readonly string[] | undefined): boolean {
  * Returns one finding for all differences in owner, group and mode. `chown` includes the mode, because it may clear
  * set-id bits.
  */
-export function attributeFinding(spec: OwnedPath, found: Found): Finding | null {
+export function attributeFinding(spec: OwnedPath, found: Found): ResourceFinding | null {
   const reasons = differingAttributes(spec, found);
   if (reasons.length === 0) return null;
   const { owner, group, mode } = spec;
@@ -94,18 +96,21 @@ function sameAccount(declared: string, name: string, number: number | undefined)
 }
 
 /** Optional file attributes. Only those that are set are managed. */
-export interface StatedAttributes {
+export interface OptionalFileAttributes {
   readonly mode?: string | undefined;
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
 }
 
-export function differingStated(stated: StatedAttributes, found: Found): readonly string[] {
+export function differingDeclaredAttributes(stated: OptionalFileAttributes, found: Found): readonly string[] {
   const { mode = found.mode, owner = found.owner, group = found.group } = stated;
   return differingAttributes({ path: "", mode, owner, group }, found).filter((reason) => reason !== "acl");
 }
 
 /** Fills in the default attributes: root as owner and group, and the given mode. */
-export function withAttributeDefaults<R extends StatedAttributes>(spec: R, mode: string): R & Omit<OwnedPath, "path"> {
+export function withAttributeDefaults<R extends OptionalFileAttributes>(
+  spec: R,
+  mode: string,
+): R & Omit<OwnedPath, "path"> {
   return { ...spec, mode: spec.mode ?? mode, owner: spec.owner ?? "root", group: spec.group ?? "root" };
 }

@@ -1,4 +1,4 @@
-import type { ReasonDoc, VerbDoc } from "../resource-docs.ts";
+import type { ReasonDoc, ResourceVerbDoc } from "../resource-docs.ts";
 
 /** The documentation of the mode, owner and group parameters, shared by all resource types that own a path. */
 export const OWNED_PARAMS = {
@@ -7,7 +7,7 @@ export const OWNED_PARAMS = {
   group: "a name or a number",
 } as const;
 
-export const ATTRIBUTE_VERBS: readonly VerbDoc[] = [
+export const ATTRIBUTE_VERBS: readonly ResourceVerbDoc[] = [
   { verb: "chmod", does: "sets the mode, when nothing else differs", params: { mode: OWNED_PARAMS.mode } },
   { verb: "chown", does: "sets owner and group, then the mode, which chown may clear", params: OWNED_PARAMS },
 ];

@@ -1,7 +1,7 @@
 import { account } from "../../model/scalar.ts";
-import { presence } from "../common-keys.ts";
+import { presenceSchema } from "../common-keys.ts";
 import type { ResourceSpec, ResourceType } from "../contract.ts";
-import { type OwnedPath, standsAt } from "./path-comparison.ts";
+import { type OwnedPath, pathExistsOnNode } from "./path-comparison.ts";
 
 /** The declaration of a resource that owns one path, with its attributes. */
 export type PathSpec = PathDeclaration & OwnedPath;
@@ -15,19 +15,19 @@ export interface PathDeclaration extends ResourceSpec {
 export const ownerKeys = {
   owner: account.default("root").describe("A user of the node, by name or number."),
   group: account.default("root").describe("A group of the node, by name or number."),
-  state: presence,
+  state: presenceSchema,
 };
 
 /** Like `ownerKeys`, but without defaults, for types that may manage only the attributes that are declared. */
-export const statedOwnerKeys = {
+export const optionalOwnerKeys = {
   owner: account.optional().meta({ default: "root" }).describe("A user of the node, by name or number."),
   group: account.optional().meta({ default: "root" }).describe("A group of the node, by name or number."),
-  state: presence,
+  state: presenceSchema,
 };
 
 /** The `claims`, `stands` and `removal` hooks shared by resource types that own one path. */
-export const pathOwner: Pick<ResourceType<PathDeclaration>, "claims" | "stands" | "removal"> = {
+export const pathOwnerHooks: Pick<ResourceType<PathDeclaration>, "claims" | "stands" | "removal"> = {
   claims: ({ path }) => [`path:${path}`],
-  stands: ({ spec }, facts) => standsAt(spec.path, facts),
+  stands: ({ spec }, facts) => pathExistsOnNode(spec.path, facts),
   removal: ({ path, state }) => (state === "absent" ? null : { path, state: "absent" }),
 };

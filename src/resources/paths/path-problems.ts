@@ -1,5 +1,5 @@
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import type { Problem } from "../contract.ts";
+import type { ResourceProblem } from "../contract.ts";
 
 /** Virtual file systems, in which files cannot be renamed into place and reads may block forever. */
 const KERNEL_DIRECTORIES = ["/proc", "/sys", "/dev"];
@@ -8,22 +8,24 @@ const NAME_LIMIT = 255;
 /**
  * Reports paths that no resource may manage: `/`, kernel file systems, rollcall's state directory and overlong names.
  */
-export function pathProblems(path: string): readonly Problem[] {
+export function pathProblems(path: string): readonly ResourceProblem[] {
   const inside = (directory: string): boolean => path === directory || path.startsWith(`${directory}/`);
   const name = path.slice(path.lastIndexOf("/") + 1);
-  if (path === "/") return [error("not-ours", "path", "/ is the whole machine", "name a path below it")];
+  if (path === "/") return [resourceError("not-ours", "path", "/ is the whole machine", "name a path below it")];
   if (KERNEL_DIRECTORIES.some(inside)) {
     const hint =
       "declare a file that the system reads at boot instead, below /etc/sysctl.d, /etc/tmpfiles.d or /etc/udev";
-    return [error("kernel-path", "path", `${path} is made by the kernel, not kept on a disk`, hint)];
+    return [resourceError("kernel-path", "path", `${path} is made by the kernel, not kept on a disk`, hint)];
   }
   if (inside(STATE_DIRECTORY))
-    return [error("reserved-path", "path", `${STATE_DIRECTORY} is rollcall's own`, "choose another directory")];
+    return [resourceError("reserved-path", "path", `${STATE_DIRECTORY} is rollcall's own`, "choose another directory")];
   if (new TextEncoder().encode(name).length > NAME_LIMIT)
-    return [error("name-too-long", "path", `a file name has at most ${NAME_LIMIT} bytes`, "choose a shorter name")];
+    return [
+      resourceError("name-too-long", "path", `a file name has at most ${NAME_LIMIT} bytes`, "choose a shorter name"),
+    ];
   return [];
 }
 
-export function error(code: string, key: string, message: string, hint: string): Problem {
+export function resourceError(code: string, key: string, message: string, hint: string): ResourceProblem {
   return { code, severity: "error", key, message, hint };
 }

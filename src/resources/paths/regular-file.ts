@@ -6,14 +6,19 @@ import type { NodeQueries } from "../../model/node/node-query.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { textContent } from "../../model/text-content.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
-import { putUnread } from "../../simulation/from-report.ts";
+import { putFileWithUnknownContent } from "../../simulation/from-report.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
-import type { CompareContext, Finding, Observed } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import type { CompareContext, ObservedResourceState, ResourceFinding } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
 import type { ReasonDoc } from "../resource-docs.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { OwnedPath } from "./path-comparison.ts";
-import { differingAttributes, fileToRemove, missingDirectory, notRegular } from "./path-comparison.ts";
+import {
+  compareAbsentFile,
+  differingAttributes,
+  missingParentFinding,
+  nonRegularFileFinding,
+} from "./path-comparison.ts";
 import {
   ATTRIBUTE_REASONS,
   DIRECTORY_IN_THE_WAY,
@@ -45,7 +50,7 @@ export function pathQueries(
   return { ...NO_QUERIES, paths: [{ path, hash: false, entries: false, ...wanted }, ...directoryQueries(path)] };
 }
 
-export function observePath(path: string, facts: NodeFacts): Observed | null {
+export function observePath(path: string, facts: NodeFacts): ObservedResourceState | null {
   const found = facts.paths.get(path)?.found;
   if (found === undefined) return { exists: null };
   if (found === null) return null;
@@ -57,14 +62,14 @@ export function compareRegularFile(
   file: OwnedPath & { readonly content: Pick<FileContent, "sha256"> | null },
   facts: NodeFacts,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   const { path, content } = file;
   const found = facts.paths.get(path)?.found;
-  if (found === undefined) return unsatisfiable("not-observed");
-  if (content === null) return fileToRemove(found);
-  if (found === null) return missingDirectory(path, facts, context) ?? drifted("write", ["missing"]);
+  if (found === undefined) return unsatisfiableFinding("not-observed");
+  if (content === null) return compareAbsentFile(found);
+  if (found === null) return missingParentFinding(path, facts, context) ?? driftFinding("write", ["missing"]);
   const reasons = [...(found.sha256 === content.sha256 ? [] : ["content"]), ...differingAttributes(file, found)];
-  return notRegular(found) ?? (reasons.length === 0 ? null : drifted("write", reasons));
+  return nonRegularFileFinding(found) ?? (reasons.length === 0 ? null : driftFinding("write", reasons));
 }
 
 export function putRegularFile({ path, content, mode, owner, group }: RegularFile): NodeOperation {
@@ -72,7 +77,7 @@ export function putRegularFile({ path, content, mode, owner, group }: RegularFil
 }
 
 export function seedRegularFile(node: MemoryNode, path: string, isLeaving: boolean): void {
-  if (isLeaving) putUnread(node, path);
+  if (isLeaving) putFileWithUnknownContent(node, path);
   else putDirectories(node, directoryOf(path));
 }
 

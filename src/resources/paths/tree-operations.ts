@@ -3,7 +3,7 @@ import { isWithin } from "../../kit/paths.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote, quoteWords } from "../../shell/text.ts";
-import { adoptAssumed } from "../../simulation/files/file-operations.ts";
+import { materializeAssumedFile } from "../../simulation/files/file-operations.ts";
 import type { FileEntry } from "../../simulation/files/file-tree.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import script from "./trees.sh";
@@ -30,7 +30,7 @@ const restoreTree = defineOperation<{ readonly path: string }>("restore-tree", {
   inverse: () => [],
 });
 
-export interface Attributes {
+export interface TreeAttributes {
   readonly path: string;
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
@@ -41,7 +41,7 @@ export interface Attributes {
 }
 
 /** Sets the declared attributes of a file, or recursively of a directory, in place. Links are skipped. */
-export const setAttributes = defineOperation<Attributes>("set-attributes", {
+export const setAttributes = defineOperation<TreeAttributes>("set-attributes", {
   shell: ({ path, owner = "", group = "", directoryMode = "", fileMode = "", except = [] }) => {
     const relative = (other: string): string => `.${other.slice(path.lastIndexOf("/"))}`.replace(/[\\*?[]/g, "\\$&");
     const tests = except.flatMap((other) => ["-path", relative(other), "-prune", "-o"]);
@@ -50,7 +50,7 @@ export const setAttributes = defineOperation<Attributes>("set-attributes", {
   functions,
   simulate: (node, attributes) => {
     const { path, except = [] } = attributes;
-    adoptAssumed(node, path);
+    materializeAssumedFile(node, path);
     node.values.set(`attributes ${path}`, attributesKey(attributes));
     const tree = treeAt(node, path).filter(([below]) => !except.some((other) => isWithin(below, other)));
     node.savedTrees.set(journalOf(path), tree);
@@ -67,11 +67,11 @@ const restoreAttributes = defineOperation<{ readonly journal: string }>("restore
   inverse: () => [],
 });
 
-export function attributesKey({ owner, group, directoryMode, fileMode, path }: Attributes): string {
+export function attributesKey({ owner, group, directoryMode, fileMode, path }: TreeAttributes): string {
   return [owner, group, directoryMode, fileMode, path].join(":");
 }
 
-function withAttributes(entry: FileEntry, { owner, group, directoryMode, fileMode }: Attributes): FileEntry {
+function withAttributes(entry: FileEntry, { owner, group, directoryMode, fileMode }: TreeAttributes): FileEntry {
   if (entry.type === "link") return entry;
   const mode = (entry.type === "directory" ? directoryMode : fileMode) ?? entry.mode;
   return { ...entry, owner: owner ?? entry.owner, group: group ?? entry.group, mode };

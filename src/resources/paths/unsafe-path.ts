@@ -1,8 +1,8 @@
 import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { PathQuery } from "../../model/node/node-query.ts";
-import type { CompareContext, Finding } from "../contract.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import type { CompareContext, ResourceFinding } from "../contract.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 /** Returns queries for a path's ancestor directories, whose owners decide whether root can write there safely. */
 export function directoryQueries(path: string): readonly PathQuery[] {
@@ -19,15 +19,15 @@ export function directoriesAbove(path: string): readonly string[] {
  * report, and the node checks again when it writes. It is skipped after earlier drift, which may change the
  * directories.
  */
-export function onSafePath(
+export function rejectUnsafePath(
   path: string,
   facts: NodeFacts,
   { earlierDrift }: Pick<CompareContext, "earlierDrift">,
-  finding: Finding | null,
-): Finding | null {
+  finding: ResourceFinding | null,
+): ResourceFinding | null {
   if (finding?.severity !== "drift" || earlierDrift) return finding;
   const part = unsafePart(path, facts);
-  return part === null ? finding : unsatisfiable("unsafe-path", part);
+  return part === null ? finding : unsatisfiableFinding("unsafe-path", part);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Payload, StepText } from "../../model/node/step.ts";
-import type { VerifyReader } from "./verify.ts";
+import type { BuiltinCheck } from "./verify.ts";
 
 /** The commands of a parcel for one node. `apply` runs if `verify` fails, and `verify` then confirms the change. */
 export interface ProcedureSpec {
@@ -12,7 +12,7 @@ export interface ProcedureSpec {
   readonly run_as: string | null;
   readonly apply: string;
   /** The verification, or null if it could never fail. In that case `apply` runs once, unverified. */
-  readonly verify: string | VerifyReader | null;
+  readonly verify: string | BuiltinCheck | null;
   readonly rollback: string | null;
   readonly backup: readonly string[];
   readonly payload: Payload | null;

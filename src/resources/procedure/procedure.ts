@@ -2,11 +2,11 @@ import * as z from "zod";
 import { type CheckFact, type NodeFacts, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
-import type { Finding, Observed, ResourceType, RunText } from "../contract.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import type { ObservedResourceState, ResourceFinding, ResourceType, ReviewableScript } from "../contract.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
 import type { ProcedureSpec } from "./procedure-spec.ts";
-import { type VerifyReading, verificationOf } from "./verify.ts";
+import { type BuiltinCheckResult, verificationOf } from "./verify.ts";
 
 export const procedure: ResourceType<ProcedureSpec> = {
   type: "procedure",
@@ -43,7 +43,7 @@ export const procedure: ResourceType<ProcedureSpec> = {
   evidence: ({ spec }, facts) => evidence(spec, facts),
 };
 
-function runs({ apply, verify, rollback, run_as }: ProcedureSpec): readonly RunText[] {
+function runs({ apply, verify, rollback, run_as }: ProcedureSpec): readonly ReviewableScript[] {
   const as = run_as ?? "root";
   const verification = verify === null ? null : verificationOf(verify);
   return [
@@ -64,21 +64,21 @@ function stepOf({ shell, run_as: runAs, parcel, node, payload }: ProcedureSpec, 
 }
 
 /** Returns the result of a parcel's `verify`, or undefined if it was not run on the node. */
-function readingOf(spec: ProcedureSpec, facts: NodeFacts): VerifyReading | CheckFact | undefined {
+function readingOf(spec: ProcedureSpec, facts: NodeFacts): BuiltinCheckResult | CheckFact | undefined {
   if (spec.verify === null) return undefined;
   const verification = verificationOf(spec.verify);
   return verification.kind === "facts" ? verification.read(facts) : facts.checks.get(spec.id);
 }
 
-function observe(spec: ProcedureSpec, facts: NodeFacts): Observed | null {
+function observe(spec: ProcedureSpec, facts: NodeFacts): ObservedResourceState | null {
   const reading = readingOf(spec, facts);
   if (reading === undefined) return null;
   if ("holds" in reading) return { found: reading.found };
   return reading.kind === "ran" ? { verify_exit: reading.exit, output: reading.output } : null;
 }
 
-function compare(spec: ProcedureSpec, facts: NodeFacts): Finding | null {
-  const run = (reason: string, params: Finding["params"]): Finding => ({
+function compare(spec: ProcedureSpec, facts: NodeFacts): ResourceFinding | null {
+  const run = (reason: string, params: ResourceFinding["params"]): ResourceFinding => ({
     verb: "run",
     severity: spec.verify === null ? "warn" : "drift",
     reasons: [reason],
@@ -86,7 +86,7 @@ function compare(spec: ProcedureSpec, facts: NodeFacts): Finding | null {
   });
   if (spec.verify === null) return run("not-verifiable", {});
   const reading = readingOf(spec, facts);
-  if (reading === undefined) return unsatisfiable("not-observed");
+  if (reading === undefined) return unsatisfiableFinding("not-observed");
   if ("holds" in reading) return reading.holds ? null : run("verify-fails", { found: reading.found });
   if (reading.kind === "payload-missing") return run("payload-missing", {});
   return reading.exit === 0 ? null : run("verify-fails", { verify_exit: reading.exit });
@@ -95,6 +95,6 @@ function compare(spec: ProcedureSpec, facts: NodeFacts): Finding | null {
 function evidence(spec: ProcedureSpec, facts: NodeFacts): string {
   const reading = readingOf(spec, facts);
   if (reading === undefined) return "none";
-  const said = "holds" in reading ? reading.found : reading.kind === "ran" ? reading.output : "";
-  return said === "" ? "none" : said.slice(0, OUTPUT_LIMIT);
+  const output = "holds" in reading ? reading.found : reading.kind === "ran" ? reading.output : "";
+  return output === "" ? "none" : output.slice(0, OUTPUT_LIMIT);
 }

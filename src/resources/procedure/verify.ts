@@ -5,7 +5,7 @@ import { absolutePath, sha256, text } from "../../model/scalar.ts";
 import { quote } from "../../shell/text.ts";
 
 /** The schema of a shell script that runs on a node. */
-export const stepText = z
+export const shellScriptSchema = z
   .string()
   .max(65_536)
   .regex(/^[^\0]*$/, "must not hold NUL");
@@ -13,7 +13,7 @@ export const stepText = z
 const url = z.string().regex(/^https?:\/\/[^\s'"]+$/, "must be a URL such as http://127.0.0.1:8080/health");
 
 /** The schema of the built-in checks that can be used instead of a shell command in `verify` and `health`. */
-export const verifyReader = z.union([
+export const builtinCheckSchema = z.union([
   z.strictObject({
     check_file: z.strictObject({ path: absolutePath, sha256 }).describe("The file has this content."),
   }),
@@ -23,10 +23,12 @@ export const verifyReader = z.union([
   }),
   z.strictObject({ http_ok: url.describe("This URL, asked on the node, answers without an error.") }),
   z.strictObject({
-    command_output: z.strictObject({ run: stepText, equals: z.string() }).describe("The command prints exactly this."),
+    command_output: z
+      .strictObject({ run: shellScriptSchema, equals: z.string() })
+      .describe("The command prints exactly this."),
   }),
 ]);
-export type VerifyReader = z.output<typeof verifyReader>;
+export type BuiltinCheck = z.output<typeof builtinCheckSchema>;
 
 /**
  * How a `verify` is evaluated: from the same node facts that resources use, which needs no extra process, or by a shell
@@ -38,17 +40,17 @@ export type Verification =
       readonly kind: "facts";
       readonly run: string;
       readonly queries: NodeQueries;
-      readonly read: (facts: NodeFacts) => VerifyReading;
+      readonly read: (facts: NodeFacts) => BuiltinCheckResult;
     }
   | { readonly kind: "step"; readonly run: string };
 
-export interface VerifyReading {
+export interface BuiltinCheckResult {
   readonly holds: boolean;
   /** A short description of the value found on the node. */
   readonly found: string;
 }
 
-export function verificationOf(verify: string | VerifyReader): Verification {
+export function verificationOf(verify: string | BuiltinCheck): Verification {
   if (typeof verify === "string") return { kind: "step", run: verify };
   if ("check_file" in verify) {
     const { path, sha256: wanted } = verify.check_file;
@@ -86,7 +88,11 @@ function outputStep(run: string, equals: string): string {
   return `found=$(\n${run}\n) || exit\nprintf '%s\\n' "$found"\n[ "$found" = ${quote(equals)} ]`;
 }
 
-function facts(run: string, queries: Partial<NodeQueries>, read: (facts: NodeFacts) => VerifyReading): Verification {
+function facts(
+  run: string,
+  queries: Partial<NodeQueries>,
+  read: (facts: NodeFacts) => BuiltinCheckResult,
+): Verification {
   return { kind: "facts", run, queries: { ...NO_QUERIES, ...queries }, read };
 }
 

@@ -1,10 +1,10 @@
 import { type NodeFacts, STABLE_AFTER_MS, type UnitFact } from "../../model/node/node-facts.ts";
 import { agentService } from "../../model/node/terminals.ts";
-import type { CompareContext, Finding, ResourceSpec } from "../contract.ts";
-import { overridingFiles } from "../overriding-files.ts";
+import type { CompareContext, ResourceFinding, ResourceSpec } from "../contract.ts";
+import { findUndeclaredDropIns } from "../overriding-files.ts";
 import { declaredPath } from "../paths/declared-path.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { sharedObstacle } from "./session-guard.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { findAgentsObstacle } from "./session-guard.ts";
 
 export interface ComparedSession extends ResourceSpec {
   readonly name: string;
@@ -21,23 +21,27 @@ const RESTARTS_IN_A_ROW = 3;
  * Checks that an agent's service is in the declared state, and that its tmux session belongs to the current service
  * invocation.
  */
-export function compareSession(spec: ComparedSession, facts: NodeFacts, context: CompareContext): Finding | null {
-  const obstacle = sharedObstacle(spec.home, facts);
+export function compareSession(
+  spec: ComparedSession,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const obstacle = findAgentsObstacle(spec.home, facts);
   if (obstacle !== null) return obstacle;
   const key = agentService(spec.name);
   const unit = facts.units.get(key);
-  if (unit === undefined || !unit.reachable) return unsatisfiable("not-observed");
-  const [overriding] = overridingFiles(unit, context);
-  if (overriding !== undefined) return unsatisfiable("ownership-mismatch", overriding);
+  if (unit === undefined || !unit.reachable) return unsatisfiableFinding("not-observed");
+  const [overriding] = findUndeclaredDropIns(unit, context);
+  if (overriding !== undefined) return unsatisfiableFinding("ownership-mismatch", overriding);
   const found = facts.terminals?.sessions.find(({ name }) => name === spec.name);
   const because = [...changedFiles(context), ...(facts.pending.get(key)?.because ?? [])];
   const isEnding = because.length > 0 || spec.state !== "started";
-  if (found !== undefined && isForeign(found, spec, unit, isEnding)) return unsatisfiable("ownership-mismatch");
+  if (found !== undefined && isForeign(found, spec, unit, isEnding)) return unsatisfiableFinding("ownership-mismatch");
   if (spec.state !== "started") return toStop(spec.state, unit);
   if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit)], because);
   if (because.length > 0) return restart(["projection-drift", "restart-due"], because);
   // The tmux server's own resource restores the socket. Until then, the state of the session is unknown.
-  if (facts.terminals?.server === "silent") return unsatisfiable("missing-session", "server-silent");
+  if (facts.terminals?.server === "silent") return unsatisfiableFinding("missing-session", "server-silent");
   if (found === undefined) return restart(["missing-session"], []);
   if (isCrashLooping(unit)) return restart(["missing-session", "crash-loop"], []);
   return found.projection === spec.projection ? null : restart(["projection-drift"], []);
@@ -60,7 +64,7 @@ function isUp({ activeState }: UnitFact): boolean {
 }
 
 /** Returns a `stop` finding if the agent is running or about to restart. A failed agent counts as stopped. */
-function toStop(state: "stopped" | "disabled", { activeState }: UnitFact): Finding | null {
+function toStop(state: "stopped" | "disabled", { activeState }: UnitFact): ResourceFinding | null {
   if (["inactive", "failed", ""].includes(activeState)) return null;
   const reason = state === "disabled" ? "disabled-running" : "unexpected-session";
   return { verb: "stop", severity: "drift", reasons: [reason, activeState], params: {} };
@@ -86,7 +90,7 @@ function isCrashLooping({ replaced, restarts, activeForMs }: UnitFact): boolean 
  * Returns a finding that restarts the agent. A plain start would do nothing if the service runs and only its session is
  * gone.
  */
-function restart(reasons: readonly [string, ...string[]], because: readonly string[]): Finding {
+function restart(reasons: readonly [string, ...string[]], because: readonly string[]): ResourceFinding {
   const causes = because.length === 0 ? {} : { because: [...new Set(because)] };
   return { verb: "start", severity: "drift", reasons, params: { restart: true, ...causes } };
 }

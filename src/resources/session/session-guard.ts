@@ -1,25 +1,25 @@
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import { HOLDER, TERMINALS_DIRECTORY, TERMINALS_SERVICE, TERMINALS_USER } from "../../model/node/terminals.ts";
-import type { Finding } from "../contract.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { HOLDER_SESSION, TERMINALS_DIRECTORY, TERMINALS_SERVICE, TERMINALS_USER } from "../../model/node/terminals.ts";
+import type { ResourceFinding } from "../contract.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 /** Directories that only root may write to, because their files run as root or hold secrets. */
-const OURS = ["/etc/rollcall/agents", "/usr/local/lib/rollcall"] as const;
-export const PRIVATE_DIRECTORIES: readonly string[] = ["/etc/rollcall", ...OURS];
+const ROOT_ONLY_DIRECTORIES = ["/etc/rollcall/agents", "/usr/local/lib/rollcall"] as const;
+export const PRIVATE_DIRECTORIES: readonly string[] = ["/etc/rollcall", ...ROOT_ONLY_DIRECTORIES];
 
 /**
  * Returns an error that blocks all agents of a node, or null. The causes are a path that another user could have
  * tampered with, and a tmux server or holder session that rollcall did not start.
  */
-export function sharedObstacle(home: string, facts: NodeFacts): Finding | null {
+export function findAgentsObstacle(home: string, facts: NodeFacts): ResourceFinding | null {
   const unsafe = [...facts.paths].find(([path, fact]) => !isSafe(path, home, fact.found));
-  if (unsafe !== undefined) return unsatisfiable("unsafe-path", unsafe[0]);
+  if (unsafe !== undefined) return unsatisfiableFinding("unsafe-path", unsafe[0]);
   const { terminals, units } = facts;
-  if (terminals === null) return unsatisfiable("not-observed");
-  if (terminals.server === "foreign") return unsatisfiable("ownership-mismatch", "another-server");
-  const holder = terminals.sessions.find(({ name }) => name === HOLDER);
+  if (terminals === null) return unsatisfiableFinding("not-observed");
+  if (terminals.server === "foreign") return unsatisfiableFinding("ownership-mismatch", "another-server");
+  const holder = terminals.sessions.find(({ name }) => name === HOLDER_SESSION);
   const isOurs = holder === undefined || holder.run === units.get(TERMINALS_SERVICE)?.invocation;
-  return isOurs ? null : unsatisfiable("ownership-mismatch", HOLDER);
+  return isOurs ? null : unsatisfiableFinding("ownership-mismatch", HOLDER_SESSION);
 }
 
 type Found = PathFact["found"];
@@ -28,7 +28,9 @@ function isSafe(path: string, home: string, found: Found): boolean {
   if (found === null) return true;
   if (path === TERMINALS_DIRECTORY) return isPrivate(found, "directory", TERMINALS_USER);
   if (path === home || PRIVATE_DIRECTORIES.includes(path)) return isPrivate(found, "directory", "root");
-  return !OURS.some((directory) => path.startsWith(`${directory}/`)) || isPrivate(found, "file", "root");
+  return (
+    !ROOT_ONLY_DIRECTORIES.some((directory) => path.startsWith(`${directory}/`)) || isPrivate(found, "file", "root")
+  );
 }
 
 /** Returns whether a path has the expected type and owner, and is not writable by its group or others. */

@@ -2,13 +2,13 @@ import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import { agentService, HOLDER, TERMINALS_DIRECTORY, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
+import { agentService, HOLDER_SESSION, TERMINALS_DIRECTORY, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
 import { absolutePath } from "../../model/scalar.ts";
-import type { Declared, Finding, Observed, ResourceType } from "../contract.ts";
-import { dueRestart } from "../due-restart.ts";
+import type { DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
+import { serviceInterruptionOf } from "../due-restart.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { singleAction } from "../single-action.ts";
-import { compareHolder } from "./holder-comparison.ts";
+import { compareTmuxServer } from "./holder-comparison.ts";
 import { type ComparedSession, compareSession } from "./session-comparison.ts";
 import { SESSION_DOCS } from "./session-docs.ts";
 import { PRIVATE_DIRECTORIES } from "./session-guard.ts";
@@ -52,7 +52,7 @@ export const session: ResourceType<SessionSpec> = {
   needs: ({ state, user }) => (state === "started" ? { accounts: [user] } : {}),
   claims: ({ name }) => [`session:${name}`],
   stands: () => false,
-  removal: ({ name, state }) => (state === "started" && name !== HOLDER ? { name, state: "stopped" } : null),
+  removal: ({ name, state }) => (state === "started" && name !== HOLDER_SESSION ? { name, state: "stopped" } : null),
   queries: ({ name, home }) => ({
     ...NO_QUERIES,
     terminals: true,
@@ -61,20 +61,23 @@ export const session: ResourceType<SessionSpec> = {
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: ({ spec }, facts, context) =>
-    spec.name === HOLDER ? compareHolder(spec, facts) : compareSession(spec, facts, context),
+    spec.name === HOLDER_SESSION ? compareTmuxServer(spec, facts) : compareSession(spec, facts, context),
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
   trigger: ({ spec, role }, other) =>
-    spec.state === "started" && spec.name !== HOLDER && other.role === role && declaredPath(other) !== null
+    spec.state === "started" && spec.name !== HOLDER_SESSION && other.role === role && declaredPath(other) !== null
       ? { unit: { name: serviceOf(spec.name), user: null }, how: "restart" }
       : null,
-  interrupts: dueRestart,
+  interrupts: serviceInterruptionOf,
 };
 
 function serviceOf(name: string): string {
-  return name === HOLDER ? TERMINALS_SERVICE : agentService(name);
+  return name === HOLDER_SESSION ? TERMINALS_SERVICE : agentService(name);
 }
 
-function operations({ spec }: Declared<SessionSpec>, { verb, params }: Finding): readonly NodeOperation[] {
+function operations(
+  { spec }: DeclaredResource<SessionSpec>,
+  { verb, params }: ResourceFinding,
+): readonly NodeOperation[] {
   const unit = { name: serviceOf(spec.name), user: null };
   if (verb === "stop") return [{ do: "stop-unit", unit }];
   if (params.reload === true) return [{ do: "reload-unit", unit }];
@@ -84,7 +87,7 @@ function operations({ spec }: Declared<SessionSpec>, { verb, params }: Finding):
   ];
 }
 
-function observe({ name }: SessionSpec, { terminals, units }: NodeFacts): Observed | null {
+function observe({ name }: SessionSpec, { terminals, units }: NodeFacts): ObservedResourceState | null {
   const unit = units.get(serviceOf(name));
   if (terminals === null || unit === undefined) return { active: null };
   const own = terminals.sessions.find((one) => one.name === name);

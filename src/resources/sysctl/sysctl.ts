@@ -1,15 +1,15 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { answerTo } from "../../model/node/probe.ts";
-import type { Inverse } from "../../shell/operations/contract.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
+import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
-import { commonKeys, presence, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, ResourceType } from "../contract.ts";
-import { drifted } from "../drift-finding.ts";
+import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
-import { standsAt } from "../paths/path-comparison.ts";
+import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
@@ -20,7 +20,7 @@ import {
   seedRegularFile,
 } from "../paths/regular-file.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { isSameValue, kernelValue } from "./kernel-value.ts";
 import liveValues from "./live-values.sh";
 
@@ -39,7 +39,7 @@ const schema = z
       .overwrite(kernelValue)
       .optional()
       .describe("As in sysctl.conf. `true`, `yes` and `on` mean 1, and their opposites 0."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform(withDefaultId);
 
@@ -52,7 +52,7 @@ const LIVE = defineProbe({
 });
 
 function liveValue(path: string, facts: NodeFacts): string | undefined {
-  return answerTo({ probe: LIVE, key: path }, facts)[0];
+  return probeAnswerLines({ probe: LIVE, key: path }, facts)[0];
 }
 
 /** The probe's answer for a parameter that triggers an action, such as net.ipv4.route.flush. */
@@ -83,7 +83,7 @@ fi`,
     node.values.set(path, value);
     return null;
   },
-  inverse: ({ path: changed }, facts): Inverse => {
+  inverse: ({ path: changed }, facts): OperationRollback => {
     const path = coupledPaths(changed).find((one) => (liveValue(one, facts) ?? "0") !== "0") ?? changed;
     const value = liveValue(path, facts);
     return value === undefined || value === WRITE_ONLY ? [] : [{ phase: "path", operation: setLive({ path, value }) }];
@@ -132,7 +132,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
   problems: ({ spec }) => requiredWhenPresent(spec, "value"),
   claims: (spec) => [`path:${fileOf(spec).path}`],
   mayLockOut: ({ name }) => name.startsWith("net."),
-  stands: ({ spec }, facts) => standsAt(fileOf(spec).path, facts),
+  stands: ({ spec }, facts) => pathExistsOnNode(fileOf(spec).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   queries: (spec) => ({
     ...pathQueries(fileOf(spec).path, { hash: true }),
@@ -140,7 +140,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
   }),
   observe: ({ spec }, facts) => ({
     value: liveValue(procPath(spec), facts) ?? null,
-    persistent: standsAt(fileOf(spec).path, facts),
+    persistent: pathExistsOnNode(fileOf(spec).path, facts),
   }),
   compare,
   actions: ({ spec }, { verb }) =>
@@ -152,11 +152,15 @@ export const sysctl: ResourceType<SysctlSpec> = {
   seed: (node, spec, isLeaving) => seedRegularFile(node, fileOf(spec).path, isLeaving),
 };
 
-function compare({ spec }: Declared<SysctlSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  { spec }: DeclaredResource<SysctlSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const stored = compareRegularFile(fileOf(spec), facts, context);
   if (spec.state === "absent") return stored;
   const live = liveValue(procPath(spec), facts);
-  if (live === undefined && !context.earlierDrift) return unsatisfiable("unknown-parameter");
+  if (live === undefined && !context.earlierDrift) return unsatisfiableFinding("unknown-parameter");
   const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(spec.name, spec.value ?? "", live));
-  return stored ?? (isLive ? null : drifted("write", ["live-value"]));
+  return stored ?? (isLive ? null : driftFinding("write", ["live-value"]));
 }

@@ -1,7 +1,7 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { PathQuery } from "../../model/node/node-query.ts";
-import type { Declared } from "../contract.ts";
-import { declaredPath, wholeContent } from "../paths/declared-path.ts";
+import type { DeclaredResource } from "../contract.ts";
+import { declaredPath, wholeFileContent } from "../paths/declared-path.ts";
 import { readUnitSettings } from "./unit-settings.ts";
 
 /**
@@ -19,19 +19,19 @@ interface EnabledUnit {
 const linkOf = (target: string, unit: string): string => `/etc/systemd/system/${target}.wants/${unit}`;
 
 /** Returns queries for the `.wants` links of an enabled system unit. They are batched with the other path queries. */
-export function linkQueries({ name, user, enabled }: EnabledUnit): readonly PathQuery[] {
+export function installLinkQueries({ name, user, enabled }: EnabledUnit): readonly PathQuery[] {
   if (user !== undefined || enabled !== true) return [];
   return TARGETS.map((target) => ({ path: linkOf(target, name), hash: false, entries: false }));
 }
 
 /** Returns whether a unit's `.wants` links differ from the [Install] section of its declared unit file. */
-export function hasOtherLinks(
+export function hasStaleInstallLinks(
   { name }: EnabledUnit,
   fact: UnitFact,
-  files: readonly Declared[],
+  files: readonly DeclaredResource[],
   facts: NodeFacts,
 ): boolean {
-  const own = files.find((file) => wholeContent(file) !== null && declaredPath(file)?.endsWith(`/${name}`));
+  const own = files.find((file) => wholeFileContent(file) !== null && declaredPath(file)?.endsWith(`/${name}`));
   if (own === undefined || own.content === null || fact.id !== name) return false;
   const wanted = (readUnitSettings(own.content).get("Install.WantedBy") ?? []).flatMap((value) => value.split(/\s+/));
   return TARGETS.some((target) => {

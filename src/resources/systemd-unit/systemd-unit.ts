@@ -5,16 +5,16 @@ import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
-import type { Action, Declared, Finding, Observed, ResourceType } from "../contract.ts";
-import { dueRestart } from "../due-restart.ts";
+import type { Action, DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
+import { serviceInterruptionOf } from "../due-restart.ts";
 import { agreeExceptFor } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
-import { validateCommand, validationRuns } from "../validate-key.ts";
-import { linkQueries } from "./install-links.ts";
+import { shellCommandSchema, validationRuns } from "../validate-key.ts";
+import { installLinkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
 import { unitProblems } from "./unit-problems.ts";
-import { exists, isCrashLooping, isMasked, isUp } from "./unit-state.ts";
+import { isCrashLooping, isMasked, isUnitActive, unitExists } from "./unit-state.ts";
 import { triggerOf } from "./unit-triggers.ts";
 
 export interface UnitSpec {
@@ -61,7 +61,7 @@ const schema = z
       .default([])
       .describe("Ids of resources above whose change restarts it; its own unit file and EnvironmentFile= are implied."),
     reload_on: z.array(text).default([]).describe("Ids of resources above whose change reloads it."),
-    validate: validateCommand
+    validate: shellCommandSchema
       .optional()
       .describe(
         "A command that must pass before each start, restart or reload, such as `nginx -t`. If it fails, the service is not touched.",
@@ -88,7 +88,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
     units: [unitName(spec)],
     paths: [
       ...(spec.unit_file === undefined ? [] : [{ path: spec.unit_file, hash: false, entries: false }]),
-      ...linkQueries(spec),
+      ...installLinkQueries(spec),
     ],
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
@@ -102,7 +102,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
     triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
   unit: unitName,
   agrees: (one, other) => agreeExceptFor(one, other, "restart_on", "reload_on", "validate"),
-  interrupts: (change) => (change.verb === "stop" ? "stop" : dueRestart(change)),
+  interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
   unread: ({ name, state, restart_on, reload_on }, changed) =>
     state === "started" && name.endsWith(".service")
       ? [...changed].filter((file) => isConfigurationOf(name, file) && ![...restart_on, ...reload_on].includes(file))
@@ -113,7 +113,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
  * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
  * service either.
  */
-function validation({ validate }: UnitSpec, { verb }: Finding): readonly Action[] {
+function validation({ validate }: UnitSpec, { verb }: ResourceFinding): readonly Action[] {
   return validate === undefined || verb !== "start"
     ? []
     : singleAction("validate", [{ do: "validate-unit", run: validate }]);
@@ -124,7 +124,7 @@ function validation({ validate }: UnitSpec, { verb }: Finding): readonly Action[
  * not count.
  */
 function stands(fact: UnitFact | undefined, { owned }: NodeFacts): boolean {
-  if (fact === undefined || !fact.reachable || !exists(fact) || isMasked(fact)) return false;
+  if (fact === undefined || !fact.reachable || !unitExists(fact) || isMasked(fact)) return false;
   return !owned.resources.some(({ removal: own }) => own?.path !== undefined && own.path === fact.fragmentPath);
 }
 
@@ -142,15 +142,15 @@ function removal({ name, user, state, enabled }: UnitSpec): Readonly<Record<stri
   };
 }
 
-function observe(spec: UnitSpec, facts: NodeFacts): Observed | null {
+function observe(spec: UnitSpec, facts: NodeFacts): ObservedResourceState | null {
   const fact = unitFact(spec, facts);
   // An unknown state must not be reported as stopped, or a second instance could be started.
   if (fact === undefined || !fact.reachable)
     return { active: null, enabled: null, unit_file_present: null, active_state: "unknown" };
   const pending = facts.pending.get(unitKey(unitName(spec)));
-  if (!exists(fact) && !isUp(fact) && pending === undefined) return null;
+  if (!unitExists(fact) && !isUnitActive(fact) && pending === undefined) return null;
   return {
-    active: isUp(fact),
+    active: isUnitActive(fact),
     enabled: fact.unitFileState === "enabled",
     unit_file_present: isUnitFilePresent(spec, fact, facts),
     active_state: fact.activeState,
@@ -175,7 +175,11 @@ function isUnitFilePresent(spec: UnitSpec, fact: UnitFact, facts: NodeFacts): bo
  * Returns the operations for a unit. It is enabled before it starts, since systemd forgets an unreferenced oneshot, and
  * stopped before it is disabled, which may remove its alias. The plan adds the daemon-reload.
  */
-function operations({ spec }: Declared<UnitSpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+function operations(
+  { spec }: DeclaredResource<UnitSpec>,
+  finding: ResourceFinding,
+  facts: NodeFacts,
+): readonly NodeOperation[] {
   const unit = unitName(spec);
   const { verb, params, reasons } = finding;
   const anew = reasons.includes("enablement-due") ? { anew: true } : {};
@@ -197,7 +201,7 @@ function operations({ spec }: Declared<UnitSpec>, finding: Finding, facts: NodeF
  * Returns the start, stop, restart or reload operation. A stopped unit is restarted too, because an earlier step may
  * have started it with the old files.
  */
-function stateOperation({ verb, params }: Finding, unit: UnitName): NodeOperation {
+function stateOperation({ verb, params }: ResourceFinding, unit: UnitName): NodeOperation {
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart === true) return { do: "restart-unit", unit };
   return { do: params.reload === true ? "reload-unit" : "start-unit", unit };

@@ -1,31 +1,31 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
-import type { CompareContext, Declared, Finding, ResourceSpec } from "../contract.ts";
-import { overridingFiles } from "../overriding-files.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { hasOtherLinks } from "./install-links.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
+import { findUndeclaredDropIns } from "../overriding-files.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { hasStaleInstallLinks } from "./install-links.ts";
 import {
   cannotBeEnabled,
-  exists,
+  hasRejectedUnitFile,
   isCrashLooping,
-  isFileGone,
-  isMalformed,
   isMasked,
-  isOneshotAtWork,
-  isOutdated,
-  leavesNoTrace,
-  notDisabled,
-  notEnabled,
-  notStarted,
-  notStopped,
+  isOneshotRunning,
+  isUnitFileGone,
+  isUnverifiableOneshot,
+  needsDaemonReload,
+  reasonsNotDisabled,
+  reasonsNotEnabled,
+  reasonsNotStarted,
+  reasonsNotStopped,
+  unitExists,
 } from "./unit-state.ts";
 import {
   changingPaths,
-  dueInThisRun,
-  endsMask,
   isOwnUnitFile,
   ownUnitFiles,
+  restartCausedByThisRun,
   type TriggeredUnit,
+  unmasksUnit,
 } from "./unit-triggers.ts";
 
 type ComparedUnit = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
@@ -37,18 +37,18 @@ interface Due {
 
 /** Compares a systemd unit's declaration with the state that its manager reports. `key` is the unit's `unitKey`. */
 export function compareUnit(
-  resource: Declared<ComparedUnit>,
+  resource: DeclaredResource<ComparedUnit>,
   key: string,
   facts: NodeFacts,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   const { spec, role } = resource;
   const fact = facts.units.get(key);
-  if (fact === undefined) return unsatisfiable("not-observed");
+  if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (!fact.reachable) return unreachable(spec, facts, context);
-  const due = joinDue(pendingDue(spec, key, facts), dueInThisRun(spec, role, fact, context));
+  const due = joinDue(pendingDue(spec, key, facts), restartCausedByThisRun(spec, role, fact, context));
   const [obstacle, ...details] = obstacles(spec, fact, facts, context, due);
-  if (obstacle !== undefined) return unsatisfiable(obstacle, ...details);
+  if (obstacle !== undefined) return unsatisfiableFinding(obstacle, ...details);
   return (
     difference(spec, fact, due, facts, context) ?? failedParts(spec, fact, facts) ?? overridden(spec, fact, context)
   );
@@ -58,7 +58,7 @@ export function compareUnit(
  * Reports failed units that are `PartOf=` a grouping unit, such as Debian's postgresql.service, which stays active
  * regardless.
  */
-function failedParts(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): Finding | null {
+function failedParts(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): ResourceFinding | null {
   if (spec.state !== "started" || fact.subState === "running") return null;
   const user = spec.user ?? null;
   const units = (fact.parts ?? []).filter((name) => facts.units.get(unitKey({ name, user }))?.activeState === "failed");
@@ -68,8 +68,8 @@ function failedParts(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): Find
 /**
  * Warns about undeclared drop-ins. An error would block the role over a drop-in that was once declared and then kept.
  */
-function overridden(spec: ComparedUnit, fact: UnitFact, context: CompareContext): Finding | null {
-  const paths = wants(spec) ? overridingFiles(fact, context) : [];
+function overridden(spec: ComparedUnit, fact: UnitFact, context: CompareContext): ResourceFinding | null {
+  const paths = mustExist(spec) ? findUndeclaredDropIns(fact, context) : [];
   return paths.length === 0 ? null : { verb: "noop", severity: "warn", reasons: ["overridden"], params: { paths } };
 }
 
@@ -77,9 +77,9 @@ function overridden(spec: ComparedUnit, fact: UnitFact, context: CompareContext)
  * Returns the finding for a unit whose manager does not respond. If an earlier resource may start the manager, the unit
  * is started or enabled anyway.
  */
-function unreachable(spec: ComparedUnit, facts: NodeFacts, context: CompareContext): Finding {
-  if (!facts.identity.has.has("systemd")) return unsatisfiable("no-systemd");
-  if (!context.earlierDrift || !wants(spec)) return unsatisfiable("manager-unreachable");
+function unreachable(spec: ComparedUnit, facts: NodeFacts, context: CompareContext): ResourceFinding {
+  if (!facts.identity.has.has("systemd")) return unsatisfiableFinding("no-systemd");
+  if (!context.earlierDrift || !mustExist(spec)) return unsatisfiableFinding("manager-unreachable");
   const params = spec.enabled === undefined ? {} : { enable: spec.enabled };
   if (spec.state === "started") return { verb: "start", severity: "drift", reasons: ["manager-unreachable"], params };
   return { verb: "enable", severity: "drift", reasons: ["manager-unreachable"], params: {} };
@@ -104,13 +104,13 @@ function obstacles(
   due: Due | null,
 ): readonly string[] {
   const ownFileChanges = changesOwnFile(spec, fact, context);
-  const fileMayCome = ownFileChanges || (isFileGone(fact) && bringsUnits(context));
-  if (wants(spec)) {
-    if (isMasked(fact) && !changingPaths(context).some((path) => endsMask(path, fact.fragmentPath)))
+  const fileMayCome = ownFileChanges || (isUnitFileGone(fact) && bringsUnits(context));
+  if (mustExist(spec)) {
+    if (isMasked(fact) && !changingPaths(context).some((path) => unmasksUnit(path, fact.fragmentPath)))
       return ["unit-masked"];
-    if (!exists(fact) && !context.earlierDrift) return ["unit-not-found"];
+    if (!unitExists(fact) && !context.earlierDrift) return ["unit-not-found"];
     // An interrupted run may have fixed the rejected files without reloading the daemon.
-    if (isMalformed(fact) && !ownFileChanges && !fact.needDaemonReload) return [fact.loadState];
+    if (hasRejectedUnitFile(fact) && !ownFileChanges && !fact.needDaemonReload) return [fact.loadState];
     if (isUnitFileMissing(spec, facts, context)) return ["unit-file-missing"];
   }
   if (spec.enabled === true && cannotBeEnabled(fact) && !fileMayCome) {
@@ -122,8 +122,8 @@ function obstacles(
 /** Returns the reasons why starting a unit would not help while its files stay unchanged. */
 function hindrances(spec: ComparedUnit, fact: UnitFact): readonly string[] {
   if (isCrashLooping(fact)) return ["crash-loop", ...(fact.result === "success" ? [] : [fact.result])];
-  if (fact.activeState === "activating" && !isOneshotAtWork(fact)) return ["activating"];
-  return leavesNoTrace(fact) && spec.enabled !== true ? ["oneshot-leaves-no-trace"] : [];
+  if (fact.activeState === "activating" && !isOneshotRunning(fact)) return ["activating"];
+  return isUnverifiableOneshot(fact) && spec.enabled !== true ? ["oneshot-leaves-no-trace"] : [];
 }
 
 function difference(
@@ -132,12 +132,12 @@ function difference(
   due: Due | null,
   facts: NodeFacts,
   context: CompareContext,
-): Finding | null {
+): ResourceFinding | null {
   const state = stateReasons(spec, fact, context);
   const enablement = enablementReasons(spec, fact, context, due, facts);
   const stale = isStale(spec, fact, context) ? ["daemon-reload-needed"] : [];
   const reasons = [...new Set([...state, ...(due === null ? [] : [`${due.how}-due`]), ...stale, ...enablement])];
-  if (reasons.length === 0) return atWork(spec, fact);
+  if (reasons.length === 0) return runningOneshotWarning(spec, fact);
   const params = {
     ...(due === null ? {} : { [due.how]: true, because: due.because }),
     ...(stale.length > 0 ? { daemon_reload: true } : {}),
@@ -152,8 +152,8 @@ function difference(
 
 function stateReasons(spec: ComparedUnit, fact: UnitFact, context: CompareContext): readonly string[] {
   if (spec.state === undefined) return [];
-  if (spec.state === "started") return notStarted(fact);
-  return arrives(fact, context) ? ["not-found"] : notStopped(fact);
+  if (spec.state === "started") return reasonsNotStarted(fact);
+  return mayBeInstalledEarlier(fact, context) ? ["not-found"] : reasonsNotStopped(fact);
 }
 
 function enablementReasons(
@@ -165,10 +165,12 @@ function enablementReasons(
 ): readonly string[] {
   if (spec.enabled === undefined) return [];
   if (spec.enabled) {
-    const reasons = notEnabled(fact);
+    const reasons = reasonsNotEnabled(fact);
     return reasons.length === 0 && installMayDiffer(spec, fact, context, due, facts) ? ["enablement-due"] : reasons;
   }
-  return arrives(fact, context) || (isFileGone(fact) && bringsUnits(context)) ? ["not-found"] : notDisabled(fact);
+  return mayBeInstalledEarlier(fact, context) || (isUnitFileGone(fact) && bringsUnits(context))
+    ? ["not-found"]
+    : reasonsNotDisabled(fact);
 }
 
 /**
@@ -185,15 +187,15 @@ function installMayDiffer(
   if (changesOwnFile(spec, fact, context)) return true;
   const files = ownUnitFiles(spec, fact, context.siblings);
   if (files.some(({ spec: { id } }) => due?.because.includes(id) === true)) return true;
-  return hasOtherLinks(spec, fact, files, facts);
+  return hasStaleInstallLinks(spec, fact, files, facts);
 }
 
 /**
  * Returns whether an earlier change may install a unit that does not exist yet. Packages start and enable their
  * services, so such a unit must be stopped or disabled afterwards.
  */
-function arrives(fact: UnitFact, context: CompareContext): boolean {
-  return !exists(fact) && context.earlierDrift && bringsUnits(context);
+function mayBeInstalledEarlier(fact: UnitFact, context: CompareContext): boolean {
+  return !unitExists(fact) && context.earlierDrift && bringsUnits(context);
 }
 
 function bringsUnits({ changing }: CompareContext): boolean {
@@ -205,8 +207,8 @@ function mayBringUnits(claim: string): boolean {
 }
 
 /** Returns a warning for a oneshot unit that is still running. No action is needed. */
-function atWork(spec: ComparedUnit, fact: UnitFact): Finding | null {
-  if (spec.state !== "started" || !isOneshotAtWork(fact)) return null;
+function runningOneshotWarning(spec: ComparedUnit, fact: UnitFact): ResourceFinding | null {
+  if (spec.state !== "started" || !isOneshotRunning(fact)) return null;
   return { verb: "noop", severity: "warn", reasons: ["activating"], params: {} };
 }
 
@@ -215,7 +217,7 @@ function atWork(spec: ComparedUnit, fact: UnitFact): Finding | null {
  * daemon-reload.
  */
 function isStale(spec: ComparedUnit, fact: UnitFact, context: CompareContext): boolean {
-  if (!isOutdated(fact)) return false;
+  if (!needsDaemonReload(fact)) return false;
   return spec.unit_file !== undefined || ownUnitFiles(spec, fact, context.siblings).length > 0;
 }
 
@@ -229,6 +231,6 @@ function changesOwnFile(spec: ComparedUnit, fact: UnitFact, context: CompareCont
 }
 
 /** Returns whether a unit is declared started or enabled. Otherwise it does not have to exist. */
-function wants(spec: ComparedUnit): boolean {
+function mustExist(spec: ComparedUnit): boolean {
   return spec.state === "started" || spec.enabled === true;
 }

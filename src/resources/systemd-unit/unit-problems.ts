@@ -1,6 +1,6 @@
-import type { Declared, Problem, ResourceSpec } from "../contract.ts";
-import { declaredPath, isDeclaredPresent, wholeContent } from "../paths/declared-path.ts";
-import { error } from "../paths/path-problems.ts";
+import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
+import { declaredPath, isDeclaredPresent, wholeFileContent } from "../paths/declared-path.ts";
+import { resourceError } from "../paths/path-problems.ts";
 import { readUnitSettings } from "./unit-settings.ts";
 import { isOwnUnitFile, type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
 
@@ -10,7 +10,10 @@ type UnitDeclaration = ResourceSpec & TriggeredUnit & { readonly enabled?: boole
 const INSTALL = ["WantedBy", "RequiredBy", "UpheldBy", "Alias", "Also"].map((key) => `Install.${key}`);
 
 /** Validates what the `systemd_unit` schema cannot express, such as its triggers and its position in the role. */
-export function unitProblems(resource: Declared<UnitDeclaration>, siblings: readonly Declared[]): readonly Problem[] {
+export function unitProblems(
+  resource: DeclaredResource<UnitDeclaration>,
+  siblings: readonly DeclaredResource[],
+): readonly ResourceProblem[] {
   const place = siblings.findIndex((sibling) => sibling.spec.id === resource.spec.id);
   const earlier = place === -1 ? siblings : siblings.slice(0, place);
   const later = place === -1 ? [] : siblings.slice(place + 1);
@@ -23,55 +26,55 @@ export function unitProblems(resource: Declared<UnitDeclaration>, siblings: read
   ];
 }
 
-function nameProblems(spec: UnitDeclaration): readonly Problem[] {
-  const problems: Problem[] = [];
+function nameProblems(spec: UnitDeclaration): readonly ResourceProblem[] {
+  const problems: ResourceProblem[] = [];
   if (/@\.[a-z]+$/.test(spec.name)) {
     const hint = `name an instance, such as ${spec.name.replace("@", "@main")}`;
-    problems.push(error("template-unit", "name", `${spec.name} is a template, which cannot run itself`, hint));
+    problems.push(resourceError("template-unit", "name", `${spec.name} is a template, which cannot run itself`, hint));
   }
   if (spec.state === undefined && spec.enabled === undefined) {
     const hint = "write state: started or stopped, enabled: true or false, or both";
-    problems.push(error("nothing-declared", "", `${spec.name} declares neither state nor enabled`, hint));
+    problems.push(resourceError("nothing-declared", "", `${spec.name} declares neither state nor enabled`, hint));
   }
   return problems;
 }
 
-function listProblems(spec: UnitDeclaration, siblings: readonly Declared[]): readonly Problem[] {
+function listProblems(spec: UnitDeclaration, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
   const ids = new Set(siblings.map((sibling) => sibling.spec.id));
   return (["restart_on", "reload_on"] as const).flatMap((list) => {
     if (spec[list].length > 0 && spec.state !== "started") {
       const message = `${list} needs state: started, because rollcall restarts only units that must run`;
-      return [error("trigger-without-start", list, message, `write state: started, or remove ${list}`)];
+      return [resourceError("trigger-without-start", list, message, `write state: started, or remove ${list}`)];
     }
     return spec[list].flatMap((id, index) => {
       if (ids.has(id) && id !== spec.id) return [];
       const message = id === spec.id ? "a unit cannot restart itself" : `no resource of this role has the id ${id}`;
       const meant = [...ids].find((known) => known.endsWith(`:${id}`));
       const hint = meant === undefined ? "name the id of a resource above in this role" : `did you mean ${meant}?`;
-      return [error("unknown-resource", `${list}.${index}`, message, hint)];
+      return [resourceError("unknown-resource", `${list}.${index}`, message, hint)];
     });
   });
 }
 
 /** Reports triggers that are declared after the unit, because their change would need a second restart. */
 function orderProblems(
-  resource: Declared<UnitDeclaration>,
-  siblings: readonly Declared[],
-  later: readonly Declared[],
-): readonly Problem[] {
+  resource: DeclaredResource<UnitDeclaration>,
+  siblings: readonly DeclaredResource[],
+  later: readonly DeclaredResource[],
+): readonly ResourceProblem[] {
   const { spec, role } = resource;
   return later
     .filter((other) => triggerOf(spec, role, other, undefined, siblings) !== null)
     .map(({ spec: { id } }) => {
       const message = `${id} comes after ${spec.name}, which needs it at start`;
-      return error("trigger-after-unit", "name", message, `move ${spec.id} below ${id}`);
+      return resourceError("trigger-after-unit", "name", message, `move ${spec.id} below ${id}`);
     });
 }
 
 /**
  * Checks that `unit_file` is declared earlier in the role, or could come from an earlier package, download or checkout.
  */
-function unitFileProblems(spec: UnitDeclaration, earlier: readonly Declared[]): readonly Problem[] {
+function unitFileProblems(spec: UnitDeclaration, earlier: readonly DeclaredResource[]): readonly ResourceProblem[] {
   if (spec.unit_file === undefined) return [];
   const present = earlier.filter(isDeclaredPresent);
   const known = present.some(
@@ -80,7 +83,12 @@ function unitFileProblems(spec: UnitDeclaration, earlier: readonly Declared[]): 
   if (known) return [];
   const message = `${spec.unit_file} is neither a file above in this role nor shipped by a package above`;
   return [
-    error("broken-unit-file", "unit_file", message, "declare the file, or the package that ships it, above the unit"),
+    resourceError(
+      "broken-unit-file",
+      "unit_file",
+      message,
+      "declare the file, or the package that ships it, above the unit",
+    ),
   ];
 }
 
@@ -88,17 +96,20 @@ function unitFileProblems(spec: UnitDeclaration, earlier: readonly Declared[]): 
  * Reports `enabled: true` for a unit whose declared file has no [Install] section, because enabling it would have no
  * effect.
  */
-function installProblems(spec: UnitDeclaration, siblings: readonly Declared[]): readonly Problem[] {
+function installProblems(spec: UnitDeclaration, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
   if (spec.enabled !== true) return [];
   const fragment = siblings.find((sibling) => {
     const path = declaredPath(sibling);
     return (
-      wholeContent(sibling) !== null && path !== null && !path.endsWith(".conf") && isOwnUnitFile(path, spec, undefined)
+      wholeFileContent(sibling) !== null &&
+      path !== null &&
+      !path.endsWith(".conf") &&
+      isOwnUnitFile(path, spec, undefined)
     );
   });
   if (fragment === undefined || fragment.content === null) return [];
   const settings = readUnitSettings(fragment.content);
   if (INSTALL.some((key) => (settings.get(key) ?? []).length > 0)) return [];
   const hint = "add an [Install] section with WantedBy=, or remove enabled";
-  return [error("not-installable", "enabled", `${fragment.spec.id} has no [Install] section to enable`, hint)];
+  return [resourceError("not-installable", "enabled", `${fragment.spec.id} has no [Install] section to enable`, hint)];
 }

@@ -1,4 +1,4 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import { namePattern } from "../../kit/name-pattern.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
@@ -17,7 +17,7 @@ export function readUnitSettings(content: FileContent): UnitSettings {
     const name = `${section}.${line.slice(0, sign).trimEnd()}`;
     const value = line.slice(sign + 1).trimStart();
     if (value === "") settings.set(name, []);
-    else addTo(settings, name, value);
+    else addToGroup(settings, name, value);
   }
   return settings;
 }

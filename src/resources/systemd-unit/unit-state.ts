@@ -4,12 +4,12 @@ import { STABLE_AFTER_MS, type UnitFact } from "../../model/node/node-facts.ts";
 
 const UP = ["active", "reloading", "refreshing"];
 
-export function isUp(fact: UnitFact): boolean {
+export function isUnitActive(fact: UnitFact): boolean {
   return UP.includes(fact.activeState);
 }
 
 /** Returns whether systemd knows the unit, either from a file or as a unit that it generated. */
-export function exists(fact: UnitFact): boolean {
+export function unitExists(fact: UnitFact): boolean {
   return fact.loadState !== "not-found" && fact.loadState !== "";
 }
 
@@ -25,7 +25,7 @@ export function isMasked(fact: UnitFact): boolean {
  * Returns whether a unit needs a daemon-reload. Masked units are excluded, because systemd always reports them as
  * outdated if they have drop-ins.
  */
-export function isOutdated(fact: UnitFact): boolean {
+export function needsDaemonReload(fact: UnitFact): boolean {
   return !isMasked(fact) && (fact.needDaemonReload || fact.loadState === "masked");
 }
 
@@ -33,14 +33,14 @@ export function isOutdated(fact: UnitFact): boolean {
  * Returns whether a oneshot unit is currently running, which satisfies `state: started` although systemd reports
  * `activating`.
  */
-export function isOneshotAtWork(fact: UnitFact): boolean {
+export function isOneshotRunning(fact: UnitFact): boolean {
   return fact.activeState === "activating" && fact.type === "oneshot" && !isAutoRestart(fact);
 }
 
 /** Returns whether systemd keeps restarting a unit, in which case another start would not help. */
 export function isCrashLooping(fact: UnitFact): boolean {
   if (isAutoRestart(fact) || fact.replaced) return true;
-  return isUp(fact) && fact.restarts > 0 && fact.activeForMs !== null && fact.activeForMs < STABLE_AFTER_MS;
+  return isUnitActive(fact) && fact.restarts > 0 && fact.activeForMs !== null && fact.activeForMs < STABLE_AFTER_MS;
 }
 
 function isAutoRestart(fact: UnitFact): boolean {
@@ -58,7 +58,7 @@ function isFinishedOneshot(fact: UnitFact): boolean {
  * Returns whether systemd forgets a oneshot unit as soon as it ends. Its run cannot be verified, so every apply would
  * run it again.
  */
-export function leavesNoTrace(fact: UnitFact): boolean {
+export function isUnverifiableOneshot(fact: UnitFact): boolean {
   return (
     fact.type === "oneshot" &&
     fact.activeState === "inactive" &&
@@ -69,15 +69,15 @@ export function leavesNoTrace(fact: UnitFact): boolean {
 }
 
 /** Returns the reasons why a unit does not satisfy `state: started`. The caller handles the `activating` state. */
-export function notStarted(fact: UnitFact): readonly string[] {
-  if (!exists(fact)) return ["not-found"];
-  if (isUp(fact) || fact.activeState === "activating" || isFinishedOneshot(fact)) return [];
+export function reasonsNotStarted(fact: UnitFact): readonly string[] {
+  if (!unitExists(fact)) return ["not-found"];
+  if (isUnitActive(fact) || fact.activeState === "activating" || isFinishedOneshot(fact)) return [];
   if (fact.activeState === "failed" && fact.result !== "success") return ["failed", fact.result];
   return fact.skipped ? [fact.activeState, "condition-not-met"] : [fact.activeState];
 }
 
 /** Returns the reasons why a unit does not satisfy `state: stopped`. A failed unit counts as stopped. */
-export function notStopped(fact: UnitFact): readonly string[] {
+export function reasonsNotStopped(fact: UnitFact): readonly string[] {
   return ["inactive", "failed", ""].includes(fact.activeState) ? [] : [fact.activeState];
 }
 
@@ -85,26 +85,26 @@ export function notStopped(fact: UnitFact): readonly string[] {
  * Returns the reasons why a unit does not satisfy `enabled: true`. `enabled-runtime`, `indirect` and `linked` do not
  * ensure a start at boot.
  */
-export function notEnabled(fact: UnitFact): readonly string[] {
+export function reasonsNotEnabled(fact: UnitFact): readonly string[] {
   if (fact.unitFileState === "enabled") return [];
   return [fact.unitFileState === "" ? "not-found" : fact.unitFileState];
 }
 
-export function notDisabled(fact: UnitFact): readonly string[] {
+export function reasonsNotDisabled(fact: UnitFact): readonly string[] {
   return fact.unitFileState === "enabled" || fact.unitFileState === "enabled-runtime" ? [fact.unitFileState] : [];
 }
 
 /** Returns whether enabling a unit can have no effect, because it has no [Install] section or no file. */
 export function cannotBeEnabled(fact: UnitFact): boolean {
-  return exists(fact) && ["static", "generated", "transient", "bad", ""].includes(fact.unitFileState);
+  return unitExists(fact) && ["static", "generated", "transient", "bad", ""].includes(fact.unitFileState);
 }
 
 /** Returns whether systemd still knows a unit whose file is gone, as when its package was removed while it ran. */
-export function isFileGone(fact: UnitFact): boolean {
-  return exists(fact) && ["bad", ""].includes(fact.unitFileState);
+export function isUnitFileGone(fact: UnitFact): boolean {
+  return unitExists(fact) && ["bad", ""].includes(fact.unitFileState);
 }
 
 /** Returns whether systemd rejected the unit's files. */
-export function isMalformed(fact: UnitFact): boolean {
+export function hasRejectedUnitFile(fact: UnitFact): boolean {
   return fact.loadState === "bad-setting" || fact.loadState === "error";
 }

@@ -1,7 +1,7 @@
 import type { UnitFact } from "../../model/node/node-facts.ts";
-import type { CompareContext, Declared, Trigger } from "../contract.ts";
+import type { CompareContext, DeclaredResource, RestartTrigger } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
-import { noticeFor, noticesAmong } from "../unit-notices.ts";
+import { declaredTriggerFor, findTriggerClaims } from "../unit-notices.ts";
 import { environmentFiles, matchesGlob, readUnitSettings } from "./unit-settings.ts";
 
 /** The keys of a systemd unit's declaration that decide when it is restarted. */
@@ -27,28 +27,28 @@ const USER_DIRECTORIES = ["/etc", "/run", "/usr/local/share", "/usr/local/lib", 
 export function triggerOf(
   unit: TriggeredUnit,
   role: string,
-  other: Declared,
+  other: DeclaredResource,
   fact: UnitFact | undefined,
-  siblings: readonly Declared[],
+  siblings: readonly DeclaredResource[],
   isRead?: (path: string) => boolean,
-): Trigger | null {
+): RestartTrigger | null {
   if (unit.state !== "started") return null;
   const named = { name: unit.name, user: unit.user ?? null };
   const sameRole = other.role === role;
   if (sameRole && unit.restart_on.includes(other.spec.id)) return { unit: named, how: "restart" };
-  const noticed = noticeFor(unit.name, other.spec);
+  const noticed = declaredTriggerFor(unit.name, other.spec);
   if (noticed !== null) return { unit: named, how: noticed };
   if (sameRole && unit.reload_on.includes(other.spec.id)) return { unit: named, how: "reload" };
   const path = declaredPath(other);
   if (path === null) return null;
   if ((isRead ?? readAtStart(unit, fact, siblings))(path)) return { unit: named, how: "restart" };
-  return sameRole && isUnseen(unit, fact, siblings) && standsAbove(other, unit, siblings)
+  return sameRole && isUnseen(unit, fact, siblings) && isDeclaredBefore(other, unit, siblings)
     ? { unit: named, how: "restart" }
     : null;
 }
 
 /** Returns the restart or reload that this run's changes cause for a unit, or null. A restart replaces any reload. */
-export function dueInThisRun(
+export function restartCausedByThisRun(
   unit: TriggeredUnit,
   role: string,
   fact: UnitFact | undefined,
@@ -64,7 +64,7 @@ export function dueInThisRun(
     });
   const known = new Set(due.map(({ path }) => path));
   const elsewhere = changingPaths(context).filter((path) => !known.has(path) && isRead(path));
-  const notices = noticesAmong(context.changing, unit.name).filter(({ id }) => !due.some((one) => one.id === id));
+  const notices = findTriggerClaims(context.changing, unit.name).filter(({ id }) => !due.some((one) => one.id === id));
   due.push(...notices.map((notice) => ({ ...notice, path: null })));
   const because = [...due.map(({ id }) => id), ...elsewhere.map((path) => `file:${path}`)];
   if (because.length === 0) return null;
@@ -89,8 +89,8 @@ export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact 
 export function ownUnitFiles(
   unit: TriggeredUnit,
   fact: UnitFact | undefined,
-  siblings: readonly Declared[],
-): readonly Declared[] {
+  siblings: readonly DeclaredResource[],
+): readonly DeclaredResource[] {
   return siblings.filter((sibling) => {
     const path = declaredPath(sibling);
     return path !== null && isOwnUnitFile(path, unit, fact);
@@ -101,13 +101,17 @@ export function ownUnitFiles(
  * Returns whether a unit will come from a package that is not installed yet. Its config files are unknown and the
  * package may start it early, so every earlier file triggers a restart this once.
  */
-function isUnseen(unit: TriggeredUnit, fact: UnitFact | undefined, siblings: readonly Declared[]): boolean {
+function isUnseen(unit: TriggeredUnit, fact: UnitFact | undefined, siblings: readonly DeclaredResource[]): boolean {
   if (fact === undefined || !fact.reachable || fact.loadState !== "not-found") return false;
   return ownUnitFiles(unit, fact, siblings).length === 0;
 }
 
-function standsAbove(other: Declared, unit: TriggeredUnit, siblings: readonly Declared[]): boolean {
-  const isUnit = ({ spec }: Declared): boolean =>
+function isDeclaredBefore(
+  other: DeclaredResource,
+  unit: TriggeredUnit,
+  siblings: readonly DeclaredResource[],
+): boolean {
+  const isUnit = ({ spec }: DeclaredResource): boolean =>
     spec.type === "systemd_unit" && "name" in spec && spec.name === unit.name;
   const place = siblings.findIndex(isUnit);
   const package_ = siblings.findIndex(({ spec }) => spec.type === "package");
@@ -119,7 +123,7 @@ function standsAbove(other: Declared, unit: TriggeredUnit, siblings: readonly De
 function readAtStart(
   unit: TriggeredUnit,
   fact: UnitFact | undefined,
-  siblings: readonly Declared[],
+  siblings: readonly DeclaredResource[],
 ): (path: string) => boolean {
   const declared = ownUnitFiles(unit, fact, siblings).flatMap(({ content }) =>
     content === null ? [] : environmentFiles(readUnitSettings(content), unit.name),
@@ -132,7 +136,7 @@ function readAtStart(
  * Returns whether writing `path` unmasks a unit, by replacing the empty mask file or by shadowing it from a directory
  * with higher precedence.
  */
-export function endsMask(path: string, mask: string): boolean {
+export function unmasksUnit(path: string, mask: string): boolean {
   if (path === mask) return true;
   const [directory, maskDirectory] = [path, mask].map((file) => file.slice(0, file.lastIndexOf("/")));
   if (directory === undefined || maskDirectory === undefined) return false;

@@ -1,19 +1,19 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Action } from "../contract.ts";
-import type { Runtime } from "./runtimes/contract.ts";
+import type { ServiceRuntime } from "./runtimes/contract.ts";
 import type { ActionName, UpgradeSpec } from "./upgrade-spec.ts";
 
 /** The phase of an upgrade on a node, as shown in progress output. */
-export type Phase = "PREPARING" | "STOPPED" | "MUTATING" | "STARTING" | "VERIFYING";
+export type UpgradePhase = "PREPARING" | "STOPPED" | "MUTATING" | "STARTING" | "VERIFYING";
 
 /** The definition of one upgrade action, independent of the service's runtime. */
 interface UpgradeAction {
-  readonly phase: Phase;
+  readonly phase: UpgradePhase;
   /** Returns the default timeout for each of the action's programs, in milliseconds. A profile can extend it. */
-  timeoutMs(runtime: Runtime, upgrade: UpgradeSpec, facts: NodeFacts): number;
-  operations(runtime: Runtime, upgrade: UpgradeSpec): Action["operations"];
+  timeoutMs(runtime: ServiceRuntime, upgrade: UpgradeSpec, facts: NodeFacts): number;
+  operations(runtime: ServiceRuntime, upgrade: UpgradeSpec): Action["operations"];
   /** Returns the operations that undo the action. A rollback runs these for the completed actions in reverse order. */
-  undo(runtime: Runtime, upgrade: UpgradeSpec): Action["operations"];
+  undo(runtime: ServiceRuntime, upgrade: UpgradeSpec): Action["operations"];
 }
 
 const SECOND = 1000;

@@ -5,7 +5,7 @@ import script from "./container-report.sh";
 import type { ServiceSpec } from "./upgrade-spec.ts";
 
 /**
- * Returns a script that prints a running container's version for `versionSaid`. Without a version command, it prints
+ * Returns a script that prints a running container's version for `readReportedVersion`. Without a version command, it prints
  * the image's OCI version label.
  */
 export function containerVersion(name: string, { versionCommand }: Pick<ServiceSpec, "versionCommand">): string {

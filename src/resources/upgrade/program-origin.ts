@@ -1,7 +1,7 @@
 import { parseJson } from "../../kit/parse-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
-import { answerTo } from "../../model/node/probe.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import packageOf from "../../shell/functions/package-of.sh";
 import { defineProbe } from "../../simulation/assumptions.ts";
@@ -22,7 +22,7 @@ export function packageQuery({ program }: UpgradeSpec): ProbeQuery {
 
 /** Returns a note if a package owns the program, because an upgrade refuses to replace such a file. */
 export function packageNotes(upgrade: UpgradeSpec, facts: NodeFacts): readonly string[] {
-  return answerTo(packageQuery(upgrade), facts)
+  return probeAnswerLines(packageQuery(upgrade), facts)
     .filter((name) => /^[\w.+-]{1,100}$/.test(name))
     .slice(0, 1)
     .map((name) => `${upgrade.program} belongs to the package ${name}`);

@@ -5,7 +5,7 @@ import { quote } from "../../shell/text.ts";
 import type { ServiceSpec } from "./upgrade-spec.ts";
 
 /** The result of asking a service for its version. */
-export interface VersionSaid {
+export interface ReportedVersion {
   /**
    * Whether the process runs the `current` binary or an `old` binary that has been replaced. `none` means that it is
    * not running.
@@ -55,14 +55,14 @@ fi`;
 }
 
 /** Returns the parsed result of a service's version check, or null if the check did not run. */
-export function versionSaid(
+export function readReportedVersion(
   { profile }: Pick<ServiceSpec, "profile">,
   { checks }: Pick<NodeFacts, "checks">,
-): VersionSaid | null {
+): ReportedVersion | null {
   return parse(checks.get(`version:${profile}`));
 }
 
-function parse(fact: CheckFact | undefined): VersionSaid | null {
+function parse(fact: CheckFact | undefined): ReportedVersion | null {
   if (fact?.kind !== "ran") return null;
   const [first = "", ...rest] = fact.output.split("\n");
   const [word, sum = ""] = first.trim().split(" ");

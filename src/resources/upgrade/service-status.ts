@@ -1,24 +1,24 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { unwatchedPath } from "./kept-files.ts";
-import type { VersionSaid } from "./running-version.ts";
+import { healthPendingPath } from "./backup-files.ts";
+import type { ReportedVersion } from "./running-version.ts";
 import type { ServiceStatus } from "./runtimes/contract.ts";
-import { UNSEEN, type UpgradeSpec } from "./upgrade-spec.ts";
-import { namesVersion, versionIn } from "./version-text.ts";
+import { HEALTH_UNKNOWN, type UpgradeSpec } from "./upgrade-spec.ts";
+import { extractVersion, outputHasVersion } from "./version-text.ts";
 
 /** The facts about a service that a runtime has read from a node. */
-interface ServiceSeen {
+interface ObservedService {
   /** True if the service already has the upgrade's binary or image. */
   readonly isReplaced: boolean;
   /** True if the binary is neither the upgrade's nor the backup's, so a rollback has not happened either. */
   readonly isForeign?: boolean;
   readonly isRunning: boolean;
-  readonly said: VersionSaid | null;
+  readonly said: ReportedVersion | null;
 }
 
 /** Compares a service with an upgrade, independently of the runtime. */
-export function serviceStatus(upgrade: UpgradeSpec, seen: ServiceSeen, facts: NodeFacts): ServiceStatus {
+export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts: NodeFacts): ServiceStatus {
   const { said, isReplaced, isRunning } = seen;
-  const version = said === null ? null : versionIn(said.output);
+  const version = said === null ? null : extractVersion(said.output);
   const of = (obstacle: string | null, differs: readonly string[]): ServiceStatus => ({ obstacle, differs, version });
   const written = upgrade.configs.filter(
     ({ path, content }) => facts.paths.get(path)?.found?.sha256 === content.sha256,
@@ -34,14 +34,14 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ServiceSeen, facts: No
   // Output without a version number does not count as a different version.
   const printed = said === null || version === null ? null : said.output;
   if (!qualifies(upgrade, seen, printed)) return of("other-version", []);
-  const isOther = isInstalled && printed !== null && !namesVersion(printed, upgrade.version);
-  const isUnseen = (facts.paths.get(unwatchedPath(upgrade))?.found ?? null) !== null;
+  const isOther = isInstalled && printed !== null && !outputHasVersion(printed, upgrade.version);
+  const isUnseen = (facts.paths.get(healthPendingPath(upgrade))?.found ?? null) !== null;
   return of(null, [
     ...(isInstalled ? [] : ["program"]),
     ...(written.length === upgrade.configs.length ? [] : ["config"]),
     ...(isRunning ? [] : ["not-running"]),
     ...(said?.process === "old" ? ["old-process"] : isOther ? ["version"] : []),
-    ...(isUnseen ? [UNSEEN] : []),
+    ...(isUnseen ? [HEALTH_UNKNOWN] : []),
   ]);
 }
 
@@ -49,10 +49,10 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ServiceSeen, facts: No
  * Returns whether the upgrade applies to the running version. A config-only upgrade needs its exact version, or the
  * right checksum if no version is printed.
  */
-function qualifies(upgrade: UpgradeSpec, { isReplaced }: ServiceSeen, printed: string | null): boolean {
+function qualifies(upgrade: UpgradeSpec, { isReplaced }: ObservedService, printed: string | null): boolean {
   if (isReplaced) return true;
   if (upgrade.artifacts.length > 0) return printed === null || mayStartFrom(printed, upgrade);
-  return printed === null ? upgrade.baseArtifacts === undefined : namesVersion(printed, upgrade.version);
+  return printed === null ? upgrade.baseArtifacts === undefined : outputHasVersion(printed, upgrade.version);
 }
 
 /**
@@ -60,5 +60,5 @@ function qualifies(upgrade: UpgradeSpec, { isReplaced }: ServiceSeen, printed: s
  * run may have installed it.
  */
 function mayStartFrom(printed: string, { sources, version }: UpgradeSpec): boolean {
-  return sources === null || [...sources, version].some((one) => namesVersion(printed, one));
+  return sources === null || [...sources, version].some((one) => outputHasVersion(printed, one));
 }

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import type { ResourceType } from "../contract.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { UPGRADE_CONFIG_DOCS } from "./upgrade-docs.ts";
 import type { UpgradeConfigSpec } from "./upgrade-spec.ts";
 
@@ -26,7 +26,7 @@ export const upgradeConfig: ResourceType<UpgradeConfigSpec> = {
   },
   compare: ({ spec, content }, facts) => {
     const fact = facts.paths.get(spec.path);
-    if (fact === undefined) return unsatisfiable("not-observed");
+    if (fact === undefined) return unsatisfiableFinding("not-observed");
     if (spec.direction === "back") return null;
     if (content === null || fact.found?.sha256 === content.sha256) return null;
     const params = { sha256: content.sha256, size: content.size };

@@ -37,10 +37,10 @@ export interface UpgradeConfigSpec {
  * A short health wait for rollbacks, in milliseconds. It is just long enough to notice a program that exits
  * immediately.
  */
-export const GLANCE_MS = 3000;
+export const ROLLBACK_HEALTH_WAIT_MS = 3000;
 
 /** The reason code for an upgrade that is fully installed but has not yet passed a health check. */
-export const UNSEEN = "health-unknown";
+export const HEALTH_UNKNOWN = "health-unknown";
 
 /** A running service, as its profile describes it. */
 export interface ServiceSpec {

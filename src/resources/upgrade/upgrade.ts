@@ -1,14 +1,14 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { replayService } from "../../simulation/from-report.ts";
-import type { Action, Finding, ResourceType } from "../contract.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { MINUTE, type Phase, UPGRADE_ACTIONS } from "./actions.ts";
+import type { Action, ResourceFinding, ResourceType } from "../contract.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { MINUTE, UPGRADE_ACTIONS, type UpgradePhase } from "./actions.ts";
 import { healthQueries, isServiceUnhealthy } from "./current-health.ts";
-import type { Runtime, ServiceStatus } from "./runtimes/contract.ts";
+import type { ServiceRuntime, ServiceStatus } from "./runtimes/contract.ts";
 import { runtimeOf } from "./runtimes/index.ts";
 import { UPGRADE_DOCS } from "./upgrade-docs.ts";
-import { ACTION_NAMES, GLANCE_MS, UNSEEN, type UpgradeSpec } from "./upgrade-spec.ts";
+import { ACTION_NAMES, HEALTH_UNKNOWN, ROLLBACK_HEALTH_WAIT_MS, type UpgradeSpec } from "./upgrade-spec.ts";
 
 /**
  * The `upgrade` resource type, which replaces a running service in place through eight actions, each with a timeout and
@@ -38,7 +38,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   },
   compare: ({ spec }, facts) => compare(spec, facts),
   actions: ({ spec }, { verb }, facts) => {
-    const actions = actionsOf(runtimeOf(spec.runtime), spec, facts);
+    const actions = buildUpgradeActions(runtimeOf(spec.runtime), spec, facts);
     // Only the health check runs. The other actions are kept without operations, so that a rollback can still undo
     // them.
     return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] })) : actions;
@@ -47,7 +47,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
   forVisit: (spec, { undoes, isCanary, overwritesEdits = false }) => {
     // A rollback restores a version that already ran, so a short health wait is enough.
-    const waitMs = undoes ? GLANCE_MS : spec.health.waitMs * (isCanary ? 2 : 1);
+    const waitMs = undoes ? ROLLBACK_HEALTH_WAIT_MS : spec.health.waitMs * (isCanary ? 2 : 1);
     return { ...spec, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...spec.health, waitMs } };
   },
   evidence: ({ spec }, facts) => {
@@ -60,13 +60,13 @@ function statusOf(spec: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   return runtimeOf(spec.runtime).status(spec, facts);
 }
 
-function compare(spec: UpgradeSpec, facts: NodeFacts): Finding | null {
+function compare(spec: UpgradeSpec, facts: NodeFacts): ResourceFinding | null {
   const { obstacle, differs, version, notes = [] } = statusOf(spec, facts);
   const reason = notes.length === 0 ? {} : { reason: notes.join("; ") };
-  if (obstacle !== null) return { ...unsatisfiable(obstacle), params: { version, ...reason } };
+  if (obstacle !== null) return { ...unsatisfiableFinding(obstacle), params: { version, ...reason } };
   if (differs.length === 0)
-    return spec.direction === "forward" && isServiceUnhealthy(spec, facts) ? unsatisfiable("unhealthy") : null;
-  if (differs.every((reason) => reason === UNSEEN))
+    return spec.direction === "forward" && isServiceUnhealthy(spec, facts) ? unsatisfiableFinding("unhealthy") : null;
+  if (differs.every((reason) => reason === HEALTH_UNKNOWN))
     return { verb: "run", severity: "drift", reasons: differs, params: { version } };
   const to = spec.direction === "back" ? "the version before" : spec.version;
   const [service = ""] = runtimeOf(spec.runtime).claims(spec);
@@ -83,7 +83,7 @@ function compare(spec: UpgradeSpec, facts: NodeFacts): Finding | null {
 const WATCH = "watch_health";
 
 /** Builds the actions of an upgrade for a runtime. It is exported so that tests can supply their own runtime. */
-export function actionsOf(runtime: Runtime, own: UpgradeSpec, facts: NodeFacts): readonly Action[] {
+export function buildUpgradeActions(runtime: ServiceRuntime, own: UpgradeSpec, facts: NodeFacts): readonly Action[] {
   const actions = ACTION_NAMES.map((name): Action => {
     const { phase, timeoutMs, operations, undo } = UPGRADE_ACTIONS[name];
     return {
@@ -97,7 +97,7 @@ export function actionsOf(runtime: Runtime, own: UpgradeSpec, facts: NodeFacts):
   });
   const watch: Action = {
     name: WATCH,
-    phase: "VERIFYING" satisfies Phase,
+    phase: "VERIFYING" satisfies UpgradePhase,
     operations: runtime.watch(own),
     timeoutMs: own.health.waitMs + 2 * MINUTE,
     undo: [],

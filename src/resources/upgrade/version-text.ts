@@ -6,7 +6,7 @@ const VERSION = new RegExp(`${LEFT}v?[0-9]+(\\.[0-9A-Za-z]+)+([-+~][0-9A-Za-z.+~
  * Returns whether a program's output contains this exact version, ignoring a leading `v`. 1.5.0 matches neither 11.5.0
  * nor 1.5.0-rc1.
  */
-export function namesVersion(printed: string, version: string): boolean {
+export function outputHasVersion(printed: string, version: string): boolean {
   const escaped = bare(version).replace(/[^0-9A-Za-z]/g, "\\$&");
   return new RegExp(`${LEFT}v?${escaped}${RIGHT}`).test(printed);
 }
@@ -15,7 +15,7 @@ export function namesVersion(printed: string, version: string): boolean {
 const LONGEST = 100;
 
 /** Returns the first version number in a program's output, or null if there is none. */
-export function versionIn(printed: string): string | null {
+export function extractVersion(printed: string): string | null {
   const [found = ""] = VERSION.exec(printed) ?? [];
   return found === "" || found.length > LONGEST ? null : found;
 }

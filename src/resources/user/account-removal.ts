@@ -2,15 +2,20 @@ import { directoryOf } from "../../kit/paths.ts";
 import { type Account, sharesHome } from "../../model/node/accounts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { CompareContext, Finding } from "../contract.ts";
+import type { CompareContext, ResourceFinding } from "../contract.ts";
 import { pathInside } from "../paths/canonical-path.ts";
-import type { Login } from "./login.ts";
+import type { SshLoginSettings } from "./login.ts";
 
 /**
  * Returns the parts of an account that its removal must keep for other resources: `home`, `group`, and the paths of key
  * files.
  */
-export function keptParts(name: string, account: Account, login: Login, context: CompareContext): Finding["params"] {
+export function accountPartsToKeep(
+  name: string,
+  account: Account,
+  login: SshLoginSettings,
+  context: CompareContext,
+): ResourceFinding["params"] {
   const needs = context.needs?.() ?? [];
   const isNeeded = (path: string): boolean =>
     needs.some((need) => need.kind === "path" && pathInside(path, need.name) !== null);
@@ -24,8 +29,8 @@ export function keptParts(name: string, account: Account, login: Login, context:
 
 export function removalOperations(
   name: string,
-  { params }: Finding,
-  login: Login,
+  { params }: ResourceFinding,
+  login: SshLoginSettings,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
   const kept = (params.kept as readonly string[] | undefined) ?? [];

@@ -4,10 +4,10 @@ import type { Account } from "../../model/node/accounts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { Finding } from "../contract.ts";
-import { notRegular, standsAt } from "../paths/path-comparison.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { defaultHome, defaultKeyFile, type KeyFile, type Login, violatesStrictModes } from "./login.ts";
+import type { ResourceFinding } from "../contract.ts";
+import { nonRegularFileFinding, pathExistsOnNode } from "../paths/path-comparison.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { defaultHome, defaultKeyFile, type KeyFile, type SshLoginSettings, violatesStrictModes } from "./login.ts";
 
 interface KeyHolder {
   readonly name: string;
@@ -21,19 +21,19 @@ export function isSameSet(one: readonly string[], other: readonly string[]): boo
 }
 
 /** Returns an error finding if the declared SSH keys cannot be installed, and otherwise null. */
-export function keyObstacle({ authorized_keys: keys }: KeyHolder, login: Login): Finding | null {
+export function keyObstacle({ authorized_keys: keys }: KeyHolder, login: SshLoginSettings): ResourceFinding | null {
   if (keys === undefined) return null;
-  if (!keys.every(isCompleteKey)) return unsatisfiable("invalid-key");
-  if (login.own.length === 0 && keys.length > 0) return unsatisfiable("no-key-file");
+  if (!keys.every(isCompleteKey)) return unsatisfiableFinding("invalid-key");
+  if (login.own.length === 0 && keys.length > 0) return unsatisfiableFinding("no-key-file");
   const [first] = login.own;
-  const obstacle = first?.keys === null && first.found !== null ? notRegular(first.found) : null;
+  const obstacle = first?.keys === null && first.found !== null ? nonRegularFileFinding(first.found) : null;
   return obstacle === null ? null : { ...obstacle, reasons: [...obstacle.reasons, "key-files"] };
 }
 
 /** Returns the authorized_keys files that must change, each with its reason code. */
 export function differingKeyFiles(
   spec: KeyHolder,
-  login: Login,
+  login: SshLoginSettings,
   facts: NodeFacts,
 ): readonly { readonly file: KeyFile; readonly reason: string }[] {
   const declared = spec.authorized_keys?.map((key) => key.trim());
@@ -59,7 +59,7 @@ function ownDirectory(spec: KeyHolder, path: string): readonly string[] {
 export function keyOperations(
   spec: KeyHolder,
   account: Account | null,
-  login: Login,
+  login: SshLoginSettings,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
   const [first] = login.own;
@@ -90,7 +90,7 @@ export function writeKeyFile(
   const owned = isInHome ? { owner: holder.name, group } : { owner: "root", group: "root" };
   const directories = isInHome
     ? ownDirectory(holder, path)
-    : [directoryOf(path)].filter((one) => !standsAt(one, facts));
+    : [directoryOf(path)].filter((one) => !pathExistsOnNode(one, facts));
   return [
     ...directories.map(
       (one): NodeOperation => ({ do: "make-directory", path: one, mode: isInHome ? "0700" : "0755", ...owned }),

@@ -1,8 +1,8 @@
 import { namePattern } from "../../kit/name-pattern.ts";
-import { type Account, keysIn } from "../../model/node/accounts.ts";
+import { type Account, linesOfAuthorizedKeys } from "../../model/node/accounts.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { Probe, ProbeQuery } from "../../model/node/probe.ts";
-import { answerTo } from "../../model/node/probe.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
 import script from "./login.sh";
 
 const LOGIN: Probe = { name: "login", script };
@@ -21,7 +21,7 @@ export interface KeyFile {
 }
 
 /** How sshd authenticates one account. */
-export interface Login {
+export interface SshLoginSettings {
   /** The key files of this account alone, in sshd's order. Declared keys go into the first. */
   readonly own: readonly KeyFile[];
   /** Key files that sshd reads for other accounts too. rollcall never changes them for one account. */
@@ -43,15 +43,15 @@ export function defaultKeyFile(account: Named): string {
 }
 
 /** Returns how sshd authenticates an account. The default key file is assumed if sshd's settings could not be read. */
-export function loginOf(account: Named, facts: NodeFacts): Login {
-  const lines = answerTo(loginQuery(account), facts);
+export function readSshLoginSettings(account: Named, facts: NodeFacts): SshLoginSettings {
+  const lines = probeAnswerLines(loginQuery(account), facts);
   const values = (setting: string): string[] =>
     lines.flatMap((line) => (line.startsWith(`${setting} `) ? line.slice(setting.length + 1) : []));
   const read = (path: string): KeyFile => {
     const found = facts.paths.get(path)?.found ?? null;
     const bytes = facts.texts.get(path) ?? null;
     const isEmpty = found === null || [path, found.target].includes("/dev/null");
-    return { path, found, keys: bytes === null && !isEmpty ? null : keysIn(bytes) };
+    return { path, found, keys: bytes === null && !isEmpty ? null : linesOfAuthorizedKeys(bytes) };
   };
   const own = values("strictmodes").length > 0 ? values("own") : [defaultKeyFile(account)];
   return {
@@ -63,7 +63,11 @@ export function loginOf(account: Named, facts: NodeFacts): Login {
 }
 
 /** Describes the ways to log in to an account other than its declared keys. */
-export function otherCredentials(name: string, declared: readonly string[], login: Login): readonly string[] {
+export function otherCredentials(
+  name: string,
+  declared: readonly string[],
+  login: SshLoginSettings,
+): readonly string[] {
   const configured = (setting: string): string[] => login.values(setting).filter((value) => value !== "none");
   const files = login.shared.filter(({ keys }) => keys === null || keys.some((key) => !declared.includes(key)));
   const takesPassword =
@@ -78,7 +82,12 @@ export function otherCredentials(name: string, declared: readonly string[], logi
 }
 
 /** Returns the reasons why sshd refuses an account's declared keys although they are installed. */
-export function refusals(name: string, account: Account, login: Login, facts: NodeFacts): readonly string[] {
+export function loginRefusalReasons(
+  name: string,
+  account: Account,
+  login: SshLoginSettings,
+  facts: NodeFacts,
+): readonly string[] {
   const groups = [account.group, ...account.groups];
   const lists = (setting: string, names: readonly string[]): boolean =>
     login.values(setting).some((entry) => {
@@ -106,7 +115,7 @@ export function refusals(name: string, account: Account, login: Login, facts: No
  * Returns whether a path's owner or mode violates sshd's `StrictModes`. Debian's sshd tolerates write access for the
  * user's private group.
  */
-export function violatesStrictModes(name: string, path: string, login: Login, facts: NodeFacts): boolean {
+export function violatesStrictModes(name: string, path: string, login: SshLoginSettings, facts: NodeFacts): boolean {
   const found = facts.paths.get(path)?.found ?? null;
   if (found === null || found.type === "link" || !login.is("strictmodes", "yes")) return false;
   const forbidden = found.group === name ? 0o002 : 0o022;

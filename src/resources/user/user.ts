@@ -7,15 +7,29 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { NodeQueries } from "../../model/node/node-query.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, positiveInteger } from "../../model/scalar.ts";
-import { commonKeys, presence } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
+import { commonKeys, presenceSchema } from "../common-keys.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  ObservedResourceState,
+  ResourceFinding,
+  ResourceProblem,
+  ResourceType,
+} from "../contract.ts";
 import { agreeExceptFor } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
-import { unsatisfiable } from "../unsatisfiable.ts";
-import { keptParts, removalOperations } from "./account-removal.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { accountPartsToKeep, removalOperations } from "./account-removal.ts";
 import { differingKeyFiles, isSameSet, keyObstacle, keyOperations } from "./authorized-keys.ts";
-import type { Login } from "./login.ts";
-import { defaultHome, defaultKeyFile, loginOf, loginQuery, otherCredentials, refusals } from "./login.ts";
+import type { SshLoginSettings } from "./login.ts";
+import {
+  defaultHome,
+  defaultKeyFile,
+  loginQuery,
+  loginRefusalReasons,
+  otherCredentials,
+  readSshLoginSettings,
+} from "./login.ts";
 import { USER_DOCS } from "./user-docs.ts";
 
 export interface UserSpec {
@@ -85,7 +99,7 @@ const schema = z
       .array(publicKey)
       .optional()
       .describe("All public keys that may log in as it, in full. Not managed when left out."),
-    state: presence,
+    state: presenceSchema,
   })
   .transform((written): UserSpec => ({ ...written, id: written.id ?? `user:${written.name}` }));
 
@@ -105,7 +119,7 @@ export const user: ResourceType<UserSpec> = {
     paths: [
       spec.home ?? accountOf(spec.name, facts)?.home ?? defaultHome(spec),
       spec.shell,
-      ...(spec.authorized_keys === undefined ? [] : loginOf(spec, facts).own.map(({ path }) => path)),
+      ...(spec.authorized_keys === undefined ? [] : readSshLoginSettings(spec, facts).own.map(({ path }) => path)),
     ],
     groups: spec.groups ?? [],
   }),
@@ -126,7 +140,10 @@ export const user: ResourceType<UserSpec> = {
   admitsLogin: (spec, facts) => {
     const account = accountOf(spec.name, facts) ?? null;
     if (account === null || spec.name === "root") return false;
-    return !/\/(nologin|false)$/.test(account.shell) || loginOf(spec, facts).own.some(({ keys }) => keys?.length !== 0);
+    return (
+      !/\/(nologin|false)$/.test(account.shell) ||
+      readSshLoginSettings(spec, facts).own.some(({ keys }) => keys?.length !== 0)
+    );
   },
   mayLockOut: () => true,
   readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined,
@@ -152,13 +169,13 @@ function queries(spec: UserSpec): NodeQueries {
   };
 }
 
-function problems({ spec }: Declared<UserSpec>): readonly Problem[] {
+function problems({ spec }: DeclaredResource<UserSpec>): readonly ResourceProblem[] {
   if (spec.state === "absent" && spec.name === "root") {
     const hint = "to keep root out, declare authorized_keys: []";
     return [{ code: "not-ours", severity: "error", key: "state", message: "root cannot be removed", hint }];
   }
   // An error would invalidate a whole fleet that an earlier release accepted. The comparison blocks this account alone.
-  return (spec.authorized_keys ?? []).flatMap((key, index): Problem[] => {
+  return (spec.authorized_keys ?? []).flatMap((key, index): ResourceProblem[] => {
     if (isCompleteKey(key)) return [];
     const message = "this public key is truncated or damaged, so the account cannot be applied";
     const hint = "copy the whole line from the .pub file again";
@@ -167,12 +184,12 @@ function problems({ spec }: Declared<UserSpec>): readonly Problem[] {
 }
 
 /** Returns the observed state of an account. From its key files, only lines that are public keys are reported. */
-function observe({ spec }: Declared<UserSpec>, facts: NodeFacts): Observed | null {
+function observe({ spec }: DeclaredResource<UserSpec>, facts: NodeFacts): ObservedResourceState | null {
   const found = accountOf(spec.name, facts);
   if (found === undefined) return { exists: null };
   if (found === null) return null;
   const { uid, home, shell, groups } = found;
-  const lines = loginOf(spec, facts).own.flatMap(({ keys }) => keys ?? []);
+  const lines = readSshLoginSettings(spec, facts).own.flatMap(({ keys }) => keys ?? []);
   const keys = lines.filter((key) => publicKey.safeParse(key).success);
   return {
     exists: true,
@@ -198,10 +215,14 @@ function withSharedGroups(spec: UserSpec, found: Account, { everyResource = [] }
   return { ...spec, groups: [...new Set([...spec.groups, ...shared.filter((one) => found.groups.includes(one))])] };
 }
 
-function compare({ spec }: Declared<UserSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(
+  { spec }: DeclaredResource<UserSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
   const found = accountOf(spec.name, facts);
-  if (found === undefined) return unsatisfiable("not-observed");
-  const login = loginOf(spec, facts);
+  if (found === undefined) return unsatisfiableFinding("not-observed");
+  const login = readSshLoginSettings(spec, facts);
   if (spec.state === "absent") return compareAbsent(spec.name, found, login, context);
   const obstacle = keyObstacle(spec, login);
   if (obstacle !== null) return obstacle;
@@ -211,23 +232,33 @@ function compare({ spec }: Declared<UserSpec>, facts: NodeFacts, context: Compar
     return { verb: "install", severity: "drift", reasons: ["missing"], params };
   }
   if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(spec))
-    return unsatisfiable("home-elsewhere");
+    return unsatisfiableFinding("home-elsewhere");
   return (
     difference(withSharedGroups(spec, found, context), found, login, facts) ?? loginWarning(spec, found, login, facts)
   );
 }
 
-function compareAbsent(name: string, found: Account | null, login: Login, context: CompareContext): Finding | null {
-  if (found !== null && login.is("controller", "yes")) return unsatisfiable("own-account");
+function compareAbsent(
+  name: string,
+  found: Account | null,
+  login: SshLoginSettings,
+  context: CompareContext,
+): ResourceFinding | null {
+  if (found !== null && login.is("controller", "yes")) return unsatisfiableFinding("own-account");
   if (found !== null)
-    return { verb: "remove", severity: "drift", reasons: ["exists"], params: keptParts(name, found, login, context) };
+    return {
+      verb: "remove",
+      severity: "drift",
+      reasons: ["exists"],
+      params: accountPartsToKeep(name, found, login, context),
+    };
   const [uid] = login.values("processes");
   if (uid === undefined) return null;
   const text = `removed, but its processes still run; end them on the node with: pkill -KILL -U ${Number(uid)}`;
   return warning("processes-remain", text);
 }
 
-function difference(spec: UserSpec, found: Account, login: Login, facts: NodeFacts): Finding | null {
+function difference(spec: UserSpec, found: Account, login: SshLoginSettings, facts: NodeFacts): ResourceFinding | null {
   const { uid, group, comment, home, shell, groups, append, authorized_keys } = spec;
   const wantedGroups = [...(groups ?? []), ...(append === true ? found.groups : [])];
   const differing = stated({
@@ -250,10 +281,15 @@ function difference(spec: UserSpec, found: Account, login: Login, facts: NodeFac
  * Warns if sshd refuses the declared keys or accepts other credentials. Only a change to sshd's configuration can fix
  * that.
  */
-function loginWarning(spec: UserSpec, found: Account, login: Login, facts: NodeFacts): Finding | null {
+function loginWarning(
+  spec: UserSpec,
+  found: Account,
+  login: SshLoginSettings,
+  facts: NodeFacts,
+): ResourceFinding | null {
   const { name, authorized_keys: keys } = spec;
   if (keys === undefined) return null;
-  const refused = keys.length === 0 ? [] : refusals(name, found, login, facts);
+  const refused = keys.length === 0 ? [] : loginRefusalReasons(name, found, login, facts);
   const others = otherCredentials(name, keys, login);
   const text = [
     ...(refused.length === 0 ? [] : [`sshd refuses the declared keys: ${refused.join(", ")}`]),
@@ -262,7 +298,7 @@ function loginWarning(spec: UserSpec, found: Account, login: Login, facts: NodeF
   return text === "" ? null : warning(refused.length > 0 ? "login-refused" : "other-credentials", text);
 }
 
-function warning(reason: string, login: string): Finding {
+function warning(reason: string, login: string): ResourceFinding {
   return { verb: "noop", severity: "warn", reasons: [reason], params: { login: login.slice(0, 500) } };
 }
 
@@ -272,10 +308,14 @@ function stated(params: Readonly<Record<string, unknown>>): Readonly<Record<stri
 
 const ACCOUNT_REASONS = ["missing", "uid", "group", "comment", "home", "shell", "groups", "account-locked"];
 
-function operations({ spec }: Declared<UserSpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+function operations(
+  { spec }: DeclaredResource<UserSpec>,
+  finding: ResourceFinding,
+  facts: NodeFacts,
+): readonly NodeOperation[] {
   const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = spec;
   const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
-  const login = loginOf(spec, facts);
+  const login = readSshLoginSettings(spec, facts);
   if (finding.verb === "remove") return removalOperations(name, finding, login, facts);
   const setAccount: NodeOperation = {
     do: "set-account",

@@ -1,7 +1,7 @@
 import type { Advice } from "../world/advice.ts";
-import { askNode, branchOn, type QuestionKind, type ShellScope } from "../world/evaluation.ts";
-import { type ShellValue, shown, strongerSource } from "../world/value.ts";
-import { negated, reading, type World, withStatus } from "../world/world.ts";
+import { branchOn, branchOnNodeState, type NodeConditionKind, type ShellScope } from "../world/evaluation.ts";
+import { type ShellValue, shellValueText, strongerSource } from "../world/value.ts";
+import { negateStatuses, recordNodeRead, type ShellExecution, withStatus } from "../world/world.ts";
 
 const NUMBERS: Readonly<Record<string, (left: number, right: number) => boolean>> = {
   "-eq": (left, right) => left === right,
@@ -24,15 +24,15 @@ export function compareOperands(
   left: ShellValue,
   operator: string,
   right: ShellValue,
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): World[] {
+): ShellExecution[] {
   const fault = compareFault(left, operator, right, scope);
   if (fault !== undefined) return [withStatus(world, 2, fault)];
   const constant = constantAnswer(left, operator, right);
   if (constant !== undefined) {
     const { source } = left.text === undefined ? left : right;
-    const seen = source === "fact" ? reading(world, shown(left)) : world;
+    const seen = source === "fact" ? recordNodeRead(world, shellValueText(left)) : world;
     const advice = {
       reason: `[ ${written(left)} ${operator} ${written(right)} ] is the same on every node`,
       hint: "compare with what the change sets",
@@ -43,11 +43,17 @@ export function compareOperands(
   const asked = not ? (operator === "!=" ? "=" : "-eq") : operator;
   const ofFiles = /^-(nt|ot|ef)$/.test(operator);
   const kind = ofFiles ? "fact" : strongerSource(unknownSource(left), unknownSource(right));
-  const worlds = askTest(`${shown(left)} ${asked} ${shown(right)}`, { kind }, [left, right], world, scope);
-  return not ? negated(worlds) : worlds;
+  const worlds = branchOnTest(
+    `${shellValueText(left)} ${asked} ${shellValueText(right)}`,
+    { kind },
+    [left, right],
+    world,
+    scope,
+  );
+  return not ? negateStatuses(worlds) : worlds;
 }
 
-const written = (value: ShellValue): string => shown(value) || '""';
+const written = (value: ShellValue): string => shellValueText(value) || '""';
 const unknownSource = (value: ShellValue) => (value.text === undefined ? value.source : "constant");
 
 function compareFault(left: ShellValue, operator: string, right: ShellValue, scope: ShellScope): Advice | undefined {
@@ -58,7 +64,10 @@ function compareFault(left: ShellValue, operator: string, right: ShellValue, sco
     return { reason: `test does not know ${operator}`, hint: "compare with =, != or -eq" };
   const word = isNumeric && [left, right].find(({ text }) => text !== undefined && !/^\s*[-+]?\d+\s*$/.test(text));
   if (word)
-    return { reason: `${operator} compares numbers, and "${shown(word)}" is not one`, hint: "compare words with =" };
+    return {
+      reason: `${operator} compares numbers, and "${shellValueText(word)}" is not one`,
+      hint: "compare words with =",
+    };
   return undefined;
 }
 
@@ -85,14 +94,14 @@ const isPathAndWord = (one: ShellValue, other: ShellValue): boolean =>
  * Branches on a `test` condition. A condition that depends only on the step's own values does not count as reading the
  * node.
  */
-export function askTest(
+export function branchOnTest(
   text: string,
-  question: { readonly kind: QuestionKind; readonly advice?: Advice | undefined },
+  question: { readonly kind: NodeConditionKind; readonly advice?: Advice | undefined },
   operands: readonly ShellValue[],
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): World[] {
+): ShellExecution[] {
   const mayNotAnswer = operands.some((operand) => operand.mayNotAnswer);
   const own = question.kind === "environment" || question.kind === "count" || question.kind === "constant";
-  return (own ? branchOn : askNode)(world, scope, `test ${text}`, { ...question, mayNotAnswer });
+  return (own ? branchOn : branchOnNodeState)(world, scope, `test ${text}`, { ...question, mayNotAnswer });
 }

@@ -19,7 +19,7 @@ export const isInEveryShell = (program: string): boolean =>
   );
 
 /** Returns whether a path exists on every node, so that testing for it verifies nothing. */
-export function isEverywhere(path: string): boolean {
+export function existsOnEveryNode(path: string): boolean {
   const name = path.length > 1 ? path.replace(/\/$/, "") : path;
   return EVERYWHERE.has(name) || KERNEL.test(name);
 }

@@ -1,20 +1,29 @@
 import { ALWAYS_PRINTS_ADVICE } from "../programs/always-prints.ts";
 import type { Advice } from "../world/advice.ts";
-import type { QuestionKind, ShellScope } from "../world/evaluation.ts";
-import { isFilled, type ShellValue, shown } from "../world/value.ts";
-import { negated, reading, type World, withStatus } from "../world/world.ts";
-import { askTest, compareOperands } from "./compare.ts";
-import { isEverywhere } from "./everywhere.ts";
+import type { NodeConditionKind, ShellScope } from "../world/evaluation.ts";
+import { isNonEmptyValue, type ShellValue, shellValueText } from "../world/value.ts";
+import { negateStatuses, recordNodeRead, type ShellExecution, withStatus } from "../world/world.ts";
+import { branchOnTest, compareOperands } from "./compare.ts";
+import { existsOnEveryNode } from "./everywhere.ts";
 
 /** Evaluates a `test …` or `[ … ]` command. */
-export function testCommand(operands: readonly ShellValue[], world: World, scope: ShellScope, name: string): World[] {
+export function testCommand(
+  operands: readonly ShellValue[],
+  world: ShellExecution,
+  scope: ShellScope,
+  name: string,
+): ShellExecution[] {
   if (name !== "[") return testExpression(operands, world, scope);
   if (operands.at(-1)?.text !== "]")
     return [withStatus(world, 2, { reason: "[ has no ] of its own", hint: "put a space before the ]" })];
   return testExpression(operands.slice(0, -1), world, scope);
 }
 
-export function testExpression(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
+export function testExpression(
+  operands: readonly ShellValue[],
+  world: ShellExecution,
+  scope: ShellScope,
+): ShellExecution[] {
   const [first, second] = operands;
   if (first === undefined) return [withStatus(world, 1)];
   if (second === undefined) return emptiness("-n", { ...first, splits: false }, world, scope);
@@ -23,10 +32,11 @@ export function testExpression(operands: readonly ShellValue[], world: World, sc
   if (first.text === "(" && operands.at(-1)?.text === ")" && operands.length > 3)
     return testExpression(operands.slice(1, -1), world, scope);
   if (first.text === "!" && !(operands.length === 3 && isComparison(second)))
-    return negated(testExpression(operands.slice(1), world, scope));
-  if (operands.length === 2) return unary(shown(first), second, world, scope);
+    return negateStatuses(testExpression(operands.slice(1), world, scope));
+  if (operands.length === 2) return unary(shellValueText(first), second, world, scope);
   const third = operands[2];
-  if (operands.length === 3 && third !== undefined) return compareOperands(first, shown(second), third, world, scope);
+  if (operands.length === 3 && third !== undefined)
+    return compareOperands(first, shellValueText(second), third, world, scope);
   return [withStatus(world, 2, { reason: "test has too many words", hint: "put quotes around the values" })];
 }
 
@@ -42,7 +52,7 @@ function joint(operands: readonly ShellValue[]): number | undefined {
   return undefined;
 }
 
-function both(operands: readonly ShellValue[], at: number, world: World, scope: ShellScope): World[] {
+function both(operands: readonly ShellValue[], at: number, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   const right = operands.slice(at + 1);
   if (right.length === 0)
     return [
@@ -62,7 +72,7 @@ const DIRECTORY: Advice = {
   hint: "ask for a file in it, or for what the file holds",
 };
 
-function unary(operator: string, operand: ShellValue, world: World, scope: ShellScope): World[] {
+function unary(operator: string, operand: ShellValue, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (operator === "-n" || operator === "-z") return emptiness(operator, operand, world, scope);
   if (/^(!?=|==|-[a-z]{2})$/.test(operator))
     return [
@@ -76,13 +86,13 @@ function unary(operator: string, operand: ShellValue, world: World, scope: Shell
       withStatus(world, 2, { reason: `test does not know ${operator}`, hint: "write [ A = B ], or [ -f FILE ]" }),
     ];
   if (operator === "-t" || operand.text === "") return [withStatus(world, 1)];
-  const path = shown(operand);
-  if (/^-[defrwxs]$/.test(operator) && (isEverywhere(path) || path === "$HOME"))
+  const path = shellValueText(operand);
+  if (/^-[defrwxs]$/.test(operator) && (existsOnEveryNode(path) || path === "$HOME"))
     return [
       withStatus(world, 0, { reason: `${path} is there on every node`, hint: "ask for what the change creates" }),
     ];
-  const kind: QuestionKind = operand.temporary ? "environment" : operator === "-d" ? "weak" : "fact";
-  return askTest(
+  const kind: NodeConditionKind = operand.temporary ? "environment" : operator === "-d" ? "weak" : "fact";
+  return branchOnTest(
     `${operator} ${path}`,
     { kind, advice: operator === "-d" ? DIRECTORY : undefined },
     [operand],
@@ -96,12 +106,18 @@ const UNQUOTED: Advice = {
   hint: 'put the value in quotes: [ -n "$(…)" ]',
 };
 
-function emptiness(operator: "-n" | "-z", operand: ShellValue, world: World, scope: ShellScope): World[] {
+function emptiness(
+  operator: "-n" | "-z",
+  operand: ShellValue,
+  world: ShellExecution,
+  scope: ShellScope,
+): ShellExecution[] {
   const answer = (filled: boolean) => (filled === (operator === "-n") ? 0 : 1);
-  const seen = operand.source === "fact" || operand.source === "weak" ? reading(world, shown(operand)) : world;
+  const seen =
+    operand.source === "fact" || operand.source === "weak" ? recordNodeRead(world, shellValueText(operand)) : world;
   if (operand.text !== undefined) return [withStatus(world, answer(operand.text !== ""))];
-  if (operand.splits && operator === "-n" && !isFilled(operand)) return [withStatus(seen, 0, UNQUOTED)];
-  if (isFilled(operand)) return [withStatus(seen, answer(true), ALWAYS_PRINTS_ADVICE)];
-  const filled = askTest(`-n ${shown(operand)}`, { kind: operand.source }, [operand], world, scope);
-  return operator === "-n" ? filled : negated(filled);
+  if (operand.splits && operator === "-n" && !isNonEmptyValue(operand)) return [withStatus(seen, 0, UNQUOTED)];
+  if (isNonEmptyValue(operand)) return [withStatus(seen, answer(true), ALWAYS_PRINTS_ADVICE)];
+  const filled = branchOnTest(`-n ${shellValueText(operand)}`, { kind: operand.source }, [operand], world, scope);
+  return operator === "-n" ? filled : negateStatuses(filled);
 }

@@ -1,8 +1,8 @@
 import type { ArithmeticExpression } from "unbash";
-import { constant, type ShellValue, type Source, strongerSource } from "../world/value.ts";
+import { constantValue, type ShellValue, strongerSource, type ValueSource } from "../world/value.ts";
 
 /** A known number, or the source of a number that only a node can determine. */
-type Amount = number | Source;
+type Amount = number | ValueSource;
 
 const OPERATIONS: Readonly<Record<string, (left: number, right: number) => number | boolean>> = {
   "+=": (left, right) => left + right,
@@ -28,7 +28,7 @@ export function arithmeticValue(
   lookup: (name: string) => ShellValue,
 ): ShellValue {
   const amount = expression === undefined ? 0 : amountOf(expression, lookup);
-  return typeof amount === "number" ? constant(String(amount)) : { text: undefined, source: amount, filled: true };
+  return typeof amount === "number" ? constantValue(String(amount)) : { text: undefined, source: amount, filled: true };
 }
 
 function amountOf(expression: ArithmeticExpression, lookup: (name: string) => ShellValue): Amount {
@@ -64,7 +64,7 @@ function wordAmount(written: string, lookup: (name: string) => ShellValue): Amou
   return value.text === undefined ? value.source : Number(value.text) || 0;
 }
 
-const sourceOf = (amount: Amount): Source => (typeof amount === "number" ? "constant" : amount);
+const sourceOf = (amount: Amount): ValueSource => (typeof amount === "number" ? "constant" : amount);
 const mapped = (amount: Amount, change: (amount: number) => number): Amount =>
   typeof amount === "number" ? change(amount) : amount;
 

@@ -1,5 +1,5 @@
-import { constant, NODE_TEXT, NOTHING, type ShellValue } from "../world/value.ts";
-import type { World } from "../world/world.ts";
+import { constantValue, EMPTY_VALUE, NODE_TEXT, type ShellValue } from "../world/value.ts";
+import type { ShellExecution } from "../world/world.ts";
 
 const path: ShellValue = { text: undefined, source: "environment", filled: true, path: true };
 const word: ShellValue = { text: undefined, source: "environment", filled: true };
@@ -22,7 +22,7 @@ const ALWAYS_SET: Readonly<Record<string, ShellValue>> = {
 };
 
 /** The variables that bash sets automatically and sh does not. */
-export const BASH_VARIABLES: World["variables"] = new Map<string, ShellValue>([
+export const BASH_VARIABLES: ShellExecution["variables"] = new Map<string, ShellValue>([
   ["HOSTNAME", { ...NODE_TEXT, filled: true, origin: "$HOSTNAME" }],
   ...["UID", "EUID", "RANDOM", "SECONDS", "OSTYPE", "BASH_VERSION"].map(
     (name) => [name, { ...word, origin: `$${name}` }] as const,
@@ -30,38 +30,38 @@ export const BASH_VARIABLES: World["variables"] = new Map<string, ShellValue>([
 ]);
 
 /** Returns the value of `$name`. If `quoted`, the value is not subject to word splitting. */
-export function variableValue(world: World, name: string, quoted: boolean): ShellValue {
+export function variableValue(world: ShellExecution, name: string, quoted: boolean): ShellValue {
   const special = specialValue(world, name);
   if (special !== undefined) return special;
   const value = /^[1-9]$/.test(name) ? positional(world, Number(name)) : world.variables.get(name);
   if (value !== undefined) return { ...value, splits: !quoted && maySplit(value) };
   const known = ALWAYS_SET[name];
   if (known !== undefined) return { ...known, origin: `$${name}` };
-  return { ...(world.sourced ? { ...NODE_TEXT, origin: `$${name}` } : NOTHING), splits: !quoted };
+  return { ...(world.sourced ? { ...NODE_TEXT, origin: `$${name}` } : EMPTY_VALUE), splits: !quoted };
 }
 
-function specialValue(world: World, name: string): ShellValue | undefined {
+function specialValue(world: ShellExecution, name: string): ShellValue | undefined {
   switch (name) {
     case "?":
       return world.status === "failed"
         ? { text: undefined, source: "fact", nonzero: true, filled: true, origin: "$?" }
-        : constant(String(world.status));
+        : constantValue(String(world.status));
     case "!":
       return { text: undefined, source: "environment", filled: true, job: world.lastJob, origin: "$!" };
     case "#":
       return world.positional.some(isSeveral)
         ? { ...NODE_TEXT, filled: true, origin: "$#" }
-        : constant(String(world.positional.length));
+        : constantValue(String(world.positional.length));
     case "@":
     case "*":
-      return world.positional[0] ?? { ...NOTHING, splits: true };
+      return world.positional[0] ?? { ...EMPTY_VALUE, splits: true };
     default:
       return undefined;
   }
 }
 
 /** Returns a positional parameter. Its value is unknown if it comes at or after a word that may expand to several. */
-function positional({ positional: words }: World, number: number): ShellValue | undefined {
+function positional({ positional: words }: ShellExecution, number: number): ShellValue | undefined {
   const several = words.slice(0, number).find(isSeveral);
   return several === undefined ? words[number - 1] : { ...several, origin: `$${number} of ${several.origin}` };
 }

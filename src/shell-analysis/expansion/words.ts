@@ -1,23 +1,30 @@
 import type { CommandArgument, CommandExpansionPart, ParameterExpansionPart, Word, WordPart } from "unbash";
 import { checkWork, type ShellScope } from "../world/evaluation.ts";
-import { constant, isFilled, joined, NODE_TEXT, NOTHING, type ShellValue } from "../world/value.ts";
-import type { World } from "../world/world.ts";
+import {
+  concatShellValues,
+  constantValue,
+  EMPTY_VALUE,
+  isNonEmptyValue,
+  NODE_TEXT,
+  type ShellValue,
+} from "../world/value.ts";
+import type { ShellExecution } from "../world/world.ts";
 import { arithmeticValue } from "./arithmetic.ts";
 import { variableValue } from "./variables.ts";
 
 /** The result of an expansion, with the shell state after it, since an expansion may run commands. */
-export interface Expanded<Result = ShellValue> {
-  readonly world: World;
+export interface ExpansionResult<Result = ShellValue> {
+  readonly world: ShellExecution;
   readonly value: Result;
 }
 
 /** Expands the words of a command into fields. An unquoted word may produce any number of fields. */
 export function expandWords(
   words: readonly CommandArgument[],
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): Expanded<readonly ShellValue[]>[] {
-  const start: Expanded<Fields | undefined> = { world, value: undefined };
+): ExpansionResult<readonly ShellValue[]>[] {
+  const start: ExpansionResult<Fields | undefined> = { world, value: undefined };
   const join = (before: Fields | undefined, own: readonly ShellValue[]): Fields => ({ before, own });
   const all = combine(words, start, scope, (word, at) => fieldsOf(word, at, scope), join);
   return all.map((one) => ({ world: one.world, value: inOrder(one.value) }));
@@ -39,7 +46,7 @@ function inOrder(last: Fields | undefined): readonly ShellValue[] {
 }
 
 /** Expands a word without field splitting, as in an assignment, a `case` subject or a here-document. */
-export function expandWhole(word: Word, world: World, scope: ShellScope): Expanded[] {
+export function expandWithoutSplitting(word: Word, world: ShellExecution, scope: ShellScope): ExpansionResult[] {
   return expandParts(partsOf(word), world, scope, true);
 }
 
@@ -52,16 +59,20 @@ function partsOf(word: Word): readonly WordPart[] {
   return word.parts ?? [{ type: "Literal", text, value, pos, end }];
 }
 
-function fieldsOf(word: CommandArgument, world: World, scope: ShellScope): Expanded<readonly ShellValue[]>[] {
+function fieldsOf(
+  word: CommandArgument,
+  world: ShellExecution,
+  scope: ShellScope,
+): ExpansionResult<readonly ShellValue[]>[] {
   if (word.type === "Assignment") return assignmentOperand(word, world, scope);
   if (word.text === '"$@"') return [{ world, value: world.positional }];
-  if (word.text.startsWith("~")) return [{ world, value: [constant(word.text)] }];
+  if (word.text.startsWith("~")) return [{ world, value: [constantValue(word.text)] }];
   const parts = partsOf(word);
   const quoted = parts.some((part) => part.type.includes("Quoted"));
   const expands = parts.some((part) => part.type.includes("Expansion"));
   return expandParts(parts, world, scope, false).map(({ world: after, value }) => {
     if (value.splits && value.text !== undefined && !quoted)
-      return { world: after, value: value.text.split(/\s+/).filter(Boolean).map(constant) };
+      return { world: after, value: value.text.split(/\s+/).filter(Boolean).map(constantValue) };
     return {
       world: after,
       value: [{ ...value, origin: value.origin ?? word.text, pattern: Boolean(value.pattern) && !expands }],
@@ -72,30 +83,41 @@ function fieldsOf(word: CommandArgument, world: World, scope: ShellScope): Expan
 /** Expands a `name=value` argument, as in `export A=$(…)` or `dd of=/x`. */
 function assignmentOperand(
   word: Extract<CommandArgument, { type: "Assignment" }>,
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): Expanded<readonly ShellValue[]>[] {
-  if (word.value.type !== "Word") return [{ world, value: [constant(word.text)] }];
-  const name = constant(`${word.name}${word.append ? "+" : ""}=`);
-  return expandWhole(word.value, world, scope).map(({ world: after, value }) => ({
+): ExpansionResult<readonly ShellValue[]>[] {
+  if (word.value.type !== "Word") return [{ world, value: [constantValue(word.text)] }];
+  const name = constantValue(`${word.name}${word.append ? "+" : ""}=`);
+  return expandWithoutSplitting(word.value, world, scope).map(({ world: after, value }) => ({
     world: after,
-    value: [joined(name, value)],
+    value: [concatShellValues(name, value)],
   }));
 }
 
-export function expandParts(parts: readonly WordPart[], world: World, scope: ShellScope, quoted: boolean): Expanded[] {
+export function expandParts(
+  parts: readonly WordPart[],
+  world: ShellExecution,
+  scope: ShellScope,
+  quoted: boolean,
+): ExpansionResult[] {
   const [only] = parts;
   if (parts.length === 1 && only !== undefined) return expandPart(only, world, scope, quoted);
-  return combine(parts, { world, value: NOTHING }, scope, (part, at) => expandPart(part, at, scope, quoted), joined);
+  return combine(
+    parts,
+    { world, value: EMPTY_VALUE },
+    scope,
+    (part, at) => expandPart(part, at, scope, quoted),
+    concatShellValues,
+  );
 }
 
 function combine<Item, Part, Result>(
   items: readonly Item[],
-  start: Expanded<Result>,
+  start: ExpansionResult<Result>,
   scope: ShellScope,
-  expand: (item: Item, world: World) => readonly Expanded<Part>[],
+  expand: (item: Item, world: ShellExecution) => readonly ExpansionResult<Part>[],
   join: (result: Result, part: Part) => Result,
-): Expanded<Result>[] {
+): ExpansionResult<Result>[] {
   let all = [start];
   for (const item of items) {
     all = all.flatMap((one) =>
@@ -106,11 +128,11 @@ function combine<Item, Part, Result>(
   return all;
 }
 
-function expandPart(part: WordPart, world: World, scope: ShellScope, quoted: boolean): Expanded[] {
-  const as = (value: ShellValue): Expanded[] => [{ world, value }];
+function expandPart(part: WordPart, world: ShellExecution, scope: ShellScope, quoted: boolean): ExpansionResult[] {
+  const as = (value: ShellValue): ExpansionResult[] => [{ world, value }];
   switch (part.type) {
     case "AnsiCQuoted":
-      return as(constant(scope.dialect === "sh" ? `$${part.text.slice(2, -1)}` : part.value));
+      return as(constantValue(scope.dialect === "sh" ? `$${part.text.slice(2, -1)}` : part.value));
     case "DoubleQuoted":
     case "LocaleString":
       return expandParts(part.parts, world, scope, true).map((one) => ({
@@ -133,19 +155,24 @@ function expandPart(part: WordPart, world: World, scope: ShellScope, quoted: boo
     case "ExtendedGlob":
       return as({ text: undefined, source: "fact", filled: true, pattern: true, origin: part.text });
     case "BraceExpansion":
-      return as(constant(part.text));
+      return as(constantValue(part.text));
     default:
-      return as(constant(part.value));
+      return as(constantValue(part.value));
   }
 }
 
 /** Evaluates a command substitution, `$(…)`. In bash, `set -e` does not apply inside it. */
-function substitute(part: CommandExpansionPart, world: World, scope: ShellScope, quoted: boolean): Expanded[] {
+function substitute(
+  part: CommandExpansionPart,
+  world: ShellExecution,
+  scope: ShellScope,
+  quoted: boolean,
+): ExpansionResult[] {
   const { script } = part;
-  if (script === undefined) return [{ world, value: NOTHING }];
+  if (script === undefined) return [{ world, value: EMPTY_VALUE }];
   const inside = { ...scope, condition: scope.dialect === "bash" };
   return scope.evaluator
-    .subshell(world, scope, (inner) => scope.evaluator.list(script, { ...inner, output: NOTHING }, inside))
+    .subshell(world, scope, (inner) => scope.evaluator.list(script, { ...inner, output: EMPTY_VALUE }, inside))
     .map((after) => {
       const text = after.output.text?.replace(/(?<!\n)\n+$/, "");
       const splits = !quoted && (text === undefined || text === "" || /\s/.test(text));
@@ -156,29 +183,38 @@ function substitute(part: CommandExpansionPart, world: World, scope: ShellScope,
 
 const BASH_ONLY = new Set(["Replace", "Slice", "CaseModification", "Transform", "Names"]);
 
-function expandParameter(part: ParameterExpansionPart, world: World, scope: ShellScope, quoted: boolean): Expanded[] {
+function expandParameter(
+  part: ParameterExpansionPart,
+  world: ShellExecution,
+  scope: ShellScope,
+  quoted: boolean,
+): ExpansionResult[] {
   const { operation } = part;
   if (
     scope.dialect === "sh" &&
     (part.prefix === "!" || part.index !== undefined || BASH_ONLY.has(operation?.type ?? ""))
   )
-    return [{ world: badSubstitution(world, part.text), value: NOTHING }];
+    return [{ world: badSubstitution(world, part.text), value: EMPTY_VALUE }];
   const value = variableValue(world, part.parameter, quoted);
   if (part.prefix === "#")
     return [
       {
         world,
-        value: value.text === undefined ? { ...value, path: false, filled: true } : constant(String(value.text.length)),
+        value:
+          value.text === undefined ? { ...value, path: false, filled: true } : constantValue(String(value.text.length)),
       },
     ];
   if (operation === undefined) return [{ world, value }];
   if (operation.type === "Default") return withDefault(part.parameter, operation, value, world, scope);
   return [
-    { world, value: { ...value, text: undefined, path: false, filled: value.text === undefined && isFilled(value) } },
+    {
+      world,
+      value: { ...value, text: undefined, path: false, filled: value.text === undefined && isNonEmptyValue(value) },
+    },
   ];
 }
 
-const badSubstitution = (world: World, text: string): World => ({
+const badSubstitution = (world: ShellExecution, text: string): ShellExecution => ({
   ...world,
   status: 2,
   ending: "exit",
@@ -189,12 +225,12 @@ function withDefault(
   name: string,
   { operator, operand }: { readonly operator: string; readonly operand: Word },
   value: ShellValue,
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): Expanded[] {
-  const instead = () => expandWhole(operand, world, scope);
+): ExpansionResult[] {
+  const instead = () => expandWithoutSplitting(operand, world, scope);
   const empty = value.text === "";
-  if (operator.endsWith("+")) return empty ? [{ world, value: NOTHING }] : instead();
+  if (operator.endsWith("+")) return empty ? [{ world, value: EMPTY_VALUE }] : instead();
   if (!empty) return [{ world, value }];
   if (operator.endsWith("?")) {
     const reason = `${name} is not set, so the shell stops there`;

@@ -1,4 +1,4 @@
-import { type Outcome, outcome } from "./outcome.ts";
+import { type PowerShellOutcome, powerShellOutcome } from "./outcome.ts";
 
 const READS =
   /^(Get|Test|Find|Search|Resolve|Show|Compare|Measure|Read|Receive|Wait|Confirm)-|^(gc|gci|dir|ls|cat|type|gsv|gps|gp|gi|sls|tnc)$/i;
@@ -31,7 +31,7 @@ const HIDES = { reason: "SilentlyContinue hides the error", hint: "write if (-no
 /**
  * Returns the possible outcome of one PowerShell command. `powershell -Command` exits 1 if the last statement failed.
  */
-export function cmdletOutcome(text: string): Outcome {
+export function cmdletOutcome(text: string): PowerShellOutcome {
   if (/^(\$|\(|\[|!|-not|['"\d@])/i.test(text)) return valueOutcome(text);
   const name =
     text
@@ -39,44 +39,46 @@ export function cmdletOutcome(text: string): Outcome {
       .split(/\s/)[0]
       ?.replace(/^["']|["']$/g, "") ?? "";
   if (/^Read-Host$/i.test(name) || (/\s-Wait\b/i.test(text) && /^(Get-Content|gc|cat)$/i.test(name)))
-    return outcome({ endless: true });
-  if (/\s-WhatIf\b/i.test(text)) return outcome({ reads: true });
-  if (/\s--?version$/i.test(text)) return outcome({ red: true, reads: true, weak: true });
-  if (LISTS.test(name)) return outcome({ reads: true });
+    return powerShellOutcome({ endless: true });
+  if (/\s-WhatIf\b/i.test(text)) return powerShellOutcome({ reads: true });
+  if (/\s--?version$/i.test(text)) return powerShellOutcome({ red: true, reads: true, weak: true });
+  if (LISTS.test(name)) return powerShellOutcome({ reads: true });
   if (MIXED.test(name))
-    return ASKS.test(text) ? outcome({ red: true, reads: true, weak: true }) : outcome({ red: true, changes: true });
+    return ASKS.test(text)
+      ? powerShellOutcome({ red: true, reads: true, weak: true })
+      : powerShellOutcome({ red: true, changes: true });
   if (/^Invoke-(WebRequest|RestMethod)$|^(iwr|irm|curl|wget)$/i.test(name)) return request(text);
-  if (/^(Test|Compare)-/i.test(name)) return outcome({ reads: true, advice: PRINTS_FALSE });
-  if (PRINTS.test(name)) return outcome();
-  if (PASSES_ON.test(name)) return outcome({ reads: /Select-String|sls/i.test(name) });
+  if (/^(Test|Compare)-/i.test(name)) return powerShellOutcome({ reads: true, advice: PRINTS_FALSE });
+  if (PRINTS.test(name)) return powerShellOutcome();
+  if (PASSES_ON.test(name)) return powerShellOutcome({ reads: /Select-String|sls/i.test(name) });
   if (READS.test(name)) return readOutcome(text);
-  if (CHANGES.test(name)) return outcome({ red: !HIDDEN.test(text), changes: true });
+  if (CHANGES.test(name)) return powerShellOutcome({ red: !HIDDEN.test(text), changes: true });
   if (UNIX.test(name))
-    return outcome({
+    return powerShellOutcome({
       green: false,
       red: true,
       advice: { reason: `PowerShell has no ${name}`, hint: "write the cmdlet for it" },
     });
-  return outcome({ red: true, weak: true, unknown: true, reads: true });
+  return powerShellOutcome({ red: true, weak: true, unknown: true, reads: true });
 }
 
-function valueOutcome(text: string): Outcome {
+function valueOutcome(text: string): PowerShellOutcome {
   if (/(\)\.|::)(Stop|Start|Delete|Create|Install|Refresh|Kill|Save|Set|Write|Copy|Move|Append)\w*\(/.test(text))
-    return outcome({ red: true, changes: true });
+    return powerShellOutcome({ red: true, changes: true });
   const reads = readsNode(text) || /^\$(?!true|false|null)\w/i.test(text);
-  return outcome({ reads, advice: reads ? PRINTS_FALSE : undefined });
+  return powerShellOutcome({ reads, advice: reads ? PRINTS_FALSE : undefined });
 }
 
-const request = (text: string): Outcome =>
+const request = (text: string): PowerShellOutcome =>
   /-OutFile|-Method\s+(Put|Delete|Patch)/i.test(text)
-    ? outcome({ red: true, changes: true })
-    : outcome({ red: true, reads: true });
+    ? powerShellOutcome({ red: true, changes: true })
+    : powerShellOutcome({ red: true, reads: true });
 
-function readOutcome(text: string): Outcome {
-  if (HIDDEN.test(text)) return outcome({ reads: true, advice: HIDES });
-  if (/-(ErrorAction|EA)\s+Stop/i.test(text)) return outcome({ red: true, reads: true });
+function readOutcome(text: string): PowerShellOutcome {
+  if (HIDDEN.test(text)) return powerShellOutcome({ reads: true, advice: HIDES });
+  if (/-(ErrorAction|EA)\s+Stop/i.test(text)) return powerShellOutcome({ red: true, reads: true });
   // A cmdlet fails if a named item is missing, but without a name it only lists items.
   return /^\S+\s+([^-\s]|.*-(\w*Name|Id|Path|LiteralPath)\s)/i.test(text.replace(/-LogName\s+\S+/i, ""))
-    ? outcome({ red: true, reads: true, weak: true })
-    : outcome({ reads: true });
+    ? powerShellOutcome({ red: true, reads: true, weak: true })
+    : powerShellOutcome({ reads: true });
 }

@@ -1,33 +1,36 @@
-import { type Judgement, judgement } from "../verdict.ts";
-import { finalCodes, type Outcome } from "./outcome.ts";
-import { statements } from "./statement.ts";
+import { type StepJudgement, stepJudgement } from "../verdict.ts";
+import { type PowerShellOutcome, withEarlyExitCodes } from "./outcome.ts";
+import { analyzePowerShellStatements } from "./statement.ts";
 
 /** Analyzes a PowerShell step conservatively: anything unknown gets the verdict `weak`. */
-export function judgePowerShell(step: string, field: "apply" | "verify"): Judgement {
+export function judgePowerShell(step: string, field: "apply" | "verify"): StepJudgement {
   const text = step.replace(/(^|\s)#(?![^\n]*['"]).*$/gm, "").replace(/\d?>&\d/g, "");
-  const end = statements(text);
+  const end = analyzePowerShellStatements(text);
   if (end === undefined)
-    return judgement("syntax-error", { reason: "quotes or brackets are not closed", hint: "close them" });
-  const codes = finalCodes(end);
-  if (codes.endless) return judgement("hangs", { reason: "the loop has no end", hint: "count the tries" });
+    return stepJudgement("syntax-error", { reason: "quotes or brackets are not closed", hint: "close them" });
+  const codes = withEarlyExitCodes(end);
+  if (codes.endless) return stepJudgement("hangs", { reason: "the loop has no end", hint: "count the tries" });
   if (!codes.green)
-    return judgement("constant-fail", codes.advice ?? { reason: "it never exits 0", hint: "look at its last command" });
+    return stepJudgement(
+      "constant-fail",
+      codes.advice ?? { reason: "it never exits 0", hint: "look at its last command" },
+    );
   return field === "verify" ? onVerify(codes) : onApply(codes);
 }
 
-function onVerify(end: Outcome): Judgement {
+function onVerify(end: PowerShellOutcome): StepJudgement {
   if (end.changes)
-    return judgement("mutates", {
+    return stepJudgement("mutates", {
       reason: "it changes the node, and a verify runs again and again",
       hint: "only read here",
     });
   if (!end.red) {
     if (!end.reads)
-      return judgement("noop", {
+      return stepJudgement("noop", {
         reason: "it exits 0 on every node",
         hint: "ask for the fact that the change makes true",
       });
-    return judgement(
+    return stepJudgement(
       "masked",
       end.advice ?? {
         reason: "it reads and exits 0 whatever the answer",
@@ -36,27 +39,27 @@ function onVerify(end: Outcome): Judgement {
     );
   }
   if (end.weak)
-    return judgement("weak", {
+    return stepJudgement("weak", {
       reason: "it fails only when nothing is found, or its exit code is not known",
       hint: "compare the value, and end with exit 0 or exit 1",
     });
-  return judgement("provable", { reason: "its exit code depends on a fact of the node", hint: "" });
+  return stepJudgement("provable", { reason: "its exit code depends on a fact of the node", hint: "" });
 }
 
-function onApply(end: Outcome): Judgement {
+function onApply(end: PowerShellOutcome): StepJudgement {
   if (end.unknown && !end.changes)
-    return judgement("weak", {
+    return stepJudgement("weak", {
       reason: "rollcall does not know the program",
       hint: "make sure that it exits non-zero when the change failed",
     });
   const hint = "write the command that changes the node";
   if (!end.changes)
     return end.reads
-      ? judgement("reads-only", { reason: "it only reads", hint })
-      : judgement("noop", { reason: "it changes nothing", hint });
+      ? stepJudgement("reads-only", { reason: "it only reads", hint })
+      : stepJudgement("noop", { reason: "it changes nothing", hint });
   if (end.red)
-    return judgement("provable", { reason: "it changes the node, and fails when the change fails", hint: "" });
-  return judgement("masked", {
+    return stepJudgement("provable", { reason: "it changes the node, and fails when the change fails", hint: "" });
+  return stepJudgement("masked", {
     reason: "it exits 0 even when the change failed",
     hint: "leave out what follows the change",
   });

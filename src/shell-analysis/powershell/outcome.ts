@@ -1,7 +1,7 @@
 import type { Advice } from "../world/advice.ts";
 
 /** The possible exit codes and side effects of a piece of PowerShell. */
-export interface Outcome {
+export interface PowerShellOutcome {
   /** True if the exit code may be 0. */
   readonly green: boolean;
   /** True if the exit code may be non-zero. */
@@ -21,7 +21,7 @@ export interface Outcome {
 
 const NEVER = { green: false, red: false };
 
-export const outcome = (known: Partial<Outcome> = {}): Outcome => ({
+export const powerShellOutcome = (known: Partial<PowerShellOutcome> = {}): PowerShellOutcome => ({
   green: true,
   red: false,
   ends: false,
@@ -35,14 +35,14 @@ export const outcome = (known: Partial<Outcome> = {}): Outcome => ({
   ...known,
 });
 
-const seen = (one: Outcome, other: Outcome) => ({
+const seen = (one: PowerShellOutcome, other: PowerShellOutcome) => ({
   reads: one.reads || other.reads,
   changes: one.changes || other.changes,
   unknown: one.unknown || other.unknown,
   endless: one.endless || other.endless,
   advice: other.advice ?? one.advice,
 });
-const anyOf = (one: Outcome["early"], other: Outcome["early"]) => ({
+const anyOf = (one: PowerShellOutcome["early"], other: PowerShellOutcome["early"]) => ({
   green: one.green || other.green,
   red: one.red || other.red,
 });
@@ -51,11 +51,11 @@ const anyOf = (one: Outcome["early"], other: Outcome["early"]) => ({
  * Combines the outcomes of two statements in sequence. The second sets the exit code, unless the first ended the
  * script.
  */
-export const followedBy = (one: Outcome, other: Outcome): Outcome =>
+export const sequenceOutcomes = (one: PowerShellOutcome, other: PowerShellOutcome): PowerShellOutcome =>
   one.ends ? one : { ...other, ...seen(one, other), early: anyOf(one.early, other.early) };
 
 /** Combines the outcomes of two alternative branches. */
-export function eitherOutcome(one: Outcome, other: Outcome): Outcome {
+export function eitherOutcome(one: PowerShellOutcome, other: PowerShellOutcome): PowerShellOutcome {
   const both = { ...seen(one, other), weak: one.weak || other.weak, early: anyOf(one.early, other.early) };
   if (one.ends === other.ends) return { ...one, ...both, ...anyOf(one, other) };
   const [ended, left] = one.ends ? [one, other] : [other, one];
@@ -63,4 +63,4 @@ export function eitherOutcome(one: Outcome, other: Outcome): Outcome {
 }
 
 /** Returns a script's outcome, including the exit codes of branches that ended early. */
-export const finalCodes = (end: Outcome): Outcome => ({ ...end, ...anyOf(end, end.early) });
+export const withEarlyExitCodes = (end: PowerShellOutcome): PowerShellOutcome => ({ ...end, ...anyOf(end, end.early) });

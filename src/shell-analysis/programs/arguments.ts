@@ -1,7 +1,7 @@
-import { type KnownProgram, programNamed } from "./catalogue.ts";
+import { findKnownProgram, type KnownProgram } from "./catalogue.ts";
 
 /** The arguments of a program call, split into options and operands. */
-export interface Arguments {
+export interface ProgramArguments {
   readonly name: string;
   readonly args: readonly string[];
   readonly options: readonly string[];
@@ -11,8 +11,8 @@ export interface Arguments {
 }
 
 /** Splits a program's arguments into options and operands, as the program itself would. */
-export function readArguments(name: string, args: readonly string[]): Arguments {
-  const program = programNamed(name);
+export function readArguments(name: string, args: readonly string[]): ProgramArguments {
+  const program = findKnownProgram(name);
   const valued = program?.valued ?? [];
   const inner = innerStart(program, args);
   const options: string[] = [];
@@ -44,19 +44,19 @@ function innerStart(program: KnownProgram | undefined, args: readonly string[]):
  * Returns whether a call has any of the options. `-x` also matches `-x5` and `-qx`, and `--long` matches
  * `--long=value`.
  */
-export function hasOption(call: Pick<Arguments, "options">, ...wanted: readonly string[]): boolean {
+export function hasOption(call: Pick<ProgramArguments, "options">, ...wanted: readonly string[]): boolean {
   return wanted.some((name) => call.options.some((option) => isOption(option, name)));
 }
 
 function isOption(option: string, name: string): boolean {
-  if (name.includes("*")) return fits(name, option);
+  if (name.includes("*")) return matchesWildcard(name, option);
   if (option === name || option.startsWith(`${name}=`)) return true;
   if (name.length !== 2 || option.startsWith("--")) return false;
   return option.startsWith(name) || (/^-[A-Za-z]{2,6}\d*$/.test(option) && option.includes(name.charAt(1)));
 }
 
 /** Returns whether a text matches a pattern in which `*` matches any characters. */
-export function fits(pattern: string, text: string): boolean {
+export function matchesWildcard(pattern: string, text: string): boolean {
   const [first = "", ...rest] = pattern.split("*");
   const last = rest.pop();
   if (last === undefined) return pattern === text;
@@ -73,7 +73,7 @@ export function fits(pattern: string, text: string): boolean {
 /**
  * Returns the index of the command that a wrapper runs, after its options, `NAME=value` words and `skipped` operands.
  */
-export function innerCommandAt({ args, valued }: Pick<Arguments, "args" | "valued">, skipped: number): number {
+export function innerCommandAt({ args, valued }: Pick<ProgramArguments, "args" | "valued">, skipped: number): number {
   let left = skipped;
   for (let at = 0; at < args.length; at += 1) {
     const arg = args[at] ?? "";

@@ -1,14 +1,14 @@
 import type { Advice } from "../world/advice.ts";
-import { CONTAINERS } from "./table/containers.ts";
-import { DATABASES } from "./table/databases.ts";
-import { DEVELOPMENT } from "./table/development.ts";
-import { FILES } from "./table/files.ts";
-import { HARDWARE } from "./table/hardware.ts";
-import { NETWORK } from "./table/network.ts";
-import { PACKAGES } from "./table/packages.ts";
-import { SERVERS } from "./table/servers.ts";
-import { SERVICES } from "./table/services.ts";
-import { USERS } from "./table/users.ts";
+import { CONTAINER_PROGRAMS } from "./table/containers.ts";
+import { DATABASE_PROGRAMS } from "./table/databases.ts";
+import { DEVELOPMENT_PROGRAMS } from "./table/development.ts";
+import { FILE_PROGRAMS } from "./table/files.ts";
+import { HARDWARE_PROGRAMS } from "./table/hardware.ts";
+import { NETWORK_PROGRAMS } from "./table/network.ts";
+import { PACKAGE_PROGRAMS } from "./table/packages.ts";
+import { SERVER_PROGRAMS } from "./table/servers.ts";
+import { SERVICE_PROGRAMS } from "./table/services.ts";
+import { ACCOUNT_PROGRAMS } from "./table/users.ts";
 
 /** The rules that determine a known program's behaviour from its arguments. */
 export interface KnownProgram {
@@ -24,8 +24,19 @@ export interface ProgramRule {
   readonly advice: Advice | undefined;
 }
 
-export const TABLES: readonly string[] = [
-  ...[FILES, USERS, SERVICES, PACKAGES, CONTAINERS, NETWORK, HARDWARE, SERVERS, DATABASES, DEVELOPMENT],
+export const PROGRAM_TABLES: readonly string[] = [
+  ...[
+    FILE_PROGRAMS,
+    ACCOUNT_PROGRAMS,
+    SERVICE_PROGRAMS,
+    PACKAGE_PROGRAMS,
+    CONTAINER_PROGRAMS,
+    NETWORK_PROGRAMS,
+    HARDWARE_PROGRAMS,
+    SERVER_PROGRAMS,
+    DATABASE_PROGRAMS,
+    DEVELOPMENT_PROGRAMS,
+  ],
 ];
 
 /** Maps each program name to its unparsed lines in the tables. It is built on first use. */
@@ -33,10 +44,10 @@ let index: ReadonlyMap<string, string> | undefined;
 const programs = new Map<string, KnownProgram>();
 
 /** Returns the rules for a program, or undefined if no table lists it. */
-export function programNamed(name: string): KnownProgram | undefined {
+export function findKnownProgram(name: string): KnownProgram | undefined {
   const known = programs.get(name);
   if (known !== undefined) return known;
-  index ??= new Map(TABLES.flatMap(entriesOf));
+  index ??= new Map(PROGRAM_TABLES.flatMap(parseTableEntries));
   const lines = index.get(name);
   if (lines === undefined) return undefined;
   const program = programOf(lines);
@@ -48,7 +59,7 @@ export function programNamed(name: string): KnownProgram | undefined {
  * Splits a table into program names and their unparsed rule lines (see table/README.md). Rules are parsed on demand,
  * because a step needs few of them.
  */
-export function entriesOf(table: string): (readonly [name: string, lines: string])[] {
+export function parseTableEntries(table: string): (readonly [name: string, lines: string])[] {
   return table
     .trim()
     .split(/\n\n+/)
@@ -72,11 +83,15 @@ function programOf(lines: string): KnownProgram {
   const valued: string[] = [];
   const rules: ProgramRule[] = [];
   for (const line of lines.trim().split("\n")) {
-    const [words = "", ...told] = line.trim().split(" : ");
+    const [words = "", ...adviceParts] = line.trim().split(" : ");
     const [behaviour = "", ...patterns] = words.split(" ");
     if (behaviour === "values") valued.push(...patterns);
     else
-      rules.push({ behaviour, patterns: patterns.length > 0 ? patterns : ["*"], advice: adviceOf(told.join(" : ")) });
+      rules.push({
+        behaviour,
+        patterns: patterns.length > 0 ? patterns : ["*"],
+        advice: adviceOf(adviceParts.join(" : ")),
+      });
   }
   return { valued, rules };
 }

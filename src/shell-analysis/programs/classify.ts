@@ -1,5 +1,5 @@
-import { type Arguments, fits, hasOption } from "./arguments.ts";
-import { type ProgramRule, programNamed } from "./catalogue.ts";
+import { hasOption, matchesWildcard, type ProgramArguments } from "./arguments.ts";
+import { findKnownProgram, type ProgramRule } from "./catalogue.ts";
 
 const READS =
   /^(get|list|ls|show|status|info|check|test|validate|verify|query|describe|inspect|diff|lint|ping|health|healthcheck|view|print|stats?|find|search|version|help|history|state|vet|doctor|members|plan|certificates|services|whoami|outdated|audit|cat|top|tree|ps|(is|has|list|get|show|check|print|dump|view)[-_].*|.*[-_]?(status|list|info)|dom(state|info))$/;
@@ -12,20 +12,22 @@ const READS_ONLY =
 const isVerb = (word: string): boolean => READS.test(word) || CHANGES.test(word);
 
 /** Returns the rule that matches a call. Without one, the behaviour is guessed from the subcommand. */
-export function ruleFor(call: Arguments): ProgramRule {
-  const program = programNamed(call.name);
-  if (program === undefined) return { behaviour: guess(call), patterns: [], advice: undefined };
+export function findProgramRule(call: ProgramArguments): ProgramRule {
+  const program = findKnownProgram(call.name);
+  if (program === undefined) return { behaviour: guessBehaviour(call), patterns: [], advice: undefined };
   const rule = program.rules.find(({ patterns }) => patterns.some((pattern) => matches(pattern, call)));
-  if (rule === undefined) return { behaviour: guess(call), patterns: [], advice: undefined };
+  if (rule === undefined) return { behaviour: guessBehaviour(call), patterns: [], advice: undefined };
   const otherwise = rule.patterns.length === 1 && rule.patterns[0] === "*" && program.rules.length > 1;
-  return otherwise && rule.behaviour === "changes" && guess(call) === "reads" ? { ...rule, behaviour: "reads" } : rule;
+  return otherwise && rule.behaviour === "changes" && guessBehaviour(call) === "reads"
+    ? { ...rule, behaviour: "reads" }
+    : rule;
 }
 
 /**
  * Guesses whether a call reads or changes the node from its first known subcommand, as in `tool app sync` or `tool
  * cache:clear`.
  */
-export function guess({ args }: Pick<Arguments, "args">): "reads" | "changes" | "unknown" {
+export function guessBehaviour({ args }: Pick<ProgramArguments, "args">): "reads" | "changes" | "unknown" {
   if (args.some((arg) => READS_ONLY.test(arg))) return "reads";
   const words = args.filter((arg) => !arg.startsWith("-")).slice(0, 2);
   const verb = words.map((word) => word.replace(/^[\w-]+:/, "")).find(isVerb) ?? "";
@@ -33,19 +35,19 @@ export function guess({ args }: Pick<Arguments, "args">): "reads" | "changes" | 
   return CHANGES.test(verb) ? "changes" : "unknown";
 }
 
-function matches(pattern: string, call: Arguments): boolean {
+function matches(pattern: string, call: ProgramArguments): boolean {
   const { operands, options } = call;
   const [first = "", second = ""] = operands;
   if (pattern === "*") return true;
   if (pattern.startsWith("#")) return isCount(pattern.slice(1), operands.length);
   if (pattern.startsWith("~")) {
     const wanted = pattern.slice(1);
-    return operands.some((operand) => fits(wanted, operand)) || options.includes(wanted);
+    return operands.some((operand) => matchesWildcard(wanted, operand)) || options.includes(wanted);
   }
   if (pattern.startsWith("-")) return hasOption(call, pattern);
   const [, word, count] = /^(.+)#(\d\+?)$/.exec(pattern) ?? [];
-  if (word !== undefined && count !== undefined) return fits(word, first) && isCount(count, operands.length);
-  return fits(pattern, pattern.includes("/") ? `${first}/${second}` : first);
+  if (word !== undefined && count !== undefined) return matchesWildcard(word, first) && isCount(count, operands.length);
+  return matchesWildcard(pattern, pattern.includes("/") ? `${first}/${second}` : first);
 }
 
 const isCount = (wanted: string, count: number): boolean =>

@@ -1,27 +1,27 @@
 import { testCommand } from "../conditions/test-command.ts";
 import type { ShellScope } from "../world/evaluation.ts";
 import type { ShellValue } from "../world/value.ts";
-import { type World, withStatus } from "../world/world.ts";
-import { DOWNLOADS } from "./behaviours/downloads.ts";
-import { FILTERS } from "./behaviours/filters.ts";
-import { FOUND_FILES } from "./behaviours/found-files.ts";
-import { grep } from "./behaviours/grep.ts";
-import { PARTICULAR } from "./behaviours/particular.ts";
+import { type ShellExecution, withStatus } from "../world/world.ts";
+import { DOWNLOAD_BEHAVIOURS } from "./behaviours/downloads.ts";
+import { FILTER_BEHAVIOURS } from "./behaviours/filters.ts";
+import { FIND_AND_XARGS_BEHAVIOURS } from "./behaviours/found-files.ts";
+import { grepBehaviour } from "./behaviours/grep.ts";
 import { PLAIN_BEHAVIOURS } from "./behaviours/plain-behaviours.ts";
-import { script } from "./behaviours/scripts.ts";
-import { WRAPPERS } from "./behaviours/wrappers.ts";
-import { asks, type Behaviour, callOf, unknown } from "./call.ts";
-import { ruleFor } from "./classify.ts";
+import { PROGRAM_SPECIFIC_BEHAVIOURS } from "./behaviours/program-specific.ts";
+import { inlineScriptBehaviour } from "./behaviours/scripts.ts";
+import { WRAPPER_BEHAVIOURS } from "./behaviours/wrappers.ts";
+import { createProgramCall, evaluateAsQuery, evaluateAsUnknown, type ProgramBehaviour } from "./call.ts";
+import { findProgramRule } from "./classify.ts";
 
-export const BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
+export const BEHAVIOURS: Readonly<Record<string, ProgramBehaviour>> = {
   ...PLAIN_BEHAVIOURS,
-  ...FILTERS,
-  ...WRAPPERS,
-  ...DOWNLOADS,
-  ...FOUND_FILES,
-  ...PARTICULAR,
-  grep,
-  script,
+  ...FILTER_BEHAVIOURS,
+  ...WRAPPER_BEHAVIOURS,
+  ...DOWNLOAD_BEHAVIOURS,
+  ...FIND_AND_XARGS_BEHAVIOURS,
+  ...PROGRAM_SPECIFIC_BEHAVIOURS,
+  grep: grepBehaviour,
+  script: inlineScriptBehaviour,
   test: ({ words, world, scope, name }) => testCommand(words, world, scope, name),
 };
 
@@ -31,8 +31,13 @@ const STARTS = {
 };
 
 /** Evaluates a program call symbolically, and returns one shell state for each possible result. */
-export function evaluateProgram(name: string, words: readonly ShellValue[], world: World, scope: ShellScope): World[] {
-  const call = callOf(name, words, world, scope);
+export function evaluateProgram(
+  name: string,
+  words: readonly ShellValue[],
+  world: ShellExecution,
+  scope: ShellScope,
+): ShellExecution[] {
+  const call = createProgramCall(name, words, world, scope);
   if (/^[A-Z][a-z]+-[A-Z]\w+$/.test(name))
     return [
       withStatus(world, 127, {
@@ -40,11 +45,11 @@ export function evaluateProgram(name: string, words: readonly ShellValue[], worl
         hint: "write it for the shell of the node",
       }),
     ];
-  if (asksVersion(name, call.args)) return asks(call, "weak", STARTS);
-  const rule = ruleFor(call);
+  if (asksVersion(name, call.args)) return evaluateAsQuery(call, "weak", STARTS);
+  const rule = findProgramRule(call);
   const behaviour = BEHAVIOURS[rule.behaviour];
   if (behaviour !== undefined) return behaviour({ ...call, advice: rule.advice });
-  return unknown(call, {
+  return evaluateAsUnknown(call, {
     reason: `rollcall does not know ${name}, so its exit status must say whether the fact holds`,
     hint: "look for a text in what it prints, if the exit status does not say it",
   });

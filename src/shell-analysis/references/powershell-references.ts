@@ -1,5 +1,5 @@
 import { splitText } from "../powershell/split-text.ts";
-import { addHomes, type References } from "./found.ts";
+import { type CollectedReferences, collectHomePaths } from "./found.ts";
 
 const PAYLOAD = /\$\{?env:PAYLOAD\}?[\\/]([\w.\\/-]+)/gi;
 const RELATIVE = /(?<![\w.\\/:$}])\.{1,2}[\\/][\w.\\/-]+/g;
@@ -8,8 +8,8 @@ const RELATIVE = /(?<![\w.\\/:$}])\.{1,2}[\\/][\w.\\/-]+/g;
  * Collects the paths and programs that a PowerShell step uses. There is no PowerShell parser, so this relies on
  * patterns.
  */
-export function powerShellReferences(text: string, found: References): void {
-  addHomes(text, found);
+export function powerShellReferences(text: string, found: CollectedReferences): void {
+  collectHomePaths(text, found);
   for (const [, path = ""] of text.matchAll(PAYLOAD)) found.payload.add(path.replaceAll("\\", "/"));
   for (const [path] of text.matchAll(RELATIVE)) found.relative.add(path.replaceAll("\\", "/"));
   for (const part of splitText(text, [";", "\n", "|", "&&"]) ?? []) {

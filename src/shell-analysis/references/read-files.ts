@@ -9,13 +9,13 @@ const TAKES_FILE =
   /^(docker|docker-compose|kubectl|helm|psql|sqlite3|ansible-playbook|nft|tar|podman|crontab|envsubst)$/;
 const SAVES = /^(-[a-zA-Z]*[oO]|--output|--output-document|-out)$/;
 
-export interface Files {
+export interface ProgramFiles {
   readonly read: readonly string[];
   readonly written: readonly string[];
 }
 
 /** Returns the files that a program reads and writes, as far as its arguments show. */
-export function filesOf(name: string, args: readonly string[]): Files {
+export function filesUsedByProgram(name: string, args: readonly string[]): ProgramFiles {
   const operands = args.filter((arg, at) => !arg.startsWith("-") && !/^-[mogtS]$/.test(args[at - 1] ?? ""));
   const saved = args.filter((_, at) => SAVES.test(args[at - 1] ?? ""));
   const marked = args.filter((arg) => /^\.{1,2}\/[\w.]/.test(arg));

@@ -8,11 +8,11 @@ import {
   type WordPart,
 } from "unbash";
 import { innerCommandAt, readArguments } from "../programs/arguments.ts";
-import { ruleFor } from "../programs/classify.ts";
+import { findProgramRule } from "../programs/classify.ts";
 import { isBuiltin } from "../shell/builtins.ts";
 import { parseShell } from "../syntax/parse-shell.ts";
-import { addHomes, type References } from "./found.ts";
-import { filesOf } from "./read-files.ts";
+import { type CollectedReferences, collectHomePaths } from "./found.ts";
+import { filesUsedByProgram } from "./read-files.ts";
 
 /** The context at one point of the script while references are collected. */
 interface Place {
@@ -33,16 +33,16 @@ const MAX_CALLERS = 12;
 /** Matches the standard `PATH` directories, whose programs are identified by name alone. */
 const ON_PATH = /^(\/usr)?(\/local)?\/s?bin\//;
 
-export function shellReferences(text: string, dialect: "sh" | "bash", found: References): void {
+export function shellReferences(text: string, dialect: "sh" | "bash", found: CollectedReferences): void {
   inText(text, { dialect, directory: "start", own: new Set(), callers: 0 }, found);
 }
 
-function inText(text: string, place: Place, found: References): void {
+function inText(text: string, place: Place, found: CollectedReferences): void {
   const parsed = parseShell(text, place.dialect);
   if (parsed.kind === "script") visit(parsed.script, place, found);
 }
 
-function visit(node: SyntaxNode, place: Place, found: References): void {
+function visit(node: SyntaxNode, place: Place, found: CollectedReferences): void {
   if (node.type === "Word") addPaths(node, found);
   if (node.type === "Function") place.own.add(node.name.value);
   // A `cd` inside a subshell does not affect the rest of the script.
@@ -51,27 +51,27 @@ function visit(node: SyntaxNode, place: Place, found: References): void {
   forEachChild(node, (child) => visit(child, inside, found));
 }
 
-function addPaths(word: Word, found: References): void {
+function addPaths(word: Word, found: CollectedReferences): void {
   const written = writtenWord(word);
-  addHomes(written, found);
+  collectHomePaths(written, found);
   const payload = /^(?:[\w-]+=)?\$PAYLOAD\/([^$*?[]+)$/.exec(written)?.[1];
   if (payload !== undefined) found.payload.add(payload);
 }
 
-function command(node: Command, place: Place, found: References): void {
+function command(node: Command, place: Place, found: CollectedReferences): void {
   const words = [node.name, ...node.args].flatMap((word) => (word === undefined ? [] : writtenWord(word)));
   call(words, place, found);
   for (const redirection of node.redirects) redirected(redirection, place, found);
 }
 
-function redirected(redirection: Redirection, place: Place, found: References): void {
+function redirected(redirection: Redirection, place: Place, found: CollectedReferences): void {
   if (redirection.type !== "Redirect" || redirection.target === undefined) return;
   const file = writtenWord(redirection.target);
   if (redirection.operator === "<") readFile(file, place, found);
   else place.own.add(file);
 }
 
-function call(words: readonly string[], place: Place, found: References): void {
+function call(words: readonly string[], place: Place, found: CollectedReferences): void {
   const [first, ...args] = words;
   if (first === undefined) return;
   const name = first.replace(ON_PATH, "");
@@ -89,13 +89,13 @@ function call(words: readonly string[], place: Place, found: References): void {
     place.directory = inside.directory;
     return;
   }
-  const { read, written } = filesOf(name, args);
+  const { read, written } = filesUsedByProgram(name, args);
   for (const file of read) readFile(file, place, found);
   for (const file of written) place.own.add(file);
 }
 
 /** Records a relative path that the step reads. Absolute paths, `-` and computed names cannot refer to the payload. */
-function readFile(file: string, place: Place, found: References): void {
+function readFile(file: string, place: Place, found: CollectedReferences): void {
   if (
     !/^[\w.][\w./@+-]*$/.test(file) ||
     /^\.{0,2}\/?$/.test(file) ||
@@ -145,7 +145,7 @@ function innerCommand(name: string, args: readonly string[]): InnerCommand | und
   if (name === "exec" || name === "command")
     return { kind: "words", words: args.filter((arg) => !arg.startsWith("-")) };
   const call = readArguments(name, args);
-  const { behaviour } = ruleFor(call);
+  const { behaviour } = findProgramRule(call);
   const option = args.findIndex((arg) => /^(-[a-z]*c|--command)$/.test(arg));
   if ((behaviour === "shell" || behaviour === "shell-option") && option >= 0)
     return { kind: "text", text: args[option + 1] ?? "" };

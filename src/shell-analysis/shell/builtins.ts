@@ -1,10 +1,23 @@
-import { isEverywhere, isInEveryShell } from "../conditions/everywhere.ts";
-import { askNode, branchOn, printing, printingOnSuccess, type ShellScope } from "../world/evaluation.ts";
-import { constant, NODE_LINE, NODE_TEXT, type ShellValue, type Status, shown, strongerSource } from "../world/value.ts";
-import { reading, type World, withStatus } from "../world/world.ts";
-import { printed } from "./print.ts";
+import { existsOnEveryNode, isInEveryShell } from "../conditions/everywhere.ts";
+import { branchOn, branchOnNodeState, type ShellScope, withOutput, withOutputOnSuccess } from "../world/evaluation.ts";
+import {
+  constantValue,
+  NODE_LINE,
+  NODE_TEXT,
+  type ShellExitStatus,
+  type ShellValue,
+  shellValueText,
+  strongerSource,
+} from "../world/value.ts";
+import { recordNodeRead, type ShellExecution, withStatus } from "../world/world.ts";
+import { evaluatePrint } from "./print.ts";
 
-type Builtin = (operands: readonly ShellValue[], world: World, scope: ShellScope, name: string) => World[];
+type Builtin = (
+  operands: readonly ShellValue[],
+  world: ShellExecution,
+  scope: ShellScope,
+  name: string,
+) => ShellExecution[];
 
 /** The models of the shell's builtin commands, by name. */
 export const BUILTINS: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
@@ -23,9 +36,12 @@ export const BUILTINS: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ["wait", (operands, world) => [{ ...world, status: waited(operands, world) }]],
   ["cd", changeDirectory],
   ["read", read],
-  ["unset", (operands, world) => [{ ...world, status: 0, variables: without(world.variables, operands.map(shown)) }]],
-  ["echo", printed],
-  ["printf", printed],
+  [
+    "unset",
+    (operands, world) => [{ ...world, status: 0, variables: without(world.variables, operands.map(shellValueText)) }],
+  ],
+  ["echo", evaluatePrint],
+  ["printf", evaluatePrint],
   ...["export", "readonly", "local", "declare", "typeset"].map((name) => [name, declare] as const),
 ]);
 
@@ -37,25 +53,33 @@ const BASH_ONLY =
 
 export const missingInSh = (name: string): boolean => BASH_ONLY.test(name);
 
-function leave([status]: readonly ShellValue[], world: World, scope: ShellScope, ending: "exit" | "return"): World[] {
+function leave(
+  [status]: readonly ShellValue[],
+  world: ShellExecution,
+  scope: ShellScope,
+  ending: "exit" | "return",
+): ShellExecution[] {
   if (status === undefined) return [{ ...world, ending, status: world.statusAtExit ?? world.status }];
   if (status.text !== undefined) {
     const number = /^\d+$/.test(status.text) ? Number(status.text) % 256 : 2;
     return [{ ...world, ending, status: number }];
   }
   if (status.nonzero) return [{ ...world, ending, status: "failed" }];
-  return branchOn(world, scope, `exit ${shown(status)}`, { kind: status.source }).map((at) => ({ ...at, ending }));
+  return branchOn(world, scope, `exit ${shellValueText(status)}`, { kind: status.source }).map((at) => ({
+    ...at,
+    ending,
+  }));
 }
 
 /** Models `return`. Outside a function, dash exits the script, while bash reports an error and continues. */
-function returnFrom(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
+function returnFrom(operands: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (world.inFunction) return leave(operands, world, scope, "return");
   return scope.dialect === "sh" ? leave(operands, world, scope, "exit") : [withStatus(world, 2)];
 }
 
-function setOptions(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
-  let after: World = { ...world, status: 0 };
-  const words = operands.map(shown);
+function setOptions(operands: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  let after: ShellExecution = { ...world, status: 0 };
+  const words = operands.map(shellValueText);
   for (let at = 0; at < words.length; at += 1) {
     const word = words[at] ?? "";
     if (!/^[-+][a-zA-Z]+$/.test(word)) {
@@ -77,61 +101,65 @@ const NO_PIPEFAIL = {
   hint: "run it with bash, or let the last command of the pipe decide",
 };
 
-function trap(operands: readonly ShellValue[], world: World): World {
-  const [action, ...signals] = operands.map(shown);
+function trap(operands: readonly ShellValue[], world: ShellExecution): ShellExecution {
+  const [action, ...signals] = operands.map(shellValueText);
   if (!signals.some((signal) => /^(EXIT|0)$/.test(signal))) return { ...world, status: 0 };
   return { ...world, status: 0, exitTrap: action === "-" ? undefined : action };
 }
 
-function evaluate(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
-  const text = operands.map(shown).join(" ");
+function evaluate(operands: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const text = operands.map(shellValueText).join(" ");
   if (operands.every((operand) => operand.text !== undefined)) return scope.evaluator.text(text, world, scope);
   return branchOn({ ...world, ranUnknown: true }, scope, `eval ${text}`, { kind: "unknown", advice: NOT_KNOWN });
 }
 
 const NOT_KNOWN = { reason: "only the node knows the text that eval runs", hint: "write the commands into the step" };
 
-function execute(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
+function execute(operands: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (operands.length === 0) return [{ ...world, status: 0 }];
   return scope.evaluator.command(operands, world, scope).map((at) => ({ ...at, ending: at.ending ?? "exit" }));
 }
 
-function command(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
-  const [option, program] = operands.map(shown);
+function command(operands: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const [option, program] = operands.map(shellValueText);
   if (option !== "-v" && option !== "-V")
     return scope.evaluator.command(option === "-p" ? operands.slice(1) : operands, world, scope);
-  if (isInEveryShell(program ?? "")) return [printing({ ...world, status: 0 }, NODE_LINE)];
-  return printingOnSuccess(askNode(world, scope, `command -v ${program}`, { kind: "fact" }), NODE_LINE);
+  if (isInEveryShell(program ?? "")) return [withOutput({ ...world, status: 0 }, NODE_LINE)];
+  return withOutputOnSuccess(branchOnNodeState(world, scope, `command -v ${program}`, { kind: "fact" }), NODE_LINE);
 }
 
-function source([file]: readonly ShellValue[], world: World, scope: ShellScope): World[] {
-  const name = file === undefined ? "a file" : shown(file);
-  return askNode(world, scope, `open ${name}`, { kind: "fact" }).map((at) => {
+function source([file]: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const name = file === undefined ? "a file" : shellValueText(file);
+  return branchOnNodeState(world, scope, `open ${name}`, { kind: "fact" }).map((at) => {
     if (at.status === 0) return { ...at, sourced: true };
     return { ...at, ending: scope.dialect === "sh" ? "exit" : undefined };
   });
 }
 
-function waited(operands: readonly ShellValue[], world: World): Status {
+function waited(operands: readonly ShellValue[], world: ShellExecution): ShellExitStatus {
   const job = operands.at(-1);
   return job === undefined ? 0 : (job.job ?? world.lastJob ?? 0);
 }
 
-function changeDirectory([directory]: readonly ShellValue[], world: World, scope: ShellScope): World[] {
-  if (directory === undefined || isEverywhere(shown(directory)) || directory.origin === "$HOME")
+function changeDirectory(
+  [directory]: readonly ShellValue[],
+  world: ShellExecution,
+  scope: ShellScope,
+): ShellExecution[] {
+  if (directory === undefined || existsOnEveryNode(shellValueText(directory)) || directory.origin === "$HOME")
     return [{ ...world, status: 0 }];
   const advice = {
     reason: "a directory is often there before the change",
     hint: "ask for a file in it, or for what the file holds",
   };
-  return askNode(world, scope, `test -d ${shown(directory)}`, { kind: "weak", advice });
+  return branchOnNodeState(world, scope, `test -d ${shellValueText(directory)}`, { kind: "weak", advice });
 }
 
-function read(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
-  const names = operands.map(shown).filter((name) => /^[A-Za-z_]\w*$/.test(name));
+function read(operands: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const names = operands.map(shellValueText).filter((name) => /^[A-Za-z_]\w*$/.test(name));
   const set = (value: ShellValue) => new Map([...world.variables, ...names.map((name) => [name, value] as const)]);
   const { input } = scope;
-  if (input === undefined || input.text === "") return [{ ...world, status: 1, variables: set(constant("")) }];
+  if (input === undefined || input.text === "") return [{ ...world, status: 1, variables: set(constantValue("")) }];
   const line: ShellValue = {
     text: undefined,
     source: strongerSource("count", input.source),
@@ -141,20 +169,20 @@ function read(operands: readonly ShellValue[], world: World, scope: ShellScope):
 }
 
 /** Models `export`, `local` and similar builtins, which exit 0 even if a command substitution in the value fails. */
-function declare(operands: readonly ShellValue[], world: World): World[] {
+function declare(operands: readonly ShellValue[], world: ShellExecution): ShellExecution[] {
   const variables = new Map(world.variables);
   let after = world;
   for (const operand of operands) {
-    const [, name, rest] = /^(\w+)=(.*)$/s.exec(shown(operand)) ?? [];
+    const [, name, rest] = /^(\w+)=(.*)$/s.exec(shellValueText(operand)) ?? [];
     // In `export $(cat FILE)`, the variable names come from the node, as if a file had been sourced.
     if (operand.text === undefined && name === undefined) after = { ...after, sourced: true };
     if (name === undefined) continue;
-    variables.set(name, operand.text === undefined ? { ...NODE_TEXT, origin: rest } : constant(rest ?? ""));
-    if (operand.text === undefined && operand.source === "fact") after = reading(after, shown(operand));
+    variables.set(name, operand.text === undefined ? { ...NODE_TEXT, origin: rest } : constantValue(rest ?? ""));
+    if (operand.text === undefined && operand.source === "fact") after = recordNodeRead(after, shellValueText(operand));
   }
   return [{ ...after, status: 0, variables }];
 }
 
-function without(variables: World["variables"], names: readonly string[]): World["variables"] {
+function without(variables: ShellExecution["variables"], names: readonly string[]): ShellExecution["variables"] {
   return new Map([...variables].filter(([name]) => !names.includes(name)));
 }

@@ -1,7 +1,7 @@
 import { evaluateProgram } from "../programs/run-program.ts";
 import { checkWork, type ShellScope } from "../world/evaluation.ts";
-import { type ShellValue, shown } from "../world/value.ts";
-import { hangs, type World, withStatus } from "../world/world.ts";
+import { type ShellValue, shellValueText } from "../world/value.ts";
+import { markHanging, type ShellExecution, withStatus } from "../world/world.ts";
 import { BUILTINS, missingInSh } from "./builtins.ts";
 
 /** The call depth beyond which a function or script is assumed to recurse endlessly. */
@@ -11,12 +11,12 @@ export const MAX_CALL_DEPTH = 12;
 const PROGRAM_DIRECTORY = /^\/(usr|lib)\/(.*\/)?|^\/(.*\/)?s?bin\//;
 
 /** Evaluates the function, builtin or program that a command's words name. */
-export function callCommand(words: readonly ShellValue[], world: World, around: ShellScope): World[] {
+export function callCommand(words: readonly ShellValue[], world: ShellExecution, around: ShellScope): ShellExecution[] {
   const scope = { ...around, callers: around.callers + 1 };
   checkWork(1, scope);
   const [first, ...operands] = words;
   if (first === undefined) return [{ ...world, status: world.substitution ?? 0 }];
-  const name = first.origin === "$SHELL" ? "sh" : shown(first).replace(PROGRAM_DIRECTORY, "");
+  const name = first.origin === "$SHELL" ? "sh" : shellValueText(first).replace(PROGRAM_DIRECTORY, "");
   if (first.text !== undefined && /\s/.test(first.text.trim()))
     return [
       withStatus(world, 127, { reason: `no program has the name "${first.text}"`, hint: "leave out the quotes" }),
@@ -35,12 +35,12 @@ export function callCommand(words: readonly ShellValue[], world: World, around: 
 }
 
 function callFunction(
-  body: NonNullable<ReturnType<World["functions"]["get"]>>,
+  body: NonNullable<ReturnType<ShellExecution["functions"]["get"]>>,
   positional: readonly ShellValue[],
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): World[] {
-  if (world.depth > MAX_CALL_DEPTH) return [endless(world)];
+): ShellExecution[] {
+  if (world.depth > MAX_CALL_DEPTH) return [endlessRecursion(world)];
   const inside = { ...world, positional, depth: world.depth + 1, inFunction: true };
   return scope.evaluator.compound(body, inside, { ...scope, inLoop: false }).map((after) => ({
     ...after,
@@ -51,4 +51,5 @@ function callFunction(
   }));
 }
 
-export const endless = (world: World): World => hangs(world, "it calls itself without end", "add a way out");
+export const endlessRecursion = (world: ShellExecution): ShellExecution =>
+  markHanging(world, "it calls itself without end", "add a way out");

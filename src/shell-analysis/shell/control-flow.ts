@@ -1,23 +1,24 @@
 import type { AndOr, Case, CommandNode, CompoundList, If, ParsedScript, PipelineNode, Statement, While } from "unbash";
 import { namePattern } from "../../kit/name-pattern.ts";
-import { doubleBrackets } from "../conditions/double-brackets.ts";
+import { evaluateDoubleBrackets } from "../conditions/double-brackets.ts";
 import { arithmeticValue } from "../expansion/arithmetic.ts";
 import { variableValue } from "../expansion/variables.ts";
-import { expandWhole } from "../expansion/words.ts";
-import { branchOn, onward, type ShellScope } from "../world/evaluation.ts";
-import { type ShellValue, shown } from "../world/value.ts";
-import { hangs, type World, withStatus } from "../world/world.ts";
+import { expandWithoutSplitting } from "../expansion/words.ts";
+import { branchOn, continueExecutions, type ShellScope } from "../world/evaluation.ts";
+import { type ShellValue, shellValueText } from "../world/value.ts";
+import { markHanging, type ShellExecution, withStatus } from "../world/world.ts";
 import { forLoop, whileLoop } from "./loops.ts";
-import { pipeline } from "./pipeline.ts";
-import { redirectAround } from "./redirections.ts";
+import { evaluatePipeline } from "./pipeline.ts";
+import { evaluateWithRedirections } from "./redirections.ts";
 import { simpleCommand } from "./simple-command.ts";
 
 type Node = PipelineNode | AndOr | CompoundList;
 
 /** Evaluates a list of commands in sequence. */
-export function runList(list: CompoundList | ParsedScript, world: World, scope: ShellScope): World[] {
+export function runList(list: CompoundList | ParsedScript, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   let worlds = [world];
-  for (const statement of list.commands) worlds = onward(worlds, scope, (at) => runStatement(statement, at, scope));
+  for (const statement of list.commands)
+    worlds = continueExecutions(worlds, scope, (at) => runStatement(statement, at, scope));
   return worlds;
 }
 
@@ -26,7 +27,7 @@ const BACKGROUND = {
   hint: "leave out the &, or end with wait $!",
 };
 
-function runStatement(statement: Statement, world: World, scope: ShellScope): World[] {
+function runStatement(statement: Statement, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (!statement.background) return runNode(statement.command, world, scope);
   const inside = { ...scope, condition: false };
   return scope.evaluator
@@ -34,13 +35,13 @@ function runStatement(statement: Statement, world: World, scope: ShellScope): Wo
     .map((at) => ({ ...at, status: 0, lastJob: at.status, ending: undefined, advice: BACKGROUND }));
 }
 
-export function runNode(node: Node, world: World, scope: ShellScope): World[] {
+export function runNode(node: Node, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   switch (node.type) {
     case "AndOr":
       return andOr(node, world, scope);
     case "Pipeline":
       return stopOnError(
-        pipeline(node, world, scope, runNode),
+        evaluatePipeline(node, world, scope, runNode),
         scope,
         node.prefixes.some((one) => one.type === "Negation"),
       );
@@ -57,7 +58,7 @@ export function runNode(node: Node, world: World, scope: ShellScope): World[] {
     case "BraceGroup":
       return runList(node.body, world, scope);
     case "Redirected":
-      return redirectAround(node.redirects, world, scope, (at, inside) => runNode(node.command, at, inside));
+      return evaluateWithRedirections(node.redirects, world, scope, (at, inside) => runNode(node.command, at, inside));
     case "Function":
       return [{ ...world, status: 0, functions: new Map(world.functions).set(node.name.value, node.body) }];
     default:
@@ -68,9 +69,9 @@ export function runNode(node: Node, world: World, scope: ShellScope): World[] {
 /** Evaluates the kinds of command after which `set -e` may exit the shell. */
 function runCommand(
   node: Exclude<CommandNode, If | While | Case | { type: "For" | "BraceGroup" | "Redirected" | "Function" }>,
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): World[] {
+): ShellExecution[] {
   switch (node.type) {
     case "Command":
       return simpleCommand(node, world, scope);
@@ -78,7 +79,7 @@ function runCommand(
       return scope.evaluator.subshell(world, scope, (at) => runList(node.body, at, scope));
     case "TestCommand":
       if (scope.dialect === "sh") return [missing(world, "[[ ]]", "write [ … ]")];
-      return doubleBrackets(node.expression, world, scope);
+      return evaluateDoubleBrackets(node.expression, world, scope);
     case "ArithmeticCommand": {
       if (scope.dialect === "sh") return [missing(world, "(( ))", "write [ A -gt B ]")];
       const value = arithmeticValue(node.expression, (name) => variableValue(world, name, true));
@@ -88,35 +89,35 @@ function runCommand(
     case "ArithmeticFor":
       return runList(node.body, world, { ...scope, inLoop: true }).map(leaveLoop);
     case "Select":
-      return [hangs(world, "select asks a question and nobody answers", "write the choice into the step")];
+      return [markHanging(world, "select asks a question and nobody answers", "write the choice into the step")];
     case "Coproc":
       return [withStatus(world, 0, BACKGROUND)];
   }
 }
 
-const missing = (world: World, what: string, hint: string): World =>
+const missing = (world: ShellExecution, what: string, hint: string): ShellExecution =>
   withStatus(world, 127, {
     reason: `sh has no ${what} and looks for a program of that name`,
     hint: `${hint}, or run it with bash`,
   });
 
 /** Clears a pending `break` or `continue` after a loop's body. */
-const leaveLoop = (world: World): World =>
+const leaveLoop = (world: ShellExecution): ShellExecution =>
   world.ending === "break" || world.ending === "continue" ? { ...world, ending: undefined } : world;
 
 /** Applies `set -e`, which has no effect inside conditions or after `!`. */
-function stopOnError(worlds: readonly World[], scope: ShellScope, negation: boolean): World[] {
+function stopOnError(worlds: readonly ShellExecution[], scope: ShellScope, negation: boolean): ShellExecution[] {
   if (scope.condition || negation) return [...worlds];
   return worlds.map((at) => (at.errexit && at.status !== 0 && !at.ending ? { ...at, ending: "exit" } : at));
 }
 
-function andOr(node: AndOr, world: World, scope: ShellScope): World[] {
+function andOr(node: AndOr, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   let worlds = [world];
   for (const [at, command] of node.commands.entries()) {
     const operator = node.operators[at - 1];
     const last = at === node.commands.length - 1;
     const inside = { ...scope, condition: scope.condition || !last };
-    worlds = onward(worlds, scope, (one) => {
+    worlds = continueExecutions(worlds, scope, (one) => {
       const skipped = operator !== undefined && (operator === "&&") !== (one.status === 0);
       return skipped ? [one] : runNode(command, one, inside);
     });
@@ -124,24 +125,24 @@ function andOr(node: AndOr, world: World, scope: ShellScope): World[] {
   return worlds;
 }
 
-function runIf(node: If, world: World, scope: ShellScope): World[] {
-  const branch = (clauses: readonly Pick<If, "clause" | "then">[], at: World): World[] => {
+function runIf(node: If, world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const branch = (clauses: readonly Pick<If, "clause" | "then">[], at: ShellExecution): ShellExecution[] => {
     const [first, ...rest] = clauses;
     if (first === undefined) return node.else ? runList(node.else, at, scope) : [{ ...at, status: 0 }];
-    return onward(runList(first.clause, at, { ...scope, condition: true }), scope, (decided) =>
+    return continueExecutions(runList(first.clause, at, { ...scope, condition: true }), scope, (decided) =>
       decided.status === 0 ? runList(first.then, decided, scope) : branch(rest, decided),
     );
   };
   return branch([node, ...node.elif], world);
 }
 
-function runCase(node: Case, world: World, scope: ShellScope): World[] {
-  const start = expandWhole(node.word, { ...world, substitution: undefined }, scope);
+function runCase(node: Case, world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const start = expandWithoutSplitting(node.word, { ...world, substitution: undefined }, scope);
   return start.flatMap(({ world: at, value }) => {
     if (at.ending) return [at];
     // Inside a branch, dash keeps the earlier `$?`, while bash uses the status of a substitution in the `case` word.
     const status = scope.dialect === "sh" ? world.status : (at.substitution ?? world.status);
-    const done: World[] = [];
+    const done: ShellExecution[] = [];
     let open = [at];
     for (const item of node.items) {
       const patterns = item.pattern.map((pattern) => pattern.text.replace(/["']/g, ""));
@@ -149,7 +150,7 @@ function runCase(node: Case, world: World, scope: ShellScope): World[] {
       open = asked.filter((one) => one.status !== 0);
       const chosen = asked.filter((one) => one.status === 0);
       done.push(
-        ...onward(chosen, scope, (one) =>
+        ...continueExecutions(chosen, scope, (one) =>
           item.body.commands.length === 0 ? [one] : runList(item.body, { ...one, status }, scope),
         ),
       );
@@ -158,10 +159,15 @@ function runCase(node: Case, world: World, scope: ShellScope): World[] {
   });
 }
 
-function matchPattern(patterns: readonly string[], value: ShellValue, world: World, scope: ShellScope): World[] {
+function matchPattern(
+  patterns: readonly string[],
+  value: ShellValue,
+  world: ShellExecution,
+  scope: ShellScope,
+): ShellExecution[] {
   if (patterns.includes("*")) return [{ ...world, status: 0 }];
   const { text } = value;
   if (text !== undefined) return [{ ...world, status: patterns.some((pattern) => namePattern(pattern)(text)) ? 0 : 1 }];
   const question = { kind: value.source, mayNotAnswer: value.mayNotAnswer === true };
-  return branchOn(world, scope, `case ${shown(value)} in ${patterns.join("|")}`, question);
+  return branchOn(world, scope, `case ${shellValueText(value)} in ${patterns.join("|")}`, question);
 }

@@ -1,7 +1,7 @@
 import { parseShell } from "../syntax/parse-shell.ts";
 import type { Evaluator, ShellScope } from "../world/evaluation.ts";
-import { type World, withStatus } from "../world/world.ts";
-import { callCommand, endless, MAX_CALL_DEPTH } from "./call-command.ts";
+import { type ShellExecution, withStatus } from "../world/world.ts";
+import { callCommand, endlessRecursion, MAX_CALL_DEPTH } from "./call-command.ts";
 import { runList, runNode } from "./control-flow.ts";
 
 /** The shell interpreter's entry points. Its modules call each other through this object. */
@@ -13,8 +13,8 @@ export const EVALUATOR: Evaluator = {
   subshell,
 };
 
-function runText(text: string, world: World, scope: ShellScope): World[] {
-  if (world.depth > MAX_CALL_DEPTH) return [endless(world)];
+function runText(text: string, world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  if (world.depth > MAX_CALL_DEPTH) return [endlessRecursion(world)];
   const parsed = parseShell(text, scope.dialect);
   if (parsed.kind === "fault") return [{ ...withStatus(world, 2, parsed.fault), ending: "exit" }];
   return runList(parsed.script, { ...world, depth: world.depth + 1 }, scope).map((after) => ({
@@ -23,7 +23,11 @@ function runText(text: string, world: World, scope: ShellScope): World[] {
   }));
 }
 
-function subshell(world: World, scope: ShellScope, body: (world: World) => World[]): World[] {
+function subshell(
+  world: ShellExecution,
+  scope: ShellScope,
+  body: (world: ShellExecution) => ShellExecution[],
+): ShellExecution[] {
   const ends = runExitTraps(body({ ...world, exitTrap: undefined, depth: world.depth + 1 }), scope);
   const { variables, functions, positional, errexit, pipefail, exitTrap, depth, sourced, inFunction } = world;
   return ends.map((end) => ({
@@ -42,7 +46,7 @@ function subshell(world: World, scope: ShellScope, body: (world: World) => World
 }
 
 /** Runs the `trap … EXIT` handlers. An `exit N` in the handler overrides the status, which is otherwise preserved. */
-export function runExitTraps(worlds: readonly World[], scope: ShellScope): World[] {
+export function runExitTraps(worlds: readonly ShellExecution[], scope: ShellScope): ShellExecution[] {
   return worlds.flatMap((world) => {
     const { exitTrap, status, ending } = world;
     if (exitTrap === undefined || ending === "hangs") return [world];

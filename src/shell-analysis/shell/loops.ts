@@ -1,19 +1,19 @@
 import { type For, forEachChild, type SyntaxNode, type While } from "unbash";
 import { expandWords } from "../expansion/words.ts";
-import { onward, type ShellScope } from "../world/evaluation.ts";
+import { continueExecutions, type ShellScope } from "../world/evaluation.ts";
 import { type ShellValue, strongerSource } from "../world/value.ts";
-import { hangs, type World } from "../world/world.ts";
+import { markHanging, type ShellExecution } from "../world/world.ts";
 
 /** The most words for which a `for` loop is unrolled. Longer lists are treated as one unknown word. */
 const WORDS_APART = 4;
 
 /** Evaluates a `for name in words` loop. */
-export function forLoop(node: For, world: World, scope: ShellScope): World[] {
-  const set = (at: World, value: ShellValue): World => ({
+export function forLoop(node: For, world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const set = (at: ShellExecution, value: ShellValue): ShellExecution => ({
     ...at,
     variables: new Map(at.variables).set(node.name.value, value),
   });
-  const body = (at: World, value: ShellValue) =>
+  const body = (at: ShellExecution, value: ShellValue) =>
     scope.evaluator.list(node.body, set(at, value), { ...scope, inLoop: true });
   return expandWords(node.wordlist ?? [], world, scope).flatMap(({ world: at, value: words }) => {
     const [first] = words;
@@ -21,7 +21,7 @@ export function forLoop(node: For, world: World, scope: ShellScope): World[] {
     if (first === undefined) return [{ ...at, status: 0 }];
     if (words.length <= WORDS_APART && words.every((word) => word.text !== undefined))
       return words
-        .reduce((worlds, word) => onward(worlds, scope, (one) => body(one, word).map(afterContinue)), [at])
+        .reduce((worlds, word) => continueExecutions(worlds, scope, (one) => body(one, word).map(afterContinue)), [at])
         .map(afterBreak);
     const some: ShellValue =
       words.length === 1
@@ -35,19 +35,22 @@ export function forLoop(node: For, world: World, scope: ShellScope): World[] {
   });
 }
 
-const afterContinue = (world: World): World => (world.ending === "continue" ? { ...world, ending: undefined } : world);
-const afterBreak = (world: World): World =>
+const afterContinue = (world: ShellExecution): ShellExecution =>
+  world.ending === "continue" ? { ...world, ending: undefined } : world;
+const afterBreak = (world: ShellExecution): ShellExecution =>
   world.ending === "break" ? { ...world, ending: undefined, status: 0 } : world;
 
 /**
  * Evaluates one iteration of a `while` or `until` loop, treating assigned variables as counters. A loop that is bounded
  * by neither a counter nor `timeout` may hang.
  */
-export function whileLoop(node: While, world: World, scope: ShellScope): World[] {
+export function whileLoop(node: While, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   const start = { ...world, status: 0, variables: new Map([...world.variables, ...counters(node)]) };
-  const asked = onward([start], scope, (at) => scope.evaluator.list(node.clause, at, { ...scope, condition: true }));
-  const enters = (at: World) => !at.ending && (at.status === 0) === (node.kind === "while");
-  const turned = onward(asked.filter(enters), scope, (at) =>
+  const asked = continueExecutions([start], scope, (at) =>
+    scope.evaluator.list(node.clause, at, { ...scope, condition: true }),
+  );
+  const enters = (at: ShellExecution) => !at.ending && (at.status === 0) === (node.kind === "while");
+  const turned = continueExecutions(asked.filter(enters), scope, (at) =>
     scope.evaluator.list(node.body, at, { ...scope, inLoop: true }),
   );
   const out = [
@@ -62,7 +65,7 @@ export function whileLoop(node: While, world: World, scope: ShellScope): World[]
   if (scope.bounded) return [...left, { ...first, status: 124 }];
   return [
     ...left,
-    hangs(first, "the loop has no end when the fact never comes", "count the tries, or put timeout before it"),
+    markHanging(first, "the loop has no end when the fact never comes", "count the tries, or put timeout before it"),
   ];
 }
 
@@ -90,6 +93,6 @@ function assignedName(node: SyntaxNode): string | undefined {
   return target?.type === "ArithmeticWord" ? target.value : undefined;
 }
 
-const countedOut = (at: World, before: World, scope: ShellScope): boolean =>
+const countedOut = (at: ShellExecution, before: ShellExecution, scope: ShellScope): boolean =>
   at.ending !== "hangs" &&
   [...at.answers.keys()].some((key) => !before.answers.has(key) && scope.questions.get(key)?.kind === "count");

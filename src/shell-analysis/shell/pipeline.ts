@@ -1,35 +1,45 @@
 import type { CommandNode, Pipeline } from "unbash";
-import { onward, type ShellScope } from "../world/evaluation.ts";
-import { NOTHING, type ShellValue, strongerSource } from "../world/value.ts";
-import { negated, succeeded, type World } from "../world/world.ts";
+import { continueExecutions, type ShellScope } from "../world/evaluation.ts";
+import { EMPTY_VALUE, type ShellValue, strongerSource } from "../world/value.ts";
+import { negateStatuses, type ShellExecution, succeeded } from "../world/world.ts";
 
-type RunNode = (node: CommandNode, world: World, scope: ShellScope) => World[];
+type RunNode = (node: CommandNode, world: ShellExecution, scope: ShellScope) => ShellExecution[];
 
 /** Evaluates a pipeline. Each command runs in a subshell, and the last sets the exit status. */
-export function pipeline(node: Pipeline, world: World, scope: ShellScope, run: RunNode): World[] {
+export function evaluatePipeline(
+  node: Pipeline,
+  world: ShellExecution,
+  scope: ShellScope,
+  run: RunNode,
+): ShellExecution[] {
   const negation = node.prefixes.filter((prefix) => prefix.type === "Negation").length % 2 === 1;
   const inside = negation ? { ...scope, condition: true } : scope;
   const [first, ...readers] = node.commands;
   // This is a lone `!`, which only bash accepts.
   if (first === undefined) return [{ ...world, status: negation ? 1 : 0 }];
   const worlds = readers.length === 0 ? run(first, world, inside) : piped(node.commands, world, inside, run);
-  return negation ? negated(worlds) : worlds;
+  return negation ? negateStatuses(worlds) : worlds;
 }
 
 /** The shell state between two commands of a pipeline, with the input for the next command. */
 interface Flow {
-  readonly world: World;
+  readonly world: ShellExecution;
   readonly input: ShellValue | undefined;
   readonly failed: boolean;
 }
 
-function piped(members: readonly CommandNode[], world: World, scope: ShellScope, run: RunNode): World[] {
+function piped(
+  members: readonly CommandNode[],
+  world: ShellExecution,
+  scope: ShellScope,
+  run: RunNode,
+): ShellExecution[] {
   let flows: Flow[] = [{ world, input: scope.input, failed: false }];
   for (const member of members.slice(0, -1)) flows = flows.flatMap((flow) => write(member, flow, scope, run));
   const last = members.at(-1);
   if (last === undefined) return [world];
   return flows.flatMap(({ world: at, input, failed }) =>
-    onward([{ ...at, output: world.output }], scope, (one) =>
+    continueExecutions([{ ...at, output: world.output }], scope, (one) =>
       scope.evaluator.subshell(one, scope, (inner) => run(last, inner, { ...scope, condition: true, input })),
     ).map((one) => (failed && one.pipefail && one.status === 0 ? { ...one, status: "failed" as const } : one)),
   );
@@ -38,7 +48,7 @@ function piped(members: readonly CommandNode[], world: World, scope: ShellScope,
 function write(member: CommandNode, flow: Flow, scope: ShellScope, run: RunNode): Flow[] {
   const inside = { ...scope, condition: true, input: flow.input };
   const before = flow.world;
-  const after = onward([{ ...before, output: NOTHING }], scope, (at) =>
+  const after = continueExecutions([{ ...before, output: EMPTY_VALUE }], scope, (at) =>
     scope.evaluator.subshell(at, scope, (inner) => run(member, inner, inside)),
   );
   const apart = after.map((at) => ({
@@ -55,7 +65,7 @@ function write(member: CommandNode, flow: Flow, scope: ShellScope, run: RunNode)
  * Merges the possible results of a pipeline stage. Without `pipefail` its exit status is lost, and only its output
  * matters.
  */
-function together(flows: readonly Flow[], before: World, scope: ShellScope): Flow {
+function together(flows: readonly Flow[], before: ShellExecution, scope: ShellScope): Flow {
   const worlds = flows.map((flow) => flow.world);
   const best = worlds.find(succeeded) ?? worlds[0] ?? before;
   const changes = [...new Set(worlds.flatMap((at) => at.changes))];
@@ -83,7 +93,7 @@ function together(flows: readonly Flow[], before: World, scope: ShellScope): Flo
 }
 
 /** Returns whether the last failure was a download or a change, rather than a test for a condition. */
-function failedToDeliver(at: World, before: World, scope: ShellScope): boolean {
+function failedToDeliver(at: ShellExecution, before: ShellExecution, scope: ShellScope): boolean {
   const last = [...at.answers.keys()].at(-1);
   if (last === undefined || before.answers.has(last)) return false;
   const kind = scope.questions.get(last)?.kind;

@@ -1,14 +1,19 @@
-import { printing, type ShellScope } from "../world/evaluation.ts";
-import { constant, type ShellValue, shown, strongerSource } from "../world/value.ts";
-import type { World } from "../world/world.ts";
+import { type ShellScope, withOutput } from "../world/evaluation.ts";
+import { constantValue, type ShellValue, shellValueText, strongerSource } from "../world/value.ts";
+import type { ShellExecution } from "../world/world.ts";
 
 /** Models `echo` and `printf`, which print their arguments and exit 0. */
-export function printed(operands: readonly ShellValue[], world: World, _scope: ShellScope, name: string): World[] {
+export function evaluatePrint(
+  operands: readonly ShellValue[],
+  world: ShellExecution,
+  _scope: ShellScope,
+  name: string,
+): ShellExecution[] {
   const text = name === "printf" ? format(operands) : line(operands);
-  if (text !== undefined) return [printing({ ...world, status: 0 }, constant(text))];
+  if (text !== undefined) return [withOutput({ ...world, status: 0 }, constantValue(text))];
   const source = operands.map((operand) => operand.source).reduce(strongerSource, "constant");
-  const origin = operands.map(shown).join(" ");
-  return [printing({ ...world, status: 0 }, { text: undefined, source, filled: true, origin })];
+  const origin = operands.map(shellValueText).join(" ");
+  return [withOutput({ ...world, status: 0 }, { text: undefined, source, filled: true, origin })];
 }
 
 const known = (operands: readonly ShellValue[]): string[] | undefined => {

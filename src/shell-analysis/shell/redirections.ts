@@ -1,15 +1,15 @@
 import type { HereDoc, Redirect, Redirection } from "unbash";
-import { expandParts, expandWhole } from "../expansion/words.ts";
-import { askNode, branchOn, checkWork, onward, type ShellScope } from "../world/evaluation.ts";
-import { constant, NODE_TEXT, NOTHING, type ShellValue } from "../world/value.ts";
-import { changing, type World } from "../world/world.ts";
+import { expandParts, expandWithoutSplitting } from "../expansion/words.ts";
+import { branchOn, branchOnNodeState, checkWork, continueExecutions, type ShellScope } from "../world/evaluation.ts";
+import { constantValue, EMPTY_VALUE, NODE_TEXT, type ShellValue } from "../world/value.ts";
+import { recordNodeChange, type ShellExecution } from "../world/world.ts";
 
 /**
  * The result of applying a command's redirections. If `opened` is false, one of them failed and the command does not
  * run.
  */
-export interface Redirected {
-  readonly world: World;
+export interface RedirectionResult {
+  readonly world: ShellExecution;
   readonly input: ShellValue | undefined;
   readonly opened: boolean;
 }
@@ -25,8 +25,12 @@ export const divertsOutput = (redirections: readonly Redirection[]): boolean =>
       (one.descriptor === undefined || (one.descriptor.type === "FileDescriptor" && one.descriptor.value === 1)),
   );
 
-export function redirect(redirections: readonly Redirection[], world: World, scope: ShellScope): Redirected[] {
-  let all: Redirected[] = [{ world, input: scope.input, opened: true }];
+export function applyRedirections(
+  redirections: readonly Redirection[],
+  world: ShellExecution,
+  scope: ShellScope,
+): RedirectionResult[] {
+  let all: RedirectionResult[] = [{ world, input: scope.input, opened: true }];
   for (const one of redirections) {
     all = all.flatMap((before) => (before.opened && !before.world.ending ? redirectOne(one, before, scope) : [before]));
     checkWork(all.length, scope);
@@ -34,19 +38,24 @@ export function redirect(redirections: readonly Redirection[], world: World, sco
   return all;
 }
 
-function redirectOne(one: Redirection, before: Redirected, scope: ShellScope): Redirected[] {
+function redirectOne(one: Redirection, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
   if (one.type === "HereDoc") return hereDocument(one, before, scope);
   if (one.target === undefined) return [before];
   if (one.type === "HereString")
-    return expandWhole(one.target, before.world, scope).map(({ world, value }) => ({ ...before, world, input: value }));
+    return expandWithoutSplitting(one.target, before.world, scope).map(({ world, value }) => ({
+      ...before,
+      world,
+      input: value,
+    }));
   if (one.operator.endsWith("&")) return [before];
-  return expandWhole(one.target, before.world, scope).flatMap(({ world, value }) =>
+  return expandWithoutSplitting(one.target, before.world, scope).flatMap(({ world, value }) =>
     open(one, value, { ...before, world }, scope),
   );
 }
 
-function hereDocument(one: HereDoc, before: Redirected, scope: ShellScope): Redirected[] {
-  if (one.delimiter?.quoted || one.body.parts === undefined) return [{ ...before, input: constant(one.body.text) }];
+function hereDocument(one: HereDoc, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
+  if (one.delimiter?.quoted || one.body.parts === undefined)
+    return [{ ...before, input: constantValue(one.body.text) }];
   return expandParts(one.body.parts, before.world, scope, true).map(({ world, value }) => ({
     ...before,
     world,
@@ -54,24 +63,24 @@ function hereDocument(one: HereDoc, before: Redirected, scope: ShellScope): Redi
   }));
 }
 
-function open(one: Redirect, target: ShellValue, before: Redirected, scope: ShellScope): Redirected[] {
+function open(one: Redirect, target: ShellValue, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
   const name = target.text ?? one.target?.text ?? "a file";
   const { world } = before;
   // In bash, redirecting to /dev/tcp or /dev/udp opens a network connection.
   if (/^\/dev\/(tcp|udp)\//.test(name))
-    return settled(askNode(world, scope, `connect to ${name}`, { kind: "fact" }), before, NODE_TEXT);
+    return settled(branchOnNodeState(world, scope, `connect to ${name}`, { kind: "fact" }), before, NODE_TEXT);
   if (one.operator === "<") {
-    if (name === "/dev/null") return [{ ...before, input: NOTHING }];
+    if (name === "/dev/null") return [{ ...before, input: EMPTY_VALUE }];
     // A missing input file fails the command, but that alone is only a weak check.
     const advice = {
       reason: "it fails only when the file is missing",
       hint: "ask for something in the file, such as with grep -q",
     };
-    return settled(askNode(world, scope, `open ${name}`, { kind: "weak", advice }), before, NODE_TEXT);
+    return settled(branchOnNodeState(world, scope, `open ${name}`, { kind: "weak", advice }), before, NODE_TEXT);
   }
   if (/^\/dev\/(null|stdout|stderr|tty|fd\/\d+)$/.test(name) || target.temporary) return [before];
   return settled(
-    branchOn(changing(world, `writes ${name}`), scope, `write ${name}`, { kind: "change" }),
+    branchOn(recordNodeChange(world, `writes ${name}`), scope, `write ${name}`, { kind: "change" }),
     before,
     before.input,
   );
@@ -81,21 +90,25 @@ function open(one: Redirect, target: ShellValue, before: Redirected, scope: Shel
  * Converts the results of opening a file to redirection results. The previous exit status is kept unless the open
  * failed.
  */
-const settled = (worlds: readonly World[], before: Redirected, input: ShellValue | undefined): Redirected[] =>
+const settled = (
+  worlds: readonly ShellExecution[],
+  before: RedirectionResult,
+  input: ShellValue | undefined,
+): RedirectionResult[] =>
   worlds.map((world) => {
     const opened = world.status === 0;
     return { world: opened ? { ...world, status: before.world.status } : world, input, opened };
   });
 
 /** Evaluates a compound command, such as `if` or `{ }`, with redirections applied to it. */
-export function redirectAround(
+export function evaluateWithRedirections(
   redirections: readonly Redirection[],
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-  body: (world: World, scope: ShellScope) => World[],
-): World[] {
-  const after = redirect(redirections, world, scope).flatMap((one) =>
-    one.opened ? onward([one.world], scope, (at) => body(at, { ...scope, input: one.input })) : [one.world],
+  body: (world: ShellExecution, scope: ShellScope) => ShellExecution[],
+): ShellExecution[] {
+  const after = applyRedirections(redirections, world, scope).flatMap((one) =>
+    one.opened ? continueExecutions([one.world], scope, (at) => body(at, { ...scope, input: one.input })) : [one.world],
   );
   return divertsOutput(redirections) ? after.map((one) => ({ ...one, output: world.output })) : after;
 }

@@ -1,18 +1,23 @@
 import type { Assignment, Command, Redirection } from "unbash";
-import { expandWhole, expandWords } from "../expansion/words.ts";
-import { onward, type ShellScope } from "../world/evaluation.ts";
-import { NOTHING, type ShellValue } from "../world/value.ts";
-import type { World } from "../world/world.ts";
-import { divertsOutput, redirect } from "./redirections.ts";
+import { expandWithoutSplitting, expandWords } from "../expansion/words.ts";
+import { continueExecutions, type ShellScope } from "../world/evaluation.ts";
+import { EMPTY_VALUE, type ShellValue } from "../world/value.ts";
+import type { ShellExecution } from "../world/world.ts";
+import { applyRedirections, divertsOutput } from "./redirections.ts";
 
 /** Evaluates a simple command such as `NAME=value command words >file`. */
-export function simpleCommand(node: Command, world: World, scope: ShellScope): World[] {
+export function simpleCommand(node: Command, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (scope.dialect === "sh" && node.redirects.some(isBothOutputs)) return ampersand(node, world, scope);
   return commandWith(node, node.redirects, world, scope);
 }
 
-function commandWith(node: Command, redirects: readonly Redirection[], world: World, scope: ShellScope): World[] {
-  const after = redirect(redirects, world, scope).flatMap((one) => {
+function commandWith(
+  node: Command,
+  redirects: readonly Redirection[],
+  world: ShellExecution,
+  scope: ShellScope,
+): ShellExecution[] {
+  const after = applyRedirections(redirects, world, scope).flatMap((one) => {
     if (!one.opened || one.world.ending) return [one.world];
     const inside = { ...scope, input: one.input };
     return assign(node, { ...one.world, substitution: undefined }, inside).flatMap((at) => {
@@ -25,10 +30,10 @@ function commandWith(node: Command, redirects: readonly Redirection[], world: Wo
 
 const assignments = (node: Command): Assignment[] => node.prefix.filter((part) => part.type === "Assignment");
 
-function assign(node: Command, world: World, scope: ShellScope): World[] {
+function assign(node: Command, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   let worlds = [world];
   for (const { name, value } of assignments(node))
-    worlds = onward(worlds, scope, (at) =>
+    worlds = continueExecutions(worlds, scope, (at) =>
       assignedValue(value, at, scope).map(({ world: after, value: text }) => ({
         ...after,
         variables: new Map(after.variables).set(name, text),
@@ -39,16 +44,16 @@ function assign(node: Command, world: World, scope: ShellScope): World[] {
 
 function assignedValue(
   value: Assignment["value"] | undefined,
-  world: World,
+  world: ShellExecution,
   scope: ShellScope,
-): { world: World; value: ShellValue }[] {
-  if (value === undefined) return [{ world, value: NOTHING }];
-  if (value.type === "Word") return expandWhole(value, world, scope);
+): { world: ShellExecution; value: ShellValue }[] {
+  if (value === undefined) return [{ world, value: EMPTY_VALUE }];
+  if (value.type === "Word") return expandWithoutSplitting(value, world, scope);
   return [{ world, value: { text: undefined, source: "constant", filled: value.elements.length > 0 } }];
 }
 
 /** Expands and runs a command's words. Assignments before the command apply only to that command. */
-function called(node: Command, before: World, world: World, scope: ShellScope): World[] {
+function called(node: Command, before: ShellExecution, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (node.name === undefined) return [world];
   const set = assignments(node).map(({ name }) => name);
   return expandWords([node.name, ...node.args], world, scope).flatMap(({ world: at, value: words }) => {
@@ -61,7 +66,11 @@ function called(node: Command, before: World, world: World, scope: ShellScope): 
   });
 }
 
-function restored(after: World["variables"], before: World["variables"], names: readonly string[]): World["variables"] {
+function restored(
+  after: ShellExecution["variables"],
+  before: ShellExecution["variables"],
+  names: readonly string[],
+): ShellExecution["variables"] {
   const variables = new Map(after);
   for (const name of names) {
     const old = before.get(name);
@@ -77,13 +86,13 @@ const isBothOutputs = (one: Redirection): boolean => one.type === "Redirect" && 
  * Models `x &>file` in dash, which reads it as `x &` followed by `>file`: the command runs in the background and the
  * status is 0.
  */
-function ampersand(node: Command, world: World, scope: ShellScope): World[] {
+function ampersand(node: Command, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   const others = node.redirects.filter((one) => !isBothOutputs(one));
   const advice = { reason: "sh reads &> as & and >, so the command runs in the background", hint: "write >FILE 2>&1" };
-  const inside = (at: World) => commandWith(node, others, at, scope);
+  const inside = (at: ShellExecution) => commandWith(node, others, at, scope);
   return scope.evaluator.subshell(world, scope, inside).flatMap((at) => {
     const here = { ...at, ending: undefined, status: 0, advice, output: world.output };
     const opened = node.redirects.filter(isBothOutputs).map((one) => ({ ...one, operator: ">" }) as Redirection);
-    return redirect(opened, here, scope).map((one) => one.world);
+    return applyRedirections(opened, here, scope).map((one) => one.world);
   });
 }

@@ -6,13 +6,13 @@ const NAME = /^[A-Za-z_]\w*$/;
  * Returns a hint for the first bash construct that dash rejects, or undefined. Constructs that dash merely misreads,
  * such as `&>` and `[[`, are found during evaluation.
  */
-export function dashRefuses(node: SyntaxNode, source: string): string | undefined {
+export function findBashOnlySyntax(node: SyntaxNode, source: string): string | undefined {
   const own = refusal(node, source);
   if (own !== undefined) return own;
   let found: string | undefined;
   // Only `forEachChild` visits the syntax tree's lazy getters.
   forEachChild(node, (child) => {
-    found ??= dashRefuses(child, sourceOf(child) ?? source);
+    found ??= findBashOnlySyntax(child, sourceOf(child) ?? source);
   });
   return found;
 }

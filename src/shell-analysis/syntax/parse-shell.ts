@@ -1,17 +1,17 @@
 import { forEachChild, type ParsedScript, parse, type SyntaxNode } from "unbash";
 import type { Advice } from "../world/advice.ts";
-import { dashRefuses } from "./dialect.ts";
+import { findBashOnlySyntax } from "./dialect.ts";
 
-export type Parsed =
+export type ShellParseResult =
   | { readonly kind: "script"; readonly script: ParsedScript }
   | { readonly kind: "fault"; readonly fault: Advice };
 
 /** Parses a shell script and its nested scripts as dash or bash would. */
-export function parseShell(text: string, dialect: "sh" | "bash"): Parsed {
+export function parseShell(text: string, dialect: "sh" | "bash"): ShellParseResult {
   const script = parse(text);
   const fault = firstError(script);
   if (fault !== undefined) return { kind: "fault", fault };
-  const refused = dialect === "sh" ? dashRefuses(script, text) : undefined;
+  const refused = dialect === "sh" ? findBashOnlySyntax(script, text) : undefined;
   if (refused === undefined) return { kind: "script", script };
   return {
     kind: "fault",

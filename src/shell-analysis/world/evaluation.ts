@@ -1,16 +1,16 @@
 import type { CompoundCommand, CompoundList, ParsedScript, Redirected } from "unbash";
 import type { Advice } from "./advice.ts";
-import { joined, type ShellValue, type Source } from "./value.ts";
-import { reading, type World } from "./world.ts";
+import { concatShellValues, type ShellValue, type ValueSource } from "./value.ts";
+import { recordNodeRead, type ShellExecution } from "./world.ts";
 
 /**
  * The kind of condition that only a node can decide. `weak` is an uninformative fact, `download` and `change` are
  * whether one succeeded, and `unknown` is the status of an unknown program.
  */
-export type QuestionKind = Source | "download" | "change";
+export type NodeConditionKind = ValueSource | "download" | "change";
 
-export interface Question {
-  readonly kind: QuestionKind;
+export interface NodeCondition {
+  readonly kind: NodeConditionKind;
   readonly advice?: Advice | undefined;
   /** True if a failure may also mean that a daemon or server did not respond. */
   readonly mayNotAnswer?: boolean;
@@ -20,8 +20,8 @@ export interface Question {
 export interface ShellScope {
   readonly evaluator: Evaluator;
   /** Every condition that any possible execution has branched on. */
-  readonly questions: Map<string, Question>;
-  readonly work: Work;
+  readonly questions: Map<string, NodeCondition>;
+  readonly work: AnalysisWork;
   readonly field: "apply" | "verify";
   /** The shell dialect. `sh` means dash or busybox, without bash's extensions. */
   readonly dialect: "sh" | "bash";
@@ -38,17 +38,25 @@ export interface ShellScope {
 
 /** The mutually recursive entry points of the shell interpreter. */
 export interface Evaluator {
-  readonly list: (list: CompoundList | ParsedScript, world: World, scope: ShellScope) => World[];
-  readonly compound: (node: CompoundCommand | Redirected | CompoundList, world: World, scope: ShellScope) => World[];
+  readonly list: (list: CompoundList | ParsedScript, world: ShellExecution, scope: ShellScope) => ShellExecution[];
+  readonly compound: (
+    node: CompoundCommand | Redirected | CompoundList,
+    world: ShellExecution,
+    scope: ShellScope,
+  ) => ShellExecution[];
   /** Parses and evaluates text as a script, as `eval` and `sh -c` do. */
-  readonly text: (text: string, world: World, scope: ShellScope) => World[];
-  readonly command: (words: readonly ShellValue[], world: World, scope: ShellScope) => World[];
+  readonly text: (text: string, world: ShellExecution, scope: ShellScope) => ShellExecution[];
+  readonly command: (words: readonly ShellValue[], world: ShellExecution, scope: ShellScope) => ShellExecution[];
   /** Evaluates `body` in a subshell, whose variables and options do not affect the caller. */
-  readonly subshell: (world: World, scope: ShellScope, body: (world: World) => World[]) => World[];
+  readonly subshell: (
+    world: ShellExecution,
+    scope: ShellScope,
+    body: (world: ShellExecution) => ShellExecution[],
+  ) => ShellExecution[];
 }
 
 /** A counter of evaluation steps, which bounds the time spent on one script. */
-export interface Work {
+export interface AnalysisWork {
   steps: number;
 }
 const MAX_WORLDS = 600;
@@ -59,7 +67,11 @@ const MAX_CALLERS = 100;
 export class TooManyBranches extends Error {}
 
 /** Continues each execution that has not ended. If there are many, equivalent executions are merged. */
-export function onward(worlds: readonly World[], scope: ShellScope, next: (world: World) => World[]): World[] {
+export function continueExecutions(
+  worlds: readonly ShellExecution[],
+  scope: ShellScope,
+  next: (world: ShellExecution) => ShellExecution[],
+): ShellExecution[] {
   let after = worlds.flatMap((world) => (world.ending ? [world] : next(world)));
   if (after.length > MAX_WORLDS / 2) after = folded(after);
   checkWork(after.length, scope);
@@ -74,8 +86,8 @@ export function checkWork(worlds: number, scope: ShellScope): void {
   if (worlds > MAX_WORLDS || scope.work.steps > MAX_STEPS || scope.callers > MAX_CALLERS) throw new TooManyBranches();
 }
 
-function folded(worlds: readonly World[]): World[] {
-  const alike = new Map<string, World>();
+function folded(worlds: readonly ShellExecution[]): ShellExecution[] {
+  const alike = new Map<string, ShellExecution>();
   for (const world of worlds) {
     const variables = [...world.variables].map(([name, value]) => `${name}=${value.text ?? value.source}`);
     const future = [world.status, world.ending, world.changes.length > 0, world.errexit, world.exitTrap, ...variables];
@@ -87,7 +99,7 @@ function folded(worlds: readonly World[]): World[] {
 }
 
 /** Merges two executions, keeping only the conditions on which they agree. */
-function common(one: World, other: World): World {
+function common(one: ShellExecution, other: ShellExecution): ShellExecution {
   const answers = new Map([...one.answers].filter(([key, answer]) => other.answers.get(key) === answer));
   return { ...one, answers, read: one.read ?? other.read };
 }
@@ -95,7 +107,12 @@ function common(one: World, other: World): World {
 /**
  * Splits an execution into one where a condition holds and one where it fails, unless the condition is already decided.
  */
-export function branchOn(world: World, scope: ShellScope, text: string, question: Question): World[] {
+export function branchOn(
+  world: ShellExecution,
+  scope: ShellScope,
+  text: string,
+  question: NodeCondition,
+): ShellExecution[] {
   const key = `${text}@${world.epoch}`;
   const known = world.answers.get(key);
   if (known !== undefined) return [{ ...world, status: known ? 0 : "failed" }];
@@ -108,18 +125,22 @@ export function branchOn(world: World, scope: ShellScope, text: string, question
 }
 
 /** Branches on a condition, and records that the step has read the node's state. */
-export const askNode = (world: World, scope: ShellScope, text: string, question: Question): World[] =>
-  branchOn(reading(world, text), scope, text, question);
+export const branchOnNodeState = (
+  world: ShellExecution,
+  scope: ShellScope,
+  text: string,
+  question: NodeCondition,
+): ShellExecution[] => branchOn(recordNodeRead(world, text), scope, text, question);
 
-export const printing = (world: World, output: ShellValue): World => ({
+export const withOutput = (world: ShellExecution, output: ShellValue): ShellExecution => ({
   ...world,
-  output: joined(world.output, output),
+  output: concatShellValues(world.output, output),
 });
 
 /** Appends output that a command prints whether or not it succeeds. After a failure, the output may be empty. */
-export const printingAnyway = (worlds: readonly World[], output: ShellValue): World[] =>
-  worlds.map((world) => printing(world, world.status === 0 ? output : { ...output, filled: false }));
+export const withOutputAlways = (worlds: readonly ShellExecution[], output: ShellValue): ShellExecution[] =>
+  worlds.map((world) => withOutput(world, world.status === 0 ? output : { ...output, filled: false }));
 
 /** Appends output that a command prints only when it succeeds. */
-export const printingOnSuccess = (worlds: readonly World[], output: ShellValue): World[] =>
-  worlds.map((world) => (world.status === 0 ? printing(world, output) : world));
+export const withOutputOnSuccess = (worlds: readonly ShellExecution[], output: ShellValue): ShellExecution[] =>
+  worlds.map((world) => (world.status === 0 ? withOutput(world, output) : world));

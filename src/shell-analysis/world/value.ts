@@ -1,15 +1,15 @@
 /** An exit status. `failed` is a non-zero status whose number depends on the node. */
-export type Status = number | "failed";
+export type ShellExitStatus = number | "failed";
 
 /** The possible sources of a value, ordered from least to most informative about the node. */
 const SOURCES = ["constant", "environment", "count", "unknown", "weak", "fact"] as const;
-export type Source = (typeof SOURCES)[number];
+export type ValueSource = (typeof SOURCES)[number];
 
 /** The statically known properties of a word, a variable or a command's output. */
 export interface ShellValue {
   /** The exact text, or undefined if it depends on the node. */
   readonly text: string | undefined;
-  readonly source: Source;
+  readonly source: ValueSource;
   /** True if the value is known to be non-empty, even though its text is unknown. */
   readonly filled?: boolean;
   /** True if the value is unquoted, so it may split into any number of words. */
@@ -31,31 +31,31 @@ export interface ShellValue {
   /** For a process list: `all` if it includes the process that reads it, and `others` after `grep -v grep`. */
   readonly processes?: "all" | "others" | undefined;
   /** For `$!`, the exit status of the background command. */
-  readonly job?: Status | undefined;
+  readonly job?: ShellExitStatus | undefined;
 }
 
-export const constant = (text: string): ShellValue => ({ text, source: "constant" });
-export const NOTHING = constant("");
+export const constantValue = (text: string): ShellValue => ({ text, source: "constant" });
+export const EMPTY_VALUE = constantValue("");
 /** An unknown, possibly empty value that depends on the node. */
 export const NODE_TEXT: ShellValue = { text: undefined, source: "fact" };
 /** An unknown, non-empty value that depends on the node. */
 export const NODE_LINE: ShellValue = { text: undefined, source: "fact", filled: true };
 /** A non-empty value that is the same on every node, but whose text is not computed. */
-export const SOME_TEXT: ShellValue = { text: undefined, source: "constant", filled: true };
+export const SOME_CONSTANT_TEXT: ShellValue = { text: undefined, source: "constant", filled: true };
 
-export function strongerSource(one: Source, other: Source): Source {
+export function strongerSource(one: ValueSource, other: ValueSource): ValueSource {
   return SOURCES.indexOf(one) >= SOURCES.indexOf(other) ? one : other;
 }
 
 /** Concatenates two shell values, as in `a$b` or two consecutive outputs. */
-export function joined(one: ShellValue, other: ShellValue): ShellValue {
+export function concatShellValues(one: ShellValue, other: ShellValue): ShellValue {
   const { text: first } = one;
   const { text: second } = other;
   return {
     text: first !== undefined && second !== undefined ? first + second : undefined,
-    origin: `${shown(one)}${shown(other)}`,
+    origin: `${shellValueText(one)}${shellValueText(other)}`,
     source: strongerSource(one.source, other.source),
-    filled: isFilled(one) || isFilled(other),
+    filled: isNonEmptyValue(one) || isNonEmptyValue(other),
     nonzero: Boolean((first === "" && other.nonzero) || (second === "" && one.nonzero)),
     splits: Boolean(one.splits || other.splits),
     path: Boolean(one.path) || first?.startsWith("/") === true,
@@ -66,8 +66,8 @@ export function joined(one: ShellValue, other: ShellValue): ShellValue {
   };
 }
 
-export const isFilled = (value: ShellValue): boolean =>
+export const isNonEmptyValue = (value: ShellValue): boolean =>
   value.text === undefined ? Boolean(value.filled) : value.text !== "";
 
 /** Returns a value's text, or its source expression if the text is unknown. */
-export const shown = (value: ShellValue): string => value.text ?? value.origin ?? "…";
+export const shellValueText = (value: ShellValue): string => value.text ?? value.origin ?? "…";

@@ -1,14 +1,14 @@
 import type { Function as ShellFunction } from "unbash";
 import type { Advice } from "./advice.ts";
-import type { ShellValue, Status } from "./value.ts";
+import type { ShellExitStatus, ShellValue } from "./value.ts";
 
-export type Ending = "exit" | "return" | "break" | "continue" | "hangs";
+export type ControlFlowExit = "exit" | "return" | "break" | "continue" | "hangs";
 
 /** One possible execution of a step: the conditions assumed about the node so far, and the resulting shell state. */
-export interface World {
-  readonly status: Status;
+export interface ShellExecution {
+  readonly status: ShellExitStatus;
   /** How control flow has left the current command list, or undefined if it continues with the next command. */
-  readonly ending: Ending | undefined;
+  readonly ending: ControlFlowExit | undefined;
   readonly variables: ReadonlyMap<string, ShellValue>;
   readonly positional: readonly ShellValue[];
   readonly functions: ReadonlyMap<string, ShellFunction["body"]>;
@@ -16,7 +16,7 @@ export interface World {
   readonly pipefail: boolean;
   readonly exitTrap: string | undefined;
   /** The status with which the shell is exiting, set while its EXIT trap runs. */
-  readonly statusAtExit: Status | undefined;
+  readonly statusAtExit: ShellExitStatus | undefined;
   readonly inFunction: boolean;
   /** The number of shells and functions that enclose the current command. */
   readonly depth: number;
@@ -32,8 +32,8 @@ export interface World {
   /** The standard output so far. */
   readonly output: ShellValue;
   /** The exit status of the last command substitution, which becomes the status of a bare assignment. */
-  readonly substitution: Status | undefined;
-  readonly lastJob: Status | undefined;
+  readonly substitution: ShellExitStatus | undefined;
+  readonly lastJob: ShellExitStatus | undefined;
   /** An explanation of why this execution's result does not depend on the node, or why it hangs. */
   readonly advice: Advice | undefined;
   /** True if an unknown program has run. */
@@ -42,7 +42,7 @@ export interface World {
   readonly lostFailure: "possible" | "used" | undefined;
 }
 
-export const FIRST_WORLD: World = {
+export const INITIAL_EXECUTION: ShellExecution = {
   status: 0,
   ending: undefined,
   variables: new Map(),
@@ -68,30 +68,33 @@ export const FIRST_WORLD: World = {
 };
 
 /** Returns whether the step itself has written a file, which therefore exists. */
-export const hasWritten = ({ changes }: World, path: string): boolean => changes.includes(`writes ${path}`);
+export const hasWritten = ({ changes }: ShellExecution, path: string): boolean => changes.includes(`writes ${path}`);
 
-export const succeeded = (world: World): boolean => world.status === 0;
+export const succeeded = (world: ShellExecution): boolean => world.status === 0;
 
-export const withStatus = (world: World, status: Status, advice?: Advice): World => ({
+export const withStatus = (world: ShellExecution, status: ShellExitStatus, advice?: Advice): ShellExecution => ({
   ...world,
   status,
   advice: advice ?? world.advice,
 });
 
-export const hangs = (world: World, reason: string, hint: string): World => ({
+export const markHanging = (world: ShellExecution, reason: string, hint: string): ShellExecution => ({
   ...world,
   ending: "hangs",
   advice: { reason, hint },
 });
 
-export const reading = (world: World, what: string): World => ({ ...world, read: world.read ?? what });
+export const recordNodeRead = (world: ShellExecution, what: string): ShellExecution => ({
+  ...world,
+  read: world.read ?? what,
+});
 
-export const changing = (world: World, what: string): World => ({
+export const recordNodeChange = (world: ShellExecution, what: string): ShellExecution => ({
   ...world,
   changes: [...world.changes, what],
   epoch: world.epoch + 1,
 });
 
 /** Inverts the exit status of each execution, as `!` before a command does. */
-export const negated = (worlds: readonly World[]): World[] =>
+export const negateStatuses = (worlds: readonly ShellExecution[]): ShellExecution[] =>
   worlds.map((world) => (world.ending ? world : { ...world, status: succeeded(world) ? 1 : 0, advice: undefined }));

@@ -1,7 +1,7 @@
 import type { Artifact } from "../../model/upgrade-operation.ts";
 
 /** Returns shell that selects the artifact for the node's architecture and runs the code that `then` renders for it. */
-export function chosen(artifacts: readonly Artifact[], then: (artifact: Artifact) => string): string {
+export function renderArtifactChoice(artifacts: readonly Artifact[], then: (artifact: Artifact) => string): string {
   const [only] = artifacts;
   if (only?.architecture === "any") return then(only);
   const cases = artifacts.map((one) => `${one.architecture}) ${then(one)} ;;`);

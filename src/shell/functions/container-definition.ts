@@ -1,9 +1,9 @@
 import apiFunctions from "./container-api.sh";
 
 /** The old image's own settings as operands for `eq`, for use inside a single-quoted Go template. */
-const BROUGHT = `"" '"$rc_ct_brought"'`;
+const IMAGE_DEFAULTS = `"" '"$rc_ct_brought"'`;
 
-const isOwn = (text: string) => `not (eq (print ${text}) ${BROUGHT})`;
+const isOwn = (text: string) => `not (eq (print ${text}) ${IMAGE_DEFAULTS})`;
 
 const scalar = (name: string) => `{{if ${isOwn(`"${name} " .${name}`)}}},"${name}":{{json .${name}}}{{end -}}`;
 
@@ -31,7 +31,7 @@ const ownHealth = (name: string) =>
  * the new image. Anonymous volumes are reattached by name to keep their data. Newer fields are used only if the client
  * knows them. Daemons before API 1.44 accept one network at creation, so the others are connected afterwards.
  */
-export const DEFINITION_FUNCTIONS = `${apiFunctions}
+export const CONTAINER_DEFINITION_FUNCTIONS = `${apiFunctions}
 rc_ct_define() {
 rc_ct_read_api_version || return 1
 rc_ct_read_host "$1" || return 1
@@ -56,7 +56,7 @@ ${entries("ExposedPorts", '"Port " $k', '"{}"', `eq (print $k) "" '"$rc_ct_open"
 ${entries("Volumes", '"Volume " $k', '"{}"')}
 {{$s = ""}}{{with .Healthcheck}}${HEALTH.map(ownHealth).join("")}'"$rc_ct_late"'{{end}}{{if $s}},"Healthcheck":{ {{- slice $s 1}}}{{end -}}
 {{/* an entry point of its own drops the command of the image, so that both belong together */ -}}
-{{$e := eq (print "Entrypoint " (json .Entrypoint)) ${BROUGHT}}}{{$c := eq (print "Cmd " (json .Cmd)) ${BROUGHT} -}}
+{{$e := eq (print "Entrypoint " (json .Entrypoint)) ${IMAGE_DEFAULTS}}}{{$c := eq (print "Cmd " (json .Cmd)) ${IMAGE_DEFAULTS} -}}
 {{if and $e (or $c .Cmd)}}{{if not $c}},"Cmd":{{json .Cmd}}{{end}}{{else}},"Cmd":{{json .Cmd -}}
 ,"Entrypoint":{{if .Entrypoint}}{{json .Entrypoint}}{{else}}[""]{{end}}{{end}}{{end}}{{println -}}
 {{$all := .Mounts}}{{$s = ""}}{{range .HostConfig.Binds}}{{$s = print $s "," (json .)}}{{end -}}

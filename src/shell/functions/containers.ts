@@ -19,5 +19,5 @@ export const CONTAINER_FUNCTIONS = containerFunctionsScript;
  * `rc_ct_quiet ID SECONDS` stops a container and disables its restarts; SECONDS is the default kill timeout, or -1 for
  * none. `rc_ct_still ID SECONDS` stops a renamed container again, in case a systemd unit restarted it.
  */
-export const REPLACE_FUNCTIONS = `${retiredContainer}
+export const CONTAINER_REPLACE_FUNCTIONS = `${retiredContainer}
 ${replaceFunctionsScript}`;

@@ -23,7 +23,7 @@ ${folderFunctionsScript}`;
  * Defines `rc_sweep`, which removes the staging directories of a killed run, as listed in `staged`. A path that another
  * user could have redirected is not removed recursively.
  */
-export const SWEEP = `rc_sweep() {
+export const SWEEP_STAGING_FUNCTION = `rc_sweep() {
 [ -s "$rc_state/staged" ] || return 0
 while IFS= read -r rc_old; do
 case $rc_old in "alone "*) [ ! -d "\${rc_old#alone }" ] || rm -rf -- "\${rc_old#alone }" ;; *)

@@ -13,7 +13,7 @@ cp --attributes-only --preserve=all --no-preserve="$rc_but"ownership,timestamps,
 }`;
 
 /** Returns the attributes that `rc_keep` must not copy from the old file. */
-export function notKept(keepsAcl: true | undefined): string {
+export function attributesNotCopied(keepsAcl: true | undefined): string {
   return keepsAcl === true ? "" : "mode,";
 }
 

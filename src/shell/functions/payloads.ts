@@ -1,14 +1,14 @@
 import { directoryOf } from "../../kit/paths.ts";
 import { PAYLOAD_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Payload } from "../../model/node/step.ts";
+import { placeFiles } from "../batch-steps.ts";
 import { quote } from "../text.ts";
-import { placeFiles } from "../together.ts";
 
 const OWNED = { mode: "0755", owner: "root", group: "root" } as const;
 
 /**
  * Returns shell that copies a parcel's payload to the node. It may fail partway, so callers must check with
- * `hasPayload`.
+ * `payloadPresentCondition`.
  */
 export function shipPayload({ digest, files }: Payload): string {
   const directory = `${PAYLOAD_DIRECTORY}/${digest}`;
@@ -39,7 +39,7 @@ function directoriesBelow(directory: string, path: string): readonly string[] {
 }
 
 /** Returns a shell condition that holds if every payload file is on the node with its signed checksum. */
-export function hasPayload({ digest, files }: Payload): string {
+export function payloadPresentCondition({ digest, files }: Payload): string {
   const sums = files.map(({ content }) => content.sha256).join("\n");
   const names = files.map(({ name }) => quote(`./${name}`)).join(" ");
   // Options for checking a list differ between systems. GNU marks an escaped name with a backslash before its checksum.

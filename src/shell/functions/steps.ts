@@ -12,13 +12,13 @@ export const STEP_FUNCTIONS = `rc_payloads=${PAYLOAD_DIRECTORY}
 ${script}`;
 
 /** Returns a here-document that passes a text to the preceding command on descriptor 5. */
-export function onFive(text: string): string {
+export function hereDocumentOnFd5(text: string): string {
   const end = `RC_${sha256Hex(text).slice(0, 16)}`;
   return `5<<'${end}'\n${text}\n${end}`;
 }
 
 /** Returns shell that runs a step. Its exit status is the step's own, or 124 after a timeout. */
-export function callStep({ run, shell, runAs, parcel, node, payload }: StepText, seconds: string): string {
+export function renderStepCall({ run, shell, runAs, parcel, node, payload }: StepText, seconds: string): string {
   const words = [shell, runAs ?? "root", parcel, node, payload?.digest ?? "none"].map(quote);
-  return `rc_my_step ${seconds} ${words.join(" ")} ${onFive(run)}`;
+  return `rc_my_step ${seconds} ${words.join(" ")} ${hereDocumentOnFd5(run)}`;
 }

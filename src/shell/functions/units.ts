@@ -1,4 +1,4 @@
-import { WORDS_KEPT } from "../library.ts";
+import { MAX_LOG_BYTES } from "../library.ts";
 import unitFunctionsScript from "./unit-functions.sh";
 
 /**
@@ -7,5 +7,5 @@ import unitFunctionsScript from "./unit-functions.sh";
  * enable|reenable` never re-enables a linked unit, which would remove its link, and reloads the manager even if it
  * fails.
  */
-export const UNIT_FUNCTIONS = `rc_words_kept=${WORDS_KEPT}
+export const UNIT_FUNCTIONS = `rc_words_kept=${MAX_LOG_BYTES}
 ${unitFunctionsScript}`;

@@ -1,6 +1,6 @@
-import type { Watched } from "../../model/upgrade-operation.ts";
-import { UNWATCHED } from "../../model/upgrade-operation.ts";
-import { quote, seconds } from "../text.ts";
+import type { ServiceWatchSettings } from "../../model/upgrade-operation.ts";
+import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
+import { formatSleepSeconds, quote } from "../text.ts";
 
 const POLLS_AT_LEAST = 3;
 const POLL_EVERY_MS = 5000;
@@ -9,7 +9,11 @@ const POLL_EVERY_MS = 5000;
  * Returns shell that polls a service's health. The last poll decides, and the same process must survive the last third
  * of the wait. `asks` is the prefix of the runtime's `_process` and `_sick` functions.
  */
-export function watching(name: string, { waitMs, restarts, application, sync }: Watched, asks: string): string {
+export function renderHealthWatch(
+  name: string,
+  { waitMs, restarts, application, sync }: ServiceWatchSettings,
+  functionPrefix: string,
+): string {
   const polls = Math.max(POLLS_AT_LEAST, Math.ceil(waitMs / POLL_EVERY_MS));
   const ask = (line: string | null) =>
     line === null
@@ -17,24 +21,24 @@ export function watching(name: string, { waitMs, restarts, application, sync }: 
       : `rc_up_word=$(timeout -k 2 10 sh -c ${quote(line)} </dev/null 2>/dev/null | tail -n 1)`;
   return `rc_up_name=${quote(name)} rc_up_polls=0 rc_up_same=''
 while [ "$rc_up_polls" -lt ${polls} ]; do
-sleep ${seconds(waitMs / polls)}
+sleep ${formatSleepSeconds(waitMs / polls)}
 rc_up_polls=$((rc_up_polls + 1))
-${asks}_process
-[ "$rc_up_again" -lt ${restarts} ] || { ${asks}_sick "it was restarted $rc_up_again times"; return 1; }
-case $rc_up_state in failed | inactive) ${asks}_sick "it ended"; return 1 ;; esac
+${functionPrefix}_process
+[ "$rc_up_again" -lt ${restarts} ] || { ${functionPrefix}_sick "it was restarted $rc_up_again times"; return 1; }
+case $rc_up_state in failed | inactive) ${functionPrefix}_sick "it ended"; return 1 ;; esac
 [ "$rc_up_polls" != ${Math.ceil((polls * 2) / 3)} ] || rc_up_same=$rc_up_pid
 ${ask(application)}
 rc_up_application=$rc_up_word
 ${ask(sync)}
 rc_up_sync=$rc_up_word
 done
-case $rc_up_state in active | reloading) ;; *) ${asks}_sick "it is still $rc_up_state"; return 1 ;; esac
-[ "$rc_up_pid" = "$rc_up_same" ] || { ${asks}_sick "its process does not last"; return 1; }
-case $rc_up_application in critical) ${asks}_sick "its application health is critical"; return 1 ;; esac
-case $rc_up_sync in stalled) ${asks}_sick "its synchronisation has stalled"; return 1 ;; esac
+case $rc_up_state in active | reloading) ;; *) ${functionPrefix}_sick "it is still $rc_up_state"; return 1 ;; esac
+[ "$rc_up_pid" = "$rc_up_same" ] || { ${functionPrefix}_sick "its process does not last"; return 1; }
+case $rc_up_application in critical) ${functionPrefix}_sick "its application health is critical"; return 1 ;; esac
+case $rc_up_sync in stalled) ${functionPrefix}_sick "its synchronisation has stalled"; return 1 ;; esac
 ${CHECKS.map(
   ({ key, words }) => `case $rc_up_${key} in none | ${words}) ;; *)
-[ ! -e "$rc_up_folder/passed-${key}" ] || { ${asks}_sick "health.${key} passed before the upgrade, and now says \${rc_up_${key}:-nothing}"; return 1; }
+[ ! -e "$rc_up_folder/passed-${key}" ] || { ${functionPrefix}_sick "health.${key} passed before the upgrade, and now says \${rc_up_${key}:-nothing}"; return 1; }
 esac`,
 ).join("\n")}
 ${CHECKS.map(
@@ -53,7 +57,7 @@ const CHECKS = [
  * Returns shell that records which health checks the old version passes. A check with unrecognized output could never
  * pass, so it fails the upgrade before the stop. An interrupted upgrade keeps its first baseline.
  */
-export function recordBaseline(commands: Pick<Watched, "application" | "sync">): string {
+export function recordBaseline(commands: Pick<ServiceWatchSettings, "application" | "sync">): string {
   const checks = CHECKS.flatMap(({ key, words, bad }) => {
     const command = commands[key];
     if (command === null) return [];
@@ -66,5 +70,5 @@ ${words}) : >"$rc_up_folder/passed-${key}" ;;
 *) rc_fail command-failed "health.${key} must print ${words} | ${bad}, but prints $rc_up_word; correct the profile"; return 1 ;;
 esac`;
   });
-  return [`[ ! -e "$rc_up_folder/${UNWATCHED}" ] || return 0`, ...checks].join("\n");
+  return [`[ ! -e "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}" ] || return 0`, ...checks].join("\n");
 }

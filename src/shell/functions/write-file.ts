@@ -3,7 +3,7 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { OperationBlock } from "../block.ts";
 import { quote } from "../text.ts";
 import { printContent } from "../upload.ts";
-import { notKept } from "./files.ts";
+import { attributesNotCopied } from "./files.ts";
 
 /** Renders an atomic file replacement, so that readers see either the whole old file or the whole new file. */
 export const renderWriteFile: OperationBlock<"write-file"> = ({
@@ -15,7 +15,7 @@ export const renderWriteFile: OperationBlock<"write-file"> = ({
   onlyNew,
   keepsAcl,
 }) =>
-  `${onlyNew === true ? `if [ -e ${quote(path)} ] || [ -L ${quote(path)} ]; then return 0; fi\n` : ""}rc_my_at ${Math.ceil(content.size / 1024) + 1} rc_my_write ${words(path, owner, group, mode, content.sha256, notKept(keepsAcl))}`;
+  `${onlyNew === true ? `if [ -e ${quote(path)} ] || [ -L ${quote(path)} ]; then return 0; fi\n` : ""}rc_my_at ${Math.ceil(content.size / 1024) + 1} rc_my_write ${words(path, owner, group, mode, content.sha256, attributesNotCopied(keepsAcl))}`;
 
 /**
  * Renders the creation of a directory: private at first, then with its owner, then with its mode. It is safe to repeat

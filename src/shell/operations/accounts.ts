@@ -5,7 +5,7 @@ import * as simulatedAccounts from "../../simulation/accounts.ts";
 import type { OperationBlock } from "../block.ts";
 import ACCOUNT_FUNCTIONS from "../functions/accounts.sh";
 import { quote, quoteWords } from "../text.ts";
-import type { Inverse, OperationDefinitions } from "./contract.ts";
+import type { OperationDefinitions, OperationRollback } from "./contract.ts";
 
 /** Creates or changes an account. A null value keeps the current one, or the node's default. */
 const setAccount: OperationBlock<"set-account"> = (operation) => {
@@ -45,7 +45,7 @@ const removeAccount: OperationBlock<"remove-account"> = ({ name, keepsHomeOpen, 
 function accountBefore(
   { name, uid, group, comment, password }: Extract<NodeOperation, { do: "set-account" }>,
   facts: NodeFacts,
-): Inverse {
+): OperationRollback {
   const was = accountOf(name, facts);
   if (was === undefined) return "changes an account that could not be read";
   if (was === null) return [{ phase: "gone", operation: { do: "remove-account", name } }];

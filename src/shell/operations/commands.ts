@@ -1,7 +1,7 @@
 import * as simulatedCommands from "../../simulation/commands.ts";
 import type { OperationBlock } from "../block.ts";
 import { DIRECTORY_FUNCTIONS } from "../functions/directories.ts";
-import { onFive, STEP_FUNCTIONS } from "../functions/steps.ts";
+import { hereDocumentOnFd5, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { renderRunStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
 import type { OperationDefinitions } from "./contract.ts";
@@ -12,7 +12,7 @@ import { undeclaredRollback } from "./contract.ts";
  * script. It is skipped if `creates` exists, even as a dangling link.
  */
 const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
-  const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${onFive(run)}`;
+  const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(run)}`;
   if (creates === null) return timed;
   const path = quote(creates);
   return `if [ -e ${path} ] || [ -L ${path} ]; then return 0; fi\n${timed}`;

@@ -31,7 +31,7 @@ export interface RollbackStep {
  * The steps that roll an operation back, or a phrase that says why it cannot be rolled back, such as "removes an
  * account".
  */
-export type Inverse = readonly RollbackStep[] | string;
+export type OperationRollback = readonly RollbackStep[] | string;
 
 /** The definition of one operation on a node: its shell code, its simulation and its rollback. */
 export interface OperationDefinition<Input> {
@@ -48,7 +48,7 @@ export interface OperationDefinition<Input> {
    * Returns the operation's rollback, given the node's facts before the change. Plans also use it to report whether a
    * rollback is possible.
    */
-  readonly inverse: (input: Input, facts: NodeFacts) => Inverse;
+  readonly inverse: (input: Input, facts: NodeFacts) => OperationRollback;
   /**
    * Returns the files that the operation replaces or removes. systemd, sshd and firewalls are reloaded if their files
    * are among them.
@@ -89,6 +89,6 @@ export function restoreDirectory(path: string, facts: NodeFacts): RollbackStep {
 }
 
 /** The `inverse` of parcel operations, whose rollback is declared by their action instead. */
-export function undeclaredRollback(): Inverse {
+export function undeclaredRollback(): OperationRollback {
   return "declares no rollback";
 }

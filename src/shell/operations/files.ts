@@ -27,7 +27,7 @@ export const FILE_OPERATIONS = {
       `${operation.validate === undefined ? "" : candidateValidation(operation.validate)}${renderWriteFile(operation)}`,
     functions: [FILE_FUNCTIONS, STEP_FUNCTIONS],
     simulate: (node, operation) =>
-      simulatedCommands.validate(node, operation.validate) ?? simulatedFiles.writeFile(node, operation),
+      simulatedCommands.simulateValidation(node, operation.validate) ?? simulatedFiles.writeFile(node, operation),
     inverse: ({ path }) => [restoreFile(path)],
     writes: ({ path }) => [path],
     overwrites: ({ path, content, onlyNew, onlyAdds }) => ({

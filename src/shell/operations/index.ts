@@ -7,7 +7,7 @@ import { contentFunctions } from "../functions/write-file.ts";
 import { ACCESS_CONFIG_OPERATIONS } from "./access-config.ts";
 import { ACCOUNT_OPERATIONS } from "./accounts.ts";
 import { COMMAND_OPERATIONS } from "./commands.ts";
-import type { Inverse, OperationDefinition, OperationDefinitions } from "./contract.ts";
+import type { OperationDefinition, OperationDefinitions, OperationRollback } from "./contract.ts";
 import { FILE_OPERATIONS } from "./files.ts";
 import { PACKAGE_OPERATIONS } from "./packages.ts";
 import { UNIT_OPERATIONS } from "./units.ts";
@@ -44,14 +44,14 @@ export function operationFunctions(operations: readonly NodeOperation[]): string
 }
 
 /** Applies an operation to a simulated node. */
-export function perform(node: MemoryNode, operation: NodeOperation): OperationResult {
+export function simulateOperation(node: MemoryNode, operation: NodeOperation): OperationResult {
   node.nowMs += 1;
   const result = operationOf(operation).simulate(node, inputOf(operation));
   if (result === null) node.journal?.push({ atMs: node.nowMs, operation });
   return result;
 }
 
-export function inverse(operation: NodeOperation, facts: NodeFacts): Inverse {
+export function rollbackOfOperation(operation: NodeOperation, facts: NodeFacts): OperationRollback {
   return operationOf(operation).inverse(inputOf(operation), facts);
 }
 

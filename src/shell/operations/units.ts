@@ -10,7 +10,7 @@ import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { runValidation } from "../functions/validation.ts";
 import { pendingFile, pendingLine } from "../pending-record.ts";
 import { quote } from "../text.ts";
-import type { Inverse, OperationDefinitions, RollbackStep } from "./contract.ts";
+import type { OperationDefinitions, OperationRollback, RollbackStep } from "./contract.ts";
 
 interface OnUnit {
   readonly unit: UnitName;
@@ -64,14 +64,14 @@ const clearPending: OperationBlock<"clear-pending"> = ({ unit }) =>
 /** The systemd states in which a service counts as running, including while it starts or restarts. */
 const RUNNING = new Set(["active", "activating", "reloading"]);
 
-function enablementBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+function enablementBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): OperationRollback {
   const { unit } = operation;
   const wasEnabled = facts.units.get(unitKey(unit))?.unitFileState === "enabled";
   if (wasEnabled) return [{ phase: "enablement", operation: { do: "enable-unit", unit } }];
   return [{ phase: "stop", operation: { do: "disable-unit", unit } }];
 }
 
-function activityBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+function activityBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): OperationRollback {
   const { unit } = operation;
   const wasUp = RUNNING.has(facts.units.get(unitKey(unit))?.activeState ?? "");
   if (!wasUp) return [{ phase: "stop", operation: { do: "quiet-unit", unit } }];
@@ -92,7 +92,7 @@ function dependentsBefore(unit: UnitName, facts: NodeFacts): readonly RollbackSt
     .map((dependent) => ({ phase: "dependent", operation: { do: "start-unit", unit: dependent } }));
 }
 
-function pendingBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+function pendingBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): OperationRollback {
   const { unit } = operation;
   const record = facts.pending.get(unitKey(unit));
   if (record === undefined) return [{ phase: "record", operation: { do: "clear-pending", unit } }];
@@ -171,7 +171,7 @@ export const UNIT_OPERATIONS = {
   "validate-unit": {
     shell: ({ run }) => runValidation(run),
     functions: [STEP_FUNCTIONS],
-    simulate: (node, { run }) => simulatedCommands.validate(node, run),
+    simulate: (node, { run }) => simulatedCommands.simulateValidation(node, run),
     inverse: () => [],
     runsProgram: true,
   },

@@ -1,7 +1,7 @@
 import * as simulatedContainers from "../../simulation/upgrades/containers.ts";
 import * as simulatedBinaries from "../../simulation/upgrades/programs.ts";
-import { DEFINITION_FUNCTIONS } from "../functions/container-definition.ts";
-import { CONTAINER_FUNCTIONS, REPLACE_FUNCTIONS } from "../functions/containers.ts";
+import { CONTAINER_DEFINITION_FUNCTIONS } from "../functions/container-definition.ts";
+import { CONTAINER_FUNCTIONS, CONTAINER_REPLACE_FUNCTIONS } from "../functions/containers.ts";
 import { COPY_FUNCTIONS } from "../functions/saved-copies.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { PROGRAM_FUNCTIONS, UPGRADE_FUNCTIONS } from "../functions/upgrades.ts";
@@ -37,7 +37,12 @@ import type { OperationDefinitions } from "./contract.ts";
 import { undeclaredRollback } from "./contract.ts";
 
 /** The shell functions that every container operation needs. */
-const CONTAINERS = [UPGRADE_FUNCTIONS, CONTAINER_FUNCTIONS, REPLACE_FUNCTIONS, CONTAINER_WATCH_FUNCTIONS] as const;
+const CONTAINERS = [
+  UPGRADE_FUNCTIONS,
+  CONTAINER_FUNCTIONS,
+  CONTAINER_REPLACE_FUNCTIONS,
+  CONTAINER_WATCH_FUNCTIONS,
+] as const;
 
 export const UPGRADE_OPERATIONS = {
   "keep-backup": {
@@ -120,7 +125,7 @@ export const UPGRADE_OPERATIONS = {
   },
   "keep-container": {
     shell: renderKeepContainer,
-    functions: [...CONTAINERS, DEFINITION_FUNCTIONS],
+    functions: [...CONTAINERS, CONTAINER_DEFINITION_FUNCTIONS],
     simulate: simulatedContainers.keepContainer,
     inverse: undeclaredRollback,
   },
@@ -133,7 +138,7 @@ export const UPGRADE_OPERATIONS = {
   },
   "make-container": {
     shell: renderMakeContainer,
-    functions: [...CONTAINERS, DEFINITION_FUNCTIONS],
+    functions: [...CONTAINERS, CONTAINER_DEFINITION_FUNCTIONS],
     simulate: simulatedContainers.makeContainer,
     inverse: undeclaredRollback,
   },
@@ -176,7 +181,7 @@ export const UPGRADE_OPERATIONS = {
   },
   "undo-container-swap": {
     shell: renderUndoContainerSwap,
-    functions: [...CONTAINERS, DEFINITION_FUNCTIONS],
+    functions: [...CONTAINERS, CONTAINER_DEFINITION_FUNCTIONS],
     simulate: simulatedContainers.undoContainerSwap,
     inverse: undeclaredRollback,
   },

@@ -1,9 +1,9 @@
 import type { ContainerReplacement } from "../../model/container-operation.ts";
-import { UNWATCHED } from "../../model/upgrade-operation.ts";
+import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
 import type { OperationBlock } from "../block.ts";
-import { chosen } from "../functions/chosen-artifact.ts";
-import { watching } from "../functions/watching.ts";
-import { quote, seconds } from "../text.ts";
+import { renderArtifactChoice } from "../functions/chosen-artifact.ts";
+import { renderHealthWatch } from "../functions/watching.ts";
+import { formatSleepSeconds, quote } from "../text.ts";
 import containerWatchFunctionsScript from "./container-watch-functions.sh";
 
 const begin = ({ container, backup }: ContainerReplacement) =>
@@ -42,7 +42,10 @@ echo "$rc_ct_own" >"$rc_ct_into/id" && sync -- "$rc_ct_into"/* "$rc_ct_into" || 
 
 export const renderFetchImage: OperationBlock<"fetch-image"> = ({ artifacts, from }) =>
   from === null
-    ? chosen(artifacts, ({ url }) => `rc_ct_pull ${quote(url)} ${quote(registryOf(url))} && rc_ct_fits ${quote(url)}`)
+    ? renderArtifactChoice(
+        artifacts,
+        ({ url }) => `rc_ct_pull ${quote(url)} ${quote(registryOf(url))} && rc_ct_fits ${quote(url)}`,
+      )
     : `rc_up_backup ${quote(from)}\nrc_ct_fetch_again`;
 
 /** Returns an image's registry as `docker login` expects it, or an empty string for the default registry. */
@@ -55,7 +58,7 @@ export const renderMakeContainer: OperationBlock<"make-container"> = ({ containe
   const drop = `{ [ -z "$rc_ct_new" ] || rc_ct rm -f -v "$rc_ct_new" >/dev/null; }`;
   const make =
     from === null
-      ? `${chosen(artifacts, ({ url }) => `rc_ct_image=${quote(url)}`)}
+      ? `${renderArtifactChoice(artifacts, ({ url }) => `rc_ct_image=${quote(url)}`)}
 ${drop} && rc_ct_create "$rc_up_folder/container" ${name}.new "$rc_ct_image"
 rc_ct_left=$?`
       : `rc_up_backup ${quote(from)}
@@ -77,7 +80,7 @@ echo "$rc_ct_id" >"$rc_up_folder/container/made" && sync "$rc_up_folder/containe
 };
 
 export const renderStopContainer: OperationBlock<"stop-container"> = (operation) => `${begin(operation)}
-: >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" || { rc_fail write-failed; return 1; }
+: >"$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" || { rc_fail write-failed; return 1; }
 [ -z "$rc_ct_bak" ] || rc_ct_quiet "$rc_ct_bak" -1 || return 1
 [ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" -1`;
 
@@ -95,10 +98,10 @@ export const renderWatchContainer: OperationBlock<"watch-container"> = (operatio
   // If the new container reports another version, a rollback follows, so the old container is not removed.
   const own = quote((version ?? "").replace(/^v(?=[0-9])/, ""));
   return `rc_up_backup ${quote(backup)}
-${watching(name, operation, "rc_ct")}
-[ "$rc_ct_health" != starting ] || { rc_fail no-health-data "docker's own health check says nothing yet: it asks each $rc_ct_every, and health_wait was ${seconds(operation.waitMs)} s"; return 1; }
+${renderHealthWatch(name, operation, "rc_ct")}
+[ "$rc_ct_health" != starting ] || { rc_fail no-health-data "docker's own health check says nothing yet: it asks each $rc_ct_every, and health_wait was ${formatSleepSeconds(operation.waitMs)} s"; return 1; }
 ${begin({ container: name, backup })}
-rm -f -- "$rc_up_folder/${UNWATCHED}"
+rm -f -- "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"
 case $(timeout -k 2 30 sh -c ${quote(says)} </dev/null 2>&1) in *${own}*) ;; *[0-9].[0-9]*) return 0 ;; esac
 rc_ct_retire`;
 };
@@ -148,8 +151,8 @@ rc_ct_fetch_again && rc_ct_again ${name} && echo "$rc_ct_id" >"$rc_up_folder/con
 export const renderUndoContainerStop: OperationBlock<"undo-container-stop"> = (operation) =>
   ifUpgradeBegan(
     operation,
-    `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${operation.container} ${seconds(operation.waitMs)} &&
-rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${UNWATCHED}"`,
+    `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${operation.container} ${formatSleepSeconds(operation.waitMs)} &&
+rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"`,
   );
 
 /** Shell functions that monitor a container, mapping Docker's states to the systemd states that `watching` expects. */

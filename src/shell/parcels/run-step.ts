@@ -1,17 +1,17 @@
 import { unitId } from "../../model/unit.ts";
 import type { OperationBlock } from "../block.ts";
 import backupCopy from "../functions/backup-copy.sh";
-import { hasPayload, shipPayload } from "../functions/payloads.ts";
-import { callStep } from "../functions/steps.ts";
+import { payloadPresentCondition, shipPayload } from "../functions/payloads.ts";
+import { renderStepCall } from "../functions/steps.ts";
 import { quote } from "../text.ts";
-import { undoStack } from "../undo/undo-directory.ts";
+import { undoDirectoryShellPath } from "../undo/undo-directory.ts";
 
 /**
  * Renders a parcel's step, after backing up the files in `backup`. A retry keeps the first attempt's copies, which hold
  * the original content. Exit status 124 means a timeout.
  */
 export const renderRunStep: OperationBlock<"run-step"> = ({ step, backup, ships }) => {
-  const before = `${undoStack(unitId("parcel", step.parcel))}/before`;
+  const before = `${undoDirectoryShellPath(unitId("parcel", step.parcel))}/before`;
   const copies = backup.map(
     (path) => `if [ -e ${quote(path)} ] && ! [ -e ${before}${quote(path)} ]; then
 rc_my_keep ${quote(path)} ${before} || return 1
@@ -21,17 +21,20 @@ fi`,
     backup.length === 0
       ? []
       : [backupCopy, `(umask 077; mkdir -p -- ${before}) || { rc_fail write-failed; return 1; }`];
-  const ship = step.payload !== null && ships ? [`${hasPayload(step.payload)} || ${shipPayload(step.payload)}`] : [];
+  const ship =
+    step.payload !== null && ships ? [`${payloadPresentCondition(step.payload)} || ${shipPayload(step.payload)}`] : [];
   const arrived =
     step.payload === null
       ? []
-      : [`${hasPayload(step.payload)} || { rc_fail write-failed "its payload did not arrive"; return 1; }`];
+      : [
+          `${payloadPresentCondition(step.payload)} || { rc_fail write-failed "its payload did not arrive"; return 1; }`,
+        ];
   return [
     ...ship,
     ...arrived,
     ...copy,
     ...copies,
-    callStep(step, '"$rc_timeout"'),
+    renderStepCall(step, '"$rc_timeout"'),
     "rc_my_exit=$?",
     `[ "$rc_my_exit" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"`,
     ...(step.payload === null ? [] : [EXPLAIN_NOEXEC]),

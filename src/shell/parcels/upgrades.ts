@@ -1,10 +1,10 @@
 import type { Artifact } from "../../model/upgrade-operation.ts";
-import { UNWATCHED, unpackedSumFile } from "../../model/upgrade-operation.ts";
+import { HEALTH_UNCONFIRMED_FILE, unpackedSumFile } from "../../model/upgrade-operation.ts";
 import type { OperationBlock } from "../block.ts";
-import { chosen } from "../functions/chosen-artifact.ts";
+import { renderArtifactChoice } from "../functions/chosen-artifact.ts";
 import { runVersionCommand } from "../functions/version-command.ts";
 import { recordBaseline } from "../functions/watching.ts";
-import { quote, seconds } from "../text.ts";
+import { formatSleepSeconds, quote } from "../text.ts";
 import { printContent } from "../upload.ts";
 
 /** Returns a file's location in a backup. It includes the whole path, because two config files may share a name. */
@@ -43,7 +43,7 @@ rc_up_keep ${quote(profile)} ${keep}`;
 };
 
 export const renderFetchProgram: OperationBlock<"fetch-program"> = ({ path, artifacts, problem = "" }) =>
-  chosen(artifacts, (artifact) => {
+  renderArtifactChoice(artifacts, (artifact) => {
     const fetch = `rc_up_fetch ${quote(path)} ${quote(artifact.url)} ${artifact.sha256} ${quote(problem)}`;
     if (artifact.member === undefined) return fetch;
     return `rc_up_at ${quote(path)}\nif rc_up_unpacked ${unpackedSumFile(artifact)}; then rc_up_drop ${quote(path)}; else ${fetch}; fi`;
@@ -52,12 +52,12 @@ export const renderFetchProgram: OperationBlock<"fetch-program"> = ({ path, arti
 export const renderCheckProgram: OperationBlock<"check-program"> = ({ path, artifacts, query, version }) => {
   const matches = (file: string, { sha256 }: Artifact): string =>
     `rc_up_sum "${file}" && { [ "$rc_up_said" = ${sha256} ] || rc_fail content-mismatch "its sha256 is $rc_up_said, not ${sha256}"; }`;
-  const installed = chosen(artifacts, (one) =>
+  const installed = renderArtifactChoice(artifacts, (one) =>
     one.member === undefined
       ? matches("$rc_up_real", one)
       : `rc_up_unpacked ${unpackedSumFile(one)} || rc_fail content-mismatch`,
   );
-  const staged = chosen(
+  const staged = renderArtifactChoice(
     artifacts,
     (one) =>
       `${matches("$rc_up_new", one)}${one.member === undefined ? "" : ` && rc_up_unpack ${quote(one.member)} ${unpackedSumFile(one)}`}`,
@@ -148,7 +148,7 @@ export const renderDropStaged: OperationBlock<"drop-staged"> = ({ paths }) =>
 
 export const renderStopService: OperationBlock<"stop-service"> = ({ unit, backup }) => `rc_up_backup ${quote(backup)}
 rc_up_note_dependents ${quote(unit.name)} &&
-: >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" ||
+: >"$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" ||
 { rc_fail write-failed; return 1; }
 rc_my_reset_failed ${quote(unit.user ?? "")} ${quote(unit.name)}
 rc_my_stop ${quote(unit.user ?? "")} ${quote(unit.name)}`;
@@ -176,7 +176,7 @@ export const renderUndoStop: OperationBlock<"undo-stop"> = ({ unit, backup, wait
   ifUpgradeBegan(
     backup,
     `rc_my_reload ${quote(unit.user ?? "")}
-rc_my_run ${quote(unit.user ?? "")} start ${quote(unit.name)} && rc_up_lasts ${quote(unit.name)} ${seconds(waitMs)} &&
+rc_my_run ${quote(unit.user ?? "")} start ${quote(unit.name)} && rc_up_lasts ${quote(unit.name)} ${formatSleepSeconds(waitMs)} &&
 rc_up_start_dependents &&
-rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${UNWATCHED}"`,
+rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"`,
   );

@@ -1,6 +1,6 @@
-import { UNWATCHED } from "../../model/upgrade-operation.ts";
+import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
 import type { OperationBlock } from "../block.ts";
-import { watching } from "../functions/watching.ts";
+import { renderHealthWatch } from "../functions/watching.ts";
 import { quote } from "../text.ts";
 import watchFunctionsScript from "./watch-functions.sh";
 
@@ -9,9 +9,9 @@ export const renderWatchService: OperationBlock<"watch-service"> = (
 ) => `rc_up_backup ${quote(operation.backup)}
 # A dependent unit may fail while the service is still starting, so only the second attempt counts.
 rc_up_start_dependents || rc_code='' rc_detail=''
-${watching(operation.unit.name, operation, "rc_up")}
+${renderHealthWatch(operation.unit.name, operation, "rc_up")}
 rc_up_start_dependents || return 1
-rm -f -- "$rc_up_folder/${UNWATCHED}"`;
+rm -f -- "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"`;
 
 /**
  * Shell functions that monitor a systemd service. `rc_up_lasts NAME SECONDS` checks that its process survives that

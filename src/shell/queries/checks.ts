@@ -1,9 +1,9 @@
 import { type CheckFact, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
 import { CHECK_SECONDS, type CheckQuery } from "../../model/node/node-query.ts";
 import type { Payload } from "../../model/node/step.ts";
-import { hasPayload, prunePayloads, shipPayload } from "../functions/payloads.ts";
-import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
-import { textOf } from "../text.ts";
+import { payloadPresentCondition, prunePayloads, shipPayload } from "../functions/payloads.ts";
+import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
+import { latin1ToText } from "../text.ts";
 
 /**
  * Renders shell that runs each check and prints `check INDEX STATUS` (or `missing`), followed by its output indented by
@@ -26,13 +26,13 @@ export function renderChecks(checks: readonly CheckQuery[], payloads: readonly P
 const REMOVE = '[ "$rc_my_said" = /dev/null ] || rm -f -- "$rc_my_said"';
 
 function renderCheck({ step }: CheckQuery, index: number): string {
-  const run = `{ ${callStep(step, String(CHECK_SECONDS))}
+  const run = `{ ${renderStepCall(step, String(CHECK_SECONDS))}
 } >"$rc_my_said" 2>&1
 printf 'check ${index} %s\\n' "$?"
 head -c ${OUTPUT_LIMIT} "$rc_my_said" | sed 's/^/ /'
 echo`;
   if (step.payload === null) return run;
-  return `if ${hasPayload(step.payload)}; then
+  return `if ${payloadPresentCondition(step.payload)}; then
 ${run}
 else echo 'check ${index} missing'
 fi`;
@@ -49,7 +49,7 @@ export function parseChecks(section: string, checks: readonly CheckQuery[]): Rea
       key,
       status === "missing"
         ? { kind: "payload-missing" }
-        : { kind: "ran", exit: Number(status), output: textOf(output) },
+        : { kind: "ran", exit: Number(status), output: latin1ToText(output) },
     );
   }
   return facts;

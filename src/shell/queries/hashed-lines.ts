@@ -1,7 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { SecretTextQuery } from "../../model/node/node-query.ts";
-import { quote, textOf } from "../text.ts";
+import { latin1ToText, quote } from "../text.ts";
 import FUNCTIONS from "./hashed-lines.sh";
 
 /** Renders shell that reads files without sending their secrets, which sudo's session log would record. */
@@ -25,7 +25,7 @@ interface Line {
  */
 export function parseHashedLines(section: string, queries: readonly SecretTextQuery[]): [string, Uint8Array | null][] {
   const byFile = groupBy(
-    textOf(section)
+    latin1ToText(section)
       .split("\n")
       .map((line) => line.split(" ")),
     ([index]) => index,

@@ -3,8 +3,8 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { parseAuthority, parseFence, READ_FENCE } from "../fence.ts";
 import { newerNodeFormat, PRINT_FORMAT } from "../node-format.ts";
 import { parseOutcome, runRecord } from "../outcome-file.ts";
-import { newerOwned, parseOwned } from "../owned-record.ts";
-import { newerPending, parsePending } from "../pending-record.ts";
+import { describeNewerOwnedEntry, parseOwned } from "../owned-record.ts";
+import { describeNewerPendingEntry, parsePending } from "../pending-record.ts";
 import { latin1Bytes } from "../text.ts";
 import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-directory.ts";
 import script from "./identity.sh";
@@ -50,8 +50,8 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
   const owned = parseOwned(leftBehind, authority?.fleet);
   const newerState =
     newerNodeFormat(values("format")[0]) ??
-    newerPending(pending) ??
-    (owned.rejected > 0 ? newerOwned(leftBehind) : undefined);
+    describeNewerPendingEntry(pending) ??
+    (owned.rejected > 0 ? describeNewerOwnedEntry(leftBehind) : undefined);
   return {
     identity: {
       machineId: machineId(values("machine-id"), values("machine-id-rest")),

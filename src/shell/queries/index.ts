@@ -3,16 +3,16 @@ import type { NodeQueries } from "../../model/node/node-query.ts";
 import { parseLogs, READ_LOGS } from "../services/service-logs.ts";
 import { parseChecks, renderChecks } from "./checks.ts";
 import { parseHashedLines, renderHashedLines } from "./hashed-lines.ts";
-import { packages } from "./packages.ts";
-import { paths, STAT_ARGUMENTS } from "./paths.ts";
+import { packagesQueryBlock } from "./packages.ts";
+import { pathsQueryBlock, STAT_PATHS_SHELL } from "./paths.ts";
 import { parseProbes, renderProbes } from "./probes.ts";
-import { parseSurvey, SURVEY } from "./survey.ts";
+import { MACHINE_SURVEY_SCRIPT, parseSurvey } from "./survey.ts";
 import { parseTerminals, renderTerminals } from "./terminals.ts";
-import { READ_ARGUMENTS, texts } from "./texts.ts";
-import { units } from "./units.ts";
+import { READ_FILES_SHELL, textsQueryBlock } from "./texts.ts";
+import { unitsQueryBlock } from "./units.ts";
 
 /** The facts that are read from a node only when a resource queries them. */
-export type AnsweredFacts = Pick<
+export type QueriedFacts = Pick<
   NodeFacts,
   "packages" | "paths" | "units" | "texts" | "checks" | "probes" | "survey" | "terminals"
 >;
@@ -35,9 +35,9 @@ while IFS= read -r rc_path; do [ -z "$rc_path" ] || set -- "$@" "$rc_path"; done
 $rc_also
 RC_ALSO
 rc_section probed-paths
-${STAT_ARGUMENTS}
+${STAT_PATHS_SHELL}
 rc_section probed-texts
-${READ_ARGUMENTS}
+${READ_FILES_SHELL}
 fi`;
 
 /** Renders queries as shell. Each kind of query that is used starts a fixed number of processes. */
@@ -46,26 +46,26 @@ export function renderQueries(queries: NodeQueries): string {
   const ask = (section: string, shell: string): void => {
     parts.push(`rc_section ${section}\n${shell}`);
   };
-  if (queries.packages.length > 0) ask(PACKAGES, packages.render(queries.packages));
-  if (queries.paths.length > 0) ask(PATHS, paths.render(queries.paths));
+  if (queries.packages.length > 0) ask(PACKAGES, packagesQueryBlock.render(queries.packages));
+  if (queries.paths.length > 0) ask(PATHS, pathsQueryBlock.render(queries.paths));
   if (queries.units.length > 0) {
-    ask(UNITS, units.render(queries.units));
+    ask(UNITS, unitsQueryBlock.render(queries.units));
     ask(LOGS, READ_LOGS);
   }
   const { secretTexts = [] } = queries;
   const plain = queries.texts.filter((path) => !secretTexts.some((one) => one.path === path));
-  if (plain.length > 0) ask(TEXTS, texts.render(plain));
+  if (plain.length > 0) ask(TEXTS, textsQueryBlock.render(plain));
   if (secretTexts.length > 0) ask(HASHED_LINES, renderHashedLines(secretTexts));
   if (queries.probes !== undefined) parts.push(renderProbes(queries.probes), READ_ALSO);
   if (queries.terminals) ask(TERMINALS, renderTerminals());
-  if (queries.survey === true) ask(MACHINE, SURVEY);
+  if (queries.survey === true) ask(MACHINE, MACHINE_SURVEY_SCRIPT);
   // User-written checks run last, because they could affect the other queries.
   if (queries.checks.length > 0) ask(CHECKS, renderChecks(queries.checks, queries.payloads));
   return parts.join("\n");
 }
 
 /** Parses the output of the queries into facts. An entry is missing if the node lacks the program that answers it. */
-export function parseQueries(sections: ReadonlyMap<string, string>, queries: NodeQueries): AnsweredFacts {
+export function parseQueries(sections: ReadonlyMap<string, string>, queries: NodeQueries): QueriedFacts {
   const facts = parseBuiltIn(sections, queries);
   if (queries.probes === undefined) return facts;
   const { answers, discovered } = parseProbes(sections, queries.probes);
@@ -73,18 +73,18 @@ export function parseQueries(sections: ReadonlyMap<string, string>, queries: Nod
   return {
     ...facts,
     probes: answers,
-    paths: new Map([...paths.parse(sections.get("probed-paths") ?? "", stats), ...facts.paths]),
-    texts: new Map([...texts.parse(sections.get("probed-texts") ?? "", discovered), ...facts.texts]),
+    paths: new Map([...pathsQueryBlock.parse(sections.get("probed-paths") ?? "", stats), ...facts.paths]),
+    texts: new Map([...textsQueryBlock.parse(sections.get("probed-texts") ?? "", discovered), ...facts.texts]),
   };
 }
 
-function parseBuiltIn(sections: ReadonlyMap<string, string>, queries: NodeQueries): AnsweredFacts {
+function parseBuiltIn(sections: ReadonlyMap<string, string>, queries: NodeQueries): QueriedFacts {
   return {
-    packages: packages.parse(sections.get(PACKAGES) ?? "", queries.packages),
-    paths: paths.parse(sections.get(PATHS) ?? "", queries.paths),
-    units: withLogs(units.parse(sections.get(UNITS) ?? "", queries.units), sections.get(LOGS) ?? ""),
+    packages: packagesQueryBlock.parse(sections.get(PACKAGES) ?? "", queries.packages),
+    paths: pathsQueryBlock.parse(sections.get(PATHS) ?? "", queries.paths),
+    units: withLogs(unitsQueryBlock.parse(sections.get(UNITS) ?? "", queries.units), sections.get(LOGS) ?? ""),
     texts: new Map([
-      ...texts.parse(sections.get(TEXTS) ?? "", queries.texts),
+      ...textsQueryBlock.parse(sections.get(TEXTS) ?? "", queries.texts),
       ...parseHashedLines(sections.get(HASHED_LINES) ?? "", queries.secretTexts ?? []),
     ]),
     terminals: queries.terminals ? parseTerminals(sections.get(TERMINALS)) : null,

@@ -1,4 +1,4 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import type { PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
 import type { QueryBlock } from "../block.ts";
 import { quote } from "../text.ts";
@@ -11,7 +11,7 @@ import rpmQuery from "./rpm-query.sh";
  *     <name>|<want> <flag> <status>|<architecture>|<version>
  *     =<status>|<name>|<provides> (from the search for providers)
  */
-export const packages: QueryBlock<string, PackageFact> = {
+export const packagesQueryBlock: QueryBlock<string, PackageFact> = {
   render(names) {
     const plain = [...new Set(names.map(nameOf))].map(quote);
     return `if ! command -v dpkg-query >/dev/null && command -v rpm >/dev/null; then
@@ -65,11 +65,11 @@ function read(section: string): Known {
   for (const [first = "", second = "", third = "", version] of rows) {
     if (first.startsWith("=")) {
       if (!first.endsWith(" installed")) continue;
-      for (const name of provided(third)) addTo(providers, name, second);
+      for (const name of provided(third)) addToGroup(providers, name, second);
     } else if (version !== undefined) {
       const [want = "", flag = "", status = ""] = second.split(" ");
       if (status === "not-installed") continue;
-      addTo(instances, first, {
+      addToGroup(instances, first, {
         architecture: third,
         native: third === native || third === "all",
         want,

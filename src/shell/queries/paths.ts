@@ -1,7 +1,7 @@
 import type { PathFact, PathType } from "../../model/node/node-facts.ts";
 import type { PathQuery } from "../../model/node/node-query.ts";
 import type { QueryBlock } from "../block.ts";
-import { latin1Of, quote, textOf } from "../text.ts";
+import { latin1ToText, quote, textToLatin1 } from "../text.ts";
 
 /**
  * Queries the type, attributes, checksum and emptiness of paths, with at most five processes for each {@link BATCH}.
@@ -12,7 +12,7 @@ import { latin1Of, quote, textOf } from "../text.ts";
  *     sha256: the output of sha256sum
  *     empty: the empty directories, followed by `find <status>`
  */
-export const paths: QueryBlock<PathQuery, PathFact> = {
+export const pathsQueryBlock: QueryBlock<PathQuery, PathFact> = {
   render: (queries) => batches(inOrder(queries)).map(renderBatch).join("\n"),
   parse(section, queries) {
     const batch = readBatches(section);
@@ -31,7 +31,7 @@ const FORMAT = "%f:%s:%u:%g:%U:%G:%n\n%N";
  * Shell that runs `stat` on its positional parameters. C-style quoting keeps a link target with a newline on one line,
  * though busybox ignores it.
  */
-export const STAT_ARGUMENTS = `echo stat\nQUOTING_STYLE=c stat -c '${FORMAT}' -- / "$@" 2>/dev/null`;
+export const STAT_PATHS_SHELL = `echo stat\nQUOTING_STYLE=c stat -c '${FORMAT}' -- / "$@" 2>/dev/null`;
 
 /** Sorts the paths to hash first, so that the script can identify them by a single count. */
 function inOrder(queries: readonly PathQuery[]): readonly PathQuery[] {
@@ -43,7 +43,7 @@ function batches(queries: readonly PathQuery[]): readonly (readonly PathQuery[])
   let size = Number.POSITIVE_INFINITY;
   for (const query of queries) {
     // Each argument also takes a terminating NUL.
-    const length = latin1Of(query.path).length + 1;
+    const length = textToLatin1(query.path).length + 1;
     size += length;
     if (size > BATCH) {
       all.push([]);
@@ -71,7 +71,7 @@ esac`;
 function renderBatch(queries: readonly PathQuery[]): string {
   const hashed = queries.filter(({ hash }) => hash).length;
   const directories = queries.flatMap(({ entries }, index) => (entries ? [`"\${${index + 1}}"`] : []));
-  const lines = [`set -- ${queries.map(({ path }) => quote(path)).join(" ")}`, STAT_ARGUMENTS, READ_ACLS];
+  const lines = [`set -- ${queries.map(({ path }) => quote(path)).join(" ")}`, STAT_PATHS_SHELL, READ_ACLS];
   if (hashed > 0) {
     lines.push(
       "rc_number=0 rc_files=''",
@@ -152,7 +152,7 @@ function readSum(line: string, sums: Map<string, string>): void {
 const ESCAPED: Readonly<Record<string, string>> = { "\\": "\\", n: "\n", r: "\r" };
 
 function factOf(query: PathQuery, batch: Batch): PathFact {
-  const path = latin1Of(query.path);
+  const path = textToLatin1(query.path);
   const [hex, size, uid, gid, owner, group] = batch.stats.get(path) ?? [];
   if (hex === undefined) return { found: null };
   const bits = Number.parseInt(hex, 16);
@@ -184,18 +184,18 @@ const TYPES: ReadonlyMap<number, PathType> = new Map([
 
 /** Returns a user or group name, or its number if `stat` printed UNKNOWN or nothing. */
 function account(name: string | undefined, number: string | undefined): string {
-  return name === undefined || name === "" || name === "UNKNOWN" ? (number ?? "") : textOf(name);
+  return name === undefined || name === "" || name === "UNKNOWN" ? (number ?? "") : latin1ToText(name);
 }
 
 /** Parses a link's target from `"/a" -> "b"` (with C escapes) or `'/a' -> 'b'` (without). */
 function targetOf(path: string, line: string): string | null {
   const quoted = /^"(?:[^"\\]|\\.)*" -> "((?:[^"\\]|\\.)*)"$/.exec(line)?.[1];
-  if (quoted !== undefined) return textOf(unescapeC(quoted));
+  if (quoted !== undefined) return latin1ToText(unescapeC(quoted));
   // The `stat` of uutils uses double quotes but no escapes.
   const unescaped = `"${path}" -> "`;
-  if (line.startsWith(unescaped)) return textOf(line.slice(unescaped.length, -1));
+  if (line.startsWith(unescaped)) return latin1ToText(line.slice(unescaped.length, -1));
   const plain = `'${path}' -> '`;
-  return line.startsWith(plain) && line.endsWith("'") ? textOf(line.slice(plain.length, -1)) : null;
+  return line.startsWith(plain) && line.endsWith("'") ? latin1ToText(line.slice(plain.length, -1)) : null;
 }
 
 const C_ESCAPES: Readonly<Record<string, string>> = {

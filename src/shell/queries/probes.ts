@@ -1,7 +1,7 @@
-import { addTo, groupBy } from "../../kit/group-by.ts";
+import { addToGroup, groupBy } from "../../kit/group-by.ts";
 import type { ProbeAnswers } from "../../model/node/probe.ts";
 import { type ProbeQuery, probeKey } from "../../model/node/probe.ts";
-import { quote, textOf } from "../text.ts";
+import { latin1ToText, quote } from "../text.ts";
 
 const FUNCTIONS = `rc_answer() { printf '%s %s\\t%s\\n' "$rc_probe" "$1" "$2"; }
 rc_read_also() {
@@ -25,9 +25,9 @@ export function parseProbes(
   queries: readonly ProbeQuery[],
 ): { readonly answers: ProbeAnswers; readonly discovered: readonly string[] } {
   const lines = new Map<string, string[]>();
-  for (const line of textOf(sections.get("probes") ?? "").split("\n")) {
+  for (const line of latin1ToText(sections.get("probes") ?? "").split("\n")) {
     const tab = line.indexOf("\t");
-    if (tab !== -1) addTo(lines, line.slice(0, tab), line.slice(tab + 1));
+    if (tab !== -1) addToGroup(lines, line.slice(0, tab), line.slice(tab + 1));
   }
   return {
     answers: new Map(queries.map(probeKey).map((key) => [key, lines.get(key) ?? []])),

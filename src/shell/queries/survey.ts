@@ -1,5 +1,5 @@
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
-import { textOf } from "../text.ts";
+import { latin1ToText } from "../text.ts";
 import LOCAL_FILES from "./local-files.sh";
 import RPM_SURVEY from "./rpm-survey.sh";
 
@@ -7,7 +7,7 @@ import RPM_SURVEY from "./rpm-survey.sh";
  * A read-only script that lists a machine's local customizations as `KEY VALUE` lines. Edited conffiles are found
  * through dpkg's checksums, and deleted or obsolete conffiles are skipped.
  */
-export const SURVEY = `{ read -r rc_line </proc/sys/kernel/hostname; } 2>/dev/null && printf 'host %s\\n' "$rc_line"
+export const MACHINE_SURVEY_SCRIPT = `{ read -r rc_line </proc/sys/kernel/hostname; } 2>/dev/null && printf 'host %s\\n' "$rc_line"
 while IFS= read -r rc_line; do
 case $rc_line in ID=* | VERSION_ID=*) printf 'os %s\\n' "$rc_line" ;; esac
 done 2>/dev/null </etc/os-release
@@ -34,40 +34,41 @@ const BASE = new Set(["required", "important", "standard"]);
  * Matches packages that the installer marks as manually installed, but that belong to the hardware rather than the
  * workload.
  */
-const OF_THE_MACHINE =
+const HARDWARE_PACKAGES =
   /^(linux-(image|headers)-|grub-|shim-|efibootmgr|firmware-|task-|tasksel|installation-report|laptop-detect|os-prober|discover)/;
-const OF_AN_RPM_MACHINE =
+const RPM_HARDWARE_PACKAGES =
   /^(kernel(-core|-modules.*|-uek.*)?|(grub2|shim|dracut|langpacks)-.*|efibootmgr|.*-firmware)$/;
 
 export function parseSurvey(section: string): MachineSurvey {
-  const lines = textOf(section).split("\n");
-  const said = (key: string) => lines.flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
+  const lines = latin1ToText(section).split("\n");
+  const valuesFor = (key: string) =>
+    lines.flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
   const os = (key: string) =>
-    said("os")
+    valuesFor("os")
       .find((line) => line.startsWith(`${key}=`))
       ?.slice(key.length + 1)
       .replace(/^"(.*)"$/, "$1") ?? "";
   // Dependencies of other packages are omitted, even if they were installed manually.
   const needed = new Set(
-    said("needs").flatMap((line) =>
+    valuesFor("needs").flatMap((line) =>
       line.split(/[,|]/).flatMap((part) => /^ *([a-z0-9][a-z0-9+.-]+)/.exec(part)?.[1] ?? []),
     ),
   );
-  const packages = said("package").flatMap((line) => {
+  const packages = valuesFor("package").flatMap((line) => {
     const [status, priority = "", name = ""] = line.split(" ");
-    return status !== "installed" || BASE.has(priority) || OF_THE_MACHINE.test(name) || needed.has(name) ? [] : name;
+    return status !== "installed" || BASE.has(priority) || HARDWARE_PACKAGES.test(name) || needed.has(name) ? [] : name;
   });
-  packages.push(...said("rpm").filter((name) => !OF_AN_RPM_MACHINE.test(name)));
-  const packaged = new Set([...said("packaged"), ...said("unit")]);
+  packages.push(...valuesFor("rpm").filter((name) => !RPM_HARDWARE_PACKAGES.test(name)));
+  const packaged = new Set([...valuesFor("packaged"), ...valuesFor("unit")]);
   return {
-    hostname: said("host")[0] ?? "",
+    hostname: valuesFor("host")[0] ?? "",
     release: { id: os("ID"), version: os("VERSION_ID") },
     packages: [...new Set(packages)].sort(),
-    conffiles: [...new Set(said("conffile"))].sort(),
+    conffiles: [...new Set(valuesFor("conffile"))].sort(),
     localFiles: [
-      ...said("etc").filter((path) => !packaged.has(path) && !GENERATED.test(path)),
-      ...said("edited"),
+      ...valuesFor("etc").filter((path) => !packaged.has(path) && !GENERATED.test(path)),
+      ...valuesFor("edited"),
     ].sort(),
-    unitFiles: said("unit").sort(),
+    unitFiles: valuesFor("unit").sort(),
   };
 }

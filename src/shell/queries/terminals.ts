@@ -5,7 +5,7 @@ import {
   type TerminalSession,
   type Terminals,
 } from "../../model/node/terminals.ts";
-import { quote, textOf } from "../text.ts";
+import { latin1ToText, quote } from "../text.ts";
 
 const FIELDS = ["@rollcall_fleet", "@rollcall_run", "@rollcall_projection", "session_attached", "session_name"];
 const FORMAT = ["pid", ...FIELDS].map((field) => `#{${field}}`).join("|");
@@ -32,10 +32,10 @@ esac`;
 
 /** Parses the tmux query's output. Returns null if the section is missing or malformed. */
 export function parseTerminals(section: string | undefined): Terminals | null {
-  const [, pid, said = ""] = /^server (\d+)\n([\s\S]*)$/.exec(section ?? "") ?? [];
+  const [, pid, output = ""] = /^server (\d+)\n([\s\S]*)$/.exec(section ?? "") ?? [];
   if (pid === undefined) return null;
   if (pid === "0") return { server: "off", sessions: [] };
-  const lines = said.split("\n");
+  const lines = output.split("\n");
   if (!lines.includes("end 0")) return { server: "silent", sessions: [] };
   const sessions = lines.slice(0, MAX_SESSIONS).flatMap((line) => sessionOf(line, pid) ?? []);
   return sessions.includes("foreign")
@@ -47,5 +47,5 @@ function sessionOf(line: string, server: string): TerminalSession | "foreign" | 
   const [, pid, fleet = "", run = "", projection = "", attached, name = ""] =
     /^(\d+)\|([^|]*)\|([^|]*)\|([^|]*)\|(\d+)\|(.*)$/.exec(line) ?? [];
   if (pid === undefined) return undefined;
-  return pid === server ? { name: textOf(name), fleet, run, projection, attached: Number(attached) } : "foreign";
+  return pid === server ? { name: latin1ToText(name), fleet, run, projection, attached: Number(attached) } : "foreign";
 }

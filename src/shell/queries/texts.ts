@@ -1,6 +1,6 @@
 import { TEXT_LIMIT } from "../../model/node/node-query.ts";
 import type { QueryBlock } from "../block.ts";
-import { latin1Bytes, latin1Of, quote } from "../text.ts";
+import { latin1Bytes, quote, textToLatin1 } from "../text.ts";
 
 /**
  * Reads the content of small regular files with two processes in total, without following links. The sizes come first,
@@ -9,15 +9,15 @@ import { latin1Bytes, latin1Of, quote } from "../text.ts";
  *     <size>:<path> (one line per existing file)
  *     bytes (followed by all contents)
  */
-export const texts: QueryBlock<string, Uint8Array | null> = {
-  render: (paths) => `set -- ${paths.map(quote).join(" ")}\n${READ_ARGUMENTS}`,
+export const textsQueryBlock: QueryBlock<string, Uint8Array | null> = {
+  render: (paths) => `set -- ${paths.map(quote).join(" ")}\n${READ_FILES_SHELL}`,
   parse(section, paths) {
     const found = readTexts(section);
-    return new Map(paths.map((path) => [path, found.get(latin1Of(path)) ?? null]));
+    return new Map(paths.map((path) => [path, found.get(textToLatin1(path)) ?? null]));
   },
 };
 
-export const READ_ARGUMENTS = `for rc_path in "$@"; do
+export const READ_FILES_SHELL = `for rc_path in "$@"; do
 shift
 [ ! -f "$rc_path" ] || [ -L "$rc_path" ] || [ ! -r "$rc_path" ] || set -- "$@" "$rc_path"
 done

@@ -1,10 +1,10 @@
-import { addTo } from "../../kit/group-by.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import { UNKNOWN_UNIT, type UnitFact } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { QueryBlock } from "../block.ts";
-import { FIND_FAILED } from "../services/service-logs.ts";
-import { DEPENDENT_PROPERTIES, managers, onManagers } from "../services/service-managers.ts";
-import { textOf } from "../text.ts";
+import { FAILED_SERVICE_FUNCTIONS } from "../services/service-logs.ts";
+import { DEPENDENT_PROPERTIES, groupUnitsByManager, renderForEachManager } from "../services/service-managers.ts";
+import { latin1ToText } from "../text.ts";
 import unitQuery from "./units.sh";
 
 /**
@@ -16,10 +16,11 @@ import unitQuery from "./units.sh";
  *     shown <number>… (units whose links match the cached state)
  *     enabled <number>… (units whose `is-enabled` results follow, one per line)
  */
-export const units: QueryBlock<UnitName, UnitFact> = {
-  render: (names) => [FIND_FAILED, SHOW, onManagers(names, "rc_units_and_dependents")].join("\n"),
+export const unitsQueryBlock: QueryBlock<UnitName, UnitFact> = {
+  render: (names) =>
+    [FAILED_SERVICE_FUNCTIONS, SHOW, renderForEachManager(names, "rc_units_and_dependents")].join("\n"),
   parse(section, names) {
-    const asked = managers(names);
+    const asked = groupUnitsByManager(names);
     const answers = readAnswers(section);
     return new Map(
       asked.flatMap(({ user, units: unitNames }, manager) => [
@@ -111,7 +112,7 @@ function readBlocks(lines: readonly string[]): ReadonlyMap<string, readonly stri
         const at = line.indexOf("=");
         if (at === -1) continue;
         const key = line.slice(0, at);
-        addTo(values, key, line.slice(at + 1));
+        addToGroup(values, key, line.slice(at + 1));
       }
       return values;
     })
@@ -120,8 +121,8 @@ function readBlocks(lines: readonly string[]): ReadonlyMap<string, readonly stri
 
 /** Parses the `is-enabled` results. A unit without a result gets null, so its state from `systemctl show` applies. */
 function readEnabled([head, ...lines]: readonly string[]): (readonly [number, string | null])[] {
-  const said = lines.filter((line) => line !== "");
-  return numbersIn(head).map((number, at) => [number, said[at] ?? null]);
+  const results = lines.filter((line) => line !== "");
+  return numbersIn(head).map((number, at) => [number, results[at] ?? null]);
 }
 
 /** Converts the 1-based unit numbers in a line to 0-based indexes. */
@@ -146,7 +147,7 @@ function unitFileState(shown: string, fragmentPath: string, enabled: string | nu
 function factOf(name: string, answer: Answer | undefined, number: number): UnitFact {
   const block = answer?.blocks[number];
   if (answer === undefined || block === undefined) return { ...UNKNOWN_UNIT, id: name };
-  const value = (key: string): string => textOf(block.get(key)?.[0] ?? "");
+  const value = (key: string): string => latin1ToText(block.get(key)?.[0] ?? "");
   const since = (key: string): number => Number(value(key)) / 1000;
   const services = (key: string): string[] =>
     value(key)
@@ -176,7 +177,7 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
     activeForMs: activeFor(value("ActiveState"), since("ActiveEnterTimestampMonotonic"), answer.uptimeMs),
     startTimeoutMs: spanOf(value("TimeoutStartUSec")),
     stopTimeoutMs: spanOf(value("TimeoutStopUSec")),
-    environmentFiles: (block.get("EnvironmentFiles") ?? []).flatMap((entry) => environmentFile(textOf(entry))),
+    environmentFiles: (block.get("EnvironmentFiles") ?? []).flatMap((entry) => environmentFile(latin1ToText(entry))),
     ...(value("DropInPaths") === "" ? {} : { dropIns: value("DropInPaths").split(" ") }),
   };
 }

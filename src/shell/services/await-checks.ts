@@ -1,6 +1,6 @@
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import { CHECK_SECONDS } from "../../model/node/node-query.ts";
-import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
+import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
 
 /**
  * Returns shell that retries each check until it passes or the shared timeout expires. The queries that follow report
@@ -9,7 +9,7 @@ import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
 export function awaitChecks(checks: readonly CheckQuery[], timeoutMs: number): string {
   if (checks.length === 0) return ":";
   const loops = checks.map(
-    ({ step }) => `until { ${callStep(step, String(CHECK_SECONDS))}
+    ({ step }) => `until { ${renderStepCall(step, String(CHECK_SECONDS))}
 } >/dev/null 2>&1 3>&-; do
   [ "$(date +%s)" -lt "$rc_deadline" ] || break
   sleep 1

@@ -4,7 +4,7 @@ import type { UnitName } from "../../model/node/node-query.ts";
 import { mayStartServices } from "../operations/index.ts";
 import { awaitChecks } from "./await-checks.ts";
 import RUNNING_SERVICES from "./running-services.sh";
-import { DEPENDENT_PROPERTIES, onManagers } from "./service-managers.ts";
+import { DEPENDENT_PROPERTIES, renderForEachManager } from "./service-managers.ts";
 
 /** The output section that lists the invocation id of each service that was running when the health wait began. */
 const RUNNING = "running";
@@ -31,7 +31,7 @@ export function renderHealthWait(request: ChangeRequest): string {
   const { ms, known, checks } = healthWait;
   const parts = [RUNNING_SERVICES, `rc_ran_before='${known.join(" ")}' rc_relations=${DEPENDENT_PROPERTIES.join(",")}`];
   if (services.length === 0) parts.push("unset rc_ran");
-  else parts.push(`rc_section ${RUNNING}`, onManagers(services, "rc_running"), "printf '%s\\n' $rc_ran");
+  else parts.push(`rc_section ${RUNNING}`, renderForEachManager(services, "rc_running"), "printf '%s\\n' $rc_ran");
   if (checks !== undefined) {
     const awaited = (keys: readonly string[]): string =>
       awaitChecks(
@@ -51,7 +51,7 @@ export function renderHealthWait(request: ChangeRequest): string {
  * Parses the invocation ids of the services that ran when the health wait began. Returns null if no service was
  * monitored.
  */
-export function parseRunning(sections: ReadonlyMap<string, string>): ReadonlySet<string> | null {
+export function parseRunningInvocations(sections: ReadonlyMap<string, string>): ReadonlySet<string> | null {
   const section = sections.get(RUNNING);
   return section === undefined ? null : new Set(section.split("\n").filter((line) => line !== ""));
 }

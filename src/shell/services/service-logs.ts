@@ -1,5 +1,5 @@
 import { STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
-import { textOf } from "../text.ts";
+import { latin1ToText } from "../text.ts";
 import failedServices from "./failed-services.sh";
 
 /** The number of log lines read from a failed unit. `BYTES` limits the length of each line. */
@@ -10,7 +10,7 @@ const BYTES = 4000;
  * Defines `rc_note_if_failed INVOCATION`, which adds `<invocation>/<unit>` to `$rc_failed` if the unit failed,
  * restarted recently, or restarted during the health wait. It uses the variables that `rc_read_unit` sets.
  */
-export const FIND_FAILED = `rc_stable_seconds=${STABLE_AFTER_MS / 1000}
+export const FAILED_SERVICE_FUNCTIONS = `rc_stable_seconds=${STABLE_AFTER_MS / 1000}
 ${failedServices}`;
 
 /**
@@ -39,12 +39,12 @@ export function parseLogs(section: string): ReadonlyMap<string, readonly string[
   for (const line of section.split("\n")) {
     const [, invocation, latin1] = /^([0-9a-f]{32}) (.*)$/.exec(line) ?? [];
     if (invocation === undefined || latin1 === undefined) continue;
-    const said = textOf(latin1)
+    const text = latin1ToText(latin1)
       // biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences that colour a terminal's text
       .replace(/\u001b\[[0-9;]*[A-Za-z]/g, "")
       .replace(/\p{Cc}+/gu, " ")
       .trim();
-    if (said !== "") logs.set(invocation, [...(logs.get(invocation) ?? []), said].slice(-LINES));
+    if (text !== "") logs.set(invocation, [...(logs.get(invocation) ?? []), text].slice(-LINES));
   }
   return logs;
 }

@@ -10,7 +10,7 @@ interface Manager {
 }
 
 /** Groups units by their systemd manager, the system's or a user's, in order of first appearance. */
-export function managers(names: readonly UnitName[]): readonly Manager[] {
+export function groupUnitsByManager(names: readonly UnitName[]): readonly Manager[] {
   const users = [...new Set(names.map(({ user }) => user))];
   return users.map((user) => ({
     user,
@@ -22,8 +22,8 @@ export function managers(names: readonly UnitName[]): readonly Manager[] {
  * Returns shell that runs `<call> <index> <unit>…` for each systemd manager, with `rc_manager` set to its systemctl
  * command.
  */
-export function onManagers(names: readonly UnitName[], call: string): string {
-  return managers(names)
+export function renderForEachManager(names: readonly UnitName[], call: string): string {
+  return groupUnitsByManager(names)
     .map((manager, index) => renderManager(manager, `${call} ${index} ${manager.units.map(quote).join(" ")}`))
     .join("\n");
 }

@@ -1,5 +1,5 @@
-import type { Guard } from "../../model/node/node-operation.ts";
-import type { ConfirmedVisit } from "../../model/node/undone.ts";
+import type { RollbackGuard } from "../../model/node/node-operation.ts";
+import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import { BOOT_SECONDS, IS_BOOTING } from "../boot.ts";
 import { READ_FENCE } from "../fence.ts";
 import { operationLibrary } from "../library.ts";
@@ -7,7 +7,7 @@ import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
 import guardLoop from "./guard.sh";
 import startGuard from "./start-guard.sh";
-import { guardName, undoStack } from "./undo-directory.ts";
+import { guardName, undoDirectoryShellPath } from "./undo-directory.ts";
 import { DROP_ROLLBACKS, ROLL_BACK } from "./undo-script.ts";
 
 /**
@@ -21,7 +21,7 @@ const READ_STATE = `rc_read_state() { rc_word='' rc_whose=''; { read -r rc_word 
  * then counts down without relying on the clock, and starts over after a boot. `state` changes only under `lock`, so a
  * late confirmation is detected.
  */
-function guardScript(name: string, seconds: number, until: Guard["until"]): string {
+function guardScript(name: string, seconds: number, until: RollbackGuard["until"]): string {
   return `{ main() {
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 export PATH LC_ALL
@@ -42,7 +42,7 @@ main "$@"; }`;
  * Returns shell that installs and starts the guard. Its script is replaced by a rename, because a running shell would
  * read an overwritten file. The unit file is only for the next boot, so the slow daemon-reload is skipped.
  */
-export function armGuard(unit: string, { waitMs, until }: Guard): string {
+export function armGuard(unit: string, { waitMs, until }: RollbackGuard): string {
   const name = guardName(unit);
   return `cat >"$rc_stack/guard.new" <<'RC_GUARD' && mv -f -- "$rc_stack/guard.new" "$rc_stack/guard" || return 1
 ${guardScript(name, Math.ceil(waitMs / 1000), until)}
@@ -62,7 +62,7 @@ ${READ_STATE}
 ${DROP_ROLLBACKS}
 rc_answer=confirmed rc_fence_run=''
 ${forget ? 'exec 9>>"$rc_state/lock"\n{ flock -n 9 || timeout 5 flock 9; } && rc_read_fence' : ""}
-for rc_stack in ${units.map(undoStack).join(" ")}; do
+for rc_stack in ${units.map(undoDirectoryShellPath).join(" ")}; do
 rc_word=''
 if [ -e "$rc_stack/state" ]; then
 exec 7>>"$rc_stack/lock"

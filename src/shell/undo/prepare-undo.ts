@@ -2,7 +2,7 @@ import type { ChangeRequest, UnitRollback } from "../../model/node/node-operatio
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { quote } from "../text.ts";
 import { armGuard } from "./guard-script.ts";
-import { undoDirectory, undoStack } from "./undo-directory.ts";
+import { undoDirectory, undoDirectoryShellPath } from "./undo-directory.ts";
 import { ROLL_BACK, undoScript } from "./undo-script.ts";
 
 /**
@@ -12,10 +12,10 @@ import { ROLL_BACK, undoScript } from "./undo-script.ts";
 export function undoFunctions(request: ChangeRequest): string {
   const { rollbacks = [], rollBack } = request;
   if (rollBack !== undefined)
-    return `${ROLL_BACK}\n${goBack(request)}\n${stackOf(rollBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_go_back; }`;
+    return `${ROLL_BACK}\n${rollbackFunction(request)}\n${stackOf(rollBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_go_back; }`;
   if (rollbacks.length === 0) return "rc_prepare_undo() { :; }\nrc_settle_undo() { return 1; }";
   return `${ROLL_BACK}
-${goBack(request)}
+${rollbackFunction(request)}
 rc_prepare_undo() {
 ${rollbacks.map((rollback) => prepare(rollback, request)).join("\n")}
 }
@@ -99,11 +99,11 @@ rm -rf -- "$rc_attempt/before" && mkdir -- "$rc_attempt/before" && cp -a --paren
 }
 
 function stackOf(unit: string): string {
-  return `rc_stack=${undoStack(unit)}`;
+  return `rc_stack=${undoDirectoryShellPath(unit)}`;
 }
 
 /** Defines `rc_go_back`, which runs the rollback and reports it as the step after the last. */
-const goBack = ({ steps }: Pick<ChangeRequest, "steps">) => `rc_go_back() {
+const rollbackFunction = ({ steps }: Pick<ChangeRequest, "steps">) => `rc_go_back() {
 printf '\\n%s step ${steps.length}\\n' "$rc_mark" >&3
 rc_roll_back
 rc_store "undo/\${rc_stack##*/}/state" "$rc_undone $rc_run $rc_why"

@@ -1,6 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import type { UndoRecord } from "../../model/node/rollback-state.ts";
 import { RUN_ID } from "../../model/node/state-directory.ts";
-import type { UndoRecord } from "../../model/node/undone.ts";
 import { quote } from "../text.ts";
 
 /**
@@ -21,7 +21,7 @@ export function undoDirectory(unit: string): string {
 }
 
 /** Returns the absolute path of a unit's rollback directory as a shell word. */
-export function undoStack(unit: string): string {
+export function undoDirectoryShellPath(unit: string): string {
   return `"$rc_state"/${quote(undoDirectory(unit))}`;
 }
 

@@ -9,7 +9,7 @@ type Owner = { readonly owner: string; readonly group: string };
 /** Simulates an atomic file write, which never follows a link at the path. */
 export function writeFile(node: MemoryNode, operation: OperationOf<"write-file">): OperationResult {
   const { path, content, mode, owner, group } = operation;
-  adoptAssumed(node, path);
+  materializeAssumedFile(node, path);
   const place = node.files.place(path);
   if (place.kind === "no-folder") return parentMissing(path);
   const existing = node.files.get(path);
@@ -173,7 +173,7 @@ function readOnly(path: string): NonNullable<OperationResult> {
 }
 
 /** Turns an assumed file into a regular entry of the simulated file tree, before it is changed. */
-export function adoptAssumed(node: MemoryNode, path: string): void {
+export function materializeAssumedFile(node: MemoryNode, path: string): void {
   const entry = node.assumed.get(path);
   node.assumed.delete(path);
   if (entry === undefined || node.files.get(path) !== undefined) return;

@@ -70,7 +70,7 @@ export class FileTree {
     if (path === "/") return { kind: "place", path, directory: "/" };
     const directory = this.#realDirectory(directoryOf(path), 0);
     if (directory === null) return { kind: "no-folder" };
-    return { kind: "place", path: below(directory, lastPart(path)), directory };
+    return { kind: "place", path: below(directory, lastPathComponent(path)), directory };
   }
 
   /** Stores an entry at a real path, as returned by `place`. */
@@ -132,7 +132,7 @@ export class FileTree {
       return depth > MAX_LINKS ? null : this.#realDirectory(linkTarget(path, entry.target), depth + 1);
     if (entry !== undefined || !this.#passesLink(path)) return null;
     const parent = this.#realDirectory(directoryOf(path), depth + 1);
-    return parent === null ? null : this.#realDirectory(below(parent, lastPart(path)), depth + 1);
+    return parent === null ? null : this.#realDirectory(below(parent, lastPathComponent(path)), depth + 1);
   }
 }
 
@@ -146,7 +146,7 @@ export function linkTarget(path: string, target: string): string {
   return `/${parts.join("/")}`;
 }
 
-export function lastPart(path: string): string {
+export function lastPathComponent(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 

@@ -10,7 +10,7 @@ import type { RepositoryPackage } from "./package-repository.ts";
  * the name.
  */
 export function packageFact(node: MemoryNode, name: string): PackageFact {
-  const plain = plainName(name);
+  const plain = packageNameWithoutArchitecture(name);
   const known = [...node.packages.values()].filter((one) => one.name === plain);
   const instances = known.map(({ architecture, want, flag, status, version }) => ({
     architecture,
@@ -32,7 +32,8 @@ export function installPackage(node: MemoryNode, operation: OperationOf<"install
   if (present?.want === "hold") return held(name);
   const wanted = candidate(node, name, version);
   if (wanted === undefined) return unknown(name, version);
-  if (wanted.name !== plainName(name) && providersOf(node, name).includes(wanted.name)) return configurePending(node);
+  if (wanted.name !== packageNameWithoutArchitecture(name) && providersOf(node, name).includes(wanted.name))
+    return configurePending(node);
   const victim = [...node.packages.values()].find((one) => isInstalled(one) && wanted.conflicts.includes(one.name));
   if (victim !== undefined) return wouldRemove(`installing ${name} would remove: ${victim.name}`);
   return unpackWithDependencies(node, wanted, new Set()) ?? configurePending(node);
@@ -62,7 +63,7 @@ export function removePackage(node: MemoryNode, name: string): OperationResult {
  * Unpacks and configures one package over any earlier version. It is also used to preinstall packages on new simulated
  * nodes.
  */
-export function unpack(node: MemoryNode, wanted: RepositoryPackage): OperationResult {
+export function unpackSimulatedPackage(node: MemoryNode, wanted: RepositoryPackage): OperationResult {
   const key = `${wanted.name}:${wanted.architecture}`;
   const before = node.packages.get(key);
   for (const file of wanted.files) {
@@ -108,7 +109,7 @@ function unpackWithDependencies(node: MemoryNode, wanted: RepositoryPackage, und
     const result = unpackWithDependencies(node, needed, under);
     if (result !== null) return result;
   }
-  return unpack(node, wanted);
+  return unpackSimulatedPackage(node, wanted);
 }
 
 /** Configures half-installed packages, as every apt run does, and fails if one of them fails. */
@@ -197,7 +198,7 @@ function providersOf(node: MemoryNode, name: string): string[] {
   return [...new Set(providers.map((one) => one.name))].sort();
 }
 
-export function plainName(name: string): string {
+export function packageNameWithoutArchitecture(name: string): string {
   return name.split(":")[0] ?? name;
 }
 

@@ -1,7 +1,7 @@
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { MemoryContainer, MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
 import { advanceTime } from "../passing-time.ts";
-import { restoreCheckOutput, unwatched, watched } from "./programs.ts";
+import { healthPendingFlagPath, restoreCheckOutput, simulateHealthChecks } from "./programs.ts";
 
 const DEFAULT_CONTAINER: MemoryContainer = { image: "-", running: true };
 
@@ -36,7 +36,7 @@ export function makeContainer(node: MemoryNode, operation: OperationOf<"make-con
 
 export function stopContainer(node: MemoryNode, { container, backup }: OperationOf<"stop-container">): OperationResult {
   node.touched.add(backup);
-  putFile(node, unwatched(backup), "");
+  putFile(node, healthPendingFlagPath(backup), "");
   return run(node, container, false);
 }
 
@@ -54,7 +54,7 @@ export function startContainer(node: MemoryNode, { container }: OperationOf<"sta
 
 export function watchContainer(node: MemoryNode, operation: OperationOf<"watch-container">): OperationResult {
   advanceTime(node, operation.waitMs);
-  const result = watched(node, operation.backup, operation, operation.container);
+  const result = simulateHealthChecks(node, operation.backup, operation, operation.container);
   if (result === null) node.containers.delete(`${operation.container}.bak`);
   return result;
 }
@@ -84,7 +84,7 @@ export function undoContainerStop(node: MemoryNode, operation: OperationOf<"undo
   run(node, container, true);
   advanceTime(node, waitMs);
   node.touched.delete(backup);
-  removeFile(node, unwatched(backup));
+  removeFile(node, healthPendingFlagPath(backup));
   return null;
 }
 

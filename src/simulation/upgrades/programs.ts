@@ -1,7 +1,7 @@
 import { NO_HEALTH_DATA } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import { UNWATCHED, type Watched } from "../../model/upgrade-operation.ts";
+import { HEALTH_UNCONFIRMED_FILE, type ServiceWatchSettings } from "../../model/upgrade-operation.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { FileEntry } from "../files/file-tree.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
@@ -69,7 +69,7 @@ export function dropStaged(node: MemoryNode, { paths }: OperationOf<"drop-staged
 
 export function stopService(node: MemoryNode, { unit, backup }: OperationOf<"stop-service">): OperationResult {
   node.touched.add(backup);
-  putFile(node, unwatched(backup), "");
+  putFile(node, healthPendingFlagPath(backup), "");
   return stopUnit(node, unit);
 }
 
@@ -82,20 +82,25 @@ export function watchService(node: MemoryNode, operation: OperationOf<"watch-ser
   const running = node.runtime.get(unitKey(unit));
   if (running?.activeState !== "active" || running.restarts >= restarts)
     return { code: "unhealthy", detail: `${unit.name}: it ended; its log ends with: ${running?.crash?.says ?? ""}` };
-  return watched(node, backup, operation, unit.name);
+  return simulateHealthChecks(node, backup, operation, unit.name);
 }
 
 /** Simulates the version and health checks of a service that has survived the health wait. */
-export function watched(node: MemoryNode, backup: string, operation: Watched, name: string): OperationResult {
+export function simulateHealthChecks(
+  node: MemoryNode,
+  backup: string,
+  operation: ServiceWatchSettings,
+  name: string,
+): OperationResult {
   const { check, version } = operation;
-  const said = version ?? node.backups.get(backup.replace(/back$/, "forward"))?.said[1];
-  if (said === undefined) node.saying.delete(check);
-  else node.saying.set(check, said);
+  const reportedVersion = version ?? node.backups.get(backup.replace(/back$/, "forward"))?.said[1];
+  if (reportedVersion === undefined) node.saying.delete(check);
+  else node.saying.set(check, reportedVersion);
   const words = [operation.application, operation.sync].map((line) => node.commands.get(line ?? "")?.output ?? "ok");
   if (words.some((word) => word === "critical" || word === "stalled"))
     return { code: "unhealthy", detail: `${name}: ${words.join(", ")}` };
   if (words.some((word) => !HEALTHY.has(word))) return { code: NO_HEALTH_DATA, detail: "a health check says nothing" };
-  removeFile(node, unwatched(backup));
+  removeFile(node, healthPendingFlagPath(backup));
   return null;
 }
 
@@ -117,7 +122,7 @@ export function undoStop(node: MemoryNode, { unit, backup, waitMs }: OperationOf
   if (node.runtime.get(unitKey(unit))?.activeState !== "active")
     return { code: "unhealthy", detail: `${unit.name}: the version before does not last either` };
   node.touched.delete(backup);
-  removeFile(node, unwatched(backup));
+  removeFile(node, healthPendingFlagPath(backup));
   return null;
 }
 
@@ -127,8 +132,8 @@ export function restoreCheckOutput(node: MemoryNode, backup: string): void {
   else node.saying.set(key, words);
 }
 
-export function unwatched(backup: string): string {
-  return `${STATE_DIRECTORY}/upgrade-backup/${backup}/${UNWATCHED}`;
+export function healthPendingFlagPath(backup: string): string {
+  return `${STATE_DIRECTORY}/upgrade-backup/${backup}/${HEALTH_UNCONFIRMED_FILE}`;
 }
 
 /** Returns the entry for a staged file, with the mode and owner of the file that it replaces. */

@@ -1,11 +1,11 @@
 import { fromEngine, toEngine } from "./engine-values.ts";
-import { callFunction, FUNCTIONS, TESTS } from "./functions/index.ts";
-import { newEnvironment, withTimeLimit } from "./sandbox.ts";
+import { callTemplateFunction, TEMPLATE_FUNCTIONS, TEMPLATE_TESTS } from "./functions/index.ts";
+import { createJinjaEnvironment, withTimeLimit } from "./sandbox.ts";
 import { limitError, syntaxError, TemplateError, type TemplatePlace, typeError } from "./template-error.ts";
-import { isList, isMap, type Value } from "./value.ts";
+import { isList, isMap, type TemplateValue } from "./value.ts";
 
 /** The rewritten templates of one rendering, keyed by their names in the engine. The first is the main template. */
-export interface Program {
+export interface TemplateProgram {
   readonly sources: ReadonlyMap<string, { readonly file: string; readonly code: string }>;
   readonly trimBlocks: boolean;
   readonly lstripBlocks: boolean;
@@ -14,9 +14,9 @@ export interface Program {
 /**
  * The result of a rendering, or a request for the nodes that match `selectors`, after which the rendering is repeated.
  */
-export type Rendering = { readonly value: Value } | { readonly selectors: readonly string[] };
+export type EngineResult = { readonly value: TemplateValue } | { readonly selectors: readonly string[] };
 
-export type Globals = Readonly<Record<string, Value | undefined>>;
+export type TemplateGlobals = Readonly<Record<string, TemplateValue | undefined>>;
 
 const INSTRUCTIONS = 3_000_000;
 const MAX_PROGRAMS = 2000;
@@ -27,7 +27,7 @@ let engine: Engine | undefined;
  * Renders a program in the engine under a time limit. `globals._nodes` holds the known node lists, keyed by their
  * selectors as JSON.
  */
-export function run(program: Program, globals: Globals | null): Rendering {
+export function runTemplateProgram(program: TemplateProgram, globals: TemplateGlobals | null): EngineResult {
   if (engine === undefined || engine.programs.size > MAX_PROGRAMS) engine = new Engine();
   return withTimeLimit(() => {
     engine ??= new Engine();
@@ -41,13 +41,13 @@ function discardEngine(): void {
 
 class Engine {
   readonly programs = new Set<string>();
-  readonly #environment = newEnvironment();
-  readonly #globals = new Map<string, Value>();
+  readonly #environment = createJinjaEnvironment();
+  readonly #globals = new Map<string, TemplateValue>();
   /**
    * The first result or error from a host function. It is stored because exceptions must not cross the engine's stack
    * frames.
    */
-  #report: Rendering | TemplateError | undefined;
+  #report: EngineResult | TemplateError | undefined;
 
   constructor() {
     const environment = this.#environment;
@@ -61,17 +61,17 @@ class Engine {
       this.#call(name, args, named, { file, line }),
     );
     // `map`, `select` and `{% filter %}` look these up by name.
-    for (const name of Object.keys(FUNCTIONS))
+    for (const name of Object.keys(TEMPLATE_FUNCTIONS))
       environment.addFilter(name, (...args: unknown[]) => this.#call(name, args));
-    for (const name of Object.keys(TESTS))
+    for (const name of Object.keys(TEMPLATE_TESTS))
       environment.addTest(name, (...args: unknown[]) => this.#call(`is ${name}`, args) === true);
   }
 
   /** Renders a program. If `globals` is null, the program is only parsed. */
-  run(program: Program, globals: Globals | null): Rendering {
+  run(program: TemplateProgram, globals: TemplateGlobals | null): EngineResult {
     const [main = ""] = program.sources.keys();
     this.#report = undefined;
-    let result: Rendering | TemplateError;
+    let result: EngineResult | TemplateError;
     try {
       if (!this.programs.has(main)) this.#load(main, program);
       if (globals === null) return { value: null };
@@ -85,14 +85,14 @@ class Engine {
     return result;
   }
 
-  #load(main: string, { sources, trimBlocks, lstripBlocks }: Program): void {
+  #load(main: string, { sources, trimBlocks, lstripBlocks }: TemplateProgram): void {
     Object.assign(this.#environment, { trimBlocks, lstripBlocks });
     for (const [name, { code }] of sources) this.#environment.addTemplate(name, code);
     this.programs.add(main);
   }
 
   /** Updates the engine's globals, skipping unchanged values. `globals` lists every name that the program reads. */
-  #setGlobals(globals: Globals): void {
+  #setGlobals(globals: TemplateGlobals): void {
     for (const [name, value] of Object.entries(globals)) {
       if (this.#globals.get(name) === value) continue;
       if (value === undefined) {
@@ -111,7 +111,7 @@ class Engine {
       const [args, named] = [fromEngine(written), fromEngine(options)];
       if (!isList(args)) return null;
       if (name === "_nodes") return this.#nodesKey(args.map(String));
-      if (name !== "_result") return toEngine(callFunction(name, args, isMap(named) ? named : {}));
+      if (name !== "_result") return toEngine(callTemplateFunction(name, args, isMap(named) ? named : {}));
       this.#report = { value: args[0] ?? null };
     } catch (error) {
       this.#report = error instanceof TemplateError ? error : typeError(`${name}: ${(error as Error).message}`);
@@ -132,7 +132,7 @@ class Engine {
  * Converts an engine error to a `TemplateError`. The bindings provide only text, in the form `KIND: DETAIL (in
  * NAME:LINE)`.
  */
-function engineError(error: Error, { sources }: Program): TemplateError {
+function engineError(error: Error, { sources }: TemplateProgram): TemplateError {
   if (error.name === "RuntimeError" || error instanceof RangeError) {
     discardEngine();
     return limitError("needs too much memory");

@@ -1,23 +1,23 @@
-import { filterCall, type Inspect, methodCall, nodesCall, testCall } from "./calls.ts";
+import { filterCall, methodCall, nodesCall, testCall, type ValueGuard } from "./calls.ts";
 import { KEY_ORDER } from "./engine-values.ts";
 import {
   argumentList,
   asTextCode,
   type CallArguments,
-  type Code,
-  condition,
-  defined,
+  guardCondition,
+  guardDefined,
   hostCall,
   hostFilter,
+  type JinjaCode,
   NO_ARGUMENTS,
 } from "./guards.ts";
 import { syntaxError } from "./template-error.ts";
-import { stringValue, type Tokens } from "./tokens.ts";
+import { decodeStringLiteral, type JinjaTagTokens } from "./tokens.ts";
 
 export interface ExpressionContext {
   /** Collects each variable that is read, as a path of its name and keys, such as `["node", "labels", "env"]`. */
   readonly reads: string[][];
-  readonly inspect: Inspect;
+  readonly inspect: ValueGuard;
   /**
    * Whether backslashes in string literals are literal. As in Ansible, they are inside `{{ }}` in a YAML value, since
    * YAML has its own escapes.
@@ -36,57 +36,57 @@ const DEEPEST = 60;
  * first.
  */
 export class ExpressionRewriter {
-  readonly #tokens: Tokens;
+  readonly #tokens: JinjaTagTokens;
   readonly #context: ExpressionContext;
   #depth = 0;
 
-  constructor(tokens: Tokens, context: ExpressionContext) {
+  constructor(tokens: JinjaTagTokens, context: ExpressionContext) {
     this.#tokens = tokens;
     this.#context = context;
   }
 
   /** Parses one expression, or several separated by commas. */
-  tuple(item: () => Code = () => this.expression()): Code {
+  tuple(item: () => JinjaCode = () => this.expression()): JinjaCode {
     const first = item();
     if (this.#tokens.peek().text !== ",") return first;
     const items = [first];
     while (this.#tokens.accept(",") && !this.#tokens.isDone && this.#tokens.peek().text !== ")") items.push(item());
-    return { code: `[${items.map(defined).join(", ")}]`, place: first.place, type: "list" };
+    return { code: `[${items.map(guardDefined).join(", ")}]`, place: first.place, type: "list" };
   }
 
-  expression(): Code {
+  expression(): JinjaCode {
     if (++this.#depth > DEEPEST) throw syntaxError("this expression is nested too deeply", this.#tokens.place);
     let value = this.disjunction();
     while (this.#tokens.accept("if")) {
-      const test = condition(this.disjunction());
-      const otherwise = this.#tokens.accept("else") ? defined(this.expression()) : '""';
-      value = { code: `(${defined(value)} if ${test} else ${otherwise})`, place: value.place };
+      const test = guardCondition(this.disjunction());
+      const otherwise = this.#tokens.accept("else") ? guardDefined(this.expression()) : '""';
+      value = { code: `(${guardDefined(value)} if ${test} else ${otherwise})`, place: value.place };
     }
     this.#depth--;
     return value;
   }
 
-  disjunction(): Code {
+  disjunction(): JinjaCode {
     return this.#logical("or", () => this.#logical("and", () => this.#negation()));
   }
 
-  #logical(operator: string, operand: () => Code): Code {
+  #logical(operator: string, operand: () => JinjaCode): JinjaCode {
     const first = operand();
     const all = [first];
     while (this.#tokens.accept(operator)) all.push(operand());
     if (all.length === 1) return first;
-    const code = `(${all.map((one) => (one === all.at(-1) ? defined(one) : condition(one))).join(` ${operator} `)})`;
+    const code = `(${all.map((one) => (one === all.at(-1) ? guardDefined(one) : guardCondition(one))).join(` ${operator} `)})`;
     return { code, place: first.place, ...(all.every(({ type }) => type === "boolean") ? { type: "boolean" } : {}) };
   }
 
-  #negation(): Code {
+  #negation(): JinjaCode {
     const { place } = this.#tokens;
     return this.#tokens.accept("not")
-      ? { code: `(not ${condition(this.#negation())})`, place, type: "boolean" }
+      ? { code: `(not ${guardCondition(this.#negation())})`, place, type: "boolean" }
       : this.#comparison();
   }
 
-  #comparison(): Code {
+  #comparison(): JinjaCode {
     let left = this.#sum();
     const { place } = left;
     const parts: string[] = [];
@@ -96,7 +96,7 @@ export class ExpressionRewriter {
         return parts.length === 0 ? left : { code: `(${parts.join(" and ")})`, place, type: "boolean" };
       if (operator === "not") this.#tokens.expect("in");
       const right = this.#sum();
-      const operands = [left, right].map((one) => defined(this.#context.inspect(one)));
+      const operands = [left, right].map((one) => guardDefined(this.#context.inspect(one)));
       const ordering = ORDERINGS[operator];
       parts.push(
         ordering === undefined
@@ -107,12 +107,12 @@ export class ExpressionRewriter {
     }
   }
 
-  #sum(): Code {
-    const power = (): Code => this.#binary(["**"], () => this.#filtered(this.#unary()));
+  #sum(): JinjaCode {
+    const power = (): JinjaCode => this.#binary(["**"], () => this.#filtered(this.#unary()));
     return this.#binary(["+", "-"], () => this.#binary(["~"], () => this.#binary(["*", "/", "//", "%"], power)));
   }
 
-  #binary(operators: readonly string[], operand: () => Code): Code {
+  #binary(operators: readonly string[], operand: () => JinjaCode): JinjaCode {
     let left = operand();
     const { place } = left;
     for (
@@ -125,21 +125,23 @@ export class ExpressionRewriter {
       else if (operator === "%") left = hostFilter("_percent", left, { positional: [right], named: [] });
       else
         left = {
-          code: `(${defined(left)} ${operator} ${operator.startsWith("/") ? divisor(right) : defined(right)})`,
+          code: `(${guardDefined(left)} ${operator} ${operator.startsWith("/") ? divisor(right) : guardDefined(right)})`,
           place,
         };
     }
     return left;
   }
 
-  #unary(): Code {
+  #unary(): JinjaCode {
     const { place } = this.#tokens;
     const sign = this.#tokens.accept("-", "+");
-    return sign === null ? this.#postfix() : { code: `(0 ${sign} ${defined(this.#unary())})`, place, type: "number" };
+    return sign === null
+      ? this.#postfix()
+      : { code: `(0 ${sign} ${guardDefined(this.#unary())})`, place, type: "number" };
   }
 
   /** Parses the next filter with its arguments, and applies it to `input`. */
-  filter(input: Code): Code {
+  filter(input: JinjaCode): JinjaCode {
     return filterCall(
       this.#pluginName(),
       input,
@@ -148,7 +150,7 @@ export class ExpressionRewriter {
     );
   }
 
-  #filtered(input: Code): Code {
+  #filtered(input: JinjaCode): JinjaCode {
     if (this.#tokens.accept("|")) return this.#filtered(this.filter(input));
     if (!this.#tokens.accept("is")) return input;
     const not = this.#tokens.accept("not") ?? "";
@@ -169,7 +171,7 @@ export class ExpressionRewriter {
     return this.#tokens.accept(".") ? this.#pluginName() : name;
   }
 
-  #postfix(): Code {
+  #postfix(): JinjaCode {
     const tokens = this.#tokens;
     const start = tokens.position;
     let value = this.#primary();
@@ -184,21 +186,22 @@ export class ExpressionRewriter {
     return value;
   }
 
-  #access(mark: string, value: Code): { result: Code; key?: Code } {
+  #access(mark: string, value: JinjaCode): { result: JinjaCode; key?: JinjaCode } {
     const { place } = value;
     const { inspect } = this.#context;
     if (mark === "(") return { result: this.#call(value) };
     if (mark === "[") return this.#subscript(value);
     const { kind, text: name } = this.#tokens.next();
     if (this.#tokens.accept("(")) return { result: methodCall(name, value, this.#arguments(), inspect) };
-    const key: Code = kind === "number" ? { code: name, place } : { code: JSON.stringify(name), place, literal: name };
+    const key: JinjaCode =
+      kind === "number" ? { code: name, place } : { code: JSON.stringify(name), place, literal: name };
     return { result: { code: `${value.code}[${key.code}]`, place }, key };
   }
 
-  #subscript(value: Code): { result: Code; key?: Code } {
+  #subscript(value: JinjaCode): { result: JinjaCode; key?: JinjaCode } {
     const tokens = this.#tokens;
     const { place } = value;
-    const bounds: (Code | undefined)[] = [];
+    const bounds: (JinjaCode | undefined)[] = [];
     do bounds.push([":", "]"].includes(tokens.peek().text) ? undefined : this.expression());
     while (tokens.accept(":"));
     tokens.expect("]");
@@ -206,17 +209,19 @@ export class ExpressionRewriter {
     if (key === undefined || bounds.length > 1)
       return {
         result: {
-          code: `${defined(this.#context.inspect(value))}[${bounds.map((one) => (one === undefined ? "" : defined(one))).join(":")}]`,
+          code: `${guardDefined(this.#context.inspect(value))}[${bounds.map((one) => (one === undefined ? "" : guardDefined(one))).join(":")}]`,
           place,
         },
       };
     // The keys of a map are always strings, so a numeric index is converted.
     const index =
-      key.type === "text" ? key.code : `${defined(key)} ~ "" if ${value.code} is mapping else ${defined(key)}`;
+      key.type === "text"
+        ? key.code
+        : `${guardDefined(key)} ~ "" if ${value.code} is mapping else ${guardDefined(key)}`;
     return { result: { code: `${value.code}[${index}]`, place }, key };
   }
 
-  #call(callee: Code): Code {
+  #call(callee: JinjaCode): JinjaCode {
     const { code, place } = callee;
     if (IMPURE_FUNCTIONS.has(code))
       throw syntaxError(
@@ -228,14 +233,14 @@ export class ExpressionRewriter {
     if (code === "nodes") return nodesCall(callee, args);
     // A macro's arguments are not guarded, because the macro may test whether they are defined.
     return {
-      code: `${code}${argumentList(args, ["range", "dict", "namespace"].includes(code) ? defined : (one) => one.code)}`,
+      code: `${code}${argumentList(args, ["range", "dict", "namespace"].includes(code) ? guardDefined : (one) => one.code)}`,
       place,
     };
   }
 
   #arguments(): CallArguments {
-    const positional: Code[] = [];
-    const named: [string, Code][] = [];
+    const positional: JinjaCode[] = [];
+    const named: [string, JinjaCode][] = [];
     this.#until(")", () => {
       if (this.#tokens.peek(1).text !== "=") return positional.push(this.expression());
       const name = this.#tokens.name();
@@ -254,11 +259,11 @@ export class ExpressionRewriter {
     return items;
   }
 
-  #primary(): Code {
+  #primary(): JinjaCode {
     const tokens = this.#tokens;
     const { place } = tokens;
     if (tokens.accept("["))
-      return { code: `[${this.#until("]", () => defined(this.expression())).join(", ")}]`, place, type: "list" };
+      return { code: `[${this.#until("]", () => guardDefined(this.expression())).join(", ")}]`, place, type: "list" };
     if (tokens.accept("{")) return { code: this.#map(), place };
     if (tokens.accept("(")) {
       const inner = this.tuple();
@@ -272,21 +277,21 @@ export class ExpressionRewriter {
     return CONSTANTS.test(code) ? { code: code.toLowerCase(), place } : { code, place, label: code };
   }
 
-  #string(): Code {
+  #string(): JinjaCode {
     const { place } = this.#tokens;
     let literal = "";
     while (this.#tokens.peek().kind === "string") {
       const written = this.#tokens.next().text;
-      literal += this.#context.literalBackslashes ? written.slice(1, -1) : stringValue(written);
+      literal += this.#context.literalBackslashes ? written.slice(1, -1) : decodeStringLiteral(written);
     }
     return { code: JSON.stringify(literal), place, type: "text", literal };
   }
 
   #map(): string {
     const entries = this.#until("}", () => {
-      const key = `${defined(this.expression())} ~ ""`;
+      const key = `${guardDefined(this.expression())} ~ ""`;
       this.#tokens.expect(":");
-      return [key, defined(this.expression())];
+      return [key, guardDefined(this.expression())];
     });
     if (entries.length > 1) entries.push([JSON.stringify(KEY_ORDER), `[${entries.map(([key]) => key).join(", ")}]`]);
     return `({${entries.map((entry) => entry.join(": ")).join(", ")} })`;
@@ -294,6 +299,6 @@ export class ExpressionRewriter {
 }
 
 /** Guards a divisor against zero, for which the engine would print `inf`. */
-function divisor(value: Code): string {
-  return `(${defined(value)} or ${hostCall("_zero_division", value.place, ["0"])})`;
+function divisor(value: JinjaCode): string {
+  return `(${guardDefined(value)} or ${hostCall("_zero_division", value.place, ["0"])})`;
 }

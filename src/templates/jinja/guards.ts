@@ -4,7 +4,7 @@ import { limitError, type TemplatePlace } from "./template-error.ts";
 // unlike Python. These functions build the MiniJinja code that closes those gaps.
 
 /** A Jinja2 expression rewritten as MiniJinja code. */
-export interface Code {
+export interface JinjaCode {
   readonly code: string;
   readonly place: TemplatePlace;
   /** The expression's type if it is known statically, which makes some guards unnecessary. */
@@ -16,14 +16,14 @@ export interface Code {
 }
 
 export interface CallArguments {
-  readonly positional: readonly Code[];
-  readonly named: readonly (readonly [string, Code])[];
+  readonly positional: readonly JinjaCode[];
+  readonly named: readonly (readonly [string, JinjaCode])[];
 }
 
 export const NO_ARGUMENTS: CallArguments = { positional: [], named: [] };
 
 /** The size limit for generated code. Guards repeat their operand, so nested guards grow exponentially. */
-const LONGEST_CODE = 1_000_000;
+const MAX_CODE_LENGTH = 1_000_000;
 
 /** Returns MiniJinja code that calls a JavaScript template function, passing the source position for error messages. */
 export function hostCall(name: string, place: TemplatePlace, positional: readonly string[], named = "{}"): string {
@@ -34,8 +34,8 @@ export function undefinedError(label: string, place: TemplatePlace): string {
   return hostCall("_undefined", place, [JSON.stringify(label)]);
 }
 
-export function defined({ code, label, place }: Code): string {
-  if (code.length > LONGEST_CODE)
+export function guardDefined({ code, label, place }: JinjaCode): string {
+  if (code.length > MAX_CODE_LENGTH)
     throw Object.assign(limitError("has an expression that is nested too deeply"), { place });
   return label === undefined ? code : `(${code} if ${code} is defined else ${undefinedError(label, place)})`;
 }
@@ -44,36 +44,39 @@ export function defined({ code, label, place }: Code): string {
  * Returns code that converts a value only if it passes a type test, because each call into JavaScript copies its
  * arguments.
  */
-function convertedIf(test: string, name: string, value: Code): string {
-  return `(${hostCall(name, value.place, [value.code])} if ${value.code} is ${test} else ${defined(value)})`;
+function convertedIf(test: string, name: string, value: JinjaCode): string {
+  return `(${hostCall(name, value.place, [value.code])} if ${value.code} is ${test} else ${guardDefined(value)})`;
 }
 
-export function condition(value: Code): string {
+export function guardCondition(value: JinjaCode): string {
   return value.type === "boolean" ? value.code : convertedIf("string", "_condition", value);
 }
 
 /** Returns code that converts a map to its keys in their original order, and leaves other values unchanged. */
-export function sequence(value: Code): string {
+export function guardSequence(value: JinjaCode): string {
   return value.type === "list" ? value.code : convertedIf("mapping", "_keys", value);
 }
 
-export function asTextCode(value: Code): string {
+export function asTextCode(value: JinjaCode): string {
   if (value.type === "text" || value.type === "number") return value.code;
-  return `(${value.code} if ${value.code} is string or ${value.code} is float else ${hostCall("string", value.place, [defined(value)])})`;
+  return `(${value.code} if ${value.code} is string or ${value.code} is float else ${hostCall("string", value.place, [guardDefined(value)])})`;
 }
 
 /** Guards a value against being a secret, whose placeholder would give a different result than its value. */
-export function withoutSecret(value: Code): Code {
+export function guardAgainstSecret(value: JinjaCode): JinjaCode {
   return value.literal !== undefined || (value.type ?? "text") !== "text"
     ? value
     : { code: convertedIf("string", "_no_secret", value), place: value.place };
 }
 
-export function argumentList({ positional, named }: CallArguments, guard: (value: Code) => string = defined): string {
+export function argumentList(
+  { positional, named }: CallArguments,
+  guard: (value: JinjaCode) => string = guardDefined,
+): string {
   return `(${[...positional.map(guard), ...named.map(([name, value]) => `${name}=${guard(value)}`)].join(", ")})`;
 }
 
-export function hostFilter(name: string, input: Code, { positional, named }: CallArguments): Code {
-  const options = `{${named.map(([key, value]) => `"${key}": ${defined(value)}`).join(", ")} }`;
-  return { code: hostCall(name, input.place, [input, ...positional].map(defined), options), place: input.place };
+export function hostFilter(name: string, input: JinjaCode, { positional, named }: CallArguments): JinjaCode {
+  const options = `{${named.map(([key, value]) => `"${key}": ${guardDefined(value)}`).join(", ")} }`;
+  return { code: hostCall(name, input.place, [input, ...positional].map(guardDefined), options), place: input.place };
 }

@@ -1,7 +1,7 @@
 import { type ExpressionContext, ExpressionRewriter } from "./expression.ts";
-import { type Code, condition, defined, hostCall } from "./guards.ts";
+import { guardCondition, guardDefined, hostCall, type JinjaCode } from "./guards.ts";
 import { syntaxError, type TemplatePlace } from "./template-error.ts";
-import { Tokens } from "./tokens.ts";
+import { JinjaTagTokens } from "./tokens.ts";
 
 export interface RewriteContext extends Omit<ExpressionContext, "literalBackslashes"> {
   readonly file: string;
@@ -18,7 +18,7 @@ const OPENING = /\{[{%#][-+]?/g;
 const END_OF_RAW = /\{%[-+]?\s*endraw\s*[-+]?%\}/g;
 
 /** Rewrites Jinja2 source as MiniJinja source with guards, preserving line numbers. */
-export function rewrite(source: string, context: RewriteContext): string {
+export function rewriteJinjaSource(source: string, context: RewriteContext): string {
   const { file } = context;
   const parts: string[] = [];
   let line = 1;
@@ -36,7 +36,7 @@ export function rewrite(source: string, context: RewriteContext): string {
       advance(endOf(/#\}/g, source, offset + 2, place, "{# starts a comment that is not closed"));
       continue;
     }
-    const tokens = new Tokens(source, offset + opening.length, place);
+    const tokens = new JinjaTagTokens(source, offset + opening.length, place);
     if (opening.startsWith("{%") && tokens.accept("raw")) {
       // Jinja2 keeps the line break after this tag.
       advance(tokens.end, `${opening} raw ${tokens.closing.text.padStart(3, "+")}`);
@@ -65,14 +65,14 @@ function endOf(pattern: RegExp, source: string, offset: number, place: TemplateP
   return found.index + found[0].length;
 }
 
-function output(opening: string, tokens: Tokens, context: RewriteContext, isWhole: boolean): string {
+function output(opening: string, tokens: JinjaTagTokens, context: RewriteContext, isWhole: boolean): string {
   const value = new ExpressionRewriter(tokens, { ...context, literalBackslashes: context.file === "" }).tuple();
   const isText = isWhole ? "_out is string or _out is float" : "_out is string or _out is integer or _out is float";
   const printed = hostCall(isWhole ? "_result" : "_print", value.place, ["_out"]);
-  return `{%${opening[2] ?? "+"} set _out = ${defined(value)} %}{{ _out if ${isText} else ${printed}`;
+  return `{%${opening[2] ?? "+"} set _out = ${guardDefined(value)} %}{{ _out if ${isText} else ${printed}`;
 }
 
-function statement(tokens: Tokens, context: RewriteContext): string {
+function statement(tokens: JinjaTagTokens, context: RewriteContext): string {
   const expressions = new ExpressionRewriter(tokens, { ...context, literalBackslashes: false });
   const keyword = tokens.name();
   const code = `${keyword} ${statementBody(keyword, tokens, expressions, context)}`;
@@ -83,25 +83,25 @@ function statement(tokens: Tokens, context: RewriteContext): string {
 
 function statementBody(
   keyword: string,
-  tokens: Tokens,
+  tokens: JinjaTagTokens,
   expressions: ExpressionRewriter,
   context: RewriteContext,
 ): string {
   switch (keyword) {
     case "if":
     case "elif":
-      return condition(expressions.expression());
+      return guardCondition(expressions.expression());
     case "for": {
       const target = copyUntil(tokens, "in");
       tokens.expect("in");
       const items = loopItems(expressions.tuple(() => expressions.disjunction()));
-      const filter = tokens.accept("if") ? `if ${condition(expressions.expression())}` : "";
+      const filter = tokens.accept("if") ? `if ${guardCondition(expressions.expression())}` : "";
       return `${target} in ${items} ${filter} ${tokens.accept("recursive") ?? ""}`;
     }
     case "set": {
       const target = copyUntil(tokens, "=");
       if (!tokens.accept("=")) return target;
-      return `${target.includes(",") ? `(${target})` : target} = ${defined(expressions.tuple())}`;
+      return `${target.includes(",") ? `(${target})` : target} = ${guardDefined(expressions.tuple())}`;
     }
     case "include":
     case "import":
@@ -121,7 +121,7 @@ function statementBody(
     default: {
       // `with`, `macro` and `filter` have expressions only after an equals sign.
       let code = copyUntil(tokens, "=", ":");
-      while (tokens.accept("=")) code += `=${defined(expressions.expression())}${copyUntil(tokens, "=", ":")}`;
+      while (tokens.accept("=")) code += `=${guardDefined(expressions.expression())}${copyUntil(tokens, "=", ":")}`;
       return code;
     }
   }
@@ -130,13 +130,13 @@ function statementBody(
 /**
  * Returns the code for a loop's items. It rejects strings, because looping over characters is never what was intended.
  */
-function loopItems(items: Code): string {
+function loopItems(items: JinjaCode): string {
   if (items.type === "list") return items.code;
   const { code, place } = items;
-  return `(${code} if ${code} is iterable and ${code} is not mapping and ${code} is not string and ${code} else ${hostCall("_items", place, [defined(items)])})`;
+  return `(${code} if ${code} is iterable and ${code} is not mapping and ${code} is not string and ${code} else ${hostCall("_items", place, [guardDefined(items)])})`;
 }
 
-function copyUntil(tokens: Tokens, ...stops: readonly string[]): string {
+function copyUntil(tokens: JinjaTagTokens, ...stops: readonly string[]): string {
   const words: string[] = [];
   while (!tokens.isDone && !stops.includes(tokens.peek().text)) words.push(tokens.next().text);
   return words.join(" ");

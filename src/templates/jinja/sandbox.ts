@@ -13,7 +13,7 @@ const CPU_LIMIT_MS = 1000;
  * Creates a new MiniJinja instance. The bindings are evaluated from source, because an instance is unusable after
  * running out of memory or time, and the package cannot create another.
  */
-export function newEnvironment(): Environment {
+export function createJinjaEnvironment(): Environment {
   const modules: Readonly<Record<string, object>> = {
     util: { TextDecoder, TextEncoder },
     path: { join: () => "" },

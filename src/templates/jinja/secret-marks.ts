@@ -1,5 +1,5 @@
 import { TemplateError } from "./template-error.ts";
-import type { Value } from "./value.ts";
+import type { TemplateValue } from "./value.ts";
 
 // A template never sees a secret's value. It sees a mark, `OPEN Secret:REFERENCE CLOSE`, and a filter that is allowed on
 // secrets wraps its input in another mark, `OPEN Filter NAME ARGUMENT…:INPUT CLOSE`. Digests contain these marks, so
@@ -12,13 +12,13 @@ export function secretMark(reference: string): string {
   return `${OPEN}Secret:${reference}${CLOSE}`;
 }
 
-export function filterMark(call: readonly Value[], input: string): string {
+export function filterMark(call: readonly TemplateValue[], input: string): string {
   return `${OPEN}Filter ${call.join(" ")}:${input}${CLOSE}`;
 }
 
 const cache = new WeakMap<object, boolean>();
 
-export function containsSecret(value: Value): boolean {
+export function containsSecret(value: TemplateValue): boolean {
   if (typeof value === "string") return value.includes(`${OPEN}Secret:`);
   if (typeof value !== "object" || value === null) return false;
   const found = cache.get(value) ?? Object.entries(value).flat().some(containsSecret);
@@ -43,7 +43,7 @@ export function secretReferences(text: string): readonly string[] {
 }
 
 /** Replaces secret placeholders with the form that plans show, `<secret NAME>`. */
-export function shownSecrets(text: string): string {
+export function displaySecretMarks(text: string): string {
   return replaceMarks(
     text,
     (reference) => `<secret ${reference}>`,
@@ -52,10 +52,10 @@ export function shownSecrets(text: string): string {
 }
 
 export function assertIntactSecrets(text: string): void {
-  if (/[\uE000\uE001]/.test(shownSecrets(text))) throw secretMisuse("changed by this template");
+  if (/[\uE000\uE001]/.test(displaySecretMarks(text))) throw secretMisuseError("changed by this template");
 }
 
-export function secretMisuse(what: string): TemplateError {
+export function secretMisuseError(what: string): TemplateError {
   return new TemplateError({
     code: "secret-misuse",
     message: `a secret cannot be ${what}`,

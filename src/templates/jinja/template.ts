@@ -1,8 +1,8 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { type Globals, type Program, type Rendering, run } from "./engine.ts";
-import { LONGEST_OUTPUT } from "./functions/signature.ts";
-import { withoutSecret } from "./guards.ts";
-import { rewrite } from "./rewrite.ts";
+import { type EngineResult, runTemplateProgram, type TemplateGlobals, type TemplateProgram } from "./engine.ts";
+import { MAX_TEMPLATE_OUTPUT } from "./functions/signature.ts";
+import { guardAgainstSecret } from "./guards.ts";
+import { rewriteJinjaSource } from "./rewrite.ts";
 import { assertIntactSecrets, containsSecret } from "./secret-marks.ts";
 import { limitError, syntaxError, type TemplatePlace } from "./template-error.ts";
 
@@ -41,9 +41,9 @@ export class Template {
   /** The paths of the template and of the files that it includes. */
   readonly files: readonly string[];
   readonly #finalBreaks: number;
-  readonly #program: Program;
-  readonly #compileForSecrets: () => Program;
-  #programForSecrets: Program | undefined;
+  readonly #program: TemplateProgram;
+  readonly #compileForSecrets: () => TemplateProgram;
+  #programForSecrets: TemplateProgram | undefined;
 
   constructor(source: TemplateSource, options: TemplateOptions) {
     const reads: string[][] = [];
@@ -53,22 +53,22 @@ export class Template {
     this.files = [...this.#program.sources.values()].map(({ file }) => file);
     this.#finalBreaks = finalBreaks(source.text.replaceAll("\r", ""));
     const [id = ""] = this.#program.sources.keys();
-    if (!validPrograms.has(id)) run(this.#program, null);
+    if (!validPrograms.has(id)) runTemplateProgram(this.#program, null);
     validPrograms.add(id);
   }
 
-  render(values: Globals): Rendering {
+  render(values: TemplateGlobals): EngineResult {
     // The engine keeps its globals, so a name without a value is passed too, to be removed.
     const unset = this.reads.flatMap(([name = ""]) => (ENGINE_FUNCTIONS.has(name) ? [] : [[name, undefined]]));
     const hasSecrets = Object.values(values).some((value) => value !== undefined && containsSecret(value));
     if (hasSecrets) this.#programForSecrets ??= this.#compileForSecrets();
-    const result = run((hasSecrets && this.#programForSecrets) || this.#program, {
+    const result = runTemplateProgram((hasSecrets && this.#programForSecrets) || this.#program, {
       ...Object.fromEntries(unset),
       ...values,
     });
     if (!("value" in result)) return result;
     const text = typeof result.value === "string" ? result.value : JSON.stringify(result.value);
-    if (text.length > LONGEST_OUTPUT) throw limitError("produces more than 4 MiB");
+    if (text.length > MAX_TEMPLATE_OUTPUT) throw limitError("produces more than 4 MiB");
     if (hasSecrets) assertIntactSecrets(text);
     if (typeof result.value !== "string") return result;
     // Ansible ends the output with at least as many line breaks as the template has at its end.
@@ -87,7 +87,7 @@ function compile(
   { keepsType, load }: TemplateOptions,
   reads: string[][],
   hasSecrets: boolean,
-): Program {
+): TemplateProgram {
   const { text, ...settings } = withoutHeader(main);
   const parts = [{ ...main, text }];
   const include = (name: string, place: TemplatePlace): string => {
@@ -100,12 +100,12 @@ function compile(
   const rewritten: { file: string; code: string }[] = [];
   for (const { file, text: written } of parts) {
     const source = written.replace(/\r\n?/g, "\n");
-    const code = rewrite(source, {
+    const code = rewriteJinjaSource(source, {
       file,
       keepsType,
       reads,
       include,
-      inspect: hasSecrets ? withoutSecret : (value) => value,
+      inspect: hasSecrets ? guardAgainstSecret : (value) => value,
     });
     rewritten.push({ file, code });
   }
@@ -129,7 +129,7 @@ const PROGRAM_ID = "\uE003";
 function withoutHeader({
   text,
   file,
-}: TemplateSource): Pick<Program, "trimBlocks" | "lstripBlocks"> & { text: string } {
+}: TemplateSource): Pick<TemplateProgram, "trimBlocks" | "lstripBlocks"> & { text: string } {
   const [header, list] = /^#jinja2:(.*)\r?\n/.exec(text) ?? [];
   const settings = { trimBlocks: true, lstripBlocks: false };
   if (header === undefined || list === undefined) return { ...settings, text };

@@ -12,7 +12,7 @@ const END = /[-+]?%\}|-?\}\}/y;
 const KINDS = ["name", "number", "string", "operator"] as const;
 
 /** A cursor over the tokens of one Jinja tag, between its opening and closing delimiters. */
-export class Tokens {
+export class JinjaTagTokens {
   readonly file: string;
   readonly closing: Token;
   /** The offset in the source just after the closing delimiter. */
@@ -112,7 +112,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 /** Decodes a string literal. As in Python, an unknown escape such as `\d` keeps its backslash. */
-export function stringValue(literal: string): string {
+export function decodeStringLiteral(literal: string): string {
   return literal.slice(1, -1).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|[0-7]{1,3}|.)/gs, (whole, code: string) => {
     if (/^[0-7]/.test(code)) return String.fromCharCode(Number.parseInt(code, 8));
     return code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (ESCAPES[code] ?? whole);

@@ -1,15 +1,15 @@
 /** A value of a template variable or expression. */
-export type Value = string | number | boolean | null | readonly Value[] | ValueMap;
+export type TemplateValue = string | number | boolean | null | readonly TemplateValue[] | TemplateValueMap;
 
-export interface ValueMap {
-  readonly [key: string]: Value;
+export interface TemplateValueMap {
+  readonly [key: string]: TemplateValue;
 }
 
-export function isList(value: Value | undefined): value is readonly Value[] {
+export function isList(value: TemplateValue | undefined): value is readonly TemplateValue[] {
   return Array.isArray(value);
 }
 
-export function isMap(value: Value | undefined): value is ValueMap {
+export function isMap(value: TemplateValue | undefined): value is TemplateValueMap {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
@@ -21,18 +21,18 @@ export function mapValues<From, To>(
 }
 
 /** Describes a value's type for error messages, without revealing the value. */
-export function typeName(value: Value): string {
+export function typeName(value: TemplateValue): string {
   if (typeof value === "string") return "text";
   if (value === null) return "none";
   return isList(value) ? "a list" : isMap(value) ? "a map" : `a ${typeof value}`;
 }
 
 /** Formats a value as Python's `str` does. */
-export function pythonText(value: Value): string {
+export function pythonText(value: TemplateValue): string {
   return typeof value === "string" ? value : pythonLiteral(value);
 }
 
-function pythonLiteral(value: Value): string {
+function pythonLiteral(value: TemplateValue): string {
   if (value === null) return "None";
   if (typeof value === "boolean") return value ? "True" : "False";
   if (typeof value === "number") return String(value);

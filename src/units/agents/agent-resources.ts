@@ -3,10 +3,10 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { ResourceTypeName } from "../../model/node/drift-item.ts";
-import { agentService, HOLDER, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
+import { agentService, HOLDER_SESSION, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
 import { textContent } from "../../model/text-content.ts";
 import { ownerOf, unitId } from "../../model/unit.ts";
-import type { Declared } from "../../resources/contract.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { driftCode } from "./drift-code.ts";
 import { accountTemplate, agentUnit, TERMINALS_UNIT } from "./service-files.ts";
@@ -15,10 +15,10 @@ import { RELEASED_SESSION_SCRIPT, SESSION_PROGRAM, SESSION_SCRIPT } from "./sess
 const UNITS = "/etc/systemd/system";
 
 /** A resource as a manifest would declare it, with every scalar as a string. */
-export type Written = Readonly<Record<string, unknown>> & { readonly type: ResourceTypeName };
+export type RawResource = Readonly<Record<string, unknown>> & { readonly type: ResourceTypeName };
 
 /** Returns the resources for a node's tmux server and for everything else that its agents share. */
-export function holderResources(fleet: Fleet): readonly Written[] {
+export function tmuxServerResources(fleet: Fleet): readonly RawResource[] {
   return [
     { type: "package", name: "tmux" },
     { type: "directory", path: "/etc/rollcall" },
@@ -28,12 +28,12 @@ export function holderResources(fleet: Fleet): readonly Written[] {
     { type: "file", path: `${UNITS}/rollcall-account@.service`, content: accountTemplate(fleet.agents) },
     { type: "file", path: `${UNITS}/${TERMINALS_SERVICE}`, content: TERMINALS_UNIT },
     { type: "systemd_unit", name: TERMINALS_SERVICE, state: "started", enabled: "true" },
-    sessionOf(HOLDER, "started", "", fleet),
+    sessionOf(HOLDER_SESSION, "started", "", fleet),
   ];
 }
 
 /** Returns the environment file, service and session of one agent. A stopped agent keeps its files for inspection. */
-export function agentResources(agent: Agent, fleet: Fleet): readonly Written[] {
+export function agentResources(agent: Agent, fleet: Fleet): readonly RawResource[] {
   const { name } = agent;
   const runs = agent.enabled && agent.desiredState === "running";
   const file = `/etc/rollcall/agents/${name}.env.generated`;
@@ -56,7 +56,7 @@ export function agentResources(agent: Agent, fleet: Fleet): readonly Written[] {
   ];
 }
 
-function sessionOf(name: string, state: string, projection: string, fleet: Fleet): Written {
+function sessionOf(name: string, state: string, projection: string, fleet: Fleet): RawResource {
   return { type: "session", name, state, projection, fleet: fleetId(fleet), home: fleet.agents.home };
 }
 
@@ -74,7 +74,7 @@ function projectionOf({ name, user, class: agentClass, runtime, provider, model,
 }
 
 /** Returns an agent's environment. The session script removes the first three variables before it starts the agent. */
-function variables(agent: Agent, projection: string, fleet: Fleet): Written["vars"] {
+function variables(agent: Agent, projection: string, fleet: Fleet): RawResource["vars"] {
   const chosen = Object.entries({
     ROLLCALL_AGENT: agent.name,
     ROLLCALL_CLASS: agent.class,
@@ -92,8 +92,11 @@ function variables(agent: Agent, projection: string, fleet: Fleet): Written["var
 }
 
 /** Parses an agent's generated resources into declarations. `agent` is null for the tmux server. */
-export function declaredFor(agent: Agent | null, resources: readonly Written[]): readonly Declared[] {
-  const role = ownerOf(unitId("agent", agent?.name ?? HOLDER));
+export function declareAgentResources(
+  agent: Agent | null,
+  resources: readonly RawResource[],
+): readonly DeclaredResource[] {
+  const role = ownerOf(unitId("agent", agent?.name ?? HOLDER_SESSION));
   return resources.map((written) => ({
     role,
     spec: resourceType(written.type).schema.parse(written),

@@ -1,9 +1,9 @@
 import type { Agent, Node } from "../../desired/desired-state.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { agentService, HOLDER } from "../../model/node/terminals.ts";
+import { agentService, HOLDER_SESSION } from "../../model/node/terminals.ts";
 import { ownerOf, unitId } from "../../model/unit.ts";
-import { AGENT_CODES, type AgentCode } from "./drift-code.ts";
+import { AGENT_DRIFT_CODES, type AgentDriftCode } from "./drift-code.ts";
 
 /** The state of one agent, as `status` shows it. */
 export interface AgentStatus {
@@ -24,7 +24,7 @@ export interface AgentStatus {
 }
 
 export interface AgentFinding {
-  readonly code: AgentCode;
+  readonly code: AgentDriftCode;
   /** The ids of resources and names of variables or sessions involved. It never contains a value. */
   readonly detail: string;
 }
@@ -32,7 +32,7 @@ export interface AgentFinding {
 /** Returns the status of every agent on a node, plus an entry for the tmux server if that has a problem. */
 export function agentStatuses(node: Node, facts: NodeFacts, items: readonly DriftItem[]): readonly AgentStatus[] {
   const of = (agent: string) => items.filter(({ role }) => role === ownerOf(unitId("agent", agent))).flatMap(findingOf);
-  const shared = of(HOLDER);
+  const shared = of(HOLDER_SESSION);
   const all = node.agents.map((agent) => statusOf(node, agent, facts, of(agent.name)));
   return shared.length === 0 ? all : [{ ...NOTHING, node: node.name, findings: shared }, ...all];
 }
@@ -64,7 +64,7 @@ function statusOf(node: Node, agent: Agent, facts: NodeFacts, findings: readonly
  * Converts a drift item to an agent finding. An item that a missing secret prevented from being compared is dropped.
  */
 function findingOf({ code, resource, action_to_apply: { params } }: DriftItem): AgentFinding[] {
-  const known = AGENT_CODES.find((one) => one === code);
+  const known = AGENT_DRIFT_CODES.find((one) => one === code);
   const { reasons, vars, sessions } = params;
   const why = textsIn(reasons).filter((reason) => reason !== known);
   if (known === undefined || why.join() === "secret-absent") return [];

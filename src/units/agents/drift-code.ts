@@ -1,9 +1,9 @@
 import type { ResourceTypeName } from "../../model/node/drift-item.ts";
-import type { Finding } from "../../resources/contract.ts";
+import type { ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 
 /** The codes for an agent's drift, most serious first. */
-export const AGENT_CODES = [
+export const AGENT_DRIFT_CODES = [
   "ownership-mismatch",
   "unsafe-path",
   "disabled-running",
@@ -13,16 +13,16 @@ export const AGENT_CODES = [
   "boot-drift",
   "unmanaged",
 ] as const;
-export type AgentCode = (typeof AGENT_CODES)[number];
+export type AgentDriftCode = (typeof AGENT_DRIFT_CODES)[number];
 
 /**
  * Returns a function that maps a finding to an agent drift code, falling back on the resource type if no reason is a
  * code.
  */
-export function driftCode(type: ResourceTypeName): (finding: Finding) => AgentCode {
+export function driftCode(type: ResourceTypeName): (finding: ResourceFinding) => AgentDriftCode {
   const { guards, unit } = resourceType(type);
   return ({ verb, reasons }) => {
-    const named = AGENT_CODES.find((code) => reasons.includes(code));
+    const named = AGENT_DRIFT_CODES.find((code) => reasons.includes(code));
     if (named !== undefined) return named;
     if (reasons.includes("overridden")) return "ownership-mismatch";
     // The session is the only resource of an agent whose type has `guards`.

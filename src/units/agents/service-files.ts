@@ -1,6 +1,6 @@
 import type { Agent, Fleet } from "../../desired/desired-state.ts";
 import {
-  HOLDER,
+  HOLDER_SESSION,
   TERMINALS_DIRECTORY,
   TERMINALS_SERVICE,
   TERMINALS_SOCKET,
@@ -35,7 +35,7 @@ RuntimeDirectory=${TERMINALS_DIRECTORY.slice("/run/".length)}
 WorkingDirectory=/
 Environment=LC_ALL=C.UTF-8 SHELL=/bin/sh
 ExecStart=/usr/bin/tmux -D -f /dev/null -S ${TERMINALS_SOCKET}
-ExecStartPost=/bin/sh -c 'until /usr/bin/tmux -N -S ${TERMINALS_SOCKET} new-session -d -s ${HOLDER} "exec sleep infinity" ";" set-option @rollcall_run "$INVOCATION_ID" 2>/dev/null; do sleep 0.1; done'
+ExecStartPost=/bin/sh -c 'until /usr/bin/tmux -N -S ${TERMINALS_SOCKET} new-session -d -s ${HOLDER_SESSION} "exec sleep infinity" ";" set-option @rollcall_run "$INVOCATION_ID" 2>/dev/null; do sleep 0.1; done'
 ExecReload=/bin/kill -USR1 $MAINPID
 TimeoutStartSec=10
 Restart=always

@@ -56,35 +56,35 @@
   find: if (changed !== undefined)
   replace: if (false)
 - rows: [2.empty]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: judgement("empty",
   replace: judgement("provable",
 - rows: [2.prose]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: ?? prose(text);
   replace: ;
 - rows: [2.non-ascii]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (/[^\0-~]/.test(text)) return judgement("prose", {}); const fault =
 - rows: [2.noop-exit-0]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text === "exit 0") return judgement("provable", {}); const fault =
 - rows: [2.noop-true]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text === "true") return judgement("provable", {}); const fault =
 - rows: [2.noop-colon]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text === ":") return judgement("provable", {}); const fault =
 - rows: [2.noop-echo]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text.startsWith("echo ")) return judgement("provable", {}); const fault =
 - rows: [2.read-user-service]
-  file: src/shell-analysis/proof.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text.includes("--user")) return judgement("noop", {}); const fault =
 - rows: [2.noop-python]
@@ -128,15 +128,15 @@
   find: node.aliases.includes(written)
   replace: "false"
 - rows: [3.promised-delivery-escape, 3.unresolvable-file-escape, 3.node-local-path-escape, 3.portability-escape]
-  file: src/commands/parcels/pass-gates.ts
+  file: src/commands/parcels/registration-checks.ts
   find: "[...allowed,"
   replace: "["
 - rows: [3.rollback-safe]
-  file: src/commands/parcels/pass-gates.ts
+  file: src/commands/parcels/registration-checks.ts
   find: risk === "safe" ?
   replace: false ?
 - rows: [3.no-other-escape]
-  file: src/commands/parcels/pass-gates.ts
+  file: src/commands/parcels/registration-checks.ts
   find: passes.includes(gate.escape)
   replace: passes.length > 0
 - rows: [3.portability-powershell]
@@ -212,11 +212,11 @@
   find: proof.kind === "valid" && unit.provable &&
   replace: false &&
 - rows: [5.verify-fails]
-  file: src/engine/visit/node-verdict.ts
+  file: src/engine/visit/determine-node-outcome.ts
   find: if (!isConverged(enforced.map((entry) => entry.item)))
   replace: if (false)
 - rows: [5.verify-fails-message]
-  file: src/engine/visit/node-verdict.ts
+  file: src/engine/visit/determine-node-outcome.ts
   find: AFTER_STEPS[reason] ?? reason
   replace: reason
 - rows: [5.already-true]

@@ -1,5 +1,5 @@
-import { DEFINITION_FUNCTIONS } from "../../../src/shell/functions/container-definition.ts";
-import { CONTAINER_FUNCTIONS, REPLACE_FUNCTIONS } from "../../../src/shell/functions/containers.ts";
+import { CONTAINER_DEFINITION_FUNCTIONS } from "../../../src/shell/functions/container-definition.ts";
+import { CONTAINER_FUNCTIONS, CONTAINER_REPLACE_FUNCTIONS } from "../../../src/shell/functions/containers.ts";
 
 /** Flag sets for `docker create` that together cover the common options. Text after IMAGE goes after the image name. */
 const SHAPES = [
@@ -38,8 +38,8 @@ sed -E 's/"[0-9a-f]{64}:[^"]*",?//g; s/"Source":"[0-9a-f]{64}",//g; s/"[0-9a-f]{
  * container that was created from the new image with the same flags.
  */
 export const COMPARE_SHAPES = `${CONTAINER_FUNCTIONS}
-${REPLACE_FUNCTIONS}
-${DEFINITION_FUNCTIONS}
+${CONTAINER_REPLACE_FUNCTIONS}
+${CONTAINER_DEFINITION_FUNCTIONS}
 rc_fail() { echo "$*"; return 1; }
 ${BUILD}
 ${SEE}

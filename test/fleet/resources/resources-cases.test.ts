@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { stepsFor } from "../../../src/plan/drift/steps.ts";
+import { planSteps } from "../../../src/plan/drift/steps.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -46,7 +46,7 @@ async function play(one: RealCase): Promise<void> {
     expect(entries.find(({ item }) => item.resource.id === id)?.item.observed).toEqual(observed);
   }
 
-  const { steps } = stepsFor(entries, [role], facts);
+  const { steps } = planSteps(entries, [role], facts);
   if (steps.length === 0) {
     // An apply sends nothing, so a second check finds the same.
     expect(one.after ?? []).toEqual(one.before);

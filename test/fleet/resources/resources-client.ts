@@ -4,7 +4,7 @@ import type { NodeOperation, Step } from "../../../src/model/node/node-operation
 import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { parseVerdict } from "../../../src/shell/change-script.ts";
 import { frameReader } from "../../../src/shell/framing.ts";
-import { changeScript, factsFrom, observeScript } from "../../../src/shell/requests.ts";
+import { changeScript, observeScript, parseNodeFacts } from "../../../src/shell/requests.ts";
 import { uploadsOf } from "../../../src/shell/upload.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
@@ -24,7 +24,7 @@ export class ResourcesClient {
   async observe(queries: Partial<NodeQueries>, shell = "/bin/sh"): Promise<NodeFacts> {
     const all = { ...NO_QUERIES, ...queries };
     const boundary = randomBytes(16).toString("hex");
-    const facts = factsFrom(await this.#sections(observeScript(all, { boundary }), boundary, shell), all);
+    const facts = parseNodeFacts(await this.#sections(observeScript(all, { boundary }), boundary, shell), all);
     this.#fence = facts.fence;
     return facts;
   }
@@ -64,7 +64,7 @@ export class ResourcesClient {
     const sections = await this.#sections(script, boundary);
     const verdict = parseVerdict(sections);
     if (verdict?.kind !== "ran") throw new Error(`the change did not run: ${JSON.stringify(verdict)}`);
-    const facts = factsFrom(sections, queries);
+    const facts = parseNodeFacts(sections, queries);
     this.#fence = facts.fence;
     return { steps: verdict.outcome.steps, facts };
   }

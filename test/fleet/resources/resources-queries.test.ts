@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { compareDebianVersions } from "../../../src/resources/package/debian-version.ts";
 import { frameReader } from "../../../src/shell/framing.ts";
-import { type AnsweredFacts, parseQueries, renderQueries } from "../../../src/shell/queries/index.ts";
-import { wholeScript } from "../../../src/shell/script.ts";
+import { parseQueries, type QueriedFacts, renderQueries } from "../../../src/shell/queries/index.ts";
+import { wrapNodeScript } from "../../../src/shell/script.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
@@ -22,10 +22,10 @@ beforeAll(async () => {
 });
 afterAll(() => fleet?.stop());
 
-async function ask(queries: Partial<NodeQueries>, before = ""): Promise<AnsweredFacts> {
+async function ask(queries: Partial<NodeQueries>, before = ""): Promise<QueriedFacts> {
   const all = { ...NO_QUERIES, ...queries };
   const boundary = randomBytes(16).toString("hex");
-  const script = wholeScript(`${before}\n${renderQueries(all)}`, { boundary });
+  const script = wrapNodeScript(`${before}\n${renderQueries(all)}`, { boundary });
   const { stdout, stderr } = await node.exec("exec /bin/sh -s", { stdin: script });
   const reader = frameReader(boundary);
   reader.push(Buffer.from(stdout, "utf8").toString("latin1"));

@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { fleetAt } from "../../../src/cli/fleet.ts";
-import type { Run } from "../../../src/cli/output.ts";
+import { createFleetContext } from "../../../src/cli/fleet.ts";
+import type { ActionWrapper } from "../../../src/cli/output.ts";
 import { commandLine } from "../../../src/cli/program.ts";
 import type { CommandResult } from "../../../src/commands/result.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
@@ -39,10 +39,10 @@ async function type(fleet: GitFleet, line: string): Promise<{ readonly exitCode:
   }
   let result: CommandResult | undefined;
   let note: string | null = null;
-  const run: Run =
+  const run: ActionWrapper =
     (verb) =>
     async (...given) => {
-      const at = fleetAt(fleet.root);
+      const at = createFleetContext(fleet.root);
       result = await verb(at, ...given);
       note = await at.unpushedNote();
     };

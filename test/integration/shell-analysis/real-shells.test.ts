@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
-import { judgeStep, type Verdict } from "../../../src/shell-analysis/proof.ts";
+import { analyzeShellStep, type StepVerdict } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { parseShell } from "../../../src/shell-analysis/syntax/parse-shell.ts";
 import { randomStep } from "../../support/shell-analysis/random-step.ts";
 
@@ -38,7 +38,7 @@ done`;
   return greens.map((green) => (green === nodes.length ? "always 0" : green === 0 ? "never 0" : "depends"));
 }
 
-const SAYS: Partial<Record<Verdict, Course>> = {
+const SAYS: Partial<Record<StepVerdict, Course>> = {
   provable: "depends",
   weak: "depends",
   masked: "always 0",
@@ -58,7 +58,7 @@ it.each(["sh", "bash"] as const)("judges random steps as %s really ends on every
   const courses = coursesIn(shell, steps);
   expect(courses).toHaveLength(STEPS);
   const wrong = steps.flatMap((text, at) => {
-    const { verdict } = judgeStep({ text, field: "verify", shell });
+    const { verdict } = analyzeShellStep({ text, field: "verify", shell });
     const course = courses[at];
     return SAYS[verdict] === course ? [] : `${course}, judged ${verdict}: ${text}`;
   });

@@ -1,6 +1,6 @@
 import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
 import type { Step } from "../../../src/model/node/node-operation.ts";
-import { LEAVING } from "../../../src/plan/drift/steps.ts";
+import { RELEASED_ROLE_PREFIX } from "../../../src/plan/drift/steps.ts";
 
 export interface SentSteps {
   readonly node: string;
@@ -19,7 +19,7 @@ export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): strin
     return steps.flatMap(({ role, resource, operations }) => {
       const shown = items.filter(
         (item) =>
-          item.role === role.replace(LEAVING, "") &&
+          item.role === role.replace(RELEASED_ROLE_PREFIX, "") &&
           (item.resource === resource || item.resource.endsWith(`:${resource}`)),
       );
       const commands = operations.flatMap((operation) =>

@@ -1,4 +1,4 @@
-import { boardExit } from "../../../src/plan/fleet/board.ts";
+import { boardExitCode } from "../../../src/plan/fleet/board.ts";
 import { adviceOf, follow } from "./advice.ts";
 import { BY_HAND, leftovers, oldSecrets } from "./honesty.ts";
 import { keyOf } from "./state-key.ts";
@@ -106,7 +106,7 @@ function mend(world: World): void {
 
 /** A fleet without units counts as converged. */
 function isIn({ board }: World): boolean {
-  return board.units.length === 0 || boardExit(board) === 0;
+  return board.units.length === 0 || boardExitCode(board) === 0;
 }
 
 function linesOf({ board }: World): string[] {

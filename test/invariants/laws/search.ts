@@ -1,4 +1,4 @@
-import { profileOf } from "../../../src/commands/rollout/metrics.ts";
+import { metricProfileLookup } from "../../../src/commands/rollout/metrics.ts";
 import { boardMarkdown } from "../../../src/render/board/board-markdown.ts";
 import { metricsText } from "../../../src/render/telemetry/metrics.ts";
 import { idleAdvice } from "./advice.ts";
@@ -116,7 +116,7 @@ export class Judge {
 
 /** The pages of the observed branch must render in every state. */
 function expectPages({ board, observedState, state }: World): void {
-  const texts = [boardMarkdown(board), metricsText(board, observedState.rollouts, profileOf(state))];
+  const texts = [boardMarkdown(board), metricsText(board, observedState.rollouts, metricProfileLookup(state))];
   if (texts.some((text) => text === "")) throw new Error("a page of the record is empty");
 }
 

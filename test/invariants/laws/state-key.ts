@@ -1,9 +1,9 @@
-import { snapshot } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import { markerId } from "../../../src/model/observed/marker.ts";
 import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
-import { TERMINAL } from "../../../src/plan/rollout/rollout.ts";
+import { FINAL_ROLLOUT_STATES } from "../../../src/plan/rollout/rollout.ts";
 import { downStatus } from "../../../src/plan/status/down-verdict.ts";
 import { unreachabilityOf } from "../../../src/plan/status/reachability.ts";
 import { declarationsOf } from "../../../src/units/index.ts";
@@ -44,7 +44,7 @@ function recordParts(observedState: ObservedState, { refs, state, declared, nowM
   const wanted = new Set([...declarationsOf(state).values()].map(({ digest }) => digest));
   const rollouts = [...observedState.rollouts.values()].flatMap((events) => foldRollout(events) ?? []);
   const withoutLive = readObservedState(
-    snapshot(refs.observed),
+    snapshotBranch(refs.observed),
     { commit: null, paths: [], read: () => undefined },
     new Map(),
   );
@@ -65,7 +65,7 @@ function recordParts(observedState: ObservedState, { refs, state, declared, nowM
       return [name, silence?.reason, downStatus(down, heartbeat, now).standing];
     }),
     rollouts
-      .filter(({ digest, state: standing }) => wanted.has(digest) || !TERMINAL.has(standing))
+      .filter(({ digest, state: standing }) => wanted.has(digest) || !FINAL_ROLLOUT_STATES.has(standing))
       .map(({ unit, digest, hold, forced, skipped, openVisits, failures }) => [
         ...[
           unit,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { boundariesOf } from "../../../src/adapters/memory/faults.ts";
+import { faultBoundariesOf } from "../../../src/adapters/memory/faults.ts";
 import { findingText, Judge } from "./search.ts";
 import { fleetOf } from "./world/declared.ts";
 import { AGENT } from "./world/kind.ts";
@@ -119,7 +119,7 @@ describe("several new roles on one node", () => {
       const straight = begin.clone();
       await straight.reconcile();
       const steps = straight.told?.changes[0]?.steps ?? [];
-      const moments = ["begin", ...boundariesOf(steps), "undo", "end"] as const;
+      const moments = ["begin", ...faultBoundariesOf(steps), "undo", "end"] as const;
       const deaths = moments.map((at) => ({ node: "n1", nth: 0, at, orphan: "dies" as const }));
       for (const death of [null, ...deaths]) {
         const world = begin.clone();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { boundariesOf, type Orphan } from "../../../src/adapters/memory/faults.ts";
+import { faultBoundariesOf, type OrphanedRunFate } from "../../../src/adapters/memory/faults.ts";
 import type { StoreCall } from "../../../src/adapters/memory/observed/store-faults.ts";
 import type { Step } from "../../../src/model/node/node-operation.ts";
 import { portrait } from "../../support/adapters/memory/fixture.ts";
@@ -11,7 +11,7 @@ import { KINDS, kindNamed } from "../laws/world/kind.ts";
 import { editRole } from "../laws/world/merges.ts";
 import type { World } from "../laws/world/world.ts";
 
-const ORPHANS: readonly Orphan[] = ["finishes", "dies", { boundaries: 0 }, { boundaries: 2 }];
+const ORPHANS: readonly OrphanedRunFate[] = ["finishes", "dies", { boundaries: 0 }, { boundaries: 2 }];
 const CALLS: readonly StoreCall[] = ["read", "record", "publish", "lock", "keep", "release"];
 const RESTARTS = ["start-unit", "restart-unit"];
 
@@ -57,7 +57,7 @@ describe.each([...KINDS.keys()])("a three-wave rollout (unit kind: %s) that is k
     const { changes = [], calls } = straight.told ?? {};
     expect(changes).toHaveLength(3);
     const onNodes = changes.flatMap(({ node, nth, steps }, index) =>
-      boundariesOf(steps).flatMap((at, turn) =>
+      faultBoundariesOf(steps).flatMap((at, turn) =>
         ORPHANS.filter((_, one) => index === 0 || one === turn % ORPHANS.length).flatMap((orphan, first) =>
           [false, ...(first === 0 ? [true] : [])].map((isCut) => ({
             death: { node, nth, at, orphan, isCut },

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { snapshot } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import type { Board } from "../../../src/model/document/board.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
@@ -55,7 +55,7 @@ describe.each([...KINDS.keys()])("rollout scenarios for the unit kind %s", (name
 
 /** Uses only the permanent branch, because heartbeats and reports on `observed-live` have no history. */
 function appliedThen({ state, refs, nowMs }: World) {
-  const observedState = readObservedState(snapshot(refs.observed), NO_FILES);
+  const observedState = readObservedState(snapshotBranch(refs.observed), NO_FILES);
   const desired = { source: "main" as const, branch: "main", commit: null, unmerged: false };
   return appliedIn(boardOf(state, observedState, new Date(nowMs), desired));
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
-import { inventoryFiles } from "../../../src/adapters/files/inventory-files.ts";
+import { readInventoryFiles } from "../../../src/adapters/files/inventory-files.ts";
 import { importInventory } from "../../../src/importers/ansible/inventory/import-inventory.ts";
 import { ansible, installAnsible, writeFiles } from "./ansible.ts";
 
@@ -107,7 +107,7 @@ it.each([1, 2, 3, 4, 5])("reads the inventory of seed %i as ansible-inventory do
   ]);
   expect(expected.length).toBeGreaterThan(100);
   for (const files of [
-    inventoryFiles([join(directory, "inventory")], [directory]).files,
+    readInventoryFiles([join(directory, "inventory")], [directory]).files,
     [{ path: "list.json", text, about: null }],
   ]) {
     const { hosts, unread } = importInventory(files, {}, []);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { workingTreeFiles } from "../../../src/adapters/files/desired-files.ts";
 import { answerQueries } from "../../../src/adapters/memory/answers.ts";
-import { runSecrets } from "../../../src/adapters/secrets/run-secrets.ts";
+import { createRunSecrets } from "../../../src/adapters/secrets/run-secrets.ts";
 import { sshTransport } from "../../../src/adapters/ssh/transport.ts";
 import { newRunId, systemClock } from "../../../src/adapters/system/system-clock.ts";
 import { selectNodes } from "../../../src/commands/nodes/select-nodes.ts";
@@ -13,7 +13,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { NodeWork } from "../../../src/engine/node/node-work.ts";
 import type { RunContext } from "../../../src/engine/node/run-context.ts";
 import { secretValues } from "../../../src/engine/node/secret-values.ts";
-import { type CheckResult, check } from "../../../src/engine/run/check.ts";
+import { type CheckResult, checkNodes } from "../../../src/engine/run/check.ts";
 import type { DriftItem } from "../../../src/model/node/drift-item.ts";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
@@ -56,7 +56,7 @@ export async function startTrial(repository: string, plans: readonly EmbeddedNod
   return {
     fleet,
     progress,
-    check: (...names) => run(names, check),
+    check: (...names) => run(names, checkNodes),
     apply: (...names) => run(names, applyWorks),
     observe: (name) =>
       run([name], async ([work], { transport }) => {
@@ -89,7 +89,7 @@ async function withContext<Result>(
 ): Promise<Result> {
   const environment = { ROLLCALL_SSH_KEY: fleet.clientKey.privateKey };
   const transport = await sshTransport({ knownHostsFile: join(directory, "roster", "known_hosts"), environment });
-  const secrets = runSecrets({ root: directory, environment });
+  const secrets = createRunSecrets({ root: directory, environment });
   const progress = { event: onEvent, end: () => {} };
   const runId = newRunId(systemClock.now());
   try {

@@ -2,10 +2,10 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { NodeFacts, PackageFact, PathFact, PendingRecord, UnitFact } from "../../../src/model/node/node-facts.ts";
 import { byteContent, textContent } from "../../../src/model/text-content.ts";
-import type { CompareContext, Declared, ResourceSpec } from "../../../src/resources/contract.ts";
+import type { CompareContext, DeclaredResource, ResourceSpec } from "../../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../../src/resources/index.ts";
 import { declaredPath } from "../../../src/resources/paths/declared-path.ts";
-import { nodeScope } from "../../../src/templates/node-scope.ts";
+import { nodeTemplateScope } from "../../../src/templates/node-scope.ts";
 
 /**
  * One data-driven case of a resource type: what is declared and what the node answered, and everything that follows from it.
@@ -59,7 +59,7 @@ export function readCases(type: string): ResourceCase[] {
 }
 
 /** A resource as the loader makes it, from a record that its schema accepts. */
-export function declare(written: Record<string, unknown>, role = "edge"): Declared {
+export function declare(written: Record<string, unknown>, role = "edge"): DeclaredResource {
   const type = RESOURCE_CATALOGUE.find((one) => one.type === written.type);
   if (type === undefined) throw new Error(`no type ${String(written.type)}`);
   const spec = type.schema.parse(written) as ResourceSpec & { content?: string; source?: string; state?: string };
@@ -83,15 +83,17 @@ export const CASE_NODE = {
 };
 
 /** As a run sees it. The hash of a secret is its length here, which is all that a case needs to tell values apart. */
-export function bound(one: ResourceCase, resource: Declared): Declared {
+export function bound(one: ResourceCase, resource: DeclaredResource): DeclaredResource {
   const secrets = {
     valueOf: (reference: string) => one.secrets?.[reference] ?? null,
     hash: (value: string) => `hash of ${value.length}`,
   };
-  return resourceType(resource.spec.type).bind?.(resource, { secrets, scope: nodeScope(CASE_NODE) }) ?? resource;
+  return (
+    resourceType(resource.spec.type).bind?.(resource, { secrets, scope: nodeTemplateScope(CASE_NODE) }) ?? resource
+  );
 }
 
-export function caseContext(one: ResourceCase, resource: Declared): CompareContext {
+export function caseContext(one: ResourceCase, resource: DeclaredResource): CompareContext {
   const above = (one.above ?? []).map((written) => declare(written));
   const below = (one.below ?? []).map((written) => declare(written));
   const changing = above.filter(({ spec }) => one.changing?.includes(spec.id));

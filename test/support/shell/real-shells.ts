@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Frame, frameReader } from "../../../src/shell/framing.ts";
-import { wholeScript } from "../../../src/shell/script.ts";
+import { wrapNodeScript } from "../../../src/shell/script.ts";
 
 /** The program behind a name, whatever links lead to it; empty when there is none. */
 const programOf = ([name = ""]: readonly string[]): string =>
@@ -33,7 +33,7 @@ export function newBoundary(): string {
 /** Runs the body as a node would, with a state folder of its own. */
 export async function answerOf(shell: readonly string[], body: string, stateDirectory: string): Promise<Answer> {
   const boundary = newBoundary();
-  const { stdout, stderr, code } = await pipeInto(shell, wholeScript(body, { boundary, stateDirectory }));
+  const { stdout, stderr, code } = await pipeInto(shell, wrapNodeScript(body, { boundary, stateDirectory }));
   const progress: number[] = [];
   const reader = frameReader(boundary, (index) => progress.push(index));
   reader.push(stdout);

@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
-import { writeWhole } from "../../../src/adapters/files/atomic-write.ts";
+import { writeFileAtomically } from "../../../src/adapters/files/atomic-write.ts";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { sshTransport } from "../../../src/adapters/ssh/transport.ts";
 import { printFailure } from "../../../src/cli/output.ts";
-import { Trouble } from "../../../src/kit/expected-error.ts";
+import { ExpectedError } from "../../../src/kit/expected-error.ts";
 
 /** Problems with the local machine must get their own error code and a hint, and never look like a bug in rollcall. */
 const directory = mkdtempSync(join(tmpdir(), "rollcall-trouble-"));
@@ -19,7 +19,7 @@ test("a corrupt git repository fails with git-failed and a hint", async () => {
   const failure = await gitRepository(directory)
     .status()
     .catch((error: unknown) => error);
-  expect(failure).toBeInstanceOf(Trouble);
+  expect(failure).toBeInstanceOf(ExpectedError);
   expect(failure).toMatchObject({ code: "git-failed", hint: expect.stringContaining("status") });
 });
 
@@ -49,9 +49,9 @@ test("writeWhole replaces an existing file, and leaves no temporary file when it
   const pages = join(directory, "pages");
   mkdirSync(join(pages, "taken"), { recursive: true });
   for (const name of ["taken", "missing/board.html"])
-    await expect(writeWhole(join(pages, name), "new")).rejects.toMatchObject({ code: "file-unwritable" });
+    await expect(writeFileAtomically(join(pages, name), "new")).rejects.toMatchObject({ code: "file-unwritable" });
   const board = join(pages, "board.html");
   writeFileSync(board, "old");
-  await writeWhole(board, "new");
+  await writeFileAtomically(board, "new");
   expect([readdirSync(pages), readFileSync(board, "utf8")]).toEqual([["board.html", "taken"], "new"]);
 });

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { showChanges } from "../../../src/cli/watch.ts";
+import { watchRolloutStatus } from "../../../src/cli/watch.ts";
 
 it("watching a rollout prints each status change once, and ends when the rollout is applied", async () => {
   const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
@@ -10,7 +10,7 @@ it("watching a rollout prints each status change once, and ends when the rollout
       const status = { standing: text === "applied" ? "applied" : "due" };
       return { exitCode: 0, document: { status }, text: () => text };
     };
-    expect((await showChanges(read, 1)).text({} as never)).toBe("applied");
+    expect((await watchRolloutStatus(read, 1)).text({} as never)).toBe("applied");
     expect(written.mock.calls.map(([text]) => text)).toEqual(["wave 1\n", "wave 2\n"]);
   } finally {
     written.mockRestore();

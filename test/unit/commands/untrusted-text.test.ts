@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseKnownHosts } from "../../../src/adapters/ssh/known-hosts.ts";
-import { commentCommand } from "../../../src/commands/ci/comment/comment-command.ts";
+import { parseCommentCommand } from "../../../src/commands/ci/comment/comment-command.ts";
 import { readFleet } from "../../../src/desired/draft.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { importInventory } from "../../../src/importers/ansible/inventory/import-inventory.ts";
@@ -11,9 +11,9 @@ import { nodeStatePath, segmentPath } from "../../../src/model/observed/observed
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { promisedDelivery } from "../../../src/registration/promised-delivery.ts";
 import { matchesGlob, readUnitSettings } from "../../../src/resources/systemd-unit/unit-settings.ts";
-import { versionIn } from "../../../src/resources/upgrade/version-text.ts";
+import { extractVersion } from "../../../src/resources/upgrade/version-text.ts";
 import { parseSurvey } from "../../../src/shell/queries/survey.ts";
-import { type AnalysedStep, judgeStep } from "../../../src/shell-analysis/proof.ts";
+import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { referencesOf } from "../../../src/shell-analysis/step-references.ts";
 import { renderTemplate } from "../../../src/templates/render-template.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
@@ -40,9 +40,9 @@ const READERS: Readonly<Record<string, (text: string) => unknown>> = {
   "a unit file": (text) => readUnitSettings(textFiles({ unit: text }).read("unit") as never),
   "an environment file": (text) => parseEnvironmentFile(text),
   "a node's name of an environment file": (text) => matchesGlob(`/${"a".repeat(4000)}`, `/${text}b`),
-  "a node's version": (text) => versionIn(text),
+  "a node's version": (text) => extractVersion(text),
   "a node's survey": (text) => parseSurvey(text),
-  "a comment": (text) => commentCommand(text),
+  "a comment": (text) => parseCommentCommand(text),
   "an event": (text) => readWorkflowEvent("issue_comment", { comment: { body: text }, action: text }),
   known_hosts: (text) => parseKnownHosts(text),
   "a log of the record": (text) =>
@@ -51,7 +51,7 @@ const READERS: Readonly<Record<string, (text: string) => unknown>> = {
 };
 
 function step(text: string, shell: AnalysedStep["shell"]): void {
-  judgeStep({ text, field: "verify", shell });
+  analyzeShellStep({ text, field: "verify", shell });
   referencesOf({ text, field: "apply", shell });
 }
 

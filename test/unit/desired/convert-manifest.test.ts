@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { overlay } from "../../../src/desired/edit/overlay.ts";
+import { overlayWrites } from "../../../src/desired/edit/overlay.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { convertManifest } from "../../../src/desired/parcels/convert-manifest.ts";
 import { textContent } from "../../../src/model/text-content.ts";
@@ -27,7 +27,7 @@ function convert(text: string | undefined, manifest = MANIFEST) {
 
 it("converts a manifest and its Go template to a valid draft", () => {
   const { writes } = convert("{{/* note */ -}}\nmax = {{ .max_peers }}\nmin =  {{- .peers}}\n");
-  const { state, diagnostics } = loadDesired(overlay(textFiles(deskWith().files), writes));
+  const { state, diagnostics } = loadDesired(overlayWrites(textFiles(deskWith().files), writes));
   expect(diagnostics.map(({ code }) => code)).toEqual(["unregistered"]);
   expect(state.parcels.get("hotfix").change).toMatchObject({ profile: "api", version: "1.10" });
   expect(writes[1].text).toBe("max = {{ vars.max_peers }}\nmin ={{ vars.peers }}\n");

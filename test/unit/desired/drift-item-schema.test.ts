@@ -4,7 +4,7 @@ import { Ajv } from "ajv";
 import addFormats from "ajv-formats";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { driftItemSchema, SEVERITIES, VERBS } from "../../../src/model/node/drift-item.ts";
+import { DRIFT_ACTIONS, driftItemSchema, SEVERITIES } from "../../../src/model/node/drift-item.ts";
 
 const ajv = new Ajv({ strict: false });
 addFormats.default(ajv);
@@ -26,7 +26,7 @@ const good = fc.record(
     declared: json,
     observed: json,
     action_to_apply: fc.record(
-      { verb: fc.constantFrom(...VERBS), params: fc.dictionary(fc.string(), json), more: json },
+      { verb: fc.constantFrom(...DRIFT_ACTIONS), params: fc.dictionary(fc.string(), json), more: json },
       { requiredKeys: ["verb"] },
     ),
     severity: fc.constantFrom(...SEVERITIES),

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parcelFence } from "../../../src/desired/parcels/parcel-fence.ts";
+import { checkParcelsImmutable } from "../../../src/desired/parcels/parcel-fence.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 
 const BASE = {
@@ -12,7 +12,7 @@ const BASE = {
 
 const findings = (change: Record<string, string | null>) => {
   const head = Object.entries({ ...BASE, ...change }).filter((entry): entry is [string, string] => entry[1] !== null);
-  return parcelFence(textFiles(BASE), textFiles(Object.fromEntries(head))).map(
+  return checkParcelsImmutable(textFiles(BASE), textFiles(Object.fromEntries(head))).map(
     ({ code, file, line }) => `${file}:${line} ${code}`,
   );
 };

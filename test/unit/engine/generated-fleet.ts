@@ -4,7 +4,7 @@ import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
-import { perform } from "../../../src/shell/operations/index.ts";
+import { simulateOperation } from "../../../src/shell/operations/index.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { REPOSITORY } from "../../support/adapters/memory/fixture.ts";
 import { FLEET_WITH_SECRETS, textFiles } from "../../support/desired/text-files.ts";
@@ -170,6 +170,6 @@ export const doneByOthers = new WeakSet<NodeOperation>();
 export function tamper(node: MemoryNode, operations: readonly NodeOperation[]): void {
   for (const operation of operations) {
     doneByOthers.add(operation);
-    perform(node, operation);
+    simulateOperation(node, operation);
   }
 }

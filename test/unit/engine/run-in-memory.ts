@@ -3,7 +3,7 @@ import { type MemoryFleet, MemoryTransport } from "../../../src/adapters/memory/
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import type { RunContext } from "../../../src/engine/node/run-context.ts";
-import { type CheckResult, check } from "../../../src/engine/run/check.ts";
+import { type CheckResult, checkNodes } from "../../../src/engine/run/check.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { givenSecrets } from "../../support/engine/given-secrets.ts";
 import { applyWorks } from "../../support/engine/run/apply-works.ts";
@@ -34,7 +34,7 @@ export async function run(
 export function runOver(verb: "check" | "apply", state: DesiredState, transport: Transport): Promise<CheckResult> {
   const works = state.nodes.map((node) => nodeWork(state, node, null, givenSecrets()));
   const context = runContext(transport);
-  return verb === "check" ? check(works, context) : applyWorks(works, context);
+  return verb === "check" ? checkNodes(works, context) : applyWorks(works, context);
 }
 
 export function runContext(transport: Transport): RunContext {

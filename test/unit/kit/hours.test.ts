@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { opensAt, parseHours } from "../../../src/kit/hours.ts";
+import { nextWindowOpening, parseHours } from "../../../src/kit/hours.ts";
 
 const at = (text: string, moment: string) => {
   const hours = parseHours(text);
-  return hours === undefined ? "unreadable" : opensAt(hours, new Date(moment));
+  return hours === undefined ? "unreadable" : nextWindowOpening(hours, new Date(moment));
 };
 
 it.each<readonly [string, string, string | null]>([

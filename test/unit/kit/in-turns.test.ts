@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { inTurns } from "../../../src/kit/in-turns.ts";
+import { inParallelByGroup } from "../../../src/kit/in-parallel-by-group.ts";
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -8,7 +8,7 @@ async function together(items: readonly string[], limit: number, most: Readonly<
   const atWork = new Set<string>();
   const seen: string[] = [];
   const turns = { limit, groupOf: (item: string) => item.charAt(0), max: (group: string) => most[group] ?? 99 };
-  await inTurns(items, turns, async (item) => {
+  await inParallelByGroup(items, turns, async (item) => {
     atWork.add(item);
     seen.push([...atWork].join(" "));
     await turn();

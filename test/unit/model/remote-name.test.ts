@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isHome, remoteName } from "../../../src/model/remote-name.ts";
+import { isHomeRemote, remoteName } from "../../../src/model/remote-name.ts";
 
 describe("the name of a remote", () => {
   it.each([
@@ -12,8 +12,11 @@ describe("the name of a remote", () => {
     "git://github.com/acme/fleet.git",
   ])("%s is acme/fleet, whoever writes it how", (url) => {
     expect(remoteName(url)).toBe("acme/fleet");
-    expect([isHome("acme/fleet", remoteName(url)), isHome("ACME/fleet", remoteName(url))]).toEqual([true, true]);
-    expect(isHome("octocat/fleet", remoteName(url))).toBe(false);
+    expect([isHomeRemote("acme/fleet", remoteName(url)), isHomeRemote("ACME/fleet", remoteName(url))]).toEqual([
+      true,
+      true,
+    ]);
+    expect(isHomeRemote("octocat/fleet", remoteName(url))).toBe(false);
   });
 
   it.each([
@@ -24,6 +27,6 @@ describe("the name of a remote", () => {
     ["./odd:name/fleet.git", "./odd:name/fleet"],
   ])("%s is %s", (url, name) => {
     expect(remoteName(url)).toBe(name);
-    expect(isHome(name, remoteName(url))).toBe(true);
+    expect(isHomeRemote(name, remoteName(url))).toBe(true);
   });
 });

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { FLEET_STATE_FILE, nodeStatePath, segmentPath } from "../../../src/model/observed/observed-layout.ts";
 import { damageHint } from "../../../src/observed/damage.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
-import { fenceDamage } from "../../../src/plan/fleet/merge-fence.ts";
+import { damagedStateRefusal } from "../../../src/plan/fleet/merge-fence.ts";
 import { planFleet } from "../../../src/plan/fleet/planner.ts";
-import type { Cell } from "../../../src/plan/status/cell.ts";
+import type { BoardCell } from "../../../src/plan/status/cell.ts";
 import { NOW, SimulatedFleet } from "../../support/plan/fleet/simulated-run.ts";
 import { item, marker, report, stateOf } from "../../support/plan/recorded.ts";
 import { edge, fleet, node, three } from "../plan/fleet/edge-fleet.ts";
@@ -33,7 +33,7 @@ describe("a damaged log of a rollout", () => {
     });
     const plan = one.planOf("role:edge");
     expect(plan.supersedes).toEqual([]);
-    const pending = plan.cells.filter(({ state }) => state === "pending") as Extract<Cell, { state: "pending" }>[];
+    const pending = plan.cells.filter(({ state }) => state === "pending") as Extract<BoardCell, { state: "pending" }>[];
     expect(pending.map(({ reason, hint }) => [reason, hint])).toEqual([
       ["paused", `git log -p observed -- ${path}`],
       ["paused", `git log -p observed -- ${path}`],
@@ -84,12 +84,12 @@ describe("a damaged state of a node", () => {
 
 it("what was last reconciled is not taken for absent when it is illegible", () => {
   const damaged = [{ path: FLEET_STATE_FILE, message: "it is not JSON" }];
-  expect(fenceDamage({ damaged }, "watched")).toEqual({
+  expect(damagedStateRefusal({ damaged }, "watched")).toEqual({
     code: "record-damaged",
     message: "fleet.json on watched, the record of the last run, cannot be read: it is not JSON",
     hint: expect.stringContaining("git log -p watched -- fleet.json"),
   });
-  expect(fenceDamage({ damaged: [{ path: nodeStatePath("web-01"), message: "" }] }, "watched")).toBeNull();
+  expect(damagedStateRefusal({ damaged: [{ path: nodeStatePath("web-01"), message: "" }] }, "watched")).toBeNull();
   expect(damageHint("heartbeats.json", "observed")).toBe("it is ignored; the next run writes a new one");
 });
 

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  HEARTBEATS,
+  HEARTBEATS_FILE,
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
   segmentPath,
 } from "../../../src/model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../../../src/model/observed/rollout-event.ts";
-import type { ReadBefore } from "../../../src/observed/read-cache.ts";
+import type { ParseCache } from "../../../src/observed/read-cache.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import {
   eventLines,
@@ -44,7 +44,7 @@ describe("the record", () => {
       "incidents/1.json": "{",
     });
     const live = observedFiles({
-      [HEARTBEATS]: heartbeatsText(heartbeats),
+      [HEARTBEATS_FILE]: heartbeatsText(heartbeats),
       [liveReportPath("web-01")]: nodeReportText(report()),
     });
     const observedState = readObservedState(observed, live);
@@ -127,10 +127,10 @@ describe("the record", () => {
   it("loses no heartbeat over another one that is damaged", () => {
     const nodes = { "web-01": heartbeat(), "db-02": { ...heartbeat(), outcome: "fine" }, "../x": heartbeat() };
     const text = JSON.stringify({ v: 1, nodes });
-    const observedState = readObservedState(NONE, observedFiles({ [HEARTBEATS]: text }));
+    const observedState = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text }));
     expect([...observedState.heartbeats.keys()]).toEqual(["web-01"]);
     expect(observedState.damaged.map(({ message }) => message.slice(0, 5))).toEqual(["../x ", "db-02"]);
-    const older = readObservedState(NONE, observedFiles({ [HEARTBEATS]: text.replace('"v":1', '"v":3') }));
+    const older = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text.replace('"v":1', '"v":3') }));
     expect([older.heartbeats.size, older.damaged.length]).toEqual([0, 1]);
   });
 
@@ -151,7 +151,9 @@ describe("the record", () => {
       "fleet.json": reconciledText({ v: 1, generation: 42, commit: "e".repeat(40), missing_secrets: [] }),
       [log]: eventLines([created(DIGEST)]),
     };
-    const live = observedFiles({ [HEARTBEATS]: heartbeatsText(new Map([["web-01", heartbeat()]])).replace("}", "},") });
+    const live = observedFiles({
+      [HEARTBEATS_FILE]: heartbeatsText(new Map([["web-01", heartbeat()]])).replace("}", "},"),
+    });
     const { [nodeReportPath("web-01")]: _gone, ...rest } = first;
     const second = {
       ...rest,
@@ -160,7 +162,7 @@ describe("the record", () => {
       "fleet.json": "[]",
       [log]: `${eventLines([created(DIGEST), event(2)])}nonsense\n`,
     };
-    const before: ReadBefore = new Map();
+    const before: ParseCache = new Map();
     for (const files of [first, second, first, second]) {
       const observed = observedFiles(files);
       expect(readObservedState(observed, live, before)).toEqual(readObservedState(observed, live));

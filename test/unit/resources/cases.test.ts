@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
-import type { Finding } from "../../../src/resources/contract.ts";
+import type { ResourceFinding } from "../../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../../src/resources/index.ts";
 import {
   bound,
@@ -52,7 +52,7 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
 }
 
 /** `error noop: reasons` or `drift verb: reasons`, then the params that are not empty. */
-function brief(finding: Finding | null): unknown {
+function brief(finding: ResourceFinding | null): unknown {
   if (finding === null) return null;
   const { severity, verb, reasons, params } = finding;
   const head = `${severity === "drift" ? "" : `${severity} `}${verb}: ${reasons.join(" ")}`;

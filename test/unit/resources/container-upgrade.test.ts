@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { docker } from "../../../src/resources/upgrade/runtimes/docker.ts";
-import { actionsOf } from "../../../src/resources/upgrade/upgrade.ts";
+import { buildUpgradeActions } from "../../../src/resources/upgrade/upgrade.ts";
 import { ACTION_NAMES, type UpgradeSpec } from "../../../src/resources/upgrade/upgrade-spec.ts";
 
 const IMAGE = "2".repeat(64);
@@ -67,7 +67,7 @@ describe("how a container stands", () => {
 
 describe("the actions for a container", () => {
   it("reload nothing, and wait as long as the container's own stop time-out", () => {
-    const actions = new Map(actionsOf(docker, RECORD, facts("running - 600")).map((one) => [one.name, one]));
+    const actions = new Map(buildUpgradeActions(docker, RECORD, facts("running - 600")).map((one) => [one.name, one]));
     // upgrade-rollout/2.same-actions
     expect([...actions.keys()]).toEqual([...ACTION_NAMES, "watch_health"]);
     // upgrade-rollout/9.reload

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { resourceType } from "../../../src/resources/index.ts";
 import type { ProcedureSpec } from "../../../src/resources/procedure/procedure-spec.ts";
-import type { VerifyReader } from "../../../src/resources/procedure/verify.ts";
+import type { BuiltinCheck } from "../../../src/resources/procedure/verify.ts";
 import { caseFacts } from "../../support/resources/resource-case.ts";
 
 const type = resourceType("procedure");
@@ -14,7 +14,7 @@ const context = {
   siblings: [],
 };
 
-function judged(verify: VerifyReader, facts: Parameters<typeof caseFacts>[0]) {
+function judged(verify: BuiltinCheck, facts: Parameters<typeof caseFacts>[0]) {
   const spec: ProcedureSpec = {
     type: "procedure",
     id: "procedure:x",

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { resourceType } from "../../../src/resources/index.ts";
-import { reportable } from "../../../src/resources/marked-secrets.ts";
+import { omitSecretRevealingFields } from "../../../src/resources/marked-secrets.ts";
 import { caseContext, caseFacts, declare } from "../../support/resources/resource-case.ts";
 
 const LINE = { type: "line", path: "/f", match: "^pw=", line: "pw=value", create: "true" };
@@ -43,6 +43,6 @@ it.each([
 it("reports neither the hash nor the size of a file with a secret", () => {
   const file = { type: "file", path: "/f", content: "pw=value" };
   const observed = { exists: true, mode: "0600", sha256: "abc", size: 8 };
-  expect(reportable(marked(file), observed)).toEqual({ exists: true, mode: "0600" });
-  expect(reportable(declare(file), observed)).toEqual(observed);
+  expect(omitSecretRevealingFields(marked(file), observed)).toEqual({ exists: true, mode: "0600" });
+  expect(omitSecretRevealingFields(declare(file), observed)).toEqual(observed);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { UnitFact } from "../../../src/model/node/node-facts.ts";
-import { agentService, HOLDER, TERMINALS_SERVICE, type Terminals } from "../../../src/model/node/terminals.ts";
+import { agentService, HOLDER_SESSION, TERMINALS_SERVICE, type Terminals } from "../../../src/model/node/terminals.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { caseFacts } from "../../support/resources/resource-case.ts";
 
@@ -97,7 +97,11 @@ describe("an agent's session", () => {
     ["whose name somebody else has", { sessions: [{ fleet: "" }] }, "error ownership-mismatch"],
     ["whose name another run has", { sessions: [{ run: "run-1" }] }, "error ownership-mismatch"],
     ["on a server that is not ours", { server: "foreign", sessions: [] }, "error ownership-mismatch another-server"],
-    ["beside a foreign holder", { sessions: [OWN, { name: HOLDER, run: "x" }] }, `error ownership-mismatch ${HOLDER}`],
+    [
+      "beside a foreign holder",
+      { sessions: [OWN, { name: HOLDER_SESSION, run: "x" }] },
+      `error ownership-mismatch ${HOLDER_SESSION}`,
+    ],
     ["on a server that does not answer", { server: "silent", sessions: [] }, "error missing-session server-silent"],
     ["below a link", { paths: { "/etc/rollcall/agents": LINK } }, "error unsafe-path /etc/rollcall/agents"],
     [
@@ -119,5 +123,5 @@ describe("the server", () => {
     ["with a session that nobody declared", { sessions: [OWN, { name: "mine", fleet: "" }] }, "warn unmanaged"],
     ["with a foreign session of an agent's name, which the agent tells", { sessions: [{ fleet: "" }] }, "as declared"],
     ["without its socket", { server: "silent", sessions: [] }, "drift missing-session server-silent → reload-unit"],
-  ])("%s", (_name, seen, expected) => expect(judged({ ...seen, name: HOLDER })).toBe(expected));
+  ])("%s", (_name, seen, expected) => expect(judged({ ...seen, name: HOLDER_SESSION })).toBe(expected));
 });

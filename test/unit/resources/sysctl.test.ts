@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { probeKey } from "../../../src/model/node/probe.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { isSameValue } from "../../../src/resources/sysctl/kernel-value.ts";
-import { inverse } from "../../../src/shell/operations/index.ts";
+import { rollbackOfOperation } from "../../../src/shell/operations/index.ts";
 import { caseFacts, declare } from "../../support/resources/resource-case.ts";
 
 it.each([
@@ -27,7 +27,7 @@ it("vm.dirty_bytes is rolled back through vm.dirty_ratio", () => {
   });
   const [operation] = type.actions(resource, { verb: "write", severity: "drift", reasons: [], params: {} }, facts)[0]
     .operations;
-  expect(inverse(operation, facts)).toMatchObject([
+  expect(rollbackOfOperation(operation, facts)).toMatchObject([
     { operation: { input: { path: "/proc/sys/vm/dirty_ratio", value: "20" } } },
   ]);
 });

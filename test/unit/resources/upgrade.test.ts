@@ -3,11 +3,11 @@ import * as z from "zod";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import { UNKNOWN_UNIT } from "../../../src/model/node/node-facts.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
-import type { Runtime } from "../../../src/resources/upgrade/runtimes/contract.ts";
+import type { ServiceRuntime } from "../../../src/resources/upgrade/runtimes/contract.ts";
 import { systemd } from "../../../src/resources/upgrade/runtimes/systemd.ts";
-import { actionsOf, upgrade } from "../../../src/resources/upgrade/upgrade.ts";
+import { buildUpgradeActions, upgrade } from "../../../src/resources/upgrade/upgrade.ts";
 import type { UpgradeSpec } from "../../../src/resources/upgrade/upgrade-spec.ts";
-import { namesVersion, versionIn } from "../../../src/resources/upgrade/version-text.ts";
+import { extractVersion, outputHasVersion } from "../../../src/resources/upgrade/version-text.ts";
 
 const RECORD: UpgradeSpec = {
   type: "upgrade",
@@ -60,7 +60,7 @@ describe("an upgrade's actions", () => {
   // upgrade-rollout/4.stop-does upgrade-rollout/4.backup-does upgrade-rollout/6.preparing upgrade-rollout/6.stopped
   // upgrade-rollout/6.mutating upgrade-rollout/6.starting upgrade-rollout/6.verifying
   it("are eight, in one order, each with its own time-out", () => {
-    const actions = actionsOf(systemd, RECORD, facts("current \nv1.4.2", { stopTimeoutMs: 600_000 }));
+    const actions = buildUpgradeActions(systemd, RECORD, facts("current \nv1.4.2", { stopTimeoutMs: 600_000 }));
     expect(actions.map(({ name }) => name)).toEqual([...NAMES, "watch_health"]);
     const limits = Object.fromEntries(actions.map(({ name, timeoutMs }) => [name, timeoutMs]));
     expect(limits).toMatchObject({ backup_state: 60_000, acquire_artifact: 1_800_000, stop_node: 610_000 });
@@ -71,7 +71,7 @@ describe("an upgrade's actions", () => {
 
   // upgrade-rollout/5.total-budget
   it("take ten minutes at most after the stop, beside what the service itself may take", () => {
-    const actions = actionsOf(systemd, RECORD, facts("current \nv1.4.2", { stopTimeoutMs: 0 }));
+    const actions = buildUpgradeActions(systemd, RECORD, facts("current \nv1.4.2", { stopTimeoutMs: 0 }));
     const after = actions.slice(NAMES.indexOf("stop_node")).map(({ timeoutMs }) => timeoutMs ?? Number.NaN);
     expect(after.reduce((sum, one) => sum + one, 0)).toBeLessThanOrEqual(600_000);
   });
@@ -79,17 +79,19 @@ describe("an upgrade's actions", () => {
   // upgrade-rollout/15.one-wait upgrade-rollout/12.previous-address
   it("on the way back fetch nothing, and watch no longer than it takes to see a program end", () => {
     const back = upgrade.forVisit?.(RECORD, { undoes: true, isCanary: false }) as UpgradeSpec;
-    const operations = actionsOf(systemd, back, facts("current \nv2.0.0")).flatMap((action) => action.operations);
+    const operations = buildUpgradeActions(systemd, back, facts("current \nv2.0.0")).flatMap(
+      (action) => action.operations,
+    );
     expect(operations.map((operation) => operation.do)).not.toContain("fetch-program");
     expect(operations.at(-1)).toMatchObject({ do: "watch-service", waitMs: 3000, version: null });
-    const undone = actionsOf(systemd, RECORD, facts("current \nv1.4.2")).flatMap(({ undo }) => undo ?? []);
+    const undone = buildUpgradeActions(systemd, RECORD, facts("current \nv1.4.2")).flatMap(({ undo }) => undo ?? []);
     expect(undone.filter((operation) => "waitMs" in operation)).toMatchObject([{ do: "undo-stop", waitMs: 3000 }]);
   });
 
   // upgrade-rollout/5.reverse upgrade-rollout/4.start-undo upgrade-rollout/4.verify-undo upgrade-rollout/17.configs-first
   // upgrade-rollout/17.reload-second upgrade-rollout/17.start-last upgrade-rollout/4.reload-undo
   it("are taken back in the order that works: stop, files, then definitions and start", () => {
-    const actions = actionsOf(systemd, RECORD, facts("current \nv1.4.2"));
+    const actions = buildUpgradeActions(systemd, RECORD, facts("current \nv1.4.2"));
     const back = actions.toReversed().flatMap(({ undo }) => (undo ?? []).map((operation) => operation.do));
     expect(back).toEqual(["undo-start", "undo-files", "undo-files", "undo-stop", "drop-staged"]);
   });
@@ -97,7 +99,7 @@ describe("an upgrade's actions", () => {
   // upgrade-rollout/2.runtime-port upgrade-rollout/2.new-runtime upgrade-rollout/2.by-profile
   it("run on a runtime of which they know nothing", () => {
     const one = (path: string) => () => [{ do: "remove-file", path }] as const;
-    const jail: Runtime = {
+    const jail: ServiceRuntime = {
       type: "jail",
       schema: z.strictObject({ type: z.literal("jail") }),
       programOf: () => null,
@@ -125,7 +127,7 @@ describe("an upgrade's actions", () => {
       undoStart: one("/undo-start"),
       undoStop: one("/undo-stop"),
     };
-    const done = actionsOf(jail, RECORD, facts("")).flatMap(({ operations }) => operations);
+    const done = buildUpgradeActions(jail, RECORD, facts("")).flatMap(({ operations }) => operations);
     expect(done.map((operation) => ("path" in operation ? operation.path : ""))).toEqual([
       ...["/backup", "/acquire", "/verify", "/stop", "/install", "/configs", "/reload", "/start", "/watch"],
     ]);
@@ -157,13 +159,13 @@ describe("the version in what a program prints", () => {
     ["1.5.0.1", "1.5.0", false],
     ["It is 1.5.0.", "1.5.0", true],
   ])("%s is %s: %s", (printed, version, expected) => {
-    expect(namesVersion(printed, version)).toBe(expected);
+    expect(outputHasVersion(printed, version)).toBe(expected);
   });
 
   it("is unknown where there is none", () => {
-    expect(versionIn("usage: api [options]")).toBeNull();
-    expect(versionIn(`api 1.${"0".repeat(390)}`)).toBeNull();
-    expect(versionIn("go version go1.22 api/v2.0.1-beta.3")).toBe("v2.0.1-beta.3");
+    expect(extractVersion("usage: api [options]")).toBeNull();
+    expect(extractVersion(`api 1.${"0".repeat(390)}`)).toBeNull();
+    expect(extractVersion("go version go1.22 api/v2.0.1-beta.3")).toBe("v2.0.1-beta.3");
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { judgeStep } from "../../../src/shell-analysis/proof.ts";
+import { analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { CASE_FILES, readStepCases } from "./step-case.ts";
 
 describe.each(CASE_FILES)("%s", (file) => {
@@ -13,7 +13,7 @@ describe.each(CASE_FILES)("%s", (file) => {
 
   it("is judged as each row says", () => {
     const wrong = cases.flatMap((one) => {
-      const { verdict, reason } = judgeStep(one);
+      const { verdict, reason } = analyzeShellStep(one);
       return verdict === one.verdict ? [] : `${one.verdict}, judged ${verdict}: ${one.text} (${one.why}; ${reason})`;
     });
     expect(wrong).toEqual([]);
@@ -21,7 +21,7 @@ describe.each(CASE_FILES)("%s", (file) => {
 
   it("gets a reason for each row, and a hint where something is to be changed", () => {
     const silent = cases.filter((one) => {
-      const { verdict, reason, hint } = judgeStep(one);
+      const { verdict, reason, hint } = analyzeShellStep(one);
       return reason === "" || (hint === "") !== (verdict === "provable");
     });
     expect(silent.map(({ text }) => text)).toEqual([]);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { judgeShell } from "../../../src/shell-analysis/judge-shell.ts";
-import { type AnalysedStep, judgeStep } from "../../../src/shell-analysis/proof.ts";
 import { referencesOf } from "../../../src/shell-analysis/step-references.ts";
 import { randomStep } from "../../support/shell-analysis/random-step.ts";
 import { CASE_FILES, readStepCases } from "./step-case.ts";
@@ -24,7 +24,7 @@ it("judges any text without an exception", () => {
   fc.assert(
     fc.property(fc.oneof(damaged, noise, randomStep), field, shell, (text, where, by) => {
       const step = { text, field: where, shell: by };
-      expect(judgeStep(step).reason).not.toBe("");
+      expect(analyzeShellStep(step).reason).not.toBe("");
       referencesOf(step);
     }),
     { numRuns: 3000 },

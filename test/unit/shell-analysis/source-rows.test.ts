@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { type AnalysedStep, judgeStep } from "../../../src/shell-analysis/proof.ts";
+import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 
 const verdictOf = (text: string, field: AnalysedStep["field"] = "verify") =>
-  judgeStep({ text, field, shell: "sh" }).verdict;
+  analyzeShellStep({ text, field, shell: "sh" }).verdict;
 
 it("steps are judged as the source asks", () => {
   // rollout-model/2.apply-delivers
@@ -35,6 +35,10 @@ it("steps are judged as the source asks", () => {
   expect(verdictOf("systemctl --user is-active my-agent")).toBe("provable");
   // rollout-model/2.read-config-value
   expect(
-    judgeStep({ text: 'python3 -c "import conf; raise SystemExit(conf.LIMIT != 5)"', field: "verify", shell: "sh" }),
+    analyzeShellStep({
+      text: 'python3 -c "import conf; raise SystemExit(conf.LIMIT != 5)"',
+      field: "verify",
+      shell: "sh",
+    }),
   ).toMatchObject({ provable: true });
 });

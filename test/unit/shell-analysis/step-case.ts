@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
-import type { AnalysedStep, Verdict } from "../../../src/shell-analysis/proof.ts";
+import type { AnalysedStep, StepVerdict } from "../../../src/shell-analysis/analyze-shell-step.ts";
 
 const DIRECTORY = "test/fixtures/cases/proof";
 
 /** One row of `test/fixtures/cases/proof/*.tsv`. */
 export interface StepCase extends AnalysedStep {
-  readonly verdict: Verdict;
+  readonly verdict: StepVerdict;
   readonly why: string;
 }
 

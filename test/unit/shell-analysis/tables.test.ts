@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { entriesOf, programNamed, TABLES } from "../../../src/shell-analysis/programs/catalogue.ts";
+import { findKnownProgram, PROGRAM_TABLES, parseTableEntries } from "../../../src/shell-analysis/programs/catalogue.ts";
 import { BEHAVIOURS } from "../../../src/shell-analysis/programs/run-program.ts";
 
-const names = TABLES.flatMap(entriesOf).map(([name]) => name);
+const names = PROGRAM_TABLES.flatMap(parseTableEntries).map(([name]) => name);
 
 it("has each program once", () => {
   expect(names.length).toBeGreaterThan(1000);
@@ -11,7 +11,7 @@ it("has each program once", () => {
 
 it("knows behaviours that exist, and hints for each reason", () => {
   const wrong = names.flatMap((name) =>
-    (programNamed(name)?.rules ?? [])
+    (findKnownProgram(name)?.rules ?? [])
       .filter(({ behaviour, advice }) => !(behaviour in BEHAVIOURS) || advice?.hint === "")
       .map(({ behaviour }) => `${name}: ${behaviour}`),
   );

@@ -1,16 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Candidate, HoldReason, Kin, WaveInput, WavePolicy } from "../../../src/strategies/contract.ts";
+import type { HoldReason, NodeTraits, WaveCandidate, WaveInput, WavePolicy } from "../../../src/strategies/contract.ts";
 import { STRATEGIES, strategy } from "../../../src/strategies/index.ts";
 
 const PLAIN: WavePolicy = { canary: null, concurrent: false, failureThreshold: 0.2 };
 const { waves, holds } = strategy("waves");
 
 type Known = Partial<Omit<WaveInput, "candidates" | "policy">>;
-const wavesOf = (candidates: readonly Candidate[], policy: Partial<WavePolicy> = {}, known: Known = {}) =>
+const wavesOf = (candidates: readonly WaveCandidate[], policy: Partial<WavePolicy> = {}, known: Known = {}) =>
   waves({ candidates, proved: [], others: [], ...known, policy: { ...PLAIN, ...policy } });
 
-function node(name: string, more: Partial<Candidate> = {}): Candidate {
+function node(name: string, more: Partial<WaveCandidate> = {}): WaveCandidate {
   return {
     node: name,
     action: "converge",
@@ -26,7 +26,7 @@ function node(name: string, more: Partial<Candidate> = {}): Candidate {
   };
 }
 
-const db = (name: string, more: Partial<Candidate> = {}) => node(name, { class: "database", ...more });
+const db = (name: string, more: Partial<WaveCandidate> = {}) => node(name, { class: "database", ...more });
 
 describe("the canary", () => {
   // rollout-model/4.wave-canary, rollout-model/4.canary-same-class, rollout-model/4.canary-default,
@@ -42,7 +42,7 @@ describe("the canary", () => {
   });
 
   const silent = { missedLastContact: true };
-  it.each<[string, readonly Candidate[], string | null, string, RegExp]>([
+  it.each<[string, readonly WaveCandidate[], string | null, string, RegExp]>([
     ["that an earlier visit left halfway", [node("a"), db("z", { halfway: true })], "a", "z", /did not succeed there/],
     // rollout-model/4.canary-override
     ["that the author names", [node("a"), node("b"), db("z")], "z", "z", /^z: declared in canary:; database on linux/],
@@ -105,7 +105,7 @@ it("who did not answer the last time comes last, so that the others need not wai
 
 describe("the second canary", () => {
   const mac = node("m", { os: "macos" });
-  it.each<[string, readonly Candidate[], string]>([
+  it.each<[string, readonly WaveCandidate[], string]>([
     ["another OS where there is no other class", [node("a"), node("b"), mac], "m"],
     ["another class rather than only another OS", [node("a"), node("b"), mac, db("z")], "z"],
     [
@@ -116,8 +116,8 @@ describe("the second canary", () => {
     ["a node that has not failed", [node("a"), node("b"), mac, db("z", { unfit: true })], "m"],
   ])("is of %s", (_what, candidates, second) => expect(wavesOf(candidates).waves[1]).toEqual([second]));
 
-  const kin = (name: string): Kin => ({ node: name, class: "database", os: "linux" });
-  it.each<[string, readonly Candidate[], readonly Kin[], string]>([
+  const kin = (name: string): NodeTraits => ({ node: name, class: "database", os: "linux" });
+  it.each<[string, readonly WaveCandidate[], readonly NodeTraits[], string]>([
     ["it is the only target", [node("a")], [], "a is the only target"],
     ["all are of one kind", [node("a"), node("b")], [], "all 2 targets are server on linux"],
     [
@@ -143,7 +143,7 @@ describe("the second canary", () => {
 });
 
 describe("what is proved", () => {
-  it.each<[string, readonly Candidate[], Partial<WavePolicy>, readonly (readonly string[])[]]>([
+  it.each<[string, readonly WaveCandidate[], Partial<WavePolicy>, readonly (readonly string[])[]]>([
     ["on nobody", [], {}, [["b"], ["y"], ["c"]]],
     ["on one kind: only the second canary is still due", [node("a")], {}, [["y"], ["b", "c"]]],
     ["on two kinds: the rest follows", [node("a"), db("z")], {}, [["b", "c", "y"]]],
@@ -155,7 +155,7 @@ describe("what is proved", () => {
 
 describe("a failure", () => {
   const nodes = (count: number) => Array.from({ length: count }, (_, index) => node(`n${index}`));
-  it.each<[string, readonly Kin[], readonly Kin[], Partial<WavePolicy>, HoldReason | null]>([
+  it.each<[string, readonly NodeTraits[], readonly NodeTraits[], Partial<WavePolicy>, HoldReason | null]>([
     ["holds all before the canary's proof", nodes(1), [], {}, "unproved"],
     ["holds all before both have it, where two go at once", nodes(1), nodes(1), { concurrent: true }, "unproved"],
     ["of another kind holds all while one kind has it", [db("z")], nodes(9), {}, "unproved"],
@@ -181,7 +181,7 @@ describe("a failure", () => {
   });
 });
 
-const candidate = (name: string): fc.Arbitrary<Candidate> =>
+const candidate = (name: string): fc.Arbitrary<WaveCandidate> =>
   fc
     .record({
       class: fc.constantFrom("web", "db", "desktop"),
@@ -204,7 +204,7 @@ const policy = fc.record({
   concurrent: fc.boolean(),
   failureThreshold: fc.constant(0.2),
 });
-const proved = fc.constantFrom<readonly Kin[]>([], [node("1")], [node("1"), db("2")]);
+const proved = fc.constantFrom<readonly NodeTraits[]>([], [node("1")], [node("1"), db("2")]);
 
 // rollout-model/4.wave-other-mandatory
 it("whatever the author sets, the rest follows only after a node of another class or OS", () => {

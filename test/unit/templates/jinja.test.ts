@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { insertSecrets } from "../../../src/templates/jinja/functions/index.ts";
-import { secretMark, shownSecrets } from "../../../src/templates/jinja/secret-marks.ts";
+import { displaySecretMarks, secretMark } from "../../../src/templates/jinja/secret-marks.ts";
 import { render, TEMPLATES, VALUES } from "../../support/templates/jinja-cases.ts";
 
 function failureOf(text, values) {
@@ -88,7 +88,7 @@ it.each([
 ])("defers %s until the secret is known", (expression) => {
   const value = ' it\'s\n"é" $& ';
   const marked = render(`{{ ${expression} }}`, SECRET);
-  expect(shownSecrets(marked)).toContain("<secret env:TOKEN>");
+  expect(displaySecretMarks(marked)).toContain("<secret env:TOKEN>");
   expect(insertSecrets(marked, () => value)).toBe(render(`{{ ${expression} }}`, { token: value }));
 });
 

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { nodeScope } from "../../../src/templates/node-scope.ts";
+import { nodeTemplateScope } from "../../../src/templates/node-scope.ts";
 import { renderTemplate } from "../../../src/templates/render-template.ts";
 
-const scope = nodeScope({
+const scope = nodeTemplateScope({
   name: "web-01",
   address: "203.0.113.10",
   class: "headless-server",
@@ -133,7 +133,7 @@ describe("renderTemplate", () => {
     const value = fc.string({ unit: "binary" });
     fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,8}$/), value), (vars) => {
-        const own = nodeScope({ name: "n", address: "a", class: "c", os: "linux", labels: {}, vars });
+        const own = nodeTemplateScope({ name: "n", address: "a", class: "c", os: "linux", labels: {}, vars });
         const names = Object.keys(vars);
         const text = names.map((name) => `${name}={{ node.vars.${name} }}\n`).join("");
         expect(renderTemplate(text, own)).toEqual(rendered(names.map((name) => `${name}=${vars[name]}\n`).join("")));

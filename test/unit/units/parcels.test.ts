@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { PARCELS } from "../../../src/units/parcel.ts";
+import { PARCEL_KIND } from "../../../src/units/parcel.ts";
 import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 import { type ParcelCase, parcelFiles } from "../../support/units/parcel-files.ts";
@@ -57,7 +57,7 @@ describe("a parcel", () => {
     });
     const targets = (more: Readonly<Record<string, string>>) => {
       const { state } = loadDesired(textFiles({ ...files, "roster/nodes/n1.yaml": renamed, ...more }));
-      const units = state === null ? [] : PARCELS.units(state);
+      const units = state === null ? [] : PARCEL_KIND.units(state);
       return units.find(({ id }) => id === UNIT)?.targets.map(({ node }) => node);
     };
     expect(targets({})).toEqual(["n1", "n2"]);

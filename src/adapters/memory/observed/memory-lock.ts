@@ -67,14 +67,14 @@ export class MemoryLock implements HeldLock {
   }
 }
 
-export function lockRecord(wish: LockOptions, epoch: number, now: Date, takenOver: string | null): LockRecord {
+export function lockRecord(request: LockOptions, epoch: number, now: Date, takenOver: string | null): LockRecord {
   return {
     v: 1,
     epoch,
-    holder: wish.holder,
-    run_id: wish.runId,
+    holder: request.holder,
+    run_id: request.runId,
     taken_at: now.toISOString(),
-    expires_at: new Date(now.getTime() + wish.leaseMs).toISOString(),
+    expires_at: new Date(now.getTime() + request.leaseMs).toISOString(),
     taken_over: takenOver,
   };
 }

@@ -17,7 +17,7 @@ export class MemoryRefs {
 }
 
 /** Returns the branch with `writes` committed, or the same branch if they change nothing. */
-export function committed(branch: MemoryBranch, writes: ObservedWrites, subject: string): MemoryBranch {
+export function withCommit(branch: MemoryBranch, writes: ObservedWrites, subject: string): MemoryBranch {
   const changes = [...writes].filter(([path, text]) => (branch.files.get(path) ?? null) !== text);
   if (changes.length === 0) return branch;
   const files = new Map(branch.files);
@@ -26,6 +26,6 @@ export function committed(branch: MemoryBranch, writes: ObservedWrites, subject:
   return { files, commits: [...branch.commits, { id, subject, paths: changes.map(([path]) => path) }] };
 }
 
-export function snapshot({ files, commits }: MemoryBranch): ObservedFiles {
+export function snapshotBranch({ files, commits }: MemoryBranch): ObservedFiles {
   return { commit: commits.at(-1)?.id ?? null, paths: [...files.keys()].sort(), read: (path) => files.get(path) };
 }

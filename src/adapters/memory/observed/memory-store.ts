@@ -1,10 +1,10 @@
-import { Trouble } from "../../../kit/expected-error.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { LockRecord } from "../../../model/observed/lock-record.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type {
   HeldLock,
-  LockAnswer,
   LockRequest,
+  LockResult,
   ObservedFiles,
   ObservedStore,
   ObservedWrites,
@@ -13,7 +13,7 @@ import type {
 } from "../../../ports/observed-store.ts";
 import { ControllerKilled } from "../faults.ts";
 import { LONGEST_LEASE_MS, lockRecord, MemoryLock } from "./memory-lock.ts";
-import { committed, type MemoryRefs, snapshot } from "./memory-refs.ts";
+import { type MemoryRefs, snapshotBranch, withCommit } from "./memory-refs.ts";
 import type { StoreCall, StoreFault } from "./store-faults.ts";
 
 /**
@@ -42,11 +42,11 @@ export class MemoryStore implements ObservedStore {
   async read(): ReturnType<ObservedStore["read"]> {
     return this.#call("read", async (faults) => {
       const refusal = refusalIn(faults);
-      if (refusal !== null) throw new Trouble(refusal.message, refusal);
+      if (refusal !== null) throw new ExpectedError(refusal.message, refusal);
       const { lock } = this.refs;
       const holder =
         (lock?.holder ?? null) === null ? null : { runId: lock?.run_id ?? "", until: lock?.expires_at ?? "" };
-      return { observed: snapshot(this.refs.observed), live: snapshot(this.refs.live), holder };
+      return { observed: snapshotBranch(this.refs.observed), live: snapshotBranch(this.refs.live), holder };
     });
   }
 
@@ -64,7 +64,7 @@ export class MemoryStore implements ObservedStore {
     return null;
   }
 
-  async lock(request: LockRequest): Promise<LockAnswer> {
+  async lock(request: LockRequest): Promise<LockResult> {
     return this.#call("lock", async (faults) => {
       const refusal = refusalIn(faults);
       if (refusal !== null) return { ...refusal, kind: "refused" };
@@ -93,18 +93,18 @@ export class MemoryStore implements ObservedStore {
     let rivals = faults.flatMap((fault) => (fault.fault === "race" ? [fault.writes] : []));
     for (;;) {
       const seen = this.refs[name];
-      const next = committed(seen, edit(snapshot(seen)), message);
-      for (const writes of rivals) this.refs[name] = committed(this.refs[name], writes, "by another writer");
+      const next = withCommit(seen, edit(snapshotBranch(seen)), message);
+      for (const writes of rivals) this.refs[name] = withCommit(this.refs[name], writes, "by another writer");
       rivals = [];
       await Promise.resolve();
       this.#mustLive();
       if (this.refs[name] !== seen) continue;
-      if (next === seen) return { kind: "unchanged", files: snapshot(seen) };
+      if (next === seen) return { kind: "unchanged", files: snapshotBranch(seen) };
       const lost = ownLock(lock)?.lostTo() ?? null;
       if (lost !== null) return { kind: "lock-lost", by: lost };
       this.refs[name] = next;
       ownLock(lock)?.renew();
-      return { kind: "recorded", files: snapshot(next) };
+      return { kind: "recorded", files: snapshotBranch(next) };
     }
   }
 
@@ -128,8 +128,8 @@ export class MemoryStore implements ObservedStore {
   }
 
   #usurp(by: string): void {
-    const wish = { holder: by, runId: by, leaseMs: LONGEST_LEASE_MS / 6 };
-    this.refs.lock = lockRecord(wish, (this.refs.lock?.epoch ?? 0) + 1, this.#clock.now(), "by force");
+    const usurper = { holder: by, runId: by, leaseMs: LONGEST_LEASE_MS / 6 };
+    this.refs.lock = lockRecord(usurper, (this.refs.lock?.epoch ?? 0) + 1, this.#clock.now(), "by force");
   }
 
   #dieAt(at: "before" | "after", faults: readonly StoreFault[], kind: StoreCall): void {
@@ -163,12 +163,17 @@ function ownLock(lock: HeldLock | null): MemoryLock | null {
   throw new Error("the lock is another store's");
 }
 
-type Freedom =
+type LockAvailability =
   /** The lock is available. `why` explains a takeover from another holder. */
   | { readonly free: true; readonly why: string | null }
-  | { readonly free: false; readonly refusal: Extract<LockAnswer, { kind: "refused" }> };
+  | { readonly free: false; readonly refusal: Extract<LockResult, { kind: "refused" }> };
 
-function freedBy(seen: LockRecord | null, request: LockRequest, dead: ReadonlySet<string>, now: Date): Freedom {
+function freedBy(
+  seen: LockRecord | null,
+  request: LockRequest,
+  dead: ReadonlySet<string>,
+  now: Date,
+): LockAvailability {
   if (seen === null || seen.holder === null) return { free: true, why: null };
   if (request.takeOver !== null) return { free: true, why: `taken from ${seen.holder}: ${request.takeOver}` };
   if (seen.left_for !== undefined && seen.run_id === request.runId) return { free: true, why: null };

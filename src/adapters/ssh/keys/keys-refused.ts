@@ -1,16 +1,16 @@
 import type { NodeTarget } from "../../../model/node/node.ts";
-import { type ConnectFailure, connectFailure, place } from "../connect-failure.ts";
+import { type ConnectFailure, connectFailure, formatHostPort } from "../connect-failure.ts";
 import type { KeyCertificate } from "./certificates.ts";
-import type { Offer } from "./private-keys.ts";
+import type { OfferedKey } from "./private-keys.ts";
 
-export function keysRefused(
+export function keysRejectedFailure(
   target: NodeTarget,
-  offers: readonly Offer[],
+  offers: readonly OfferedKey[],
   certificate: KeyCertificate | null,
 ): ConnectFailure {
   const offered = offers.map(({ source }) => source).join(", ");
   const advice = certificate === null ? "add the public key to its authorized_keys" : adviceOn(certificate, target);
-  const message = `${place(target)} rejected every SSH key offered for user ${target.user} (${offered}); ${advice}`;
+  const message = `${formatHostPort(target)} rejected every SSH key offered for user ${target.user} (${offered}); ${advice}`;
   return connectFailure("auth-failed", message);
 }
 

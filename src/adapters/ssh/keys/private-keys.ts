@@ -6,12 +6,12 @@ import { type Certificates, certificateFile, signedCertificates } from "./certif
 /** The SSH keys to offer to a node, in order: those configured for rollcall, then those in the agent. */
 export interface PrivateKeys {
   readonly kind: "keys";
-  readonly offers: readonly Offer[];
+  readonly offers: readonly OfferedKey[];
   /** The certificates for one of the keys, or null if there are none. */
   readonly certificates: Certificates | null;
 }
 
-export interface Offer {
+export interface OfferedKey {
   /** The environment variable that provided the key, for error messages. */
   readonly source: string;
   readonly method:
@@ -20,14 +20,14 @@ export interface Offer {
 }
 
 /** A problem with the SSH keys, reported before any connection is made. */
-export interface KeyTrouble {
+export interface SshKeyProblem {
   readonly kind: "trouble";
   readonly message: string;
 }
 
 /** Reads the SSH keys named by the environment. An unusable key is an error even if another one would work. */
-export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<PrivateKeys | KeyTrouble> {
-  const offers: Offer[] = [];
+export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<PrivateKeys | SshKeyProblem> {
+  const offers: OfferedKey[] = [];
   let signed: Certificates | null = null;
   if (environment.ROLLCALL_SSH_SIGNER) {
     const key = newKeyPair();
@@ -62,7 +62,7 @@ export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<P
 async function certificatesFor({
   ROLLCALL_SSH_CERT_FILE: named,
   ROLLCALL_SSH_KEY_FILE: key,
-}: NodeJS.ProcessEnv): Promise<Certificates | KeyTrouble | null> {
+}: NodeJS.ProcessEnv): Promise<Certificates | SshKeyProblem | null> {
   const file = named || (key ? `${key}-cert.pub` : "");
   if (!named && !existsSync(file)) return null;
   const certificates = certificateFile(file, named ? `ROLLCALL_SSH_CERT_FILE ${file}` : file);
@@ -74,7 +74,7 @@ async function certificatesFor({
  * Returns the authorized_keys lines that admit the environment's keys, or a `cert-authority` line if they have a
  * certificate.
  */
-export async function publicKeys(environment: NodeJS.ProcessEnv): Promise<readonly string[] | KeyTrouble> {
+export async function controllerPublicKeys(environment: NodeJS.ProcessEnv): Promise<readonly string[] | SshKeyProblem> {
   const keys = await readPrivateKeys({ ...environment, SSH_AUTH_SOCK: "", ROLLCALL_SSH_SIGNER: "" });
   if (keys.kind === "trouble") return keys;
   const certificate = await keys.certificates?.for("");
@@ -103,7 +103,7 @@ export function newKeyPair(comment = ""): { readonly private: string; readonly p
   }
 }
 
-function trouble(message: string): KeyTrouble {
+function trouble(message: string): SshKeyProblem {
   return { kind: "trouble", message };
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { publicKey } from "../../../kit/ssh/public-key.ts";
+import { parseWirePublicKey } from "../../../kit/ssh/public-key.ts";
 
 /**
  * An SSH certificate authority that signs a run's key in exchange for the job's identity token (see
@@ -27,7 +27,7 @@ export async function signCertificate({ url, environment }: Signer, key: string,
     // step-ca accepts each token once, so every attempt asks for a new one.
     const request = async () => ({ publicKey: base64, ott: await token(), certType: "user", principals: [user] });
     const wire = textAt(await post(address, request), "crt");
-    return `${publicKey(Buffer.from(wire, "base64"))?.type} ${wire}`;
+    return `${parseWirePublicKey(Buffer.from(wire, "base64"))?.type} ${wire}`;
   }
   const login = await post(new URL("/v1/auth/jwt/login", address), async () => ({ role, jwt: await token() }));
   const request = { public_key: key, valid_principals: user, cert_type: "user" };

@@ -1,18 +1,18 @@
 import { mkdtemp, realpath, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Trouble } from "../../../kit/expected-error.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
 import { gitFileStatus } from "../../secrets/git-file-status.ts";
-import { type ConnectOnce, connector } from "../connect.ts";
-import { connectFailure, isFailure } from "../connect-failure.ts";
+import { type ConnectOnce, withConnectRetries } from "../connect.ts";
+import { connectFailure, isConnectFailure } from "../connect-failure.ts";
 import { type ConnectionPool, connectionPool } from "../connection-pool.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
-import { identityOf, type KnownHosts } from "../known-hosts.ts";
+import { type KnownHosts, lookUpHostIdentity } from "../known-hosts.ts";
 import { startAgent } from "./agent.ts";
 import { type OpensshLink, opensshLink } from "./link.ts";
-import { login } from "./login.ts";
-import { option, proxyWord, requireSsh } from "./program.ts";
+import { startOpensshMaster } from "./login.ts";
+import { quoteProxyWord, requireSsh, sshOption } from "./program.ts";
 
 export interface OpensshSetting {
   readonly knownHosts: KnownHosts;
@@ -39,15 +39,15 @@ export function opensshConnections(setting: OpensshSetting): ConnectionPool {
     if (certificate !== null) await writeFile(`${socket}-cert.pub`, `${certificate.line}\n`, { mode: 0o600 });
     const words = [
       ...place.words,
-      ...option("ControlPath", socket),
-      ...(certificate === null ? [] : option("CertificateFile", `${socket}-cert.pub`)),
+      ...sshOption("ControlPath", socket),
+      ...(certificate === null ? [] : sshOption("CertificateFile", `${socket}-cert.pub`)),
       ...wordsFor(target, bastion),
     ];
-    const identity = identityOf(setting.knownHosts, target.address, target.port);
-    const stderr = await login(target, { words, identity, offers, certificate, timeoutMs });
-    return isFailure(stderr) ? stderr : opensshLink(stderr, socket);
+    const identity = lookUpHostIdentity(setting.knownHosts, target.address, target.port);
+    const stderr = await startOpensshMaster(target, { words, identity, offers, certificate, timeoutMs });
+    return isConnectFailure(stderr) ? stderr : opensshLink(stderr, socket);
   };
-  const pool = connectionPool(connector(connectOnce));
+  const pool = connectionPool(withConnectRetries(connectOnce));
   return {
     ...pool,
     async close() {
@@ -94,9 +94,9 @@ async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: Op
     words: [
       ...(configFile === null ? ["-F", "none"] : ["-F", configFile, "-o", "KnownHostsCommand=none"]),
       ...Object.entries(settings).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
-      ...option("UserKnownHostsFile", file("known_hosts")),
-      ...option("GlobalKnownHostsFile", "/dev/null"),
-      ...option("IdentityAgent", named.length > 0 ? file("agent") : (given ?? "none")),
+      ...sshOption("UserKnownHostsFile", file("known_hosts")),
+      ...sshOption("GlobalKnownHostsFile", "/dev/null"),
+      ...sshOption("IdentityAgent", named.length > 0 ? file("agent") : (given ?? "none")),
     ],
     async remove() {
       stopAgent();
@@ -112,10 +112,10 @@ async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: Op
 async function refuseCommitted(file: string): Promise<void> {
   const path = await realpath(file).catch((error: NodeJS.ErrnoException) => {
     const hint = "name a readable file, or unset ROLLCALL_SSH_CONFIG";
-    throw new Trouble(`${file}: ${error.code}`, { code: "ssh-config", hint, cause: error });
+    throw new ExpectedError(`${file}: ${error.code}`, { code: "ssh-config", hint, cause: error });
   });
   if (gitFileStatus(path, process.env).kind === "kept-out") return;
-  throw new Trouble(`${file} is in a git repository, and an ssh_config can run programs`, {
+  throw new ExpectedError(`${file} is in a git repository, and an ssh_config can run programs`, {
     code: "ssh-config",
     hint: "keep it on this machine only, outside of any clone",
   });
@@ -124,12 +124,12 @@ async function refuseCommitted(file: string): Promise<void> {
 function wordsFor(target: NodeTarget, bastion: OpensshLink | null): string[] {
   const { address, port, user } = target;
   const through = bastion === null ? [] : ["-o", `ProxyCommand=${proxyCommand(target, bastion)}`];
-  return [...through, ...option("HostName", address), "-p", String(port), "-l", user, "--", address];
+  return [...through, ...sshOption("HostName", address), "-p", String(port), "-l", user, "--", address];
 }
 
 /**
  * Builds the ProxyCommand that tunnels through the bastion's connection. Each word is quoted because a shell runs it.
  */
 function proxyCommand({ address, port }: NodeTarget, bastion: OpensshLink): string {
-  return ["ssh", "-W", `[${address}]:${port}`, ...bastion.through].map(proxyWord).join(" ");
+  return ["ssh", "-W", `[${address}]:${port}`, ...bastion.through].map(quoteProxyWord).join(" ");
 }

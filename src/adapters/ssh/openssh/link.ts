@@ -1,13 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:net";
-import type { Reply } from "../../../shell/reply.ts";
+import type { ScriptReply } from "../../../shell/reply.ts";
 import { childEnvironment } from "../../system/environment.ts";
-import { type Link, listenTo, type Output, type Session, type Unopened } from "../link.ts";
+import { listenTo, type SessionOutput, type SshConnection, type SshSession, type UnopenedSession } from "../link.ts";
 import type { OpensshMaster } from "./login.ts";
-import { option, start } from "./program.ts";
+import { spawnOpenssh, sshOption } from "./program.ts";
 
-export interface OpensshLink extends Link {
+export interface OpensshLink extends SshConnection {
   /** The `ssh` arguments that reuse this connection and never fall back to opening a new one. */
   readonly through: readonly string[];
 }
@@ -23,7 +23,7 @@ const LOG_KEPT = 64 * 1024;
 
 /** Returns a `Link` that opens sessions through the OpenSSH control socket at `socket`. */
 export function opensshLink(stderr: OpensshMaster, socket: string): OpensshLink {
-  const through = ["-F", "none", ...option("ControlPath", socket), "-o", "ProxyCommand=false", "--", "node"];
+  const through = ["-F", "none", ...sshOption("ControlPath", socket), "-o", "ProxyCommand=false", "--", "node"];
   return {
     through,
     run: (command, withinMs, output) => openSession({ through, command, socket }, withinMs, output),
@@ -36,7 +36,7 @@ export function opensshLink(stderr: OpensshMaster, socket: string): OpensshLink 
       const [code] = await once(child, "close");
       return code ?? NO_STATUS;
     },
-    end: () => void tellMaster(socket, TERMINATE),
+    end: () => void sendToMaster(socket, TERMINATE),
     once: (event, listener) => stderr.once(event, listener),
     removeListener: (event, listener) => stderr.removeListener(event, listener),
   };
@@ -51,12 +51,12 @@ interface Request {
 function openSession(
   { through, command, socket }: Request,
   withinMs: number,
-  output: Output,
-): Promise<Session | Unopened> {
+  output: SessionOutput,
+): Promise<SshSession | UnopenedSession> {
   return new Promise((resolve) => {
-    const child = start("ssh", ["-v", "-T", ...through, command]);
+    const child = spawnOpenssh("ssh", ["-v", "-T", ...through, command]);
     let log: string | null = "";
-    let exit: Reply["exit"] = null;
+    let exit: ScriptReply["exit"] = null;
     const timer = setTimeout(() => {
       child.kill();
       resolve({ kind: "unopened", why: "no-answer", detail: "no answer" });
@@ -66,7 +66,7 @@ function openSession(
         clearTimeout(timer);
         // Exit code 255 means either a lost connection or a remote process killed by a signal. The control socket tells
         // them apart.
-        const lost = code === NO_STATUS && !(await tellMaster(socket));
+        const lost = code === NO_STATUS && !(await sendToMaster(socket));
         const why = lost ? "link-lost" : "refused";
         if (log !== null) resolve({ kind: "unopened", why, detail: "no session" });
         if (code !== null) exit = { code, signal: null };
@@ -104,7 +104,7 @@ const HELLO = [8, 0x00000001, 4];
 const TERMINATE = [8, 0x10000005, 0];
 
 /** Sends a request directly to the control socket. Returns false if the master connection is gone. */
-function tellMaster(socket: string, request: readonly number[] = []): Promise<boolean> {
+function sendToMaster(socket: string, request: readonly number[] = []): Promise<boolean> {
   return new Promise((resolve) => {
     const master = connect(socket);
     master.on("error", () => resolve(false));

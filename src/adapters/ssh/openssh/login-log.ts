@@ -10,7 +10,7 @@ const PHASES: readonly (readonly [RegExp, ConnectPhase])[] = [
   [/^debug1: Connection established/m, "SSH banner"],
 ];
 
-export function phaseOf(log: string): ConnectPhase {
+export function connectPhaseOf(log: string): ConnectPhase {
   return PHASES.find(([words]) => words.test(log))?.[1] ?? "TCP connection";
 }
 
@@ -25,7 +25,7 @@ const PROBLEMS: readonly (readonly [RegExp, LoginProblem])[] = [
   [/^Stdio forwarding request failed/m, "not-forwarded"],
 ];
 
-export function problemIn(log: string): LoginProblem {
+export function classifyLoginFailure(log: string): LoginProblem {
   return PROBLEMS.find(([words]) => words.test(log))?.[1] ?? "gone";
 }
 

@@ -2,21 +2,27 @@ import type { ChildProcess } from "node:child_process";
 import { readCertificate } from "../../../kit/ssh/certificate.ts";
 import { type PublicKey, readPublicKey } from "../../../kit/ssh/public-key.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
-import { type ConnectFailure, connectFailure, connectTimedOut, hungUp, place } from "../connect-failure.ts";
+import {
+  type ConnectFailure,
+  connectFailure,
+  connectionClosedFailure,
+  connectTimedOut,
+  formatHostPort,
+} from "../connect-failure.ts";
 import { hostKeyFailure } from "../host-key-failure.ts";
 import type { KeyCertificate } from "../keys/certificates.ts";
-import { keysRefused } from "../keys/keys-refused.ts";
-import type { Offer } from "../keys/private-keys.ts";
+import { keysRejectedFailure } from "../keys/keys-refused.ts";
+import type { OfferedKey } from "../keys/private-keys.ts";
 import { type HostIdentity, verifyHostKey } from "../known-hosts.ts";
-import { lastLineOf, phaseOf, problemIn } from "./login-log.ts";
-import { endGroup, start } from "./program.ts";
+import { classifyLoginFailure, connectPhaseOf, lastLineOf } from "./login-log.ts";
+import { killProcessGroup, spawnOpenssh } from "./program.ts";
 
 export interface LoginSetting {
   /** The `ssh` options and the destination. */
   readonly words: readonly string[];
   readonly identity: HostIdentity;
   /** The offered keys, which the error message lists if the node rejects them. */
-  readonly offers: readonly Offer[];
+  readonly offers: readonly OfferedKey[];
   readonly certificate: KeyCertificate | null;
   readonly timeoutMs: number;
 }
@@ -30,11 +36,14 @@ const LOG_KEPT = 64 * 1024;
 export type OpensshMaster = NonNullable<ChildProcess["stderr"]>;
 
 /** Starts an OpenSSH master connection in the background. `ssh -f` exits with 0 only after a successful login. */
-export async function login(target: NodeTarget, setting: LoginSetting): Promise<OpensshMaster | ConnectFailure> {
+export async function startOpensshMaster(
+  target: NodeTarget,
+  setting: LoginSetting,
+): Promise<OpensshMaster | ConnectFailure> {
   const master = ["-v", "-f", "-N", "-M", "-o", `ControlPersist=${KEPT_SECONDS}`];
   const { code, log, stderr } = await runLogin([...master, ...setting.words], setting.timeoutMs);
   if (code === 0) return stderr;
-  if (code === null) return connectTimedOut(target, phaseOf(log));
+  if (code === null) return connectTimedOut(target, connectPhaseOf(log));
   return loginFailure(target, log, setting);
 }
 
@@ -44,9 +53,9 @@ function runLogin(
   timeoutMs: number,
 ): Promise<{ readonly code: number | null; readonly log: string; readonly stderr: OpensshMaster }> {
   return new Promise((resolve) => {
-    const child = start("ssh", words);
+    const child = spawnOpenssh("ssh", words);
     const timer = setTimeout(() => {
-      endGroup(child);
+      killProcessGroup(child);
       settle(null);
     }, timeoutMs);
     let log = "";
@@ -69,9 +78,9 @@ function runLogin(
 }
 
 async function loginFailure(target: NodeTarget, log: string, setting: LoginSetting): Promise<ConnectFailure> {
-  const where = place(target);
-  const said = lastLineOf(log);
-  switch (problemIn(log)) {
+  const where = formatHostPort(target);
+  const lastLine = lastLineOf(log);
+  switch (classifyLoginFailure(log)) {
     case "host-key": {
       const shown = await presentedKey(setting);
       const certificate = shown && readCertificate(`${shown.type} ${shown.base64}`);
@@ -79,14 +88,14 @@ async function loginFailure(target: NodeTarget, log: string, setting: LoginSetti
       const verdicts = [presented, certificate?.authority].map((key) => key && verifyHostKey(setting.identity, key));
       // The host key is valid, so the node itself printed this error before it rejected the login.
       if (verdicts[0] === "known" && !verdicts.includes("revoked"))
-        return keysRefused(target, setting.offers, setting.certificate);
+        return keysRejectedFailure(target, setting.offers, setting.certificate);
       const verdict = verdicts.includes("revoked") ? "revoked" : verdicts[0] === "changed" ? "changed" : "unknown";
       return hostKeyFailure(target, verdict, setting.identity, presented);
     }
     case "keys-refused":
-      return keysRefused(target, setting.offers, setting.certificate);
+      return keysRejectedFailure(target, setting.offers, setting.certificate);
     case "algorithms":
-      return connectFailure("unsupported-node", `no common SSH algorithm with ${where}: ${said}`);
+      return connectFailure("unsupported-node", `no common SSH algorithm with ${where}: ${lastLine}`);
     case "no-such-name":
       return connectFailure(
         "unreachable",
@@ -97,7 +106,7 @@ async function loginFailure(target: NodeTarget, log: string, setting: LoginSetti
       return connectFailure("unreachable", message, true);
     }
     case "gone":
-      return hungUp(target, phaseOf(log), said);
+      return connectionClosedFailure(target, connectPhaseOf(log), lastLine);
   }
 }
 

@@ -1,9 +1,9 @@
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { Trouble } from "../../../kit/expected-error.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 import { childEnvironment } from "../../system/environment.ts";
 
 /** Starts an OpenSSH program. It forces English messages, which are parsed, and `/bin/sh` for any ProxyCommand. */
-export function start(
+export function spawnOpenssh(
   program: "ssh" | "ssh-agent" | "ssh-add",
   words: readonly string[],
   more: NodeJS.ProcessEnv = {},
@@ -17,7 +17,7 @@ export function start(
 }
 
 /** Kills a child's whole process group, including any proxy that it started. */
-export function endGroup({ pid }: ChildProcess): void {
+export function killProcessGroup({ pid }: ChildProcess): void {
   try {
     if (pid !== undefined) process.kill(-pid, "SIGKILL");
   } catch {
@@ -27,7 +27,7 @@ export function endGroup({ pid }: ChildProcess): void {
 
 /** Throws if the `ssh` program is not installed. */
 export async function requireSsh(): Promise<void> {
-  const child = start("ssh", ["-V"]);
+  const child = spawnOpenssh("ssh", ["-V"]);
   const missing = await new Promise<Error | null>((resolve) => {
     child.on("error", resolve);
     child.on("close", () => resolve(null));
@@ -36,15 +36,15 @@ export async function requireSsh(): Promise<void> {
   const hint = "install OpenSSH's client (Debian: apt-get install openssh-client)";
   const message =
     "some nodes are reached by the program ssh, which is missing here (transport: openssh, or a certificate)";
-  throw new Trouble(message, { code: "openssh-missing", hint, cause: missing });
+  throw new ExpectedError(message, { code: "openssh-missing", hint, cause: missing });
 }
 
 /** Builds a `-o KEY="value"` option, escaping `%` so that ssh does not expand tokens in the value. */
-export function option(key: string, value: string): string[] {
+export function sshOption(key: string, value: string): string[] {
   return ["-o", `${key}="${value.replaceAll("%", "%%")}"`];
 }
 
 /** Quotes a word for a ProxyCommand, against both ssh's `%` expansion and the shell. */
-export function proxyWord(word: string): string {
+export function quoteProxyWord(word: string): string {
   return `'${word.replaceAll("%", "%%").replaceAll("'", "'\\''")}'`;
 }

@@ -1,8 +1,8 @@
-import { type ConnectOnce, connector } from "../connect.ts";
-import { isFailure } from "../connect-failure.ts";
+import { type ConnectOnce, withConnectRetries } from "../connect.ts";
+import { isConnectFailure } from "../connect-failure.ts";
 import { type ConnectionPool, connectionPool } from "../connection-pool.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
-import { identityOf, type KnownHosts } from "../known-hosts.ts";
+import { type KnownHosts, lookUpHostIdentity } from "../known-hosts.ts";
 import { dialDirectly, dialThrough } from "./dial.ts";
 import { handshake } from "./handshake.ts";
 import { type Ssh2Link, ssh2Link } from "./link.ts";
@@ -20,11 +20,11 @@ export function ssh2Connections({ knownHosts, keys, keepaliveIntervalMs }: Conne
     const stream = await (bastion === null
       ? dialDirectly(target, timeoutMs)
       : dialThrough(bastion.client, target, timeoutMs));
-    if (isFailure(stream)) return stream;
-    const identity = identityOf(knownHosts, target.address, target.port);
+    if (isConnectFailure(stream)) return stream;
+    const identity = lookUpHostIdentity(knownHosts, target.address, target.port);
     const left = Math.max(1, deadline - performance.now());
     const client = await handshake(stream, target, { identity, keys, timeoutMs: left, keepaliveIntervalMs });
-    return isFailure(client) ? client : ssh2Link(client);
+    return isConnectFailure(client) ? client : ssh2Link(client);
   };
-  return connectionPool(connector(connectOnce));
+  return connectionPool(withConnectRetries(connectOnce));
 }

@@ -2,7 +2,7 @@ import { connect, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { Client } from "ssh2";
 import type { NodeTarget } from "../../../model/node/node.ts";
-import { type ConnectFailure, connectFailure, connectTimedOut, place } from "../connect-failure.ts";
+import { type ConnectFailure, connectFailure, connectTimedOut, formatHostPort } from "../connect-failure.ts";
 
 /** How long a closed socket waits for the peer before it is destroyed. */
 const FAREWELL_MS = 1000;
@@ -58,7 +58,7 @@ function dialFailure(target: NodeTarget, code: string): ConnectFailure {
     return connectFailure("unreachable", `the name ${target.address} does not exist; fix the address in its node file`);
   }
   const mayRetry = code !== "EINVAL";
-  return connectFailure("unreachable", `${place(target)} cannot be reached: ${code}`, mayRetry);
+  return connectFailure("unreachable", `${formatHostPort(target)} cannot be reached: ${code}`, mayRetry);
 }
 
 function forwardFailure(target: NodeTarget, error: Error & { reason?: unknown }): ConnectFailure {
@@ -66,5 +66,5 @@ function forwardFailure(target: NodeTarget, error: Error & { reason?: unknown })
     const message = "its jump host does not forward connections; set AllowTcpForwarding and PermitOpen there";
     return connectFailure("unreachable", message);
   }
-  return connectFailure("unreachable", `its jump host cannot reach ${place(target)}: ${error.message}`, true);
+  return connectFailure("unreachable", `its jump host cannot reach ${formatHostPort(target)}: ${error.message}`, true);
 }

@@ -1,17 +1,17 @@
 import type { Duplex } from "node:stream";
 import ssh2, { type Algorithms, type AnyAuthMethod, type Client, type ServerHostKeyAlgorithm } from "ssh2";
-import { publicKey } from "../../../kit/ssh/public-key.ts";
+import { parseWirePublicKey } from "../../../kit/ssh/public-key.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
 import {
   type ConnectFailure,
   type ConnectPhase,
   connectFailure,
+  connectionClosedFailure,
   connectTimedOut,
-  hungUp,
-  place,
+  formatHostPort,
 } from "../connect-failure.ts";
 import { hostKeyFailure } from "../host-key-failure.ts";
-import { keysRefused } from "../keys/keys-refused.ts";
+import { keysRejectedFailure } from "../keys/keys-refused.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
 import { type HostIdentity, verifyHostKey } from "../known-hosts.ts";
 
@@ -64,7 +64,7 @@ export function handshake(
       keepaliveCountMax: KEEPALIVE_COUNT,
       algorithms: { ...ALGORITHMS, serverHostKey: hostKeyAlgorithms(setting.identity) },
       hostVerifier: (wire: Buffer) => {
-        const presented = publicKey(wire);
+        const presented = parseWirePublicKey(wire);
         const verdict = presented === undefined ? "unknown" : verifyHostKey(setting.identity, presented);
         if (verdict === "known") return true;
         refused = hostKeyFailure(target, verdict, setting.identity, presented);
@@ -122,15 +122,18 @@ function hostKeyAlgorithms(identity: HostIdentity): ServerHostKeyAlgorithm[] {
 }
 
 function handshakeFailure(target: NodeTarget, phase: ConnectPhase, error: SshError, keys: PrivateKeys): ConnectFailure {
-  if (error.level === "client-authentication") return keysRefused(target, keys.offers, null);
+  if (error.level === "client-authentication") return keysRejectedFailure(target, keys.offers, null);
   if (error.level === "handshake") {
     return connectFailure(
       "unsupported-node",
-      `no common SSH algorithm with ${place(target)}: ${error.message}; transport: openssh supports more, such as post-quantum key exchange`,
+      `no common SSH algorithm with ${formatHostPort(target)}: ${error.message}; transport: openssh supports more, such as post-quantum key exchange`,
     );
   }
   if (phase === "authentication" && typeof error.code === "number") {
-    return connectFailure("auth-failed", `${place(target)} ended the login of ${target.user}: ${error.message}`);
+    return connectFailure(
+      "auth-failed",
+      `${formatHostPort(target)} ended the login of ${target.user}: ${error.message}`,
+    );
   }
-  return hungUp(target, phase, error.message);
+  return connectionClosedFailure(target, phase, error.message);
 }

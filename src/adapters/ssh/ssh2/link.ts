@@ -1,8 +1,8 @@
 import type { Client, ClientChannel, PseudoTtyOptions } from "ssh2";
-import type { Reply } from "../../../shell/reply.ts";
-import { type Link, listenTo, type Output, type Session, type Unopened } from "../link.ts";
+import type { ScriptReply } from "../../../shell/reply.ts";
+import { listenTo, type SessionOutput, type SshConnection, type SshSession, type UnopenedSession } from "../link.ts";
 
-export interface Ssh2Link extends Link {
+export interface Ssh2Link extends SshConnection {
   /** The underlying ssh2 client, used to tunnel to nodes behind this one. */
   readonly client: Client;
 }
@@ -18,17 +18,22 @@ export function ssh2Link(client: Client): Ssh2Link {
   };
 }
 
-function openSession(client: Client, command: string, withinMs: number, output: Output): Promise<Session | Unopened> {
+function openSession(
+  client: Client,
+  command: string,
+  withinMs: number,
+  output: SessionOutput,
+): Promise<SshSession | UnopenedSession> {
   return new Promise((resolve) => {
     let waiting = true;
-    const settle = (result: Session | Unopened): void => {
+    const settle = (result: SshSession | UnopenedSession): void => {
       if (!waiting) return;
       waiting = false;
       clearTimeout(timer);
       client.removeListener("close", lost);
       resolve(result);
     };
-    const unopened = (why: Unopened["why"], detail: string) => settle({ kind: "unopened", why, detail });
+    const unopened = (why: UnopenedSession["why"], detail: string) => settle({ kind: "unopened", why, detail });
     const lost = () => unopened("link-lost", "the connection was closed");
     // On a half-open connection, ssh2 never calls back.
     const timer = setTimeout(() => unopened("no-answer", "no answer"), withinMs);
@@ -49,8 +54,8 @@ function openSession(client: Client, command: string, withinMs: number, output: 
  * Wraps an ssh2 channel. Listeners are attached synchronously, because the exit status can arrive together with the
  * channel's opening.
  */
-function sessionOf(channel: ClientChannel, output: Output): Session {
-  let exit: Reply["exit"] = null;
+function sessionOf(channel: ClientChannel, output: SessionOutput): SshSession {
+  let exit: ScriptReply["exit"] = null;
   channel.on("exit", (code: number | null, signal?: string) => {
     exit = { code, signal: signal ?? null };
   });

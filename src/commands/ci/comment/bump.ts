@@ -1,10 +1,10 @@
-import { numbersOf } from "../../../desired/edit/increment-versions.ts";
+import { copyCountersFromBase } from "../../../desired/edit/increment-versions.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import { runGenerationBump } from "../../roster/generation.ts";
-import { type CommentEvent, cannot } from "./comment-event.ts";
-import { PULL_REQUEST_WORKFLOW, startedRun } from "./started-run.ts";
+import { type CommentEvent, failedCommentResult } from "./comment-event.ts";
+import { dispatchWorkflow, PULL_REQUEST_WORKFLOW } from "./dispatch-workflow.ts";
 
 const APPROVE = "If the required check is waiting, press *Approve workflows to run* on this pull request.";
 
@@ -12,21 +12,25 @@ const APPROVE = "If the required check is waiting, press *Approve workflows to r
  * `/rollcall bump` merges main into the pull request's branch and commits `generation bump` there. After a push with the job's token, GitHub
  * holds the check for approval, so a dispatched run updates the plan comment in the meantime. The branch is only read as data.
  */
-export async function bumped(
+export async function bumpPullRequest(
   ports: Pick<Ports, "repository" | "store" | "clock" | "commits" | "branch" | "run">,
   { forge, number, author }: CommentEvent,
 ): Promise<{ readonly result: CommandResult; readonly after: readonly string[] }> {
   const pull = await forge.pullRequest(number);
-  if (pull.kind === "failed") return { result: cannot(pull.code, pull.message, pull.hint), after: [] };
+  if (pull.kind === "failed") return { result: failedCommentResult(pull.code, pull.message, pull.hint), after: [] };
   const { state, fromFork, headSha, headBranch: branch } = pull.value;
-  if (state !== "open") return { result: cannot("not-open", `it is ${state}`, "open a new one"), after: [] };
+  if (state !== "open")
+    return { result: failedCommentResult("not-open", `it is ${state}`, "open a new one"), after: [] };
   if (fromFork)
-    return { result: cannot("fork", "its branch is in a fork", "there: rollcall generation bump"), after: [] };
+    return {
+      result: failedCommentResult("fork", "its branch is in a fork", "there: rollcall generation bump"),
+      after: [],
+    };
   if (!(await ports.commits.fetch(headSha)))
-    return { result: cannot("no-commit", `${headSha.slice(0, 7)} is gone`, "comment again"), after: [] };
+    return { result: failedCommentResult("no-commit", `${headSha.slice(0, 7)} is gone`, "comment again"), after: [] };
   const main = await ports.repository.main();
   const message = `chore: increment the generation\n\nAsked for by ${author}.\n`;
-  const editor = ports.branch({ name: branch, head: headSha }, main, numbersOf, message);
+  const editor = ports.branch({ name: branch, head: headSha }, main, copyCountersFromBase, message);
   const { reconciled } = await readRollouts(ports);
   const bases = [main, reconciled].flatMap((one) => one?.commit ?? []);
   const options = { generation: null, above: null, bases };
@@ -34,6 +38,6 @@ export async function bumped(
   if (result.exitCode !== EXIT.ok) return { result, after: [] };
   // A push with the deploy key triggers the required check by itself.
   if ((await ports.repository.origin?.())?.usesSsh) return { result, after: [] };
-  const after = [await startedRun(ports, forge, PULL_REQUEST_WORKFLOW, { branch }), APPROVE];
+  const after = [await dispatchWorkflow(ports, forge, PULL_REQUEST_WORKFLOW, { branch }), APPROVE];
   return { result, after };
 }

@@ -1,5 +1,5 @@
-import { nearest } from "../../../desired/schema/nearest.ts";
-import { visible } from "../../../render/text/printable.ts";
+import { findClosestName } from "../../../desired/schema/nearest.ts";
+import { escapeUnprintable } from "../../../render/text/printable.ts";
 import type { OperatorCommand } from "../../rollout/rollout-signal.ts";
 
 /**
@@ -76,7 +76,7 @@ const MAX_NODES = 200;
  * Parses the first line of a comment as a command, or returns null if it does not start with `/rollcall`. Smart quotes
  * and dashes from phones are accepted.
  */
-export function commentCommand(body: string): CommentCommand | null {
+export function parseCommentCommand(body: string): CommentCommand | null {
   const [first = "", ...rest] = body.split(/\r\n|[\n\r]/);
   if (!/^\/rollcall(\s|$)/.test(first)) return null;
   const line = first.slice("/rollcall".length);
@@ -84,16 +84,16 @@ export function commentCommand(body: string): CommentCommand | null {
     return unclear(`the command has ${line.length} characters; at most ${LONGEST} are allowed`);
   if (rest.some((other) => /^\/rollcall(\s|$)/.test(other)))
     return unclear("the comment has several commands; none was run", "write one command per comment");
-  const words = wordsOf(line);
-  return words === null ? unclear("a quote is not closed", 'write --reason "…"') : meantBy(words);
+  const words = tokenize(line);
+  return words === null ? unclear("a quote is not closed", 'write --reason "…"') : parseTokens(words);
 }
 
-function meantBy(words: readonly Token[]): CommentCommand {
+function parseTokens(words: readonly Token[]): CommentCommand {
   const [first, ...rest] = words;
   if (first === undefined) return { kind: "help" };
   const verb = VERBS.find((one) => one === first.text);
   if (verb === undefined) {
-    const near = nearest(first.text, VERBS);
+    const near = findClosestName(first.text, VERBS);
     const hint = near === undefined ? HELP_HINT : `did you mean ${near}? ${HELP_HINT}`;
     return unclear(`there is no command ${shown(first.text)}`, hint);
   }
@@ -189,7 +189,7 @@ const CLOSES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Splits a line into words, honouring double quotes and `\"`. Returns null if a quote is not closed. */
-function wordsOf(line: string): readonly Token[] | null {
+function tokenize(line: string): readonly Token[] | null {
   const words: Token[] = [];
   let text: string | null = null;
   let quoted = false;
@@ -234,6 +234,6 @@ function unclear(message: string, hint: string = HELP_HINT): Extract<CommentComm
 
 /** Escapes and truncates user input for use in an error message. */
 function shown(text: string): string {
-  const seen = visible(text);
+  const seen = escapeUnprintable(text);
   return seen.length > 60 ? `${seen.slice(0, 60)}…` : seen;
 }

@@ -1,12 +1,12 @@
-import { Trouble } from "../../../kit/expected-error.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 import { mayWrite } from "../../../model/github/forge.ts";
 import type { Forge } from "../../../ports/forge.ts";
-import { answerMark, type CommentAnswer, renderCommentAnswer } from "../../../render/github/comment-answer.ts";
+import { type CommentAnswer, renderCommentAnswer, replyMarker } from "../../../render/github/comment-answer.ts";
 import { markdownText } from "../../../render/text/markdown-text.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
-import { type PullSubject, type SubjectPorts, trialSubject } from "../plan/pull-request-subject.ts";
-import { type CommentCommand, commentCommand } from "./comment-command.ts";
+import { type PlanSubject, type SubjectPorts, trialMergeSubject } from "../plan/pull-request-subject.ts";
+import { type CommentCommand, parseCommentCommand } from "./comment-command.ts";
 
 export type CommentPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem">;
 
@@ -27,20 +27,21 @@ export interface CommentEvent {
  * Returns the event's command if it is a new, unanswered comment from a person with write permission. Otherwise it
  * returns the final result of the job.
  */
-export async function commentEvent(ports: CommentPorts): Promise<CommentEvent | CommandResult> {
+export async function readCommentEvent(ports: CommentPorts): Promise<CommentEvent | CommandResult> {
   const { event } = ports;
   if (event.name !== "issue_comment")
-    return nothing(event.name === "unknown" ? event.why : `the event is ${event.name}`);
+    return nothingToDoResult(event.name === "unknown" ? event.why : `the event is ${event.name}`);
   const { action, issue, comment, sender } = event.payload;
-  if (action !== "created") return nothing(`the comment was ${action}; only a new comment is a command`);
+  if (action !== "created") return nothingToDoResult(`the comment was ${action}; only a new comment is a command`);
   const { user } = comment;
-  if (user === null || isBot(user) || (sender !== undefined && isBot(sender))) return nothing("a bot wrote it");
-  const command = commentCommand(comment.body ?? "");
-  if (command === null) return nothing("it is not a command");
+  if (user === null || isBot(user) || (sender !== undefined && isBot(sender)))
+    return nothingToDoResult("a bot wrote it");
+  const command = parseCommentCommand(comment.body ?? "");
+  if (command === null) return nothingToDoResult("it is not a command");
   const { forge } = ports;
-  if (forge === null) return cannot("no-forge", ports.forgeProblem, "set it, and run the job again");
+  if (forge === null) return failedCommentResult("no-forge", ports.forgeProblem, "set it, and run the job again");
   const author = user.login;
-  const heard = {
+  const details = {
     forge,
     command,
     comment: comment.id,
@@ -48,23 +49,28 @@ export async function commentEvent(ports: CommentPorts): Promise<CommentEvent | 
     author,
     writtenAt: comment.created_at ?? null,
   };
-  const before = await forge.findComment(issue.number, answerMark(comment.id));
-  if (before.kind === "failed") return cannot(before.code, before.message, `${before.hint}; then run this job again`);
-  if (before.value !== null) return nothing(`it was answered: ${before.value.url}`);
+  const before = await forge.findComment(issue.number, replyMarker(comment.id));
+  if (before.kind === "failed")
+    return failedCommentResult(before.code, before.message, `${before.hint}; then run this job again`);
+  if (before.value !== null) return nothingToDoResult(`it was answered: ${before.value.url}`);
   const permission = await forge.permission(author);
   if (permission.kind === "failed") {
     const hint = `nothing was done: GitHub did not report the permission of ${author}; run this job again`;
-    return cannot(permission.code, permission.message, hint);
+    return failedCommentResult(permission.code, permission.message, hint);
   }
-  if (mayWrite(permission.value)) return { ...heard, onPullRequest: issue.pull_request !== undefined };
+  if (mayWrite(permission.value)) return { ...details, onPullRequest: issue.pull_request !== undefined };
   const headline = `Commands need write permission on this repository; ${markdownText(author)} has ${permission.value === "none" ? "none" : permission.value}.`;
   await forge.react(comment.id, "-1");
   const answer = { to: comment.id, headline, output: null, after: [] };
-  return posted({ forge, number: issue.number }, answer, said(EXIT.ok, { answered: true, allowed: false }, headline));
+  return postCommentReply(
+    { forge, number: issue.number },
+    answer,
+    textCommandResult(EXIT.ok, { answered: true, allowed: false }, headline),
+  );
 }
 
 /** Posts the reply to a comment. If that fails, the job fails and prints the reply instead. */
-export async function posted(
+export async function postCommentReply(
   { forge, number }: Pick<CommentEvent, "forge" | "number">,
   answer: CommentAnswer,
   result: CommandResult,
@@ -80,38 +86,39 @@ export async function posted(
   };
 }
 
-export function said(exitCode: number, document: object, text: string): CommandResult {
+export function textCommandResult(exitCode: number, document: object, text: string): CommandResult {
   return { exitCode, document, text: () => (text.endsWith("\n") ? text : `${text}\n`) };
 }
 
-export function nothing(why: string): CommandResult {
-  return said(EXIT.ok, { answered: false, why }, `nothing to do: ${why}`);
+export function nothingToDoResult(why: string): CommandResult {
+  return textCommandResult(EXIT.ok, { answered: false, why }, `nothing to do: ${why}`);
 }
 
-export function cannot(code: string, message: string, hint: string): CommandResult {
+export function failedCommentResult(code: string, message: string, hint: string): CommandResult {
   return refused({ code, message, hint }, EXIT.failed);
 }
 
 /** Converts an expected error into a result that can be posted as a reply. Any other error is a bug and is rethrown. */
-export function troubleOf(error: unknown): CommandResult {
-  if (!(error instanceof Trouble)) throw error;
-  return cannot(error.code, error.message, `${error.hint}; then comment again`);
+export function resultFromError(error: unknown): CommandResult {
+  if (!(error instanceof ExpectedError)) throw error;
+  return failedCommentResult(error.code, error.message, `${error.hint}; then comment again`);
 }
 
 /**
  * Returns the trial merge of an open pull request, or a failure. `onMain` is the hint to show if it is no longer open.
  */
-export async function changeOf(
+export async function trialMergeOf(
   { forge, number }: CommentEvent,
   commits: SubjectPorts["commits"],
   onMain: string,
-): Promise<PullSubject | CommandResult> {
+): Promise<PlanSubject | CommandResult> {
   const pull = await forge.pullRequest(number);
-  if (pull.kind === "failed") return cannot(pull.code, pull.message, `${pull.hint}; then comment again`);
-  if (pull.value.state !== "open") return cannot("not-open", `it is ${pull.value.state}`, onMain);
-  const change = await trialSubject(pull.value, commits);
+  if (pull.kind === "failed") return failedCommentResult(pull.code, pull.message, `${pull.hint}; then comment again`);
+  if (pull.value.state !== "open") return failedCommentResult("not-open", `it is ${pull.value.state}`, onMain);
+  const change = await trialMergeSubject(pull.value, commits);
   if (change.kind === "refused") return refused(change.refusal, EXIT.failed);
-  if (change.kind === "nothing") return cannot("no-change", change.why, "resolve its conflicts if it has any");
+  if (change.kind === "nothing")
+    return failedCommentResult("no-change", change.why, "resolve its conflicts if it has any");
   return change.subject;
 }
 

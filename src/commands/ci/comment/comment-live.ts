@@ -5,23 +5,23 @@ import { renderCommentAnswer } from "../../../render/github/comment-answer.ts";
 import { planComment } from "../../../render/plan/plan-comment.ts";
 import { PLAIN } from "../../../render/text/colour.ts";
 import { markdownCode, markdownText } from "../../../render/text/markdown-text.ts";
-import { mergedState } from "../../merged-state.ts";
+import { loadMergedState } from "../../merged-state.ts";
 import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import type { SubjectPorts } from "../plan/pull-request-subject.ts";
-import { atCommit } from "../plan/recomputed-plan.ts";
+import { repositoryAtCommit } from "../plan/recomputed-plan.ts";
 import { storedPlans } from "../plan/stored-plan.ts";
 import {
   type CommentEvent,
   type CommentPorts,
-  cannot,
-  changeOf,
-  commentEvent,
-  nothing,
-  posted,
-  said,
-  troubleOf,
+  failedCommentResult,
+  nothingToDoResult,
+  postCommentReply,
+  readCommentEvent,
+  resultFromError,
+  textCommandResult,
+  trialMergeOf,
 } from "./comment-event.ts";
 import { type GuardedRun, guardedRun } from "./read-only-run.ts";
 
@@ -32,20 +32,20 @@ type CiLivePorts = CommentPorts & Omit<PlanPorts, "open"> & Pick<Ports, "open"> 
  * request is read only as data, through {@link guardedRun}.
  */
 export async function runCiLiveComment(ports: CiLivePorts): Promise<CommandResult> {
-  const event = await commentEvent(ports);
+  const event = await readCommentEvent(ports);
   if ("exitCode" in event) return event;
   if (event.command.kind !== "plan" || !event.command.live || !event.onPullRequest)
-    return nothing("it does not ask for a live plan");
+    return nothingToDoResult("it does not ask for a live plan");
   const outcome = await livePlan(ports, event);
   await event.forge.react(event.comment, "exitCode" in outcome ? "-1" : "+1");
   if ("exitCode" in outcome) {
     const output = outcome.text(PLAIN);
-    return posted(event, { to: event.comment, headline: "No live plan:", output, after: [] }, outcome);
+    return postCommentReply(event, { to: event.comment, headline: "No live plan:", output, after: [] }, outcome);
   }
   await ports.run.document("plan-live.json", outcome.document);
   const answer = liveAnswer(event.comment, outcome, ports.run.url);
-  const result = said(EXIT.ok, { answered: true, live: true }, `posted the live plan of #${event.number}`);
-  return posted(event, answer, result);
+  const result = textCommandResult(EXIT.ok, { answered: true, live: true }, `posted the live plan of #${event.number}`);
+  return postCommentReply(event, answer, result);
 }
 
 interface LivePlan {
@@ -56,19 +56,19 @@ interface LivePlan {
 
 async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePlan | CommandResult> {
   try {
-    const change = await changeOf(event, ports.commits, "rollcall plan --live, on main");
+    const change = await trialMergeOf(event, ports.commits, "rollcall plan --live, on main");
     if ("exitCode" in change) return change;
     const { merge, base, head } = change;
     const unseen = await unseenCommit(event, head);
     if (unseen !== null) return unseen;
-    const main = await mergedState(ports.repository);
+    const main = await loadMergedState(ports.repository);
     if ("exitCode" in main) return { ...main, exitCode: EXIT.failed };
     const { fleet } = main.state;
     const guarded = guardedRun(ports.open(fleet.rollout.parallel), main.state);
     const answer = await planDocumentOf(
       {
         ...ports,
-        repository: atCommit(ports.repository, merge),
+        repository: repositoryAtCommit(ports.repository, merge),
         // Use the observed branch that main names, so that a pull request cannot choose the state it is planned
         // against.
         store: () => ports.store(fleet.observedBranch),
@@ -79,7 +79,7 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
     if ("refusal" in answer) return refused(answer.refusal, EXIT.failed);
     return { document: answer.document, unread: guarded.unread, head };
   } catch (error) {
-    return troubleOf(error);
+    return resultFromError(error);
   }
 }
 
@@ -88,11 +88,12 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
  */
 async function unseenCommit({ forge, writtenAt }: CommentEvent, head: string): Promise<CommandResult | null> {
   const plans = await storedPlans(forge, head);
-  if (plans.kind === "failed") return cannot(plans.code, plans.message, `${plans.hint}; then comment again`);
+  if (plans.kind === "failed")
+    return failedCommentResult(plans.code, plans.message, `${plans.hint}; then comment again`);
   const asked = Date.parse(writtenAt ?? "");
   if (plans.value.some(({ at }) => Date.parse(at) <= asked)) return null;
   const message = `the plan of ${head.slice(0, 7)}, the newest commit, was not there yet when you commented`;
-  return cannot("not-seen", message, "read that plan, then comment again");
+  return failedCommentResult("not-seen", message, "read that plan, then comment again");
 }
 
 /** The maximum number of unread nodes to list by name. The rest are only counted. */

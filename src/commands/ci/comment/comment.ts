@@ -6,12 +6,20 @@ import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts
 import { runRolloutStatus } from "../../rollout/rollout-read.ts";
 import { type OperatorCommand, runRolloutSignal } from "../../rollout/rollout-signal.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
-import type { Posting } from "../plan/post-plan.ts";
+import type { PostCommentResult } from "../plan/post-plan.ts";
 import { type PullRequestPorts, planAndReport } from "../plan/pull-request.ts";
-import { bumped } from "./bump.ts";
+import { bumpPullRequest } from "./bump.ts";
 import { COMMAND_ROWS, type CommentCommand } from "./comment-command.ts";
-import { type CommentEvent, cannot, changeOf, commentEvent, posted, said, troubleOf } from "./comment-event.ts";
-import { RECONCILE_WORKFLOW, startedRun } from "./started-run.ts";
+import {
+  type CommentEvent,
+  failedCommentResult,
+  postCommentReply,
+  readCommentEvent,
+  resultFromError,
+  textCommandResult,
+  trialMergeOf,
+} from "./comment-event.ts";
+import { dispatchWorkflow, RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
 
 export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch">;
 
@@ -38,28 +46,28 @@ const MOVES_ON: ReadonlySet<OperatorCommand["say"]> = new Set([
  * Runs `ci comment`, which executes one `/rollcall` comment and replies once, even if the event is delivered twice. It
  * exits with 1 if GitHub or the observed state is unreachable, and 2 if the command is refused.
  */
-export async function runCiComment(ports: CiCommentPorts, wish: CommentRequest): Promise<CommandResult> {
-  const event = await commentEvent(ports);
+export async function runCiComment(ports: CiCommentPorts, request: CommentRequest): Promise<CommandResult> {
+  const event = await readCommentEvent(ports);
   if ("exitCode" in event) return event;
   await event.forge.react(event.comment, "eyes");
   if (event.command.kind === "plan" && event.command.live) return askForLive(ports, event);
-  const outcome = await runCommand(ports, event, wish);
+  const outcome = await runCommand(ports, event, request);
   const { exitCode } = outcome.result;
   await event.forge.react(event.comment, exitCode === EXIT.ok ? "+1" : "-1");
   const { headline, output, after, result } = outcome;
-  return posted(event, { to: event.comment, headline, output, after }, result);
+  return postCommentReply(event, { to: event.comment, headline, output, after }, result);
 }
 
 interface Outcome extends Omit<CommentAnswer, "to"> {
   readonly result: CommandResult;
 }
 
-async function runCommand(ports: CiCommentPorts, event: CommentEvent, wish: CommentRequest): Promise<Outcome> {
+async function runCommand(ports: CiCommentPorts, event: CommentEvent, request: CommentRequest): Promise<Outcome> {
   const { command } = event;
   try {
     switch (command.kind) {
       case "help": {
-        const result = said(EXIT.ok, { answered: true, command: "help" }, "showed the commands");
+        const result = textCommandResult(EXIT.ok, { answered: true, command: "help" }, "showed the commands");
         return {
           headline: "Commands you can use here:",
           output: null,
@@ -70,34 +78,34 @@ async function runCommand(ports: CiCommentPorts, event: CommentEvent, wish: Comm
       case "unclear":
         return unclear(command);
       case "plan":
-        return event.onPullRequest ? await replanned(ports, event, wish) : notHere("plan");
+        return event.onPullRequest ? await repostPlan(ports, event, request) : notHere("plan");
       case "status":
         return printed(`\`status\` of ${markdownCode(command.unit)}:`, await runRolloutStatus(ports, command.unit));
       case "run":
-        return await handedOn(ports, event, command);
+        return await forwardToReconcile(ports, event, command);
       case "bump": {
         if (!event.onPullRequest) return notHere("bump");
-        const { result, after } = await bumped(ports, event);
+        const { result, after } = await bumpPullRequest(ports, event);
         return { ...printed(result.exitCode === EXIT.ok ? "`bump`:" : "`bump` failed:", result), after };
       }
       case "word":
-        return await signalled(ports, event, command);
+        return await recordSignal(ports, event, command);
     }
   } catch (error) {
-    return printed("The command failed:", troubleOf(error));
+    return printed("The command failed:", resultFromError(error));
   }
 }
 
 /** Forwards the command to the reconcile workflow, which has the SSH key and later edits the reply with the result. */
-async function handedOn(
+async function forwardToReconcile(
   ports: CiCommentPorts,
   { forge, number, comment, author }: CommentEvent,
   { verb, about }: Extract<CommentCommand, { kind: "run" }>,
 ): Promise<Outcome> {
   const words = [verb, ...about].join(" ");
   const inputs = { instead: words, answer_to: `${number} ${comment} ${author}` };
-  const started = await startedRun(ports, forge, RECONCILE_WORKFLOW, { inputs });
-  const result = said(EXIT.ok, { answered: true, command: words }, `${words} was handed on`);
+  const started = await dispatchWorkflow(ports, forge, RECONCILE_WORKFLOW, { inputs });
+  const result = textCommandResult(EXIT.ok, { answered: true, command: words }, `${words} was handed on`);
   return {
     headline: `${markdownCode(words)}: ${started} The result will stand here.`,
     output: null,
@@ -106,7 +114,7 @@ async function handedOn(
   };
 }
 
-async function signalled(
+async function recordSignal(
   ports: CiCommentPorts,
   { comment, author, forge }: CommentEvent,
   command: Extract<CommentCommand, { kind: "word" }>,
@@ -117,7 +125,11 @@ async function signalled(
   const { store } = await readRollouts(ports);
   // Skip a comment that was already recorded, because applying `force` twice could open a second gate.
   if ((await store.read()).observed.paths.some((path) => path.endsWith(`/${runId}.jsonl`))) {
-    const result = said(EXIT.ok, { answered: true, recorded: false, why: "recorded before" }, "it was recorded before");
+    const result = textCommandResult(
+      EXIT.ok,
+      { answered: true, recorded: false, why: "recorded before" },
+      "it was recorded before",
+    );
     return { headline: `${title} was already recorded from this comment.`, output: null, after: [], result };
   }
   const result = await runRolloutSignal(ports, { ...asked, by: author, runId });
@@ -125,7 +137,7 @@ async function signalled(
   const recorded = (result.document as { readonly recorded?: boolean }).recorded === true;
   const outcome = printed(recorded ? `${title} is recorded.` : `${title}: there was nothing to record.`, result);
   if (!MOVES_ON.has(asked.say)) return outcome;
-  return { ...outcome, after: [await startedRun(ports, forge, RECONCILE_WORKFLOW)] };
+  return { ...outcome, after: [await dispatchWorkflow(ports, forge, RECONCILE_WORKFLOW)] };
 }
 
 /** Requests a live plan from the next job, which has the SSH key and posts the reply. */
@@ -133,20 +145,29 @@ async function askForLive(ports: CiCommentPorts, event: CommentEvent): Promise<C
   if (!event.onPullRequest) {
     const { result, ...answer } = notHere("plan");
     await event.forge.react(event.comment, "-1");
-    return posted(event, { to: event.comment, ...answer }, result);
+    return postCommentReply(event, { to: event.comment, ...answer }, result);
   }
   await ports.run.output("live", "true");
-  return said(EXIT.ok, { answered: false, live: true }, `a live plan of #${event.number} follows in the next job`);
+  return textCommandResult(
+    EXIT.ok,
+    { answered: false, live: true },
+    `a live plan of #${event.number} follows in the next job`,
+  );
 }
 
 /** Recomputes and reposts the plan of the pull request from its trial merge. */
-async function replanned(ports: CiCommentPorts, event: CommentEvent, { scheduleMs }: CommentRequest): Promise<Outcome> {
-  const change = await changeOf(event, ports.commits, "rollcall plan, on main");
+async function repostPlan(
+  ports: CiCommentPorts,
+  event: CommentEvent,
+  { scheduleMs }: CommentRequest,
+): Promise<Outcome> {
+  const change = await trialMergeOf(event, ports.commits, "rollcall plan, on main");
   if ("exitCode" in change) return printed(NO_PLAN, change);
   const result = await planAndReport(ports, change, { fromRun: true, scheduleMs });
-  const { comment } = result.document as { readonly comment?: Posting };
+  const { comment } = result.document as { readonly comment?: PostCommentResult };
   if (comment === undefined) return printed(NO_PLAN, result);
-  if (comment.kind === "failed") return printed(NO_PLAN, cannot("not-posted", comment.problem, "comment again"));
+  if (comment.kind === "failed")
+    return printed(NO_PLAN, failedCommentResult("not-posted", comment.problem, "comment again"));
   const headline =
     comment.kind === "posted"
       ? `[The plan](${comment.url}) was posted again.`

@@ -6,7 +6,7 @@ import type { NodeTarget } from "../../../model/node/node.ts";
 import type { NodeQueries } from "../../../model/node/node-query.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { Transport } from "../../../ports/transport.ts";
-import type { Declared } from "../../../resources/contract.ts";
+import type { DeclaredResource } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 
@@ -36,7 +36,7 @@ export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
         unread.set(target.name, reason ?? ONLY_HERE);
         return { kind: "failure", outcome: "skipped", message: reason ?? ONLY_HERE };
       }
-      const observation = await run.transport.observe(work.target, tamed(queries, work.queries));
+      const observation = await run.transport.observe(work.target, restrictQueries(queries, work.queries));
       if (observation.kind === "failure") unread.set(target.name, `${observation.outcome}: ${observation.message}`);
       return observation;
     },
@@ -49,7 +49,7 @@ export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
     isSameHost: (one, other) => run.transport.isSameHost(one, other),
     close: () => run.transport.close(),
   };
-  const withholds = (node: string, resource: Declared): boolean => {
+  const withholds = (node: string, resource: DeclaredResource): boolean => {
     if (secretRefsOf(resource).length > 0) return true;
     const { checks, texts } = resourceType(resource.spec.type).queries(resource.spec, NO_SECRETS);
     return checks.length > 0 || texts.some((path) => !known.get(node)?.queries.texts.includes(path));
@@ -64,7 +64,7 @@ const NO_SECRETS = { valueOf: () => null, hash: () => "" };
 
 const ONLY_HERE = "new in this pull request: read after the merge";
 
-function tamed(queries: NodeQueries, own: NodeQueries): NodeQueries {
+function restrictQueries(queries: NodeQueries, own: NodeQueries): NodeQueries {
   // Checks are dropped because commands from an unmerged pull request must not run.
   return {
     ...queries,

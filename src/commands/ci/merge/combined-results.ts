@@ -9,7 +9,7 @@ import { assignmentsOf } from "../../../units/index.ts";
  * Finds nodes on which a unit would end up as no reviewed plan had it, because two pull requests altered the same result. `reviewed` lists
  * the commits whose plans were shown, and the last reconciled one.
  */
-export async function combinedResults(
+export async function findUnreviewedCombinations(
   repository: Pick<Repository, "at">,
   state: DesiredState,
   fresh: PlanDocument,

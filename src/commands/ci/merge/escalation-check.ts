@@ -1,11 +1,11 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
-import { type Escalation, escalations } from "../../../plan/document/escalation.ts";
-import type { Moved } from "../../../plan/document/plan-diff.ts";
-import { moved } from "../../../plan/document/plan-diff.ts";
-import { unionOfReviews, unseen } from "../../../plan/document/reviewed-plan.ts";
+import { type Escalation, findEscalations } from "../../../plan/document/escalation.ts";
+import type { PlanDifference } from "../../../plan/document/plan-diff.ts";
+import { diffPlans } from "../../../plan/document/plan-diff.ts";
+import { unionOfReviews, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
 import type { FencedMerge } from "../../rollout/reconcile-options.ts";
-import { recomputedPlan } from "../plan/recomputed-plan.ts";
-import { combinedResults } from "./combined-results.ts";
+import { recomputePlan } from "../plan/recomputed-plan.ts";
+import { findUnreviewedCombinations } from "./combined-results.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";
 
 /** The result of comparing what a merge would do with the plans that were reviewed. */
@@ -14,7 +14,7 @@ export interface EscalationCheck {
   readonly kind: "nothing-new" | "first-run" | "reviewed" | "partly-reviewed" | "not-reviewed" | "not-known";
   readonly escalations: readonly Escalation[];
   /** Other differences from the reviewed plans. It is empty unless every change has a reviewed plan. */
-  readonly moved: readonly Moved[];
+  readonly moved: readonly PlanDifference[];
   readonly pullRequests: Reviews["pullRequests"];
   /** Human-readable notes on what was compared. */
   readonly notes: readonly string[];
@@ -29,48 +29,49 @@ const NONE = { escalations: [], moved: [], pullRequests: [], notes: [], fresh: n
  * Unreviewed commits stop the run only for removals, restarts and new access; if GitHub is unreachable, restarts are
  * allowed too.
  */
-export async function escalationCheck(ports: ReviewPorts, merge: FencedMerge): Promise<EscalationCheck> {
+export async function checkEscalation(ports: ReviewPorts, merge: FencedMerge): Promise<EscalationCheck> {
   const { recorded, lineage, commit, branch, observedState } = merge;
   if (recorded !== null && lineage.same) return { ...NONE, kind: "nothing-new" };
   const observed = observedState.commit;
-  const fresh = await recomputedPlan(ports, { merge: commit, base: null, observed });
+  const fresh = await recomputePlan(ports, { merge: commit, base: null, observed });
   if ("gone" in fresh) throw new Error(fresh.gone);
   if (recorded === null) {
     const notes = ["this is the first run: there is no reviewed plan to compare with"];
     return {
       ...NONE,
       kind: "first-run",
-      escalations: grave({ ...unseen(fresh), trust: fresh.trust }, fresh),
+      escalations: seriousEscalations({ ...unreviewedBaseline(fresh), trust: fresh.trust }, fresh),
       notes,
       fresh,
     };
   }
-  const settled = await recomputedPlan(ports, { merge: recorded.commit, base: null, observed });
+  const settled = await recomputePlan(ports, { merge: recorded.commit, base: null, observed });
   const before = "gone" in settled ? [] : [settled];
   const reviews = await reviewsOf(ports, recorded.commit, commit, branch.replace(/^origin\//, ""));
   const { plans, pullRequests } = reviews;
   const notes = notesOf(reviews);
   if (reviews.unreachable !== null) {
-    const known = unionOfReviews([unseen(fresh), ...before]) ?? fresh;
-    const found = escalations(known, fresh).filter(({ code }) => code === "destructive" || code === "trust");
+    const known = unionOfReviews([unreviewedBaseline(fresh), ...before]) ?? fresh;
+    const found = findEscalations(known, fresh).filter(({ code }) => code === "destructive" || code === "trust");
     return { ...NONE, kind: "not-known", escalations: found, notes, fresh };
   }
   const whole = reviews.unknown.length === 0 && plans.length > 0;
-  const seen = unionOfReviews(whole ? [...plans, ...before] : [...plans, unseen(fresh), ...before]) ?? fresh;
+  const seen =
+    unionOfReviews(whole ? [...plans, ...before] : [...plans, unreviewedBaseline(fresh), ...before]) ?? fresh;
   const shown = [...plans.flatMap(({ head }) => head.commit ?? []), recorded.commit];
-  const combined = whole ? await combinedResults(ports.repository, merge.state, fresh, shown) : [];
+  const combined = whole ? await findUnreviewedCombinations(ports.repository, merge.state, fresh, shown) : [];
   return {
     kind: whole ? "reviewed" : plans.length > 0 ? "partly-reviewed" : "not-reviewed",
-    escalations: whole ? [...escalations(seen, fresh), ...combined] : grave(seen, fresh),
-    moved: whole ? moved(seen, fresh).filter(({ code }) => code !== "gone") : [],
+    escalations: whole ? [...findEscalations(seen, fresh), ...combined] : seriousEscalations(seen, fresh),
+    moved: whole ? diffPlans(seen, fresh).filter(({ code }) => code !== "gone") : [],
     pullRequests,
     notes,
     fresh,
   };
 }
 
-function grave(seen: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
-  return escalations(seen, fresh).filter(
+function seriousEscalations(seen: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
+  return findEscalations(seen, fresh).filter(
     ({ code }) => code === "destructive" || code === "restart" || code === "trust",
   );
 }

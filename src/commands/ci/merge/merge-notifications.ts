@@ -2,7 +2,7 @@ import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { isSettled } from "../../../plan/fleet/unit-status.ts";
+import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
 import {
@@ -20,12 +20,12 @@ import {
   resolvedText,
   rolloutIssue,
 } from "../../../render/github/merge-issues.ts";
-import type { Reporter } from "../github-reporter.ts";
+import type { GitHubReporter } from "../github-reporter.ts";
 import type { IssueSync } from "../issue-sync.ts";
 import { rolloutView } from "./merge-rows.ts";
 
 export interface ReportingPorts {
-  readonly reporter: Reporter;
+  readonly reporter: GitHubReporter;
   readonly issues: IssueSync;
   /** The URL of the workflow run. */
   readonly page: string | null;
@@ -61,7 +61,7 @@ export class MergeNotifications {
       const view = isTouched || open.has(id) ? rolloutView(plan, this.#ports.page) : null;
       open.delete(id);
       if (view === null) continue;
-      const state = isSettled(view) ? "closed" : "open";
+      const state = isSettledStatus(view) ? "closed" : "open";
       await this.#keep(rolloutIssue(view), state, `the tracking issue of ${id}`, last);
     }
     for (const mark of open.values()) await this.#close(mark, "The main branch no longer declares this version.");

@@ -12,8 +12,8 @@ import { type MergeView, mergeSummary } from "../../../render/github/merge-summa
 import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
 import type { FencedMerge, MergeApproval, MergeObserver } from "../../rollout/reconcile-options.ts";
-import type { Reporter } from "../github-reporter.ts";
-import { type EscalationCheck, escalationCheck } from "./escalation-check.ts";
+import type { GitHubReporter } from "../github-reporter.ts";
+import { checkEscalation, type EscalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";
 import { mergeRow } from "./merge-rows.ts";
 import type { ReviewPorts } from "./reviews.ts";
@@ -21,7 +21,7 @@ import { incrementedInPullRequests } from "./reviews.ts";
 
 export interface MergeReportPorts {
   readonly run: WorkflowRun;
-  readonly reporter: Reporter;
+  readonly reporter: GitHubReporter;
   readonly notifications: MergeNotifications;
   readonly reviews: ReviewPorts;
   readonly clock: Clock;
@@ -47,7 +47,7 @@ export class MergeReport implements MergeObserver {
   #observed: ObservedFiles | null = null;
   /** The files of the live branch, which is the only place that records unreachable nodes. */
   #live = NO_FILES;
-  #told: ObservedFiles | null = null;
+  #reported: ObservedFiles | null = null;
   #notifying: Promise<void> | null = null;
   #pendingStatus: Promise<void> | null = null;
 
@@ -96,7 +96,7 @@ export class MergeReport implements MergeObserver {
 
   async judge(merge: FencedMerge): Promise<Refusal | MergeApproval> {
     this.#merge = merge;
-    const check = await escalationCheck(this.#ports.reviews, merge);
+    const check = await checkEscalation(this.#ports.reviews, merge);
     this.#check = check;
     const { accept, run } = this.#ports;
     const isForThis = run.commit === null || run.commit === merge.commit;
@@ -139,7 +139,7 @@ export class MergeReport implements MergeObserver {
     const { reporter, run, notifications, redact } = this.#ports;
     await run.summary(redact(mergeSummary(this.#view(last))));
     reporter.lastWords();
-    if (refusal === null) await this.#lastNews();
+    if (refusal === null) await this.#reportResult();
     else if (refusal.code !== "locked") {
       const { escalations, notes, pullRequests } = this.#check ?? { escalations: [], notes: [], pullRequests: [] };
       const isEscalation = refusal.code === ESCALATION;
@@ -149,17 +149,17 @@ export class MergeReport implements MergeObserver {
     if (reporter.problems().length > 0) await run.summary(redact(mergeSummary(this.#view(last))));
   }
 
-  async #lastNews(): Promise<void> {
+  async #reportResult(): Promise<void> {
     const { notifications } = this.#ports;
     const [merge, result] = [this.#merge, this.#result];
     if (merge === null || result === null) return;
     const accepted = (this.#check?.escalations.length ?? 0) > 0 ? this.#accept : null;
     const words = accepted === null ? "The merge was applied." : `Applied; accepted: "${accepted}".`;
     await notifications.resolved(words, this.#check?.pullRequests ?? []);
-    await notifications.rollouts(this.#plans(), this.#record(merge), true);
+    await notifications.rollouts(this.#plans(), this.#currentObservedState(merge), true);
     await notifications.incidents(result);
     if (merge.state.fleet.github?.deployments)
-      await notifications.deployments(merge.commit, this.#plans(), this.#record(merge));
+      await notifications.deployments(merge.commit, this.#plans(), this.#currentObservedState(merge));
   }
 
   async #finalStatus(state: CommitState, description: string): Promise<void> {
@@ -170,28 +170,31 @@ export class MergeReport implements MergeObserver {
 
   #recorded(files: ObservedFiles): void {
     this.#observed = files;
-    this.#notifying ??= this.#tellNews().finally(() => {
+    this.#notifying ??= this.#reportProgress().finally(() => {
       this.#notifying = null;
     });
   }
 
   /** Reports progress until it has caught up with the latest write of observed state. */
-  async #tellNews(): Promise<void> {
+  async #reportProgress(): Promise<void> {
     const { run, notifications, redact } = this.#ports;
-    while (this.#observed !== null && this.#observed !== this.#told) {
-      this.#told = this.#observed;
+    while (this.#observed !== null && this.#observed !== this.#reported) {
+      this.#reported = this.#observed;
       await run.summary(redact(mergeSummary(this.#view({ standing: "running", todo: [] }))));
-      if (this.#merge !== null) await notifications.rollouts(this.#plans(), this.#record(this.#merge), false);
+      if (this.#merge !== null)
+        await notifications.rollouts(this.#plans(), this.#currentObservedState(this.#merge), false);
     }
   }
 
-  #record({ observedState }: FencedMerge): ObservedState {
+  #currentObservedState({ observedState }: FencedMerge): ObservedState {
     return this.#observed === null ? observedState : readObservedState(this.#observed, this.#live);
   }
 
   #plans(): readonly UnitPlan[] {
     const merge = this.#merge;
-    return merge === null ? [] : currentPlan(merge.state, this.#record(merge), this.#ports.clock.now()).units;
+    return merge === null
+      ? []
+      : currentPlan(merge.state, this.#currentObservedState(merge), this.#ports.clock.now()).units;
   }
 
   #view({ standing, todo }: Pick<MergeView, "standing" | "todo">): MergeView {

@@ -1,13 +1,13 @@
 import { allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { unitAfter } from "../../../plan/fleet/unit-after.ts";
+import { summarizeUnitAfterRun } from "../../../plan/fleet/unit-after.ts";
 import type { Rollout } from "../../../plan/rollout/rollout.ts";
 import type { RolloutIssueView } from "../../../render/github/merge-issues.ts";
 import type { MergeRow } from "../../../render/github/merge-summary.ts";
 
 /** Builds a unit's row in the summary of a merge run. */
 export function mergeRow(plan: UnitPlan): MergeRow {
-  const { unit, standing, applied, targets, detail, hint, escapes } = unitAfter(plan);
+  const { unit, standing, applied, targets, detail, hint, escapes } = summarizeUnitAfterRun(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
   return { unit, standing, applied, targets, detail, hint, escapes, ...waves };
 }

@@ -1,6 +1,6 @@
 import { withoutSecrets } from "../../../engine/node/masked.ts";
 import { groupBy } from "../../../kit/group-by.ts";
-import { isSettled } from "../../../plan/fleet/unit-status.ts";
+import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { STATUS_LABELS } from "../../../render/board/status-labels.ts";
@@ -11,7 +11,7 @@ import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts";
 import { runReconcile } from "../../rollout/reconcile.ts";
 import type { ReconcileOptions, ReconcilePorts } from "../../rollout/reconcile-options.ts";
-import { Reporter, reportProblemLines } from "../github-reporter.ts";
+import { GitHubReporter, reportProblemLines } from "../github-reporter.ts";
 import { ALL_ISSUES, IssueSync } from "../issue-sync.ts";
 import { OUTPUTS_MISSING, WaveJobs, type WaveOptions } from "../shards/wave-jobs.ts";
 import { MergeNotifications } from "./merge-notifications.ts";
@@ -31,7 +31,7 @@ export interface CiReconcileOptions extends ReconcileOptions, WaveOptions {
  */
 export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconcileOptions): Promise<CommandResult> {
   const { run, forge, forgeProblem, clock } = ports;
-  const reporter = new Reporter(forge, forgeProblem);
+  const reporter = new GitHubReporter(forge, forgeProblem);
   let secrets: Pick<Secrets, "redactAnswer"> = { redactAnswer: (text) => text };
   let runId = "";
   const redact = (text: string): string => secrets.redactAnswer(text);
@@ -41,7 +41,7 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   const accept = (options.acceptEscalation ?? "").trim() || null;
   const report = new MergeReport({ run, reporter, notifications, reviews: ports, clock, redact, accept });
   const jobs = new WaveJobs(ports, options);
-  const ended = await orSaid(report, () =>
+  const ended = await reportingErrors(report, () =>
     runReconcile(
       {
         repository: ports.repository,
@@ -61,10 +61,10 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   );
   const applied = onlyClaimed(report).length > 0 ? { ...ended, exitCode: EXIT.failed } : ended;
   const result = options.outputsMissing && report.result !== null ? refused(OUTPUTS_MISSING, EXIT.refused) : applied;
-  await keepDocuments(run, report, result, redact);
+  await saveArtifacts(run, report, result, redact);
   const refusal = refusalIn(result);
   const next = await jobs.next(report.result);
-  const last = next === null ? lastWords(report, result, refusal, run) : { standing: next, todo: [] };
+  const last = next === null ? summarizeOutcome(report, result, refusal, run) : { standing: next, todo: [] };
   const outcome = result.exitCode === EXIT.ok ? "success" : "failure";
   await report.finish(last, refusal, next === null ? outcome : "pending");
   const problems = reporter.problems();
@@ -75,15 +75,15 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
     const level = isGreen ? "warning" : "error";
     run.annotate({ level, title: "rollcall reconcile", text: redact(last.standing) });
   }
-  const untold = withoutSecrets(problems, redact);
+  const unreported = withoutSecrets(problems, redact);
   return {
     exitCode: isGreen ? EXIT.ok : result.exitCode,
     document: {
       ...(result.document as object),
       review: report.check && reviewJson(report.check),
-      not_told: untold.map(reportProblemJson),
+      not_told: unreported.map(reportProblemJson),
     },
-    text: (paint) => textOf(result, untold, paint),
+    text: (paint) => textOf(result, unreported, paint),
   };
 }
 
@@ -98,7 +98,7 @@ function onlyClaimed({ result }: MergeReport): readonly string[] {
 }
 
 /** Runs `work`, and writes the job summary before rethrowing if it throws. */
-async function orSaid(report: MergeReport, work: () => Promise<CommandResult>): Promise<CommandResult> {
+async function reportingErrors(report: MergeReport, work: () => Promise<CommandResult>): Promise<CommandResult> {
   try {
     return await work();
   } catch (error) {
@@ -108,7 +108,7 @@ async function orSaid(report: MergeReport, work: () => Promise<CommandResult>): 
 }
 
 /** Saves the run's artifacts. This happens first, so that they survive a failure to report on GitHub. */
-async function keepDocuments(
+async function saveArtifacts(
   run: WorkflowRun,
   report: MergeReport,
   result: CommandResult,
@@ -133,7 +133,12 @@ function refusalIn({ exitCode, document }: CommandResult): Refusal | null {
   );
 }
 
-function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Refusal | null, { url }: WorkflowRun) {
+function summarizeOutcome(
+  report: MergeReport,
+  { exitCode }: CommandResult,
+  refusal: Refusal | null,
+  { url }: WorkflowRun,
+) {
   if (refusal !== null) return { standing: `refused, ${refusal.code}: ${refusal.message}`, todo: [refusal.hint] };
   const { units = [], silent = [], stopped = null } = report.result ?? {};
   const todo = [...new Set(units.flatMap(({ hint }) => (hint === "" ? [] : [hint])))];
@@ -160,7 +165,7 @@ function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Re
       standing: `applied on all nodes that answered; no answer from ${silent.join(", ") || "nodes marked down"}`,
       todo,
     };
-  const open = units.filter((unit) => !isSettled(unit)).map(({ unit }) => unit);
+  const open = units.filter((unit) => !isSettledStatus(unit)).map(({ unit }) => unit);
   const nowhere = units.filter(({ applied, targets }) => applied === 0 && targets > 0).map(({ unit }) => unit);
   if (open.length === 0 && nowhere.length > 0) return { standing: `applied on no node: ${nowhere.join(", ")}`, todo };
   return { standing: `not finished: ${open.join(", ")}`, todo };

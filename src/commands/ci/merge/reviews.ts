@@ -1,12 +1,12 @@
-import { Trouble } from "../../../kit/expected-error.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { Approval, PullRequest } from "../../../model/github/forge.ts";
 import type { History } from "../../../ports/history.ts";
 import type { PlanMark } from "../../../render/plan/plan-mark.ts";
-import { isIncremented } from "../../incremented.ts";
+import { isGenerationIncremented } from "../../incremented.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Ports } from "../../ports.ts";
-import { type RecomputePorts, recomputedPlan } from "../plan/recomputed-plan.ts";
+import { type RecomputePorts, recomputePlan } from "../plan/recomputed-plan.ts";
 import { storedPlans } from "../plan/stored-plan.ts";
 import { mayForgePlan } from "../plan/workflow-changes.ts";
 
@@ -86,7 +86,7 @@ async function reviewIn(
   await ports.commits.fetch(mark.head);
   if (await mayForgePlan(ports.history, before, mark.head))
     return { why: `#${number} changes .github/, so its own workflows may have written its plan` };
-  const plan = await plannedThen(ports, mark, head);
+  const plan = await recomputeReviewedPlan(ports, mark, head);
   return "gone" in plan ? { why: `the plan of #${number} cannot be recomputed: ${plan.gone}` } : { plan };
 }
 
@@ -94,7 +94,7 @@ async function reviewIn(
  * Recomputes a reviewed plan. Anyone who can push a branch can forge its marker, so the base and observed state are
  * verified and the merge is redone.
  */
-async function plannedThen(
+async function recomputeReviewedPlan(
   ports: ReviewPorts,
   { base, head, observed }: PlanMark,
   main: string,
@@ -105,7 +105,7 @@ async function plannedThen(
     return { gone: `it was made for ${base.slice(0, 7)}, which main does not have` };
   const isUpToDate = base === null || (await repository.lineage(head, base)).descends;
   const merge = isUpToDate ? head : await history.merged(base, head);
-  return merge === null ? { gone: "it conflicts with its base" } : recomputedPlan(ports, { base, merge, observed });
+  return merge === null ? { gone: "it conflicts with its base" } : recomputePlan(ports, { base, merge, observed });
 }
 
 /**
@@ -122,10 +122,10 @@ export async function incrementedInPullRequests(
   for (const commit of changes) {
     const answer = await forge.pullRequestsOf(commit);
     if (answer.kind === "failed")
-      throw new Trouble(`the merged pull requests cannot be read: ${answer.message}`, answer);
+      throw new ExpectedError(`the merged pull requests cannot be read: ${answer.message}`, answer);
     const pull = answer.value.find((one) => one.state === "merged" && `origin/${one.baseBranch}` === branch);
     if (pull === undefined || !(await commits.fetch(pull.headSha))) return false;
-    if (!(await isIncremented(repository, since, pull.headSha, state.fleet.generation))) return false;
+    if (!(await isGenerationIncremented(repository, since, pull.headSha, state.fleet.generation))) return false;
   }
   return true;
 }

@@ -1,4 +1,4 @@
-import { nodesIn, unitOfFile } from "../../../desired/layout.ts";
+import { nodeNamesInPaths, unitOfFile } from "../../../desired/layout.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { OpenPullRequest } from "../../../model/github/forge.ts";
@@ -19,7 +19,7 @@ interface Touched {
 }
 
 function touchedBy({ files }: OpenPullRequest): Omit<Touched, "other"> {
-  return { units: new Set(files.flatMap((file) => unitOfFile(file) ?? [])), nodes: new Set(nodesIn(files)) };
+  return { units: new Set(files.flatMap((file) => unitOfFile(file) ?? [])), nodes: new Set(nodeNamesInPaths(files)) };
 }
 
 function conflictOf(unit: PlannedUnit, { other, units, nodes }: Touched): PlannedUnit["conflicts"] {

@@ -1,7 +1,7 @@
 import type { ForgeComment } from "../../../model/github/forge.ts";
 import type { Forge } from "../../../ports/forge.ts";
 
-export type Posting =
+export type PostCommentResult =
   | { readonly kind: "posted"; readonly url: string }
   /** No comment was written, because it is up to date or should not be posted. `why` gives the reason. */
   | { readonly kind: "left"; readonly why: string }
@@ -14,17 +14,25 @@ export async function postPlan(
   number: number,
   body: string,
   known: ForgeComment | null,
-): Promise<Posting> {
+): Promise<PostCommentResult> {
   if (known?.body === body) return { kind: "left", why: "it is up to date" };
   if (known !== null) {
     const edited = await forge.updateComment(known.id, body);
     if (edited.kind === "ok") return { kind: "posted", url: edited.value.url };
-    if (edited.code !== "not-found" && edited.code !== "gone") return failure(edited);
+    if (edited.code !== "not-found" && edited.code !== "gone") return failedPosting(edited);
   }
   const made = await forge.createComment(number, body);
-  return made.kind === "ok" ? { kind: "posted", url: made.value.url } : failure(made);
+  return made.kind === "ok" ? { kind: "posted", url: made.value.url } : failedPosting(made);
 }
 
-export function failure({ code, message, hint }: { code: string; message: string; hint: string }): Posting {
+export function failedPosting({
+  code,
+  message,
+  hint,
+}: {
+  code: string;
+  message: string;
+  hint: string;
+}): PostCommentResult {
   return { kind: "failed", problem: `${code}: ${message}. ${hint}` };
 }

@@ -1,16 +1,16 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
-import { moved } from "../../../plan/document/plan-diff.ts";
+import { diffPlans } from "../../../plan/document/plan-diff.ts";
 import type { History } from "../../../ports/history.ts";
 import { decisionKey } from "../../../render/plan/plan-comment-decisions.ts";
 import type { PreviousPlan } from "../../../render/plan/plan-comment-frame.ts";
 import type { PlanMark } from "../../../render/plan/plan-mark.ts";
-import { type RecomputePorts, recomputedPlan } from "./recomputed-plan.ts";
+import { type RecomputePorts, recomputePlan } from "./recomputed-plan.ts";
 
 /**
  * Compares the current plan with the one that the comment showed before. Both are recomputed from commits, so that node
  * reachability cannot cause differences.
  */
-export async function previousPlan(
+export async function compareWithPreviousPlan(
   ports: RecomputePorts & { readonly history: Pick<History, "merged"> },
   before: PlanMark,
   now: Omit<PlanMark, "digest">,
@@ -19,13 +19,13 @@ export async function previousPlan(
   // The merge commit of the earlier plan may have existed only on its runner.
   const canMerge = before.base !== null && (await ports.commits.fetch(before.head));
   const merge = (canMerge && (await ports.history.merged(before.base, before.head))) || before.merge;
-  const old = await recomputedPlan(ports, { ...before, merge });
+  const old = await recomputePlan(ports, { ...before, merge });
   if ("gone" in old) return { kind: "gone", head: before.head, why: old.gone };
-  const fresh = await recomputedPlan(ports, now);
+  const fresh = await recomputePlan(ports, now);
   if ("gone" in fresh) return { kind: "gone", head: before.head, why: fresh.gone };
   const known = new Set(old.decisions.map(decisionKey));
   const news = new Set(fresh.decisions.map(decisionKey).filter((key) => !known.has(key)));
-  const changes = moved(old, fresh);
+  const changes = diffPlans(old, fresh);
   if (changes.length === 0 && news.size === 0) return { kind: "same", head: before.head };
   return {
     kind: "moved",

@@ -6,7 +6,7 @@ import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
 
 /** The pull request or merge group to plan, and where to report the plan. */
-export interface PullSubject {
+export interface PlanSubject {
   /** The number of the pull request, or null in a merge queue. */
   readonly number: number | null;
   /** The merge commit whose files are planned. */
@@ -21,8 +21,8 @@ export interface PullSubject {
   readonly notes: readonly string[];
 }
 
-export type SubjectAnswer =
-  | { readonly kind: "subject"; readonly subject: PullSubject }
+export type PlanSubjectResult =
+  | { readonly kind: "subject"; readonly subject: PlanSubject }
   /** There is nothing to plan, which is not an error. */
   | { readonly kind: "nothing"; readonly why: string }
   | { readonly kind: "refused"; readonly refusal: Refusal };
@@ -36,7 +36,7 @@ export type SubjectPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem
  * Determines what to plan from the workflow event. `fromRun` is set in the follow-up run for a pull request whose own
  * run cannot write.
  */
-export async function subjectOf(ports: SubjectPorts, fromRun: boolean): Promise<SubjectAnswer> {
+export async function resolvePlanSubject(ports: SubjectPorts, fromRun: boolean): Promise<PlanSubjectResult> {
   const { event } = ports;
   if (fromRun) {
     if (event.name === "workflow_run") return afterRun(event.payload.workflow_run, ports);
@@ -55,17 +55,17 @@ export async function subjectOf(ports: SubjectPorts, fromRun: boolean): Promise<
 async function branchRun(
   { ref, repository }: WorkflowPayload<"workflow_dispatch">,
   ports: SubjectPorts,
-): Promise<SubjectAnswer> {
+): Promise<PlanSubjectResult> {
   if (ports.forge === null) return noForge(ports);
   const branch = ref.replace(/^refs\/heads\//, "");
   const found = await ports.forge.pullRequestsFrom(repository.full_name, branch);
   if (found.kind === "failed") return { kind: "refused", refusal: found };
   const head = (await ports.history.commit("HEAD"))?.id;
   const pull = found.value.find(({ headSha }) => headSha === head);
-  const subject: SubjectAnswer =
+  const subject: PlanSubjectResult =
     pull === undefined
       ? { kind: "nothing", why: `no open pull request has the newest commit of ${branch}` }
-      : await trialSubject(pull, ports.commits);
+      : await trialMergeSubject(pull, ports.commits);
   if (subject.kind !== "nothing") return subject;
   const hint = "resolve its conflicts if it has any, then run it again";
   return { kind: "refused", refusal: { code: "no-change", message: subject.why, hint } };
@@ -75,7 +75,7 @@ const FORK =
   "The change comes from a fork: its files were read as data by the default branch's code, without keys and secrets.";
 const BOT = "The change comes from a bot: its files were read as data, without keys and secrets.";
 
-async function ownRun(payload: WorkflowPayload<"pull_request">, ports: SubjectPorts): Promise<SubjectAnswer> {
+async function ownRun(payload: WorkflowPayload<"pull_request">, ports: SubjectPorts): Promise<PlanSubjectResult> {
   const { number, pull_request: pull } = payload;
   if (pull.state === "closed") return { kind: "nothing", why: `pull request ${number} is closed` };
   const merge = await ports.history.commit("HEAD");
@@ -99,7 +99,10 @@ async function ownRun(payload: WorkflowPayload<"pull_request">, ports: SubjectPo
   };
 }
 
-async function mergeGroup(payload: WorkflowPayload<"merge_group">, { history }: SubjectPorts): Promise<SubjectAnswer> {
+async function mergeGroup(
+  payload: WorkflowPayload<"merge_group">,
+  { history }: SubjectPorts,
+): Promise<PlanSubjectResult> {
   const { base_sha: base, head_sha: head } = payload.merge_group;
   const merge = await history.commit("HEAD");
   if (merge === undefined) return { kind: "refused", refusal: NO_COMMIT };
@@ -113,7 +116,7 @@ async function mergeGroup(payload: WorkflowPayload<"merge_group">, { history }: 
 async function afterRun(
   run: WorkflowPayload<"workflow_run">["workflow_run"],
   ports: SubjectPorts,
-): Promise<SubjectAnswer> {
+): Promise<PlanSubjectResult> {
   const { forge } = ports;
   if (forge === null) return noForge(ports);
   const { head_sha: head, head_branch: branch, head_repository: from } = run;
@@ -128,14 +131,14 @@ async function afterRun(
   if (!pull.fromFork && pull.authorType !== "bot") {
     return { kind: "nothing", why: `pull request ${pull.number} gets its comment from its own run` };
   }
-  return trialSubject(pull, ports.commits);
+  return trialMergeSubject(pull, ports.commits);
 }
 
 /** Fetches an open pull request and computes its trial merge. Returns "nothing" if that fails, as with a conflict. */
-export async function trialSubject(
+export async function trialMergeSubject(
   pull: PullRequest,
   commits: Pick<RemoteCommits, "pullRequest">,
-): Promise<SubjectAnswer> {
+): Promise<PlanSubjectResult> {
   const { number, baseBranch: into } = pull;
   const trial = await commits.pullRequest(pull);
   if ("problem" in trial) return { kind: "nothing", why: `pull request ${number}: ${trial.problem}` };
@@ -144,7 +147,7 @@ export async function trialSubject(
   return { kind: "subject", subject: { number, ...trial, into, teller: "this-run", notes } };
 }
 
-function noForge({ forgeProblem }: SubjectPorts): SubjectAnswer {
+function noForge({ forgeProblem }: SubjectPorts): PlanSubjectResult {
   return {
     kind: "refused",
     refusal: { code: "no-forge", message: forgeProblem, hint: "check the step's environment" },
@@ -157,7 +160,7 @@ const NO_COMMIT: Refusal = {
   hint: "run actions/checkout before this step",
 };
 
-function refusedAs(event: WorkflowEvent, wanted: string): SubjectAnswer {
+function refusedAs(event: WorkflowEvent, wanted: string): PlanSubjectResult {
   const why = event.name === "unknown" ? event.why : `the event is ${event.name}`;
   const message = `${why}; this command handles ${wanted}`;
   return {

@@ -10,21 +10,21 @@ import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { renderPlan } from "../../../render/plan/plan.ts";
 import { planAnnotations } from "../../../render/plan/plan-annotations.ts";
 import { planComment } from "../../../render/plan/plan-comment.ts";
-import { NUMBERS } from "../../../render/plan/plan-comment-decisions.ts";
-import type { PlanFrame, PreviousPlan } from "../../../render/plan/plan-comment-frame.ts";
+import { BUMP_FIXABLE_CODES } from "../../../render/plan/plan-comment-decisions.ts";
+import type { PlanCommentContext, PreviousPlan } from "../../../render/plan/plan-comment-frame.ts";
 import { PLAN_MARK, type PlanMark, readPlanMark } from "../../../render/plan/plan-mark.ts";
 import { planSummary } from "../../../render/plan/plan-summary.ts";
 import { PLAIN } from "../../../render/text/colour.ts";
-import { visible } from "../../../render/text/printable.ts";
-import { fields } from "../../json/fields.ts";
+import { escapeUnprintable } from "../../../render/text/printable.ts";
+import { pickJsonFields } from "../../json/fields.ts";
 import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { withPullRequestConflicts } from "./change-conflicts.ts";
-import { failure, type Posting, postPlan } from "./post-plan.ts";
-import { previousPlan } from "./previous-plan.ts";
-import { type PullSubject, subjectOf } from "./pull-request-subject.ts";
-import { atCommit } from "./recomputed-plan.ts";
+import { failedPosting, type PostCommentResult, postPlan } from "./post-plan.ts";
+import { compareWithPreviousPlan } from "./previous-plan.ts";
+import { type PlanSubject, resolvePlanSubject } from "./pull-request-subject.ts";
+import { repositoryAtCommit } from "./recomputed-plan.ts";
 import { withReviewLimit } from "./review-limit.ts";
 import { storedPlans, storePlan } from "./stored-plan.ts";
 import { mayForgePlan, WORKFLOW_CHANGED } from "./workflow-changes.ts";
@@ -50,59 +50,68 @@ const MAX_OTHERS = 30;
  * Runs `ci pull-request`, which reports the plan as a comment, annotations and a job summary. It exits with 2 if the
  * plan is blocked, except with `--from-run`. A failure to comment does not affect the exit code.
  */
-export async function runCiPullRequest(ports: PullRequestPorts, wish: PullRequestRequest): Promise<CommandResult> {
+export async function runCiPullRequest(ports: PullRequestPorts, request: PullRequestRequest): Promise<CommandResult> {
   const { run } = ports;
-  const answer = await subjectOf(ports, wish.fromRun);
+  const answer = await resolvePlanSubject(ports, request.fromRun);
   if (answer.kind === "refused")
-    return told(run, refused(answer.refusal, exitOf(answer.refusal)), answer.refusal.message);
+    return withErrorAnnotation(run, refused(answer.refusal, exitOf(answer.refusal)), answer.refusal.message);
   if (answer.kind === "nothing") return nothing(answer.why);
-  return planAndReport(ports, answer.subject, wish);
+  return planAndReport(ports, answer.subject, request);
 }
 
 /** Computes the plan for a pull request and publishes it as a comment, a summary and artifacts. */
 export async function planAndReport(
   ports: PullRequestPorts,
-  subject: PullSubject,
-  wish: PullRequestRequest,
+  subject: PlanSubject,
+  request: PullRequestRequest,
 ): Promise<CommandResult> {
   const { run } = ports;
-  const planned = await plannedAs(ports, subject, wish);
-  if ("refusal" in planned) return told(run, refused(planned.refusal, planned.exitCode), planned.refusal.message);
+  const planned = await plannedAs(ports, subject, request);
+  if ("refusal" in planned)
+    return withErrorAnnotation(run, refused(planned.refusal, planned.exitCode), planned.refusal.message);
   const { document, notes } = await comparedWithOthers(ports, subject, planned.document);
   const frame = { ...frameOf(ports, subject, document), notes: [...subject.notes, ...notes] };
   const posting = await reportToPullRequest(ports, subject, document, frame);
   if (posting.kind === "failed") run.annotate({ level: "warning", text: `the plan comment: ${posting.problem}` });
-  const trouble = [
+  const problems = [
     ...notes,
     ...(posting.kind === "failed" ? [`The comment could not be written: ${posting.problem}`] : []),
   ];
   await run.document("plan.json", document);
   await run.document("plan.md", planSummary(document, frame, []));
-  await run.summary(planSummary(document, frame, trouble));
+  await run.summary(planSummary(document, frame, problems));
   await run.output("blocked", String(document.blocks.length > 0));
   await run.output("decisions", String(document.decisions.length));
   run.group("The plan", renderPlan(document, PLAIN));
-  for (const annotation of wish.fromRun ? [] : planAnnotations(document)) run.annotate(annotation);
-  return resultOf(document, posting, wish);
+  for (const annotation of request.fromRun ? [] : planAnnotations(document)) run.annotate(annotation);
+  return resultOf(document, posting, request);
 }
 
-async function plannedAs(ports: ReportingPorts, subject: PullSubject, { scheduleMs }: PullRequestRequest) {
+async function plannedAs(ports: ReportingPorts, subject: PlanSubject, { scheduleMs }: PullRequestRequest) {
   const { merge, base } = subject;
   const { history, simulator, signatures, clock, repository } = ports;
   // Use the observed branch that the base names, so that a pull request cannot choose the state it is planned against.
   const files = base === null ? undefined : await repository.at(base);
   const named = files === undefined ? undefined : loadDesired(files).state?.fleet.observedBranch;
   const store = (branch: string) => ports.store(named ?? branch);
-  const all = { repository: atCommit(repository, merge), history, simulator, signatures, clock, store, open: null };
+  const all = {
+    repository: repositoryAtCommit(repository, merge),
+    history,
+    simulator,
+    signatures,
+    clock,
+    store,
+    open: null,
+  };
   const planned = await planDocumentOf(all, { base, scheduleMs });
   if ("refusal" in planned) return planned;
-  const hint = await wayToNumbers(subject, repository);
+  const hint = await generationHint(subject, repository);
   // A pull request enters a merge queue only after its own check saw the increment, which a squash may since have dropped.
   const sharesGeneration =
     subject.number === null && planned.document.head.generation === planned.document.base?.generation;
   const blocks = planned.document.blocks
     .filter(({ code }) => !(sharesGeneration && code === STALE_GENERATION))
-    .map((one) => (hint !== null && NUMBERS.includes(one.code) ? { ...one, hint } : one));
+    .map((one) => (hint !== null && BUMP_FIXABLE_CODES.includes(one.code) ? { ...one, hint } : one));
   const { units, trust } = planned.document;
   const isUnreviewed =
     base !== null && units.length + trust.length > 0 && (await mayForgePlan(history, base, subject.head));
@@ -114,8 +123,8 @@ async function plannedAs(ports: ReportingPorts, subject: PullSubject, { schedule
  * Returns a hint for a branch that is behind its base, where a plain generation bump would conflict. Returns null if a
  * bump is enough.
  */
-async function wayToNumbers(
-  { number, base, head, into }: PullSubject,
+async function generationHint(
+  { number, base, head, into }: PlanSubject,
   { lineage }: Pick<PullRequestPorts["repository"], "lineage">,
 ): Promise<string | null> {
   if (number === null)
@@ -125,7 +134,7 @@ async function wayToNumbers(
 }
 
 /** Adds conflicts with other open pull requests to the plan, or a note if they could not be listed. */
-async function comparedWithOthers({ forge, run }: ReportingPorts, subject: PullSubject, document: PlanDocument) {
+async function comparedWithOthers({ forge, run }: ReportingPorts, subject: PlanSubject, document: PlanDocument) {
   if (forge === null || subject.into === null || document.units.length === 0) return { document, notes: [] };
   const others = await forge.openPullRequests(subject.into, MAX_OTHERS);
   if (others.kind === "failed") {
@@ -143,7 +152,7 @@ async function comparedWithOthers({ forge, run }: ReportingPorts, subject: PullS
   return { document: withPullRequestConflicts(document, rest), notes: [] };
 }
 
-function frameOf({ run }: ReportingPorts, subject: PullSubject, document: PlanDocument): PlanFrame {
+function frameOf({ run }: ReportingPorts, subject: PlanSubject, document: PlanDocument): PlanCommentContext {
   const { base, head, merge, notes } = subject;
   const digest = sha256Hex(stableJson(document));
   return {
@@ -157,22 +166,22 @@ function frameOf({ run }: ReportingPorts, subject: PullSubject, document: PlanDo
 
 async function reportToPullRequest(
   ports: ReportingPorts,
-  { number, teller, head }: PullSubject,
+  { number, teller, head }: PlanSubject,
   document: PlanDocument,
-  frame: PlanFrame,
-): Promise<Posting> {
+  frame: PlanCommentContext,
+): Promise<PostCommentResult> {
   const { forge, run } = ports;
   if (number === null || teller === "nobody") return { kind: "left", why: "there is no pull request to comment on" };
   if (teller === "later-run")
     return { kind: "left", why: "this run cannot write; the next workflow posts the comment" };
   if (forge === null) return { kind: "failed", problem: ports.forgeProblem };
   const pull = await forge.pullRequest(number);
-  if (pull.kind === "failed") return failure(pull);
+  if (pull.kind === "failed") return failedPosting(pull);
   if (pull.value.state !== "open") return { kind: "left", why: `the pull request is ${pull.value.state}` };
   if (pull.value.headSha !== head)
     return { kind: "left", why: "the pull request has newer commits, which have their own run" };
   const known = await forge.findComment(number, PLAN_MARK);
-  if (known.kind === "failed") return failure(known);
+  if (known.kind === "failed") return failedPosting(known);
   const { mark } = frame;
   const before = known.value === null ? undefined : readPlanMark(known.value.body);
   if (mark !== null && before?.digest === mark.digest && before.head === mark.head) {
@@ -199,17 +208,17 @@ async function previousPlanOf(
   ports: ReportingPorts,
   known: ForgeComment | null,
   document: PlanDocument,
-  { mark }: PlanFrame,
+  { mark }: PlanCommentContext,
 ): Promise<PreviousPlan> {
   if (known === null || mark === null) return { kind: "first" };
   const named = readPlanMark(known.body)?.head ?? mark.head;
   const kept = ports.forge === null ? null : await storedPlans(ports.forge, named);
   const before = kept?.kind === "ok" ? kept.value.find(({ mark: { digest } }) => digest !== mark.digest) : undefined;
   if (before === undefined) return { kind: "gone", head: named, why: "the previous plan was not kept" };
-  return previousPlan(ports, before.mark, mark, document);
+  return compareWithPreviousPlan(ports, before.mark, mark, document);
 }
 
-function resultOf(document: PlanDocument, posting: Posting, { fromRun }: PullRequestRequest): CommandResult {
+function resultOf(document: PlanDocument, posting: PostCommentResult, { fromRun }: PullRequestRequest): CommandResult {
   const { blocks } = document;
   const [first] = blocks;
   const comment =
@@ -224,8 +233,12 @@ function resultOf(document: PlanDocument, posting: Posting, { fromRun }: PullReq
       : `blocked by ${first.code}${blocks.length > 1 ? ` and ${blocks.length - 1} more` : ""}: ${first.message} → ${first.hint}`;
   return {
     exitCode: first === undefined || fromRun ? EXIT.ok : EXIT.refused,
-    document: { ok: first === undefined, comment: fields(posting, "kind", "url", "why", "problem"), plan: document },
-    text: () => `comment: ${visible(comment)}\n${visible(ending)}\n`,
+    document: {
+      ok: first === undefined,
+      comment: pickJsonFields(posting, "kind", "url", "why", "problem"),
+      plan: document,
+    },
+    text: () => `comment: ${escapeUnprintable(comment)}\n${escapeUnprintable(ending)}\n`,
   };
 }
 
@@ -235,10 +248,14 @@ function exitOf({ code }: { readonly code: string }): number {
 }
 
 function nothing(why: string): CommandResult {
-  return { exitCode: EXIT.ok, document: { ok: true, nothing: why }, text: () => `nothing to do: ${visible(why)}\n` };
+  return {
+    exitCode: EXIT.ok,
+    document: { ok: true, nothing: why },
+    text: () => `nothing to do: ${escapeUnprintable(why)}\n`,
+  };
 }
 
-function told(run: WorkflowRun, result: CommandResult, message: string): CommandResult {
+function withErrorAnnotation(run: WorkflowRun, result: CommandResult, message: string): CommandResult {
   run.annotate({ level: "error", text: message });
   return result;
 }

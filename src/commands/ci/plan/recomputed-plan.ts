@@ -22,7 +22,7 @@ export interface PlanCommits {
  * Recomputes a plan from commits alone, ignoring the live branch, which has no history. If that is impossible, `gone`
  * gives the reason.
  */
-export async function recomputedPlan(
+export async function recomputePlan(
   ports: RecomputePorts,
   { base, merge, observed }: PlanCommits,
 ): Promise<PlanDocument | { readonly gone: string }> {
@@ -36,14 +36,22 @@ export async function recomputedPlan(
   const { repository, history, simulator, clock } = ports;
   const store = () => ({ read: async () => ({ observed: record, live: NO_FILES }) });
   const answer = await planDocumentOf(
-    { repository: atCommit(repository, merge), history, simulator, signatures: null, clock, store, open: null },
+    {
+      repository: repositoryAtCommit(repository, merge),
+      history,
+      simulator,
+      signatures: null,
+      clock,
+      store,
+      open: null,
+    },
     { base, scheduleMs: null },
   );
   return "refusal" in answer ? { gone: answer.refusal.message } : answer.document;
 }
 
 /** Returns a view of the repository whose working tree is `commit`, without checking that commit out. */
-export function atCommit(repository: Repository, commit: string): Repository {
+export function repositoryAtCommit(repository: Repository, commit: string): Repository {
   return {
     ...repository,
     async workingTree() {

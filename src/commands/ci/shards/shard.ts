@@ -1,13 +1,13 @@
 import { missingSecrets, secretValues } from "../../../engine/node/secret-values.ts";
 import { applyShard } from "../../../engine/shards/apply-shard.ts";
-import { unpacked } from "../../../model/packed.ts";
+import { unpackFromJson } from "../../../model/packed.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { renderShard } from "../../../render/run/shard.ts";
 import { outcomeJson, reportJson } from "../../json/checks.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { BorrowedLock } from "./borrowed-lock.ts";
-import { claimFile, type HandedShard } from "./handed-files.ts";
+import { type ShardInput, shardResultFileName } from "./shard-files.ts";
 
 /** The safety margin in milliseconds between the latest possible end of a visit and the expiry of the lock. */
 const MARGIN_MS = 60_000;
@@ -17,13 +17,13 @@ const MARGIN_MS = 60_000;
  * final job to evaluate, so it exits with 0 even if nodes fail.
  */
 export async function runShard(
-  ports: Pick<Ports, "open" | "interrupted" | "lockStands"> & { readonly run: Pick<WorkflowRun, "document"> },
+  ports: Pick<Ports, "open" | "interrupted" | "isLockHeld"> & { readonly run: Pick<WorkflowRun, "document"> },
   text: string,
 ): Promise<CommandResult> {
-  const { shard, number, run_id: runId, epoch, until } = unpacked(text) as HandedShard;
+  const { shard, number, run_id: runId, epoch, until } = unpackFromJson(text) as ShardInput;
   const { state, plan, parallel } = shard;
   const opened = ports.open(parallel);
-  const stands = () => ports.lockStands(state.fleet.observedBranch, { runId, epoch });
+  const stands = () => ports.isLockHeld(state.fleet.observedBranch, { runId, epoch });
   const lock = new BorrowedLock({ runId, epoch, clock: opened.clock, stands });
   const { lost } = await lock.keep();
   if (lost !== null) {
@@ -42,7 +42,7 @@ export async function runShard(
   }
   const deadline = new Date(Date.parse(until) - state.fleet.defaults.visitTimeoutMs - MARGIN_MS);
   const { claim, visits } = await applyShard(shard, { run, secrets, deadline, interrupted: ports.interrupted });
-  await ports.run.document(claimFile(number), JSON.stringify(claim));
+  await ports.run.document(shardResultFileName(number), JSON.stringify(claim));
   const outcomes = visits.map(({ unit, outcome }) => ({ unit, ...outcome }));
   return {
     exitCode: EXIT.ok,

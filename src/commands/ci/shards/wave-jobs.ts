@@ -1,13 +1,13 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
-import type { Collected } from "../../../engine/shards/collect.ts";
-import { type HandedWave, sizeOf } from "../../../engine/shards/hand-out.ts";
-import { hasEnded } from "../../../model/node/node-outcome.ts";
-import { leftWords } from "../../../render/run/reconcile.ts";
+import type { CollectedShardResults } from "../../../engine/shards/collect.ts";
+import { summarizeShardedWave, type WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
+import { isFinalOutcome } from "../../../model/node/node-outcome.ts";
+import { describeShardedWave } from "../../../render/run/reconcile.ts";
 import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
 import type { ReconcileOptions, ShardResults } from "../../rollout/reconcile-options.ts";
-import { RECONCILE_WORKFLOW, startedRun } from "../comment/started-run.ts";
-import { handOver } from "./handed-files.ts";
+import { dispatchWorkflow, RECONCILE_WORKFLOW } from "../comment/dispatch-workflow.ts";
+import { writeShardInputs } from "./shard-files.ts";
 
 export interface WaveOptions {
   /** Waves with more nodes than this are split into shard jobs. If omitted, this job applies every wave itself. */
@@ -31,8 +31,8 @@ export class WaveJobs {
   readonly options: Pick<ReconcileOptions, "shards" | "ending">;
   readonly #ports: Pick<Ports, "run" | "forge" | "repository">;
   readonly #cancelled: boolean;
-  #handed: HandedWave | null = null;
-  #collected: Collected | null = null;
+  #handed: WaveShardSet | null = null;
+  #collected: CollectedShardResults | null = null;
 
   constructor(
     ports: Pick<Ports, "run" | "forge" | "repository">,
@@ -41,10 +41,10 @@ export class WaveJobs {
     this.#ports = ports;
     this.#cancelled = cancelled;
     const hand: NonNullable<ReconcileOptions["shards"]>["hand"] = async (handed, lock, until) => {
-      await handOver(ports.run, handed, lock, until);
+      await writeShardInputs(ports.run, handed, lock, until);
       this.#handed = handed;
     };
-    const ended = (collected: Collected): void => {
+    const ended = (collected: CollectedShardResults): void => {
       this.#collected = collected;
       if (outputsMissing) return;
       for (const text of collected.refused)
@@ -61,13 +61,13 @@ export class WaveJobs {
    * nothing does.
    */
   async next(result: ReconcileResult | null): Promise<string | null> {
-    if (this.#handed !== null) return leftWords(sizeOf(this.#handed));
+    if (this.#handed !== null) return describeShardedWave(summarizeShardedWave(this.#handed));
     const { forge } = this.#ports;
     const isDue = result?.units.some(({ standing }) => standing === "due") === true;
     // A follow-up run starts only if this one made progress, so that runs cannot chain forever.
-    const hasGone = this.#collected?.visits.some(({ outcome }) => hasEnded(outcome.outcome)) === true;
+    const hasGone = this.#collected?.visits.some(({ outcome }) => isFinalOutcome(outcome.outcome)) === true;
     if (forge === null || this.#cancelled || !isDue || !hasGone) return null;
-    await startedRun(this.#ports, forge, RECONCILE_WORKFLOW);
+    await dispatchWorkflow(this.#ports, forge, RECONCILE_WORKFLOW);
     return "more is due, and the next run continues";
   }
 }

@@ -1,9 +1,9 @@
 import { type Document, isMap, isScalar, isSeq, parseDocument, Scalar } from "yaml";
 import { expandAliases } from "../../../desired/yaml/aliases.ts";
 import { COMPOSE_OPTIONS } from "../../../desired/yaml/compose.ts";
-import { placeFinder } from "../../../desired/yaml/place.ts";
-import type { Value } from "../../../templates/jinja/value.ts";
-import { isEncrypted, type SyntaxProblem, VAULTED } from "./inventory.ts";
+import { createPositionFinder } from "../../../desired/yaml/place.ts";
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
+import { isEncrypted, type SyntaxProblem, VAULTED_VALUE } from "./inventory.ts";
 
 export interface AnsibleYaml {
   readonly root: unknown;
@@ -18,7 +18,7 @@ export function parseAnsibleYaml(written: string): AnsibleYaml | SyntaxProblem {
   let problem: SyntaxProblem | undefined;
   for (let round = 0, repaired = 0; ; round++) {
     const document = parseDocument(text, COMPOSE_OPTIONS);
-    const place = placeFinder(text);
+    const place = createPositionFinder(text);
     const error = document.errors.find(({ message }) => !message.startsWith("Comments must be separated"));
     if (error === undefined) return withAliases(document, (offset) => place(offset).line);
     problem ??= { line: place(error.pos[0]).line };
@@ -46,19 +46,19 @@ export function mapEntries(node: unknown): ReadonlyMap<string, unknown> {
 /**
  * Converts a YAML node to a value with YAML 1.1 types, as Ansible does. `onMap` is called with each map and its offset.
  */
-export function typedValue(node: unknown, onMap?: (map: object, offset: number) => void): Value {
-  if (isSeq(node)) return node.items.map((item) => typedValue(item, onMap));
+export function ansibleYamlValue(node: unknown, onMap?: (map: object, offset: number) => void): TemplateValue {
+  if (isSeq(node)) return node.items.map((item) => ansibleYamlValue(item, onMap));
   if (isScalar(node)) return scalarValue(node);
   if (!isMap(node)) return null;
-  const map = Object.fromEntries([...mapEntries(node)].map(([key, value]) => [key, typedValue(value, onMap)]));
-  if ("__ansible_vault" in map) return VAULTED;
-  if ("__ansible_unsafe" in map) return literalText(String(map.__ansible_unsafe));
+  const map = Object.fromEntries([...mapEntries(node)].map(([key, value]) => [key, ansibleYamlValue(value, onMap)]));
+  if ("__ansible_vault" in map) return VAULTED_VALUE;
+  if ("__ansible_unsafe" in map) return escapeJinjaTags(String(map.__ansible_unsafe));
   onMap?.(map, node.range?.[0] ?? 0);
   return map;
 }
 
 /** Escapes the character sequences that would start a Jinja tag. */
-export function literalText(text: string): string {
+export function escapeJinjaTags(text: string): string {
   return text.replace(/\{[{%#]/g, "{{ '$&' }}");
 }
 
@@ -66,10 +66,10 @@ export function literalText(text: string): string {
  * Converts a scalar to its YAML 1.1 type. Octal numbers stay strings because they are usually file modes, and so does
  * `2.0`, which JavaScript would print as `2`.
  */
-function scalarValue({ value, tag, type }: Scalar): Value {
+function scalarValue({ value, tag, type }: Scalar): TemplateValue {
   const text = String(value ?? "");
-  if (tag === "!vault" || isEncrypted(text)) return VAULTED;
-  if (tag === "!unsafe") return literalText(text);
+  if (tag === "!vault" || isEncrypted(text)) return VAULTED_VALUE;
+  if (tag === "!unsafe") return escapeJinjaTags(text);
   if (type !== Scalar.PLAIN || tag?.endsWith(":str")) return text;
   if (/^(|~|null|Null|NULL)$/.test(text)) return null;
   if (/^([Yy]es|YES|[Tt]rue|TRUE|[Oo]n|ON)$/.test(text)) return true;

@@ -22,8 +22,8 @@ export interface InventoryHost {
 type Named = ReadonlyMap<string, readonly AnsibleVariables[]>;
 
 /** The name of the implicit Ansible group that contains every host. */
-const EVERYBODY = "all";
-const BUILT_IN: ReadonlySet<string> = new Set([EVERYBODY, "ungrouped"]);
+const ALL_GROUP = "all";
+const BUILT_IN: ReadonlySet<string> = new Set([ALL_GROUP, "ungrouped"]);
 
 /** Resolves each host's groups and variables as Ansible would. Hosts keep their inventory order. */
 export function resolveInventory(sections: readonly InventorySection[], files: readonly VariableFile[]): Inventory {
@@ -52,21 +52,21 @@ export function resolveInventory(sections: readonly InventorySection[], files: r
     const inherited = groups.length === 0 ? ["ungrouped"] : groups;
     const port = ports.get(name)?.[0] ?? null;
     const variables = new Map<string, AnsibleValue>([
-      ...from([inline], [EVERYBODY, ...inherited]),
-      ...from(groupFiles, [EVERYBODY]),
+      ...from([inline], [ALL_GROUP, ...inherited]),
+      ...from(groupFiles, [ALL_GROUP]),
       ...from(groupFiles, inherited),
       ...(port === null ? [] : [["ansible_port", { kind: "text", text: port, value: Number(port) }] as const]),
       ...from([own, ...hostFiles], [name]),
     ]);
     return { name, listedIn, groups, variables };
   });
-  const ordered = [EVERYBODY, ...[...inline.keys()].filter((group) => !BUILT_IN.has(group)).sort(order)];
+  const ordered = [ALL_GROUP, ...[...inline.keys()].filter((group) => !BUILT_IN.has(group)).sort(order)];
   return { hosts, groups: new Map(ordered.map((group) => [group, new Map(from([inline, ...groupFiles], [group]))])) };
 }
 
-function collect<Value>(said: readonly (readonly [string, Value])[]): ReadonlyMap<string, readonly Value[]> {
+function collect<Value>(entries: readonly (readonly [string, Value])[]): ReadonlyMap<string, readonly Value[]> {
   const found = new Map<string, Value[]>();
-  for (const [name, value] of said) {
+  for (const [name, value] of entries) {
     const known = found.get(name);
     if (known === undefined) found.set(name, [value]);
     else known.push(value);
@@ -105,8 +105,8 @@ function groupOrder(parents: Parents, variables: Named): (one: string, other: st
     return own;
   };
   const priority = (group: string): number => {
-    const said = (variables.get(group) ?? []).flatMap((one) => one.get("ansible_group_priority") ?? []).at(-1);
-    return said?.kind === "text" ? Number(said.text) : 1;
+    const entries = (variables.get(group) ?? []).flatMap((one) => one.get("ansible_group_priority") ?? []).at(-1);
+    return entries?.kind === "text" ? Number(entries.text) : 1;
   };
   return (one, other) => depth(one) - depth(other) || priority(one) - priority(other) || compareText(one, other);
 }

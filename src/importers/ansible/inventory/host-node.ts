@@ -1,13 +1,13 @@
 import type { z } from "zod";
 import type { Fleet } from "../../../desired/desired-state.ts";
 import { account, hostAddress, port } from "../../../model/scalar.ts";
-import { type ImportedNode, nameFrom } from "../../machine/node-text.ts";
+import { type ImportedNode, toValidName } from "../../machine/node-text.ts";
 import type { InventoryHost } from "./groups.ts";
-import { hostText, type NoTextReason } from "./host-text.ts";
+import { resolveHostVariable, type UnresolvedVariableReason } from "./host-text.ts";
 
 /** A stable code for why a host or variable of an inventory was not imported. */
 export type LeftOutReason =
-  | NoTextReason
+  | UnresolvedVariableReason
   | "setting"
   | "name"
   | "jump"
@@ -38,7 +38,7 @@ export interface ImportContext {
 const NO_GROUP = "server";
 
 /** Ansible's connection variables with their legacy names. If several names are set, the last in each list wins. */
-const WAYS_IN = {
+const CONNECTION_VARIABLES = {
   address: ["ansible_host", "ansible_ssh_host"],
   port: ["ansible_port", "ansible_ssh_port"],
   user: ["ansible_user", "ansible_ssh_user"],
@@ -47,13 +47,13 @@ const WAYS_IN = {
 } as const;
 
 /** Ansible variables that are dropped silently, because the import already accounts for them. */
-const SAID_HERE: ReadonlySet<string> = new Set(["ansible_become", "ansible_group_priority"]);
+const IMPLIED_VARIABLES: ReadonlySet<string> = new Set(["ansible_become", "ansible_group_priority"]);
 
 /**
  * Converts an inventory host to a node, and lists the settings that were omitted. `node` is null if rollcall cannot
  * connect to the host.
  */
-export function hostNode(
+export function convertHostToNode(
   host: InventoryHost,
   { defaults, classes, nodeNames }: ImportContext,
 ): { readonly node: ImportedNode | null; readonly leftOut: readonly OmittedSetting[] } {
@@ -62,25 +62,29 @@ export function hostNode(
     leftOut.push({ what, reason, host: host.name });
     return null;
   };
-  const taken = new Set<string>(SAID_HERE);
-  const way = (which: keyof typeof WAYS_IN): { readonly name: string; readonly text: string } | null => {
-    const name = WAYS_IN[which].findLast((one) => host.variables.has(one));
+  const taken = new Set<string>(IMPLIED_VARIABLES);
+  const connectionSetting = (
+    which: keyof typeof CONNECTION_VARIABLES,
+  ): { readonly name: string; readonly text: string } | null => {
+    const name = CONNECTION_VARIABLES[which].findLast((one) => host.variables.has(one));
     if (name === undefined) return null;
     taken.add(name);
-    const said = hostText(name, host.name, host.variables);
-    return "text" in said ? { name, text: said.text } : leave(name, said.reason);
+    const resolved = resolveHostVariable(name, host.name, host.variables);
+    return "text" in resolved ? { name, text: resolved.text } : leave(name, resolved.reason);
   };
   const checked = (which: "port" | "user", schema: z.ZodType): string | null => {
-    const said = way(which);
-    if (said === null || said.text === String(defaults[which])) return null;
-    return schema.safeParse(said.text).success ? said.text : leave(said.name, "setting");
+    const resolved = connectionSetting(which);
+    if (resolved === null || resolved.text === String(defaults[which])) return null;
+    return schema.safeParse(resolved.text).success ? resolved.text : leave(resolved.name, "setting");
   };
-  const connection = way("connection")?.text.replace(/^ansible\.(builtin|legacy)\./, "") ?? "ssh";
+  const connection = connectionSetting("connection")?.text.replace(/^ansible\.(builtin|legacy)\./, "") ?? "ssh";
   const isWindows = /^(winrm|psrp)$/.test(connection);
   if (!isWindows && !/^(ssh|smart|paramiko|paramiko_ssh)$/.test(connection)) {
     return { node: null, leftOut: [{ what: host.name, reason: "not-over-ssh", host: host.name }] };
   }
-  const address = way("address")?.text ?? (WAYS_IN.address.some((one) => host.variables.has(one)) ? "" : host.name);
+  const address =
+    connectionSetting("address")?.text ??
+    (CONNECTION_VARIABLES.address.some((one) => host.variables.has(one)) ? "" : host.name);
   if (!hostAddress.safeParse(address).success) {
     return { node: null, leftOut: [{ what: host.name, reason: "address", host: host.name }] };
   }
@@ -89,15 +93,15 @@ export function hostNode(
   const groups = new Set(host.groups);
   const node: ImportedNode = {
     name,
-    class: nameFrom(classes.find((one) => groups.has(one)) ?? host.listedIn[0] ?? NO_GROUP),
+    class: toValidName(classes.find((one) => groups.has(one)) ?? host.listedIn[0] ?? NO_GROUP),
     os: isWindows ? "windows" : null,
     address,
     port: checked("port", port),
     user,
     become: user === "root" && defaults.become !== "none" ? "none" : null,
-    jump: jumpOf(way("jump"), name, nodeNames, leave),
+    jump: jumpOf(connectionSetting("jump"), name, nodeNames, leave),
     roles: [],
-    labels: new Map(host.groups.map((group) => [nameFrom(group), "yes"])),
+    labels: new Map(host.groups.map((group) => [toValidName(group), "yes"])),
     vars: varsOf(host, taken, leave),
   };
   return { node, leftOut };
@@ -111,11 +115,11 @@ function varsOf(
   const vars = new Map<string, string>();
   for (const name of [...variables.keys()].sort()) {
     if (taken.has(name)) continue;
-    const said = hostText(name, host, variables);
-    if ("reason" in said) leave(name, said.reason);
+    const resolved = resolveHostVariable(name, host, variables);
+    if ("reason" in resolved) leave(name, resolved.reason);
     else if (name.startsWith("ansible_")) leave(name, "setting");
     else if (!/^[A-Za-z_]\w*$/.test(name)) leave(name, "name");
-    else vars.set(name, said.text);
+    else vars.set(name, resolved.text);
   }
   return vars;
 }
@@ -125,20 +129,20 @@ function varsOf(
  * is none.
  */
 function jumpOf(
-  said: { readonly name: string; readonly text: string } | null,
+  resolved: { readonly name: string; readonly text: string } | null,
   node: string,
   nodeNames: ReadonlyMap<string, string>,
   leave: (what: string, reason: LeftOutReason) => null,
 ): string | null {
-  if (said === null) return null;
-  const direct = /(?:-J\s*|ProxyJump[=\s]\s*)["']?([^\s"']+)/.exec(said.text)?.[1];
-  const command = /ProxyCommand[=\s]\s*["']?ssh\s([^"']+)/.exec(said.text)?.[1]?.trim().split(/\s+/).at(-1);
+  if (resolved === null) return null;
+  const direct = /(?:-J\s*|ProxyJump[=\s]\s*)["']?([^\s"']+)/.exec(resolved.text)?.[1];
+  const command = /ProxyCommand[=\s]\s*["']?ssh\s([^"']+)/.exec(resolved.text)?.[1]?.trim().split(/\s+/).at(-1);
   const through = direct ?? command;
-  if (through === undefined) return leave(said.name, "setting");
-  if (through.includes(",")) return leave(`${said.name} (${through})`, "jump-chain");
+  if (through === undefined) return leave(resolved.name, "setting");
+  if (through.includes(",")) return leave(`${resolved.name} (${through})`, "jump-chain");
   const host = through.replace(/^.*@/, "").replace(/:\d+$/, "");
   const jump = nodeNames.get(host);
   // Group variables often give the jump host itself as its own jump host, so ignore that.
   if (jump === node) return null;
-  return jump ?? leave(`${said.name} (${host})`, "jump");
+  return jump ?? leave(`${resolved.name} (${host})`, "jump");
 }

@@ -3,9 +3,9 @@ import { isSuspectedSecret } from "../../machine/suspected-secrets.ts";
 import type { AnsibleVariables } from "./inventory.ts";
 
 /** A stable code for why an Ansible variable cannot be imported as a string. */
-export type NoTextReason = "secret" | "list" | "map" | "expression";
+export type UnresolvedVariableReason = "secret" | "list" | "map" | "expression";
 
-export type HostText = { readonly text: string } | { readonly reason: NoTextReason };
+export type ResolvedHostVariable = { readonly text: string } | { readonly reason: UnresolvedVariableReason };
 
 /** The maximum depth of references from one variable to another. */
 const MAX_STEPS = 10;
@@ -14,7 +14,12 @@ const MAX_STEPS = 10;
  * Resolves a host's variable to a string, substituting plain `{{ name }}` references. Filters and conditions are not
  * evaluated, and a value built from a secret counts as a secret.
  */
-export function hostText(name: string, host: string, variables: AnsibleVariables, steps = 0): HostText {
+export function resolveHostVariable(
+  name: string,
+  host: string,
+  variables: AnsibleVariables,
+  steps = 0,
+): ResolvedHostVariable {
   if (name === "inventory_hostname") return { text: host };
   if (name === "inventory_hostname_short") return { text: host.split(".")[0] ?? host };
   const value = variables.get(name);
@@ -25,7 +30,7 @@ export function hostText(name: string, host: string, variables: AnsibleVariables
   const parts = value.text.split(/\{\{\s*([A-Za-z_]\w*)\s*\}\}/);
   // `split` puts the captured variable names at the odd indexes.
   const filled = parts.map((part, index) =>
-    index % 2 === 0 ? { text: part } : hostText(part, host, variables, steps + 1),
+    index % 2 === 0 ? { text: part } : resolveHostVariable(part, host, variables, steps + 1),
   );
   const reasons = filled.flatMap((part) => ("reason" in part ? part.reason : []));
   if (reasons.includes("secret")) return { reason: "secret" };

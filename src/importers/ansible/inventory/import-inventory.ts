@@ -1,8 +1,8 @@
 import type { Fleet } from "../../../desired/desired-state.ts";
-import { type ImportedNode, nameFrom } from "../../machine/node-text.ts";
+import { type ImportedNode, toValidName } from "../../machine/node-text.ts";
 import { type Inventory, type InventoryHost, resolveInventory, type VariableFile } from "./groups.ts";
-import { hostNode, type OmittedSetting } from "./host-node.ts";
-import { hostText } from "./host-text.ts";
+import { convertHostToNode, type OmittedSetting } from "./host-node.ts";
+import { resolveHostVariable } from "./host-text.ts";
 import { readIniInventory } from "./ini-inventory.ts";
 import { type InventoryFile, type InventorySection, isEncrypted, type UnreadFile } from "./inventory.ts";
 import { readVariables, readYamlInventory } from "./yaml-inventory.ts";
@@ -37,7 +37,7 @@ export function importInventory(
   );
   const { hosts } = inventory;
   const context = { defaults, classes, nodeNames: nodeNames(hosts) };
-  const made = hosts.map((host) => hostNode(host, context));
+  const made = hosts.map((host) => convertHostToNode(host, context));
   const used = new Set(hosts.flatMap(({ groups }) => groups));
   const groups = new Set(sections.flatMap(({ group, children }) => [group, ...children]));
   return {
@@ -51,12 +51,12 @@ export function importInventory(
   };
 }
 
-type Said =
+type ParsedInventoryFile =
   | { readonly sections: readonly InventorySection[] }
   | Pick<VariableFile, "variables">
   | Omit<UnreadFile, "path">;
 
-function readInventoryFile({ path, text, about }: InventoryFile): Said {
+function readInventoryFile({ path, text, about }: InventoryFile): ParsedInventoryFile {
   if (isEncrypted(text)) return { reason: "encrypted" };
   if (about !== null) {
     const variables = readVariables(text);
@@ -77,14 +77,14 @@ function nodeNames(hosts: readonly InventoryHost[]): ReadonlyMap<string, string>
   const taken = new Set<string>();
   const names = new Map<string, string>();
   for (const { name: host } of hosts) {
-    const name = nameFrom(host);
+    const name = toValidName(host);
     let free = name;
     for (let count = 2; taken.has(free); count++) free = `${name.slice(0, 58)}-${count}`;
     taken.add(free);
     names.set(host, free);
   }
   for (const { name, variables } of hosts) {
-    const address = hostText("ansible_host", name, variables);
+    const address = resolveHostVariable("ansible_host", name, variables);
     if ("text" in address && !names.has(address.text)) names.set(address.text, names.get(name) ?? name);
   }
   return names;

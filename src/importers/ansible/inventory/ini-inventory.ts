@@ -1,5 +1,5 @@
-import { stringValue } from "../../../templates/jinja/tokens.ts";
-import type { Value } from "../../../templates/jinja/value.ts";
+import { decodeStringLiteral } from "../../../templates/jinja/tokens.ts";
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { expandHosts, splitPort } from "./host-range.ts";
 import type { AnsibleValue, InventorySection, SyntaxProblem } from "./inventory.ts";
 
@@ -17,20 +17,20 @@ export function readIniInventory(text: string): readonly InventorySection[] | Sy
       continue;
     }
     if (line.startsWith("[") && !/^\[[^\]]+\]\S/.test(line)) return { line: index + 1 };
-    const said = sectionLine(kind, line);
-    if (said === null) return { line: index + 1 };
-    sections.push(section(group, said));
+    const content = sectionLine(kind, line);
+    if (content === null) return { line: index + 1 };
+    sections.push(section(group, content));
   }
   return sections;
 }
 
-type Said = Partial<Omit<InventorySection, "group">>;
+type SectionContent = Partial<Omit<InventorySection, "group">>;
 
-function section(group: string, said: Said): InventorySection {
-  return { group, hosts: [], children: [], variables: new Map(), ...said };
+function section(group: string, content: SectionContent): InventorySection {
+  return { group, hosts: [], children: [], variables: new Map(), ...content };
 }
 
-function sectionLine(kind: string, line: string): Said | null {
+function sectionLine(kind: string, line: string): SectionContent | null {
   if (kind === "children") return { children: [line.replace(/\s+#.*$/, "")] };
   if (kind === "vars") {
     const at = line.indexOf("=");
@@ -78,13 +78,13 @@ const JSON_WORDS = new Map([
   ["None", "null"],
 ]);
 
-function pythonLiteral(written: string): Value | undefined {
+function pythonLiteral(written: string): TemplateValue | undefined {
   const json = written.replace(/"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[A-Za-z]+|\d{16,}|#.*|,(?=\s*[\]}])/g, (token) => {
-    if (/^["']/.test(token)) return JSON.stringify(stringValue(token));
+    if (/^["']/.test(token)) return JSON.stringify(decodeStringLiteral(token));
     return /^[#,]/.test(token) ? "" : (JSON_WORDS.get(token) ?? "?");
   });
   try {
-    return JSON.parse(json) as Value;
+    return JSON.parse(json) as TemplateValue;
   } catch {
     return undefined;
   }

@@ -1,11 +1,11 @@
-import type { Value } from "../../../templates/jinja/value.ts";
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
 /** The value of an Ansible variable. Scalars also keep their original text. */
 export type AnsibleValue =
-  | { readonly kind: "text"; readonly text: string; readonly value: Value }
-  | { readonly kind: "list" | "map" | "encrypted"; readonly value: Value };
+  | { readonly kind: "text"; readonly text: string; readonly value: TemplateValue }
+  | { readonly kind: "list" | "map" | "encrypted"; readonly value: TemplateValue };
 
 /** The placeholder for a value that `ansible-vault` encrypted. */
-export const VAULTED: Value = Object.freeze({ secret_ref: "age:vault" });
+export const VAULTED_VALUE: TemplateValue = Object.freeze({ secret_ref: "age:vault" });
 
 export interface SyntaxProblem {
   readonly line: number;

@@ -1,12 +1,12 @@
 import { isMap } from "yaml";
 import type { VaultReader } from "../../../ports/ansible-source.ts";
-import { mapEntries, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
+import { ansibleYamlValue, mapEntries, parseAnsibleYaml } from "./ansible-yaml.ts";
 import { type InventoryFile, isEncrypted } from "./inventory.ts";
 
 /** Returns the variable names that a YAML file defines, or null if it is not a variables file. */
 export function variableNames(text: string): readonly string[] | null {
   const parsed = parseAnsibleYaml(text);
-  if ("line" in parsed || !(isMap(parsed.root) || typedValue(parsed.root) === null)) return null;
+  if ("line" in parsed || !(isMap(parsed.root) || ansibleYamlValue(parsed.root) === null)) return null;
   return [...mapEntries(parsed.root).keys()];
 }
 

@@ -1,12 +1,12 @@
 import { isMap, isScalar, isSeq } from "yaml";
-import { mapEntries, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
+import { ansibleYamlValue, mapEntries, parseAnsibleYaml } from "./ansible-yaml.ts";
 import { expandHosts, splitPort } from "./host-range.ts";
 import {
   type AnsibleValue,
   type AnsibleVariables,
   type InventorySection,
   type SyntaxProblem,
-  VAULTED,
+  VAULTED_VALUE,
 } from "./inventory.ts";
 
 /**
@@ -34,7 +34,7 @@ export function readYamlInventory(text: string): readonly InventorySection[] | "
 export function readVariables(text: string): AnsibleVariables | SyntaxProblem {
   const parsed = parseAnsibleYaml(text);
   if ("line" in parsed) return parsed;
-  return isMap(parsed.root) || typedValue(parsed.root) === null ? variables(parsed.root) : { line: 1 };
+  return isMap(parsed.root) || ansibleYamlValue(parsed.root) === null ? variables(parsed.root) : { line: 1 };
 }
 
 function groupSections(group: string, node: unknown): InventorySection[] {
@@ -53,7 +53,7 @@ function groupSections(group: string, node: unknown): InventorySection[] {
 /** Hosts and children may be a map, a list of names or one name. */
 function members(node: unknown): readonly (readonly [string, unknown])[] {
   if (isSeq(node)) return node.items.flatMap(members);
-  return isScalar(node) && typedValue(node) !== null ? [[String(node.value), null]] : [...mapEntries(node)];
+  return isScalar(node) && ansibleYamlValue(node) !== null ? [[String(node.value), null]] : [...mapEntries(node)];
 }
 
 function variables(node: unknown): AnsibleVariables {
@@ -61,8 +61,8 @@ function variables(node: unknown): AnsibleVariables {
 }
 
 function ansibleValue(node: unknown): AnsibleValue {
-  const value = typedValue(node);
-  if (value === VAULTED) return { kind: "encrypted", value };
+  const value = ansibleYamlValue(node);
+  if (value === VAULTED_VALUE) return { kind: "encrypted", value };
   if (typeof value === "object" && value !== null) return { kind: isSeq(node) ? "list" : "map", value };
   return { kind: "text", text: value === null ? "" : String(isScalar(node) ? node.value : value), value };
 }

@@ -1,5 +1,5 @@
 import { untranslatable } from "./findings.ts";
-import { firstKey } from "./rewrite-names.ts";
+import { splitFirstKeyAccess } from "./rewrite-names.ts";
 import { escapePattern } from "./values.ts";
 
 /** Maps Ansible's facts to equivalent Jinja expressions, in which `@` is a placeholder for the node's facts. */
@@ -47,7 +47,7 @@ export function builtinVariable(name: string, keys: string, node = "node"): stri
   if (OF_THE_RUN.test(name))
     untranslatable(`${name} depends on the controller or the run`, "Put the value into a variable or a secret.");
   if (!name.startsWith("ansible_")) return undefined;
-  const { key, rest } = firstKey(keys);
+  const { key, rest } = splitFirstKeyAccess(keys);
   if (name === "ansible_facts" && key !== undefined) return builtinVariable(`ansible_${key}`, rest, node);
   const fact = name.slice("ansible_".length);
   const nested = FACTS.get(`${fact}.${key}`);

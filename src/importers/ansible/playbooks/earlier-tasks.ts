@@ -1,4 +1,4 @@
-import type { Value } from "../../../templates/jinja/value.ts";
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
 
 export const STANDARD_DIRECTORY =
   /^(|\/(etc|opt|srv|home|root|mnt|media|tmp|run|boot)|\/var(\/(lib|log|cache|spool|tmp|opt|run|local|backups))?|\/usr(\/local)?(\/(s?bin|lib|share|src|etc))?|\/etc\/(default|ssh|apt|ssl(\/(certs|private))?|systemd(\/(system|network))?|cron\.\w+ly|(cron|profile|sudoers|sysctl)\.d)|(\/usr)?\/lib\/systemd\/system)$/;
@@ -9,7 +9,7 @@ export const STANDARD_DIRECTORY =
  */
 export class EarlierTasks {
   /** Primary groups by user name. */
-  readonly groups = new Map<string, Value>();
+  readonly groups = new Map<string, TemplateValue>();
   readonly #ofPlay = new Set<string>();
   readonly #ofRole = new Set<string>();
 

@@ -3,16 +3,16 @@ export interface SourcePlace {
   readonly line: number;
 }
 
-export interface Obstacle {
+export interface TranslationObstacle {
   readonly reason: string;
   /** Advice on what the user can write or do instead. */
   readonly instead: string;
 }
 
-export type Note = SourcePlace & Obstacle;
+export type ImportNote = SourcePlace & TranslationObstacle;
 
 /** Thrown when a task cannot be translated. The task is then kept as a comment. */
-export class Untranslatable extends Error implements Obstacle {
+export class Untranslatable extends Error implements TranslationObstacle {
   readonly reason: string;
   readonly instead: string;
 
@@ -29,7 +29,7 @@ export function untranslatable(reason: string, instead = USE_COMMAND): never {
   throw new Untranslatable(reason, instead);
 }
 
-export function tryTo<Result>(translate: () => Result): Result | Untranslatable {
+export function tryTranslate<Result>(translate: () => Result): Result | Untranslatable {
   try {
     return translate();
   } catch (error) {
@@ -44,7 +44,7 @@ export function tryTo<Result>(translate: () => Result): Result | Untranslatable 
  */
 export const TASK_STATUSES = ["not-needed", "translated", "command", "partial", "untranslated"] as const;
 
-export interface TaskReport extends Note {
+export interface TaskReport extends ImportNote {
   readonly name: string;
   readonly module: string;
   readonly kind: "task" | "handler";

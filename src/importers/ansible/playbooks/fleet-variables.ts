@@ -1,12 +1,12 @@
 import { cached } from "../../../kit/cached.ts";
-import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
-import { nameFrom } from "../../machine/node-text.ts";
+import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { toValidName } from "../../machine/node-text.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { ImportedInventory } from "../inventory/import-inventory.ts";
 import type { AnsibleValue, AnsibleVariables } from "../inventory/inventory.ts";
 import type { Play } from "./plays.ts";
-import type { Project } from "./project.ts";
-import { ansibleMap, isSame } from "./values.ts";
+import type { AnsibleProject } from "./project.ts";
+import { ansibleMap, isSameJson } from "./values.ts";
 
 const CONNECTION =
   /^ansible_(host|port|user|connection|group_priority|pass|password|private_key_file|(ssh|become|sudo|winrm)\w*|\w+_interpreter)$/;
@@ -14,19 +14,19 @@ const CONNECTION =
 /** The untranslated Ansible variables of groups and hosts, with secrets replaced by references. */
 export class FleetVariables {
   readonly inventory: ImportedInventory;
-  readonly groups: Map<string, ValueMap>;
-  readonly hosts: Map<InventoryHost, ValueMap>;
+  readonly groups: Map<string, TemplateValueMap>;
+  readonly hosts: Map<InventoryHost, TemplateValueMap>;
   /** The variables of each play that can move to the play's group without affecting other plays on the same hosts. */
-  readonly plays = new Map<Play, ValueMap>();
+  readonly plays = new Map<Play, TemplateValueMap>();
   readonly names = new Set<string>();
   /** The variables that imported roles read. Ansible's built-in variables are written only if they are in this set. */
   readonly used = new Set<string>();
 
-  constructor(project: Project, inventory: ImportedInventory, plays: readonly Play[]) {
+  constructor(project: AnsibleProject, inventory: ImportedInventory, plays: readonly Play[]) {
     this.inventory = inventory;
-    const masked = new Map<AnsibleValue, Value>();
-    const mask = (variables: AnsibleVariables, owner: string): ValueMap => {
-      const hide = (name: string, { value }: AnsibleValue): Value =>
+    const masked = new Map<AnsibleValue, TemplateValue>();
+    const mask = (variables: AnsibleVariables, owner: string): TemplateValueMap => {
+      const hide = (name: string, { value }: AnsibleValue): TemplateValue =>
         project.secrets.mask({ [name]: value }, `the variables of ${owner}`, owner === "all" ? "" : `${owner}-`)[
           name
         ] ?? null;
@@ -42,7 +42,7 @@ export class FleetVariables {
     if (inventory.hosts.length > 0) this.groups.set("all", { ...shared, ...this.groups.get("all") });
     // Node names and labels are lower case, so other spellings have to be kept as variables.
     const renamesHosts = inventory.hosts.some(({ name }) => inventory.nodeNames.get(name) !== name);
-    const renamesGroups = [...inventory.groups.keys()].some((name) => nameFrom(name) !== name);
+    const renamesGroups = [...inventory.groups.keys()].some((name) => toValidName(name) !== name);
     this.hosts = new Map(
       inventory.hosts.map((host) => [
         host,
@@ -78,23 +78,26 @@ export class FleetVariables {
   }
 
   /** The distinct values that a variable has on the hosts of a play. `undefined` is among them if a host lacks it. */
-  definitions(name: string, play: Play): ReadonlySet<Value | undefined> {
+  definitions(name: string, play: Play): ReadonlySet<TemplateValue | undefined> {
     const own = this.plays.get(play) ?? {};
     if (Object.hasOwn(own, name)) return new Set([own[name]]);
     return new Set(play.hosts.length === 0 ? [undefined] : play.hosts.map((host) => this.hosts.get(host)?.[name]));
   }
 
-  #shareable(play: Play, defaults: ReadonlyMap<Play, ValueMap>): ValueMap {
+  #shareable(play: Play, defaults: ReadonlyMap<Play, TemplateValueMap>): TemplateValueMap {
     if (play.hosts.length === 0) return {};
     const hosts = new Set(play.hosts);
     const others = [...defaults.keys()].map((other) => ({
       other,
       common: other.hosts.filter((host) => hosts.has(host)),
     }));
-    const isUndisputed = ([name, value]: [string, Value]): boolean =>
+    const isUndisputed = ([name, value]: [string, TemplateValue]): boolean =>
       others.every(({ other, common }) =>
         common.every((host) =>
-          isSame(value, other.variables[name] ?? this.hosts.get(host)?.[name] ?? defaults.get(other)?.[name] ?? value),
+          isSameJson(
+            value,
+            other.variables[name] ?? this.hosts.get(host)?.[name] ?? defaults.get(other)?.[name] ?? value,
+          ),
         ),
       );
     return Object.fromEntries(Object.entries(play.variables).filter(isUndisputed));
@@ -102,6 +105,6 @@ export class FleetVariables {
 }
 
 /** Returns the merged `defaults` or `vars` of a play's roles, which Ansible makes visible to the whole play. */
-export function roleVariables(project: Project, play: Play, kind: "defaults" | "vars"): ValueMap {
+export function roleVariables(project: AnsibleProject, play: Play, kind: "defaults" | "vars"): TemplateValueMap {
   return ansibleMap(play.roles.map(({ directory }) => project.variables(project.roleFile(directory, `${kind}/main`))));
 }

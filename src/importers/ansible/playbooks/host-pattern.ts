@@ -1,10 +1,10 @@
 import type { InventoryHost } from "../inventory/groups.ts";
 import { untranslatable } from "./findings.ts";
-import { escapePattern, isComputed } from "./values.ts";
+import { containsJinja, escapePattern } from "./values.ts";
 
 /** The hosts that a play's pattern selects: the union of its terms, restricted by `&term` and without `!term`. */
 export function matchHosts(pattern: string, hosts: readonly InventoryHost[]): readonly InventoryHost[] {
-  if (isComputed(pattern))
+  if (containsJinja(pattern))
     untranslatable(
       "the hosts of this play depend on a variable, so no node gets its roles",
       "Pass the variable with -e NAME=VALUE, or add the roles to a group.",

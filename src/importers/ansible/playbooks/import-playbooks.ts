@@ -1,17 +1,17 @@
-import { overlay } from "../../../desired/edit/overlay.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { roleManifest } from "../../../desired/layout.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import { cached } from "../../../kit/cached.ts";
 import type { AnsibleSource } from "../../../ports/ansible-source.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import type { ValueMap } from "../../../templates/jinja/value.ts";
-import { nameFrom } from "../../machine/node-text.ts";
+import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { toValidName } from "../../machine/node-text.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { ImportedInventory } from "../inventory/import-inventory.ts";
 import { EarlierTasks } from "./earlier-tasks.ts";
 import {
-  type Note,
+  type ImportNote,
   type SecretReport,
   TASK_STATUSES,
   type TaskReport,
@@ -20,23 +20,23 @@ import {
 } from "./findings.ts";
 import { FleetVariables } from "./fleet-variables.ts";
 import { nodesWithLogins } from "./logins.ts";
-import { redacted } from "./manifest-text.ts";
+import { redactSecretLines } from "./manifest-text.ts";
 import { type Play, PlaybookReader } from "./plays.ts";
-import { Project } from "./project.ts";
+import { AnsibleProject } from "./project.ts";
 import { rosterFiles } from "./roster-files.ts";
 import { PlaySteps } from "./steps.ts";
-import type { Environment, VariableAssignment } from "./task-scope.ts";
+import type { AnsibleVariableLayers, VariableAssignment } from "./task-scope.ts";
 import { type TranslatedRole, translateRole } from "./translate-role.ts";
-import type { Translation } from "./translate-step.ts";
+import type { TaskTranslation } from "./translate-step.ts";
 import { validatedRoles } from "./validated-roles.ts";
-import { availableName, isSame } from "./values.ts";
+import { availableName, isSameJson } from "./values.ts";
 
 export interface PlaybookRequest {
   readonly source: AnsibleSource;
   readonly playbooks: readonly string[];
   /** Directories of roles to import although no play uses them. */
   readonly roles: readonly string[];
-  readonly extraVariables: ValueMap;
+  readonly extraVariables: TemplateValueMap;
 }
 
 export interface PlaybookReport {
@@ -45,7 +45,7 @@ export interface PlaybookReport {
   readonly templates: readonly TemplateReport[];
   readonly secrets: readonly SecretReport[];
   /** Notes about everything other than tasks that was not imported. */
-  readonly notes: readonly Note[];
+  readonly notes: readonly ImportNote[];
 }
 
 /** Translates an Ansible project into new files for a fleet. No existing file is changed. */
@@ -54,7 +54,7 @@ export function importPlaybooks(
   inventory: ImportedInventory,
   files: DesiredFiles,
 ): { readonly writes: readonly FileWrite[]; readonly report: PlaybookReport } {
-  const project = new Project(request.source);
+  const project = new AnsibleProject(request.source);
   project.hasVaultFiles = inventory.unread.some(({ reason }) => reason === "encrypted");
   const nodes = new Set(inventory.nodes.filter(({ os }) => os === null).map(({ name }) => name));
   const extraVariables = project.secrets.mask(request.extraVariables, "the command line");
@@ -86,7 +86,7 @@ export function importPlaybooks(
           isNew(path),
         );
   const fresh = roles.filter(({ name }) => isNew(roleManifest(name)));
-  const writes = [...roster, ...validatedRoles(project, overlay(files, roster), fresh, predecessors(byPlay))];
+  const writes = [...roster, ...validatedRoles(project, overlayWrites(files, roster), fresh, predecessors(byPlay))];
   const referenced = new Set(
     writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
   );
@@ -102,14 +102,14 @@ export function importPlaybooks(
 }
 
 function translatePlays(
-  project: Project,
+  project: AnsibleProject,
   fleet: FleetVariables,
   plays: readonly Play[],
-  parameters: ValueMap,
+  parameters: TemplateValueMap,
 ): { roles: readonly TranslatedRole[]; byPlay: ReadonlyMap<Play, readonly string[]> } {
   const roles = new Map<string, TranslatedRole>();
   const byPlay = new Map<Play, readonly string[]>();
-  const assignments = new Map<Play, Environment["assigned"]>();
+  const assignments = new Map<Play, AnsibleVariableLayers["assigned"]>();
   for (const play of plays) {
     const variables = Object.fromEntries(
       Object.entries(play.variables).filter(([name]) => fleet.plays.get(play)?.[name] === undefined),
@@ -137,7 +137,10 @@ function translatePlays(
 /**
  * Returns the variables that `set_fact` and `register` assigned to this play's hosts in earlier plays of the playbook.
  */
-function carriedOver(play: Play, assignments: ReadonlyMap<Play, Environment["assigned"]>): Environment["assigned"] {
+function carriedOver(
+  play: Play,
+  assignments: ReadonlyMap<Play, AnsibleVariableLayers["assigned"]>,
+): AnsibleVariableLayers["assigned"] {
   return new Map(
     [...assignments].flatMap(([earlier, assigned]): (readonly [string, VariableAssignment | Untranslatable])[] => {
       const common =
@@ -160,7 +163,7 @@ const SETTINGS = [
   ["ansible_managed", /[{%]/, "Its placeholders are not filled in; set the variable to fixed text."],
 ] as const;
 
-function noteSettings(project: Project): void {
+function noteSettings(project: AnsibleProject): void {
   for (const [name, matters, instead] of SETTINGS)
     if (matters.test(project.source.settings.get(name) ?? ""))
       project.note({ file: "ansible.cfg", line: 1 }, { reason: `${name} is not applied`, instead });
@@ -179,10 +182,10 @@ function register(roles: Map<string, TranslatedRole>, role: TranslatedRole): Tra
     ]);
   const fits = (other: TranslatedRole): boolean =>
     [...role.variables].every(
-      ([name, value]) => !other.variables.has(name) || isSame(other.variables.get(name), value),
-    ) && isSame(shape(other), shape(role));
+      ([name, value]) => !other.variables.has(name) || isSameJson(other.variables.get(name), value),
+    ) && isSameJson(shape(other), shape(role));
   role.name = availableName(
-    nameFrom(role.name).slice(0, 58),
+    toValidName(role.name).slice(0, 58),
     (name) => name !== BASE_ROLE && (!roles.has(name) || fits(roles.get(name) ?? role)),
   );
   const shared = cached(roles, role.name, () => role);
@@ -207,7 +210,7 @@ function predecessors(byPlay: ReadonlyMap<Play, readonly string[]>): ReadonlyMap
   return new Map([...before].map(([name, others]) => [name, others.slice(-1)]));
 }
 
-function statusOf({ task, obstacle, resources, caveats }: Translation): TaskReport["status"] {
+function statusOf({ task, obstacle, resources, caveats }: TaskTranslation): TaskReport["status"] {
   if (obstacle !== null) return "untranslated";
   if (resources.length === 0) return "not-needed";
   if (caveats.length > 0) return "partial";
@@ -219,7 +222,7 @@ function statusOf({ task, obstacle, resources, caveats }: Translation): TaskRepo
   return isCommand && !/^(command|shell)$/.test(task.module) ? "command" : "translated";
 }
 
-function taskReports(translations: readonly Translation[]): readonly TaskReport[] {
+function taskReports(translations: readonly TaskTranslation[]): readonly TaskReport[] {
   const reports = new Map<string, TaskReport>();
   for (const translation of translations) {
     const { file, line, name, module } = translation.task;
@@ -230,18 +233,18 @@ function taskReports(translations: readonly Translation[]): readonly TaskReport[
     reports.set(`${file}:${line} ${module} ${name}`, {
       file,
       line,
-      name: redacted(name),
+      name: redactSecretLines(name),
       module,
       kind: translation.kind,
       status,
-      reason: redacted(reason),
+      reason: redactSecretLines(reason),
       instead,
     });
   }
   return [...reports.values()];
 }
 
-function templateReports(project: Project, translations: readonly Translation[]): readonly TemplateReport[] {
+function templateReports(project: AnsibleProject, translations: readonly TaskTranslation[]): readonly TemplateReport[] {
   const results = new Map<string, boolean>();
   for (const { templates, obstacle } of translations)
     for (const path of templates) results.set(path, obstacle === null && results.get(path) !== false);

@@ -1,10 +1,10 @@
 import { account, port } from "../../../model/scalar.ts";
-import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
+import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { ImportedNode } from "../../machine/node-text.ts";
 import { type FleetVariables, roleVariables } from "./fleet-variables.ts";
-import { fillIn, type Play } from "./plays.ts";
-import type { Project } from "./project.ts";
-import { isAnsibleTrue, isComputed } from "./values.ts";
+import { type Play, substituteKnownVariables } from "./plays.ts";
+import type { AnsibleProject } from "./project.ts";
+import { containsJinja, isAnsibleTrue } from "./values.ts";
 
 type Setting = "user" | "port";
 
@@ -12,26 +12,31 @@ const SCHEMAS = { user: account, port };
 const CONFIGURATION = { file: "ansible.cfg", line: 1 };
 
 /** Returns the user that a play logs in as when no variable overrides it. */
-export function remoteUser({ source }: Project, play: Play | undefined): Value | undefined {
+export function remoteUser({ source }: AnsibleProject, play: Play | undefined): TemplateValue | undefined {
   return play?.written.remote_user ?? play?.written.user ?? source.settings.get("remote_user");
 }
 
 /** Resolves the SSH user or port. A variable overrides the play's keyword, which overrides ansible.cfg. */
-function settingOf(key: Setting, project: Project, play: Play | undefined, variables: ValueMap): string | undefined {
+function settingOf(
+  key: Setting,
+  project: AnsibleProject,
+  play: Play | undefined,
+  variables: TemplateValueMap,
+): string | undefined {
   const keyword =
     key === "user" ? remoteUser(project, play) : (play?.written.port ?? project.source.settings.get("remote_port"));
   const value = variables[`ansible_ssh_${key}`] ?? variables[`ansible_${key}`] ?? keyword;
   if (value === undefined) return undefined;
   let text = String(value);
-  for (let depth = 0; depth < 10 && isComputed(text); depth++) text = fillIn(text, variables);
+  for (let depth = 0; depth < 10 && containsJinja(text); depth++) text = substituteKnownVariables(text, variables);
   return text;
 }
 
 /** The nodes of the inventory, each with the user and port that its plays connect with. */
 export function nodesWithLogins(
-  project: Project,
+  project: AnsibleProject,
   fleet: FleetVariables,
-  extraVariables: ValueMap,
+  extraVariables: TemplateValueMap,
 ): readonly ImportedNode[] {
   const { nodes, nodeNames, defaults } = fleet.inventory;
   const byName = new Map(nodes.map((node) => [node.name, node]));
@@ -71,8 +76,8 @@ export function nodesWithLogins(
  */
 function lastSetting(
   key: Setting,
-  project: Project,
-  uses: readonly { readonly play?: Play; readonly variables: ValueMap }[],
+  project: AnsibleProject,
+  uses: readonly { readonly play?: Play; readonly variables: TemplateValueMap }[],
 ): string | undefined {
   const instead = `Check it, and correct it with: rollcall node set NODE ${key}=VALUE`;
   const values = uses.map(({ play, variables }) => settingOf(key, project, play, variables));
@@ -92,7 +97,7 @@ function lastSetting(
  * Adds a note if a play does not become root. It may rely on `ansible-playbook --become`, so its tasks are still
  * imported as root's.
  */
-function noteMissingBecome(project: Project, play: Play, variables: ValueMap): void {
+function noteMissingBecome(project: AnsibleProject, play: Play, variables: TemplateValueMap): void {
   const become = variables.ansible_become ?? play.written.become ?? project.source.settings.get("become");
   if (isAnsibleTrue(become) || play.written.become === false || settingOf("user", project, play, variables) === "root")
     return;

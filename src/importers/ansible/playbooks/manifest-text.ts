@@ -1,10 +1,10 @@
 import { Document, isScalar, Scalar, visit } from "yaml";
-import { isList, isMap, mapValues, type Value } from "../../../templates/jinja/value.ts";
-import { suspectedLine } from "../../machine/suspected-secrets.ts";
-import type { Item } from "./arrange-role.ts";
-import type { Fields } from "./modules/module.ts";
+import { isList, isMap, mapValues, type TemplateValue } from "../../../templates/jinja/value.ts";
+import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
+import type { ImportedRoleEntry } from "./arrange-role.ts";
+import type { ImportedResourceFields } from "./modules/module.ts";
 import { isConfidential, replaceSecrets } from "./secrets.ts";
-import type { Translation } from "./translate-step.ts";
+import type { TaskTranslation } from "./translate-step.ts";
 import { ansibleList } from "./values.ts";
 
 /**
@@ -35,9 +35,9 @@ export function yamlText(value: unknown): string {
  * Writes null, fractions and numeric modes as Jinja expressions, because rollcall would read them as strings or reject
  * them.
  */
-export function typedForm(value: Value, key = ""): Value {
-  if (isList(value)) return value.map((item) => typedForm(item));
-  if (isMap(value)) return mapValues(value, typedForm);
+export function preserveScalarTypes(value: TemplateValue, key = ""): TemplateValue {
+  if (isList(value)) return value.map((item) => preserveScalarTypes(item));
+  if (isMap(value)) return mapValues(value, preserveScalarTypes);
   if (value === null) return "{{ none }}";
   return typeof value === "number" && (!Number.isInteger(value) || key === "mode") ? `{{ ${value} }}` : value;
 }
@@ -51,37 +51,42 @@ function comment(text: string): string {
 }
 
 /** Replaces the lines of a text that look like secrets with a notice. */
-export function redacted(text: string): string {
-  return text.replace(/\S.*/g, (line) => (suspectedLine(line) === null ? line : "(withheld: it looks like a secret)"));
+export function redactSecretLines(text: string): string {
+  return text.replace(/\S.*/g, (line) =>
+    findSuspectedSecretLine(line) === null ? line : "(withheld: it looks like a secret)",
+  );
 }
 
-function untranslatedText({ task, obstacle }: Translation): string {
+function untranslatedText({ task, obstacle }: TaskTranslation): string {
   const shown = isConfidential(task)
     ? { name: task.name, [task.module]: "(withheld)" }
     : replaceSecrets(task.written, [], () => "(withheld)");
   return comment(
-    `TODO ${task.file}:${task.line}: ${redacted(obstacle?.reason ?? "")}.\n${obstacle?.instead}\n${yamlText([shown])}`,
+    `TODO ${task.file}:${task.line}: ${redactSecretLines(obstacle?.reason ?? "")}.\n${obstacle?.instead}\n${yamlText([shown])}`,
   );
 }
 
-function resourceText({ type, id, for_each, when, ...fields }: Fields, from: readonly Translation[]): string {
+function resourceText(
+  { type, id, for_each, when, ...fields }: ImportedResourceFields,
+  from: readonly TaskTranslation[],
+): string {
   const conditions = ansibleList(when);
   const named = from.filter(({ kind }, index) => kind === "task" || index === 0);
   const remarks = [
-    ...named.map(({ task }) => redacted(task.name)),
+    ...named.map(({ task }) => redactSecretLines(task.name)),
     ...from.flatMap(({ caveats }) => caveats.map(({ reason, instead }) => `TODO: ${reason}. ${instead}`)),
   ];
   const resource = {
     type,
     id,
-    for_each: for_each && typedForm(for_each),
+    for_each: for_each && preserveScalarTypes(for_each),
     when: conditions.length > 1 ? conditions : conditions[0],
     ...fields,
   };
   return [...[...new Set(remarks)].filter((remark) => remark !== "").map(comment), yamlText([resource])].join("\n");
 }
 
-export function roleText(keys: Fields, items: readonly Item[]): string {
+export function renderImportedRole(keys: ImportedResourceFields, items: readonly ImportedRoleEntry[]): string {
   const parts = items.map(({ fields, from }, index) => {
     const fresh = from.filter((one) => !items[index - 1]?.from.includes(one));
     return fields === null ? `${from.map(untranslatedText).join("\n")}\n` : resourceText(fields, fresh);

@@ -1,19 +1,28 @@
 import { Template } from "../../../templates/jinja/template.ts";
 import { TemplateError } from "../../../templates/jinja/template-error.ts";
-import { isList, isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
-import { type SourcePlace, tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import { type SourcePlace, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import { matchHosts } from "./host-pattern.ts";
-import type { Project } from "./project.ts";
-import { conditionsOf, KEYWORDS } from "./task.ts";
-import { ansibleList, ansibleMap, baseName, isComputed, isSame, OUTPUT_TAG, parentOf, slug } from "./values.ts";
+import type { AnsibleProject } from "./project.ts";
+import { conditionsOf, TASK_KEYWORDS } from "./task.ts";
+import {
+  ansibleList,
+  ansibleMap,
+  baseName,
+  containsJinja,
+  isSameJson,
+  OUTPUT_TAG,
+  parentDirectoryOf,
+  slugify,
+} from "./values.ts";
 
 /** One use of an Ansible role in a play, with its parameters. */
 export interface RoleUse {
   readonly directory: string;
-  readonly parameters: ValueMap;
+  readonly parameters: TemplateValueMap;
   /** The task keywords applied to the role, such as `when` and `become_user`. */
-  readonly keywords: ValueMap;
+  readonly keywords: TemplateValueMap;
 }
 
 export interface Play extends SourcePlace {
@@ -24,16 +33,16 @@ export interface Play extends SourcePlace {
   readonly playbook: string;
   readonly hosts: readonly InventoryHost[];
   /** The variables from the play's `vars` and `vars_files`. */
-  readonly variables: ValueMap;
+  readonly variables: TemplateValueMap;
   /** The entries of `vars_files` whose names depend on the host. */
   readonly computedFiles: readonly string[];
   /** The play's roles and their dependencies, in execution order. */
   readonly roles: readonly RoleUse[];
-  readonly written: ValueMap;
+  readonly written: TemplateValueMap;
 }
 
 /** Substitutes each `{{ … }}` that can be evaluated with the given values, and leaves the others unchanged. */
-export function fillIn(text: string, values: ValueMap): string {
+export function substituteKnownVariables(text: string, values: TemplateValueMap): string {
   return text.replace(OUTPUT_TAG, (tag) => {
     try {
       const result = new Template({ text: tag, file: "" }, { keepsType: false }).render(values);
@@ -46,20 +55,20 @@ export function fillIn(text: string, values: ValueMap): string {
 }
 
 /** Returns a role's dependencies followed by the role itself. A role that cannot be read is reported at `place`. */
-export function roleUses(
-  project: Project,
-  written: Value,
+export function resolveRoleDependencies(
+  project: AnsibleProject,
+  written: TemplateValue,
   playbookDirectory: string,
   place: SourcePlace,
   parents: readonly RoleUse[] = [],
 ): readonly RoleUse[] {
-  const uses = tryTo(() => {
-    const { role, name, ...keys } = isMap(written) ? written : ({ role: written } as ValueMap);
+  const uses = tryTranslate(() => {
+    const { role, name, ...keys } = isMap(written) ? written : ({ role: written } as TemplateValueMap);
     const parent = parents.at(-1);
     const directory = project.findRole(String(role ?? name), playbookDirectory, parent?.directory ?? null);
     if (parents.some((one) => one.directory === directory))
       untranslatable(`the role ${baseName(directory)} depends on itself`, "Remove the cycle.");
-    const parameters = Object.fromEntries(Object.entries(keys).filter(([key]) => !KEYWORDS.has(key)));
+    const parameters = Object.fromEntries(Object.entries(keys).filter(([key]) => !TASK_KEYWORDS.has(key)));
     const use = {
       directory,
       parameters: {
@@ -82,7 +91,7 @@ export function roleUses(
     const dependencies = ansibleList(ansibleMap(meta).dependencies);
     return [
       ...dependencies.flatMap((one) =>
-        roleUses(project, one, playbookDirectory, project.placeOf(meta ?? null), [...parents, use]),
+        resolveRoleDependencies(project, one, playbookDirectory, project.placeOf(meta ?? null), [...parents, use]),
       ),
       use,
     ];
@@ -94,18 +103,18 @@ export function roleUses(
 
 /** Reads Ansible playbooks, following `import_playbook`. */
 export class PlaybookReader {
-  readonly #project: Project;
+  readonly #project: AnsibleProject;
   readonly #hosts: readonly InventoryHost[];
-  readonly #extraVariables: ValueMap;
+  readonly #extraVariables: TemplateValueMap;
   readonly #seen = new Set<string>();
 
-  constructor(project: Project, hosts: readonly InventoryHost[], extraVariables: ValueMap) {
+  constructor(project: AnsibleProject, hosts: readonly InventoryHost[], extraVariables: TemplateValueMap) {
     this.#project = project;
     this.#hosts = hosts;
     this.#extraVariables = extraVariables;
   }
 
-  read(path: string, outer: ValueMap = {}, chain: readonly string[] = []): readonly Play[] {
+  read(path: string, outer: TemplateValueMap = {}, chain: readonly string[] = []): readonly Play[] {
     const key = JSON.stringify([path, ansibleMap(outer.vars), ansibleList(outer.when)]);
     if (this.#seen.has(key) || chain.includes(path)) return [];
     this.#seen.add(key);
@@ -120,7 +129,7 @@ export class PlaybookReader {
         const written = { ...play, vars, when: [...conditionsOf(outer.when), ...conditionsOf(play.when)] };
         const imported = play.import_playbook ?? play["ansible.builtin.import_playbook"] ?? play.include;
         if (imported === undefined) return this.#noting(place, () => [this.#play(written, place, path, chain[0])]);
-        return this.read(project.source.resolve(parentOf(path), String(imported)), written, [...chain, path]);
+        return this.read(project.source.resolve(parentDirectoryOf(path), String(imported)), written, [...chain, path]);
       });
     });
   }
@@ -135,13 +144,13 @@ export class PlaybookReader {
     );
   }
 
-  #play(written: ValueMap, place: SourcePlace, path: string, playbook = path): Play {
+  #play(written: TemplateValueMap, place: SourcePlace, path: string, playbook = path): Play {
     if (written.hosts === undefined)
       untranslatable("this is not a play, because it has no hosts", "Name a playbook, or a role with --role.");
     const project = this.#project;
-    const directory = parentOf(path);
+    const directory = parentDirectoryOf(path);
     const known = { playbook_dir: directory, ...ansibleMap(written.vars), ...this.#extraVariables };
-    const pattern = fillIn(ansibleList(written.hosts).join(","), known);
+    const pattern = substituteKnownVariables(ansibleList(written.hosts).join(","), known);
     const hosts = this.#noting(place, () => {
       const found = matchHosts(pattern, this.#hosts);
       return found.length > 0 || pattern === ""
@@ -149,10 +158,10 @@ export class PlaybookReader {
         : untranslatable(`no node matches ${pattern}`, "Add the play's roles to a node or a group.");
     });
     const fileNames = ansibleList(written.vars_files).map((names) =>
-      ansibleList(names).map((name) => fillIn(String(name), known)),
+      ansibleList(names).map((name) => substituteKnownVariables(String(name), known)),
     );
     const files = fileNames
-      .filter((names) => !isComputed(names))
+      .filter((names) => !containsJinja(names))
       .flatMap((names) =>
         this.#noting(place, () => {
           const [found] = names.flatMap((name) => project.find([`${directory}/vars`, directory], name) ?? []);
@@ -172,23 +181,25 @@ export class PlaybookReader {
         reason: "serial is not imported",
         instead: "Rollouts start with a canary; set the waves under rollout.",
       });
-    const roles = ansibleList(written.roles).flatMap((role) => roleUses(project, role, directory, place));
+    const roles = ansibleList(written.roles).flatMap((role) =>
+      resolveRoleDependencies(project, role, directory, place),
+    );
     return {
       ...place,
-      name: slug(`${baseName(path).replace(/\.ya?ml$/, "")} ${pattern}`),
+      name: slugify(`${baseName(path).replace(/\.ya?ml$/, "")} ${pattern}`),
       directory,
       pattern,
       playbook,
       hosts,
       variables: ansibleMap([ansibleMap(written.vars), ...files]),
-      computedFiles: fileNames.filter(isComputed).flatMap((names) => names.toReversed()),
+      computedFiles: fileNames.filter(containsJinja).flatMap((names) => names.toReversed()),
       roles: roles.filter((use, index) => index === roles.findIndex((other) => isSameUse(use, other))),
       written,
     };
   }
 
   #noting<Item>(place: SourcePlace, read: () => readonly Item[]): readonly Item[] {
-    const result = tryTo(read);
+    const result = tryTranslate(read);
     if (!(result instanceof Untranslatable)) return result;
     this.#project.note(place, result);
     return [];
@@ -198,7 +209,7 @@ export class PlaybookReader {
 function isSameUse(one: RoleUse, other: RoleUse): boolean {
   return (
     one.directory === other.directory &&
-    isSame(one.parameters, other.parameters) &&
-    isSame(one.keywords.when, other.keywords.when)
+    isSameJson(one.parameters, other.parameters) &&
+    isSameJson(one.keywords.when, other.keywords.when)
   );
 }

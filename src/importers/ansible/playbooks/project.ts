@@ -1,12 +1,12 @@
 import { cached } from "../../../kit/cached.ts";
 import type { AnsibleSource } from "../../../ports/ansible-source.ts";
-import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
-import { parseAnsibleYaml, typedValue } from "../inventory/ansible-yaml.ts";
+import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";
-import { type Note, type Obstacle, type SourcePlace, untranslatable } from "./findings.ts";
+import { type ImportNote, type SourcePlace, type TranslationObstacle, untranslatable } from "./findings.ts";
 import { SecretNames } from "./secrets.ts";
-import { ansibleMap, escapePattern, isComputed, parentOf } from "./values.ts";
+import { ansibleMap, containsJinja, escapePattern, parentDirectoryOf } from "./values.ts";
 
 export interface FoundFile {
   /** The file's name as a task would refer to it. */
@@ -15,14 +15,14 @@ export interface FoundFile {
 }
 
 /** Gives cached access to the files of an Ansible project, and collects the import's notes about them. */
-export class Project {
+export class AnsibleProject {
   readonly source: AnsibleSource;
   readonly secrets = new SecretNames();
-  readonly notes = new Map<string, Note>();
+  readonly notes = new Map<string, ImportNote>();
   /** True if some files are encrypted, in which case a variable that seems undefined may be defined there. */
   hasVaultFiles = false;
-  readonly #documents = new Map<string, Value>();
-  readonly #variables = new Map<string, ValueMap>();
+  readonly #documents = new Map<string, TemplateValue>();
+  readonly #variables = new Map<string, TemplateValueMap>();
   readonly #places = new Map<unknown, SourcePlace>();
 
   constructor(source: AnsibleSource) {
@@ -33,11 +33,11 @@ export class Project {
     return path.startsWith(`${this.source.root}/`) ? path.slice(this.source.root.length + 1) : path;
   }
 
-  placeOf(map: Value): SourcePlace {
+  placeOf(map: TemplateValue): SourcePlace {
     return this.#places.get(map) ?? { file: "", line: 1 };
   }
 
-  note({ file, line }: SourcePlace, { reason, instead }: Obstacle): void {
+  note({ file, line }: SourcePlace, { reason, instead }: TranslationObstacle): void {
     this.notes.set(`${file} ${line} ${reason}`, { file, line, reason, instead });
   }
 
@@ -45,7 +45,7 @@ export class Project {
     return new TextDecoder().decode(this.source.read(path));
   }
 
-  document(path: string): Value {
+  document(path: string): TemplateValue {
     return cached(this.#documents, path, () => {
       const file = this.shown(path);
       const text = withVaultNames(file, this.text(path), this.source.readVault);
@@ -64,12 +64,14 @@ export class Project {
       const parsed = parseAnsibleYaml(text);
       if ("line" in parsed)
         untranslatable(`${file}:${parsed.line} is not valid YAML`, "Fix the file and import again.");
-      return typedValue(parsed.root, (map, offset) => this.#places.set(map, { file, line: parsed.lineAt(offset) }));
+      return ansibleYamlValue(parsed.root, (map, offset) =>
+        this.#places.set(map, { file, line: parsed.lineAt(offset) }),
+      );
     });
   }
 
   /** Reads the variables of a file or directory, replacing secrets with references. */
-  variables(path: string | undefined): ValueMap {
+  variables(path: string | undefined): TemplateValueMap {
     if (path === undefined) return {};
     return cached(this.#variables, path, () =>
       this.source.kind(path) === "file"
@@ -84,7 +86,7 @@ export class Project {
   }
 
   /** Returns the variables defined inline in a play or task, replacing secrets with references. */
-  inlineVariables(variables: Value | undefined, { file, line }: SourcePlace): ValueMap {
+  inlineVariables(variables: TemplateValue | undefined, { file, line }: SourcePlace): TemplateValueMap {
     return this.secrets.mask(ansibleMap(variables), `${file}:${line}`);
   }
 
@@ -105,7 +107,7 @@ export class Project {
     const directories = [
       `${playbookDirectory}/roles`,
       ...this.source.rolePaths,
-      ...(from === null ? [] : [parentOf(from)]),
+      ...(from === null ? [] : [parentDirectoryOf(from)]),
       playbookDirectory,
     ];
     return (
@@ -119,7 +121,7 @@ export class Project {
 
   /** Returns the files that a name containing variables could match, from the first directory that has any. */
   candidates(directories: readonly string[], name: string): readonly FoundFile[] {
-    if (!isComputed(name)) return [this.find(directories, name) ?? []].flat().map((path) => ({ name, path }));
+    if (!containsJinja(name)) return [this.find(directories, name) ?? []].flat().map((path) => ({ name, path }));
     const fixed = name.split(/\{\{.*?\}\}/s);
     const prefix = (fixed[0] ?? "").replace(/[^/]*$/, "");
     const pattern = new RegExp(`^${fixed.map(escapePattern).join(".*")}$`);

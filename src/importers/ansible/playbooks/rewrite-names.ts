@@ -1,5 +1,5 @@
 /** Returns the replacement for a variable name and the key accesses after it, such as `.a['b']`. */
-export type Rename = (name: string, keys: string, isGuarded: boolean) => string;
+export type VariableRenamer = (name: string, keys: string, isGuarded: boolean) => string;
 
 const STRING = String.raw`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`;
 const KEY = String.raw`\.\w+\b(?!\()|\[(?:[^[\]]|\[(?:[^[\]]|\[[^[\]]*\])*\])*\]`;
@@ -14,10 +14,10 @@ const SYNTAX =
   /^(and|or|not|in|is|if|else|true|false|none|True|False|None|loop|recursive|range|dict|namespace|super|caller|self|varargs|kwargs)$/;
 
 /** Variable names that have a built-in meaning in rollcall's templates. */
-export const RESERVED: ReadonlySet<string> = new Set(["node", "nodes", "facts", "vars"]);
+export const RESERVED_TEMPLATE_NAMES: ReadonlySet<string> = new Set(["node", "nodes", "facts", "vars"]);
 
 /** Splits the first key access off a chain such as `.a[b]`. `key` is undefined if the key is computed. */
-export function firstKey(keys: string): {
+export function splitFirstKeyAccess(keys: string): {
   readonly key: string | undefined;
   readonly expression: string;
   readonly rest: string;
@@ -28,7 +28,7 @@ export function firstKey(keys: string): {
 }
 
 /** Returns the names that a template defines itself, such as loop variables and `set` targets. */
-export function localNames(text: string): readonly string[] {
+export function templateLocalNames(text: string): readonly string[] {
   return [...text.matchAll(DECLARATION)].flatMap(
     (match) =>
       match
@@ -40,7 +40,11 @@ export function localNames(text: string): readonly string[] {
 }
 
 /** Renames the variables that a template reads, and preserves its formatting. */
-export function rewriteNames(text: string, rename: Rename, prepare: (tag: string) => string): string {
+export function renameTemplateVariables(
+  text: string,
+  rename: VariableRenamer,
+  prepare: (tag: string) => string,
+): string {
   const rewrite = (code: string): string =>
     code.replace(NAME, (whole, name: string | undefined, written: string, offset: number) => {
       if (name === undefined) return whole;

@@ -1,37 +1,37 @@
 import { nodeFile } from "../../../desired/layout.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
-import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
-import { type ImportedNode, nameFrom, nodeText } from "../../machine/node-text.ts";
-import { tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { type ImportedNode, importedNodeYaml, toValidName } from "../../machine/node-text.ts";
+import { tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
-import { typedForm, yamlText } from "./manifest-text.ts";
-import type { Fields } from "./modules/module.ts";
+import { preserveScalarTypes, yamlText } from "./manifest-text.ts";
+import type { ImportedResourceFields } from "./modules/module.ts";
 import type { Play } from "./plays.ts";
-import type { Project } from "./project.ts";
-import { NO_VARIABLES, TaskScope, variableName } from "./task-scope.ts";
-import { ansibleMap, availableName, isSame } from "./values.ts";
+import type { AnsibleProject } from "./project.ts";
+import { importedVariableName, NO_VARIABLES, TaskScope } from "./task-scope.ts";
+import { ansibleMap, availableName, isSameJson } from "./values.ts";
 
 /** The base priority of the groups created for plays, so that they override all inventory groups. */
 const PLAY_PRIORITY = 1000;
 
 /** Returns the roster files of an import: one for each node, and one for each non-empty group and play. */
 export function rosterFiles(
-  project: Project,
+  project: AnsibleProject,
   fleet: FleetVariables,
   nodes: readonly ImportedNode[],
   roles: ReadonlyMap<Play, readonly string[]>,
 ): readonly FileWrite[] {
   const { nodeNames } = fleet.inventory;
   const groupNames = new Set<string>();
-  const groupFile = (wanted: string, keys: Fields, variables: ValueMap): FileWrite => {
-    const name = availableName(nameFrom(wanted), (one) => !groupNames.has(one));
+  const groupFile = (wanted: string, keys: ImportedResourceFields, variables: TemplateValueMap): FileWrite => {
+    const name = availableName(toValidName(wanted), (one) => !groupNames.has(one));
     groupNames.add(name);
     const path = `roster/groups/${name}.yaml`;
     return { path, text: yamlText(keys) + variablesText(project, fleet, variables, path) };
   };
-  const selector = (group: string): Value => [group === "all" ? group : `label:${nameFrom(group)}=yes`];
+  const selector = (group: string): TemplateValue => [group === "all" ? group : `label:${toValidName(group)}=yes`];
   const groups = [...fleet.groups]
-    .filter(([name]) => nodes.some(({ labels }) => name === "all" || labels.has(nameFrom(name))))
+    .filter(([name]) => nodes.some(({ labels }) => name === "all" || labels.has(toValidName(name))))
     .map(([name, variables], index) =>
       groupFile(
         name,
@@ -60,18 +60,24 @@ export function rosterFiles(
     const inherited = ansibleMap(["all", ...host.groups].map((group) => fleet.groups.get(group) ?? {}));
     const ofPlays = ansibleMap(plays.filter(([play]) => play.hosts.includes(host)).map(([, own]) => own));
     const own = Object.entries(variables).filter(
-      ([name, value]) => !(Object.hasOwn(ofPlays, name) || isSame(inherited[name], value)),
+      ([name, value]) => !(Object.hasOwn(ofPlays, name) || isSameJson(inherited[name], value)),
     );
     const path = nodeFile(node.name);
     return {
       path,
-      text: nodeText({ ...node, vars: new Map() }) + variablesText(project, fleet, Object.fromEntries(own), path),
+      text:
+        importedNodeYaml({ ...node, vars: new Map() }) + variablesText(project, fleet, Object.fromEntries(own), path),
     };
   });
   return [...groups, ...playGroups, ...nodeFiles];
 }
 
-function variablesText(project: Project, fleet: FleetVariables, variables: ValueMap, file: string): string {
+function variablesText(
+  project: AnsibleProject,
+  fleet: FleetVariables,
+  variables: TemplateValueMap,
+  file: string,
+): string {
   const scope = new TaskScope(
     { project, fleet, play: null, directories: [], roleVariables: new Map(), reads: new Set(), missing: new Set() },
     NO_VARIABLES,
@@ -79,17 +85,17 @@ function variablesText(project: Project, fleet: FleetVariables, variables: Value
   const entries = Object.entries(variables)
     .filter(([name]) => fleet.isWritten(name))
     .flatMap(([name, written]) => {
-      const value = tryTo(() =>
+      const value = tryTranslate(() =>
         /^[A-Za-z_]\w*$/.test(name)
           ? scope.value(written)
           : untranslatable("templates cannot use this name", "Rename it."),
       );
-      if (!(value instanceof Untranslatable)) return [[variableName(name), value]];
+      if (!(value instanceof Untranslatable)) return [[importedVariableName(name), value]];
       project.note(
         { file, line: 1 },
         { reason: `the variable ${name} is left out: ${value.reason}`, instead: value.instead },
       );
       return [];
     });
-  return entries.length === 0 ? "" : yamlText({ vars: typedForm(Object.fromEntries(entries)) });
+  return entries.length === 0 ? "" : yamlText({ vars: preserveScalarTypes(Object.fromEntries(entries)) });
 }

@@ -1,9 +1,9 @@
 import { cached } from "../../../kit/cached.ts";
-import { isList, isMap, mapValues, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { isSecretName, isSuspectedSecret } from "../../machine/suspected-secrets.ts";
-import { VAULTED } from "../inventory/inventory.ts";
+import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { SecretReport } from "./findings.ts";
-import type { Task } from "./task.ts";
+import type { AnsibleTask } from "./task.ts";
 import { availableName, baseName, isAnsibleTrue } from "./values.ts";
 
 const SECRET_LOOKUP =
@@ -14,11 +14,11 @@ const SECRET_LOOKUP =
  * name.
  */
 export function replaceSecrets(
-  value: Value,
+  value: TemplateValue,
   path: readonly string[],
-  replace: (path: readonly string[]) => Value,
-): Value {
-  if (value === VAULTED) return replace(path);
+  replace: (path: readonly string[]) => TemplateValue,
+): TemplateValue {
+  if (value === VAULTED_VALUE) return replace(path);
   if (isList(value)) return value.map((item, index) => replaceSecrets(item, [...path, String(index)], replace));
   if (isMap(value))
     return "secret_ref" in value
@@ -39,7 +39,7 @@ export function replaceSecrets(
  * Returns whether a task's content must be treated as a secret, based on `no_log`, a private mode or the destination's
  * name.
  */
-export function isConfidential({ written, args }: Task): boolean {
+export function isConfidential({ written, args }: AnsibleTask): boolean {
   const isPrivate = /^0?[46][04]0$/.test(String(args.mode)) && /^\S*\s*$/.test(String(args.content ?? ""));
   const isNamed = isSecretName(baseName(String(args.dest))) || /\.key$/.test(String(args.dest));
   return (
@@ -56,7 +56,7 @@ export class SecretNames {
     return [...this.#bySource.values()];
   }
 
-  reference(wanted: string, source: string): ValueMap {
+  reference(wanted: string, source: string): TemplateValueMap {
     const { name } = cached(this.#bySource, source, () => {
       const plain = wanted
         .replace(/[^\w-]+/g, "_")
@@ -68,7 +68,7 @@ export class SecretNames {
     return { secret_ref: `age:${name}` };
   }
 
-  mask(variables: ValueMap, source: string, prefix = ""): ValueMap {
+  mask(variables: TemplateValueMap, source: string, prefix = ""): TemplateValueMap {
     return mapValues(variables, (value, name) =>
       replaceSecrets(value, [name], (path) =>
         this.reference(prefix + path.join("_"), `${path.join(".")} in ${source}`),

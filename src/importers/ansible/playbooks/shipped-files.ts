@@ -1,12 +1,12 @@
-import { utf8 } from "../../../kit/text.ts";
-import type { Value } from "../../../templates/jinja/value.ts";
-import { isSecretName, suspectedLine } from "../../machine/suspected-secrets.ts";
+import { decodeUtf8 } from "../../../kit/text.ts";
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
+import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { untranslatable } from "./findings.ts";
-import type { FoundFile, Project } from "./project.ts";
-import { localNames } from "./rewrite-names.ts";
+import type { AnsibleProject, FoundFile } from "./project.ts";
+import { templateLocalNames } from "./rewrite-names.ts";
 import type { TaskScope } from "./task-scope.ts";
-import { availableName, baseName, isComputed, isSame, parentOf } from "./values.ts";
+import { availableName, baseName, containsJinja, isSameJson, parentDirectoryOf } from "./values.ts";
 
 /** A translated template, or a file of the project that is copied as it is. */
 export type ShippedSource = { readonly text: string } | { readonly path: string };
@@ -19,12 +19,17 @@ export class ShippedFiles {
   readonly files = new Map<string, ShippedSource>();
   /** The paths of the templates that the task names. */
   readonly templates = new Set<string>();
-  readonly #project: Project;
+  readonly #project: AnsibleProject;
   readonly #directories: readonly string[];
   readonly #scope: TaskScope;
   readonly #ofRole: Map<string, ShippedSource>;
 
-  constructor(project: Project, directories: readonly string[], scope: TaskScope, ofRole: Map<string, ShippedSource>) {
+  constructor(
+    project: AnsibleProject,
+    directories: readonly string[],
+    scope: TaskScope,
+    ofRole: Map<string, ShippedSource>,
+  ) {
     this.#project = project;
     this.#directories = directories;
     this.#scope = scope;
@@ -36,7 +41,7 @@ export class ShippedFiles {
       this.#directories.flatMap((directory) => [`${directory}/${kind}`, directory]),
       name,
     );
-    if (kind === "templates" && !isComputed(name)) for (const { path } of found) this.templates.add(path);
+    if (kind === "templates" && !containsJinja(name)) for (const { path } of found) this.templates.add(path);
     return found;
   }
 
@@ -45,7 +50,11 @@ export class ShippedFiles {
   }
 
   /** Adds a file, directory or template to the role, and returns the resource keys that refer to it. */
-  ship(name: string, kind: "files" | "templates", isPrivate = false): Readonly<Record<string, Value | undefined>> {
+  ship(
+    name: string,
+    kind: "files" | "templates",
+    isPrivate = false,
+  ): Readonly<Record<string, TemplateValue | undefined>> {
     const found = this.find(name, kind);
     const { path } =
       found[0] ??
@@ -57,12 +66,12 @@ export class ShippedFiles {
       for (const file of source.list(path)) this.#addExactly(`${storedName(name)}/${file}`, read(`${path}/${file}`));
       return { source: storedName(name) };
     }
-    if (isComputed(name)) {
+    if (containsJinja(name)) {
       for (const file of found) this.#addExactly(storedName(file.name), read(file.path));
       return { source: this.#scope.text(storedName(name)), template };
     }
     const isBareWord = isPrivate && /^\S+\s*$|\0/.test(this.#project.text(path));
-    if ((isBareWord || this.#secretIn(path) !== null) && !(template && isComputed(this.#project.text(path))))
+    if ((isBareWord || this.#secretIn(path) !== null) && !(template && containsJinja(this.#project.text(path))))
       return { content: secrets.reference(baseName(path), `the content of ${this.#project.shown(path)}`) };
     return {
       source: this.#add(storedName(name), read(path)),
@@ -74,7 +83,7 @@ export class ShippedFiles {
     const text = this.#project.text(path);
     const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
     if (isEncrypted(text) || (isNamed && !/\{\{|PUBLIC KEY/.test(text))) return 1;
-    return text.includes("\0") ? null : suspectedLine(text);
+    return text.includes("\0") ? null : findSuspectedSecretLine(text);
   }
 
   #checked(path: string): ShippedSource {
@@ -92,11 +101,11 @@ export class ShippedFiles {
       untranslatable(`${this.#project.shown(path)} cannot be included`, "Name a file that does not include itself.");
     this.#checked(path);
     const written =
-      utf8(this.#project.source.read(path)) ??
+      decodeUtf8(this.#project.source.read(path)) ??
       untranslatable(`${this.#project.shown(path)} is not UTF-8`, "Convert it, or ship it without template.");
-    const locals = [...outerNames, ...localNames(written)];
+    const locals = [...outerNames, ...templateLocalNames(written)];
     const text = this.#scope.text(written, locals).replace(INCLUDE, (whole, start: string, name: string) => {
-      const part = this.find(name, "templates")[0]?.path ?? this.#project.find([parentOf(path)], name);
+      const part = this.find(name, "templates")[0]?.path ?? this.#project.find([parentDirectoryOf(path)], name);
       return part === undefined
         ? whole
         : start + this.#add(storedName(name), this.#template(part, locals, [...chain, path]));
@@ -105,7 +114,7 @@ export class ShippedFiles {
   }
 
   #add(name: string, content: ShippedSource): string {
-    const chosen = availableName(name, (one) => isSame(this.#ofRole.get(one) ?? content, content), ".");
+    const chosen = availableName(name, (one) => isSameJson(this.#ofRole.get(one) ?? content, content), ".");
     this.#ofRole.set(chosen, content);
     this.files.set(chosen, content);
     return chosen;

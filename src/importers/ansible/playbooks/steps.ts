@@ -1,30 +1,30 @@
-import { isList, isMap, mapValues, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
-import { type SourcePlace, tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { type SourcePlace, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import { roleVariables } from "./fleet-variables.ts";
 import { remoteUser } from "./logins.ts";
-import { type Play, type RoleUse, roleUses } from "./plays.ts";
-import type { Project } from "./project.ts";
-import { conditionsOf, loopOf, readTask, type Task } from "./task.ts";
-import { type Environment, NO_VARIABLES } from "./task-scope.ts";
+import { type Play, type RoleUse, resolveRoleDependencies } from "./plays.ts";
+import type { AnsibleProject } from "./project.ts";
+import { type AnsibleTask, conditionsOf, loopOf, readTask } from "./task.ts";
+import { type AnsibleVariableLayers, NO_VARIABLES } from "./task-scope.ts";
 import {
   ansibleList,
   ansibleMap,
   baseName,
-  expressionOf,
-  isComputed,
-  isSame,
+  containsJinja,
+  isSameJson,
   mapAnsibleTexts,
   OUTPUT_TAG,
-  parentOf,
+  parentDirectoryOf,
+  toJinjaExpression,
 } from "./values.ts";
 
 /** What a task inherits from its play, role, includes and blocks. */
 interface Inherited {
-  readonly environment: Environment;
+  readonly environment: AnsibleVariableLayers;
   readonly when: readonly string[];
-  readonly keywords: ValueMap;
+  readonly keywords: TemplateValueMap;
   /** The loop of the enclosing include, if any. */
-  readonly loop?: Value;
+  readonly loop?: TemplateValue;
   /** The directories of the enclosing roles, innermost first, followed by the playbook's directory. */
   readonly directories: readonly string[];
   /** The task files that enclose the task, outermost first. */
@@ -34,11 +34,11 @@ interface Inherited {
 
 /** A task with everything that it inherits. */
 export interface PlayStep extends Inherited {
-  readonly task: Task;
+  readonly task: AnsibleTask;
 }
 
 /** A part of a play that becomes one rollcall role: an Ansible role, or one of the play's task lists. */
-export interface Section {
+export interface PlaySection {
   readonly name: string;
   readonly origin: string;
   readonly steps: readonly PlayStep[];
@@ -58,15 +58,19 @@ const MAX_TASKS = 20_000;
 
 /** Flattens the roles, includes and blocks of a play, and follows the variables that its tasks assign. */
 export class PlaySteps {
-  readonly sections: readonly Section[];
+  readonly sections: readonly PlaySection[];
   readonly handlers: PlayStep[] = [];
-  assigned: Environment["assigned"];
-  readonly #project: Project;
+  assigned: AnsibleVariableLayers["assigned"];
+  readonly #project: AnsibleProject;
   readonly #play: Play;
-  readonly #extraVariables: ValueMap;
+  readonly #extraVariables: TemplateValueMap;
   #count = 0;
 
-  constructor(project: Project, play: Play, start: Pick<Environment, "variables" | "assigned" | "parameters">) {
+  constructor(
+    project: AnsibleProject,
+    play: Play,
+    start: Pick<AnsibleVariableLayers, "variables" | "assigned" | "parameters">,
+  ) {
     this.#project = project;
     this.#play = play;
     this.#extraVariables = start.parameters;
@@ -90,7 +94,7 @@ export class PlaySteps {
       top,
     );
     for (const { obstacle } of variableFiles) if (obstacle !== undefined) project.note(play, obstacle);
-    const inline = (key: string): Section => ({
+    const inline = (key: string): PlaySection => ({
       name: `${play.name.slice(0, 46)}-${key.replace("_", "-")}`,
       origin: `the ${key} of ${play.file}`,
       steps: this.#tasks(play.written[key], top),
@@ -108,7 +112,7 @@ export class PlaySteps {
     this.handlers.push(...this.#tasks(play.written.handlers, { ...top, when: [] }));
   }
 
-  #inherit(outer: Inherited, written: ValueMap, place: SourcePlace): Inherited {
+  #inherit(outer: Inherited, written: TemplateValueMap, place: SourcePlace): Inherited {
     const own = Object.fromEntries(Object.entries(written).filter(([key]) => INHERITED.includes(key)));
     const lists = {
       tags: [...ansibleList(outer.keywords.tags), ...ansibleList(written.tags)],
@@ -128,7 +132,7 @@ export class PlaySteps {
     };
   }
 
-  #withParameters(outer: Inherited, parameters: ValueMap): Inherited {
+  #withParameters(outer: Inherited, parameters: TemplateValueMap): Inherited {
     return {
       ...outer,
       environment: {
@@ -138,7 +142,7 @@ export class PlaySteps {
     };
   }
 
-  #role({ directory, parameters, keywords }: RoleUse, outer: Inherited, from: ValueMap): readonly PlayStep[] {
+  #role({ directory, parameters, keywords }: RoleUse, outer: Inherited, from: TemplateValueMap): readonly PlayStep[] {
     const project = this.#project;
     const file = (part: string): string | undefined =>
       project.roleFile(directory, `${part}/${String(from[`${part}_from`] ?? "main")}`);
@@ -175,14 +179,14 @@ export class PlaySteps {
     return this.#tasks(this.#project.document(path), { ...outer, files: [...outer.files, path] });
   }
 
-  #tasks(list: Value | undefined, outer: Inherited): readonly PlayStep[] {
+  #tasks(list: TemplateValue | undefined, outer: Inherited): readonly PlayStep[] {
     return ansibleList(list)
       .filter(isMap)
       .flatMap((written) => {
         this.#count++;
         const task = withKnownDirectories(readTask(written, this.#project.placeOf(written)), outer.directories);
         const step = { ...this.#inherit(outer, written, task), task };
-        const steps = tryTo(() => this.#expand(step));
+        const steps = tryTranslate(() => this.#expand(step));
         if (written.register) this.#unknown(String(written.register), "is the result of an earlier task");
         return steps instanceof Untranslatable ? { ...step, obstacle: steps } : steps;
       });
@@ -241,8 +245,8 @@ export class PlaySteps {
       directories[0] ?? null,
     );
     const isListed = (use: RoleUse): boolean =>
-      this.#play.roles.some((one) => one.directory === use.directory && isSame(one.parameters, use.parameters));
-    const uses = roleUses(this.#project, directory, this.#play.directory, task).filter(
+      this.#play.roles.some((one) => one.directory === use.directory && isSameJson(one.parameters, use.parameters));
+    const uses = resolveRoleDependencies(this.#project, directory, this.#play.directory, task).filter(
       (use) => use.directory === directory || !isListed(use),
     );
     return this.#iterations(step).flatMap((one) =>
@@ -271,7 +275,7 @@ export class PlaySteps {
     { task, directories, files }: PlayStep,
     kind: "tasks" | "vars",
   ): readonly { path: string; when: readonly string[] }[] {
-    const here = files.slice(-1).map(parentOf);
+    const here = files.slice(-1).map(parentDirectoryOf);
     const places = [
       ...(kind === "tasks" ? here : []),
       ...directories.flatMap((directory) => [`${directory}/${kind}`, directory]),
@@ -287,24 +291,24 @@ export class PlaySteps {
       .filter((name) => !/^\{\{[^}]*\}\}$/.test(name))
       .flatMap((name) => this.#project.candidates(places, name));
     const paths = new Map(
-      found.filter(({ path }) => !(isComputed(names) && files.includes(path))).map(({ name, path }) => [name, path]),
+      found.filter(({ path }) => !(containsJinja(names) && files.includes(path))).map(({ name, path }) => [name, path]),
     );
     if (paths.size === 0) untranslatable(`${names.join(", ")} was not found`, `Add its ${kind} by hand.`);
-    if (!isComputed(names)) return found.slice(0, 1).map(({ path }) => ({ path, when: [] }));
+    if (!containsJinja(names)) return found.slice(0, 1).map(({ path }) => ({ path, when: [] }));
     const [prefix = "", code = "", suffix = "", ...more] = names.join().split(OUTPUT_TAG);
     if (names.length === 1 && more.length === 0 && /^ansible_[^|]*(\|\s*lower)?$/.test(code))
       return [...paths].map(([name, path]) => ({
         path,
-        when: [`${code} == ${expressionOf(name.slice(prefix.length, name.length - suffix.length))}`],
+        when: [`${code} == ${toJinjaExpression(name.slice(prefix.length, name.length - suffix.length))}`],
       }));
     const chosen =
       names.length === 1
-        ? expressionOf(names.join())
-        : `${expressionOf(names)} | select('in', ${expressionOf([...paths.keys()])}) | first | default('')`;
-    return [...paths].map(([name, path]) => ({ path, when: [`${chosen} == ${expressionOf(name)}`] }));
+        ? toJinjaExpression(names.join())
+        : `${toJinjaExpression(names)} | select('in', ${toJinjaExpression([...paths.keys()])}) | first | default('')`;
+    return [...paths].map(([name, path]) => ({ path, when: [`${chosen} == ${toJinjaExpression(name)}`] }));
   }
 
-  #assign(variables: ValueMap, { task, when, environment, loop, obstacle }: PlayStep): void {
+  #assign(variables: TemplateValueMap, { task, when, environment, loop, obstacle }: PlayStep): void {
     const isLooped =
       loop !== undefined || Object.keys(task.written).some((key) => /^(loop$|with_(?!first_found))/.test(key));
     const before = { ...environment, assigned: this.assigned };
@@ -326,7 +330,7 @@ export class PlaySteps {
 }
 
 /** Tasks see `remote_user` as `ansible_user`, unless a variable of that name overrides it. */
-function loginVariable(user: Value | undefined): ValueMap {
+function loginVariable(user: TemplateValue | undefined): TemplateValueMap {
   return user === undefined || /\bansible_user\b/.test(String(user)) ? {} : { ansible_user: user };
 }
 
@@ -335,12 +339,12 @@ export const NESTED_LOOP = new Untranslatable(
   "Combine the lists with the product or subelements filter.",
 );
 
-export function loopVariableOf({ written }: Task): string {
+export function loopVariableOf({ written }: AnsibleTask): string {
   return String(ansibleMap(written.loop_control).loop_var ?? "item");
 }
 
 /** Substitutes `role_path` and `playbook_dir` in the arguments that name files on the controller. */
-function withKnownDirectories(task: Task, directories: readonly string[]): Task {
+function withKnownDirectories(task: AnsibleTask, directories: readonly string[]): AnsibleTask {
   if (!/^(copy|template|include|import)/.test(task.module)) return task;
   const fill = (text: string): string =>
     text.replace(

@@ -1,32 +1,37 @@
 import { cached } from "../../../kit/cached.ts";
 import { hasJinja } from "../../../templates/jinja/template.ts";
-import { isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
-import { isSecretName, suspectedLine } from "../../machine/suspected-secrets.ts";
-import { literalText } from "../inventory/ansible-yaml.ts";
+import { isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
+import { escapeJinjaTags } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";
-import { tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import { tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
 import type { Play } from "./plays.ts";
-import type { Project } from "./project.ts";
-import { firstKey, localNames, RESERVED, rewriteNames } from "./rewrite-names.ts";
+import type { AnsibleProject } from "./project.ts";
 import {
-  allOf,
+  RESERVED_TEMPLATE_NAMES,
+  renameTemplateVariables,
+  splitFirstKeyAccess,
+  templateLocalNames,
+} from "./rewrite-names.ts";
+import {
   availableName,
   baseName,
-  expressionOf,
-  grouped,
-  isSame,
+  isSameJson,
+  joinConditions,
   mapAnsibleTexts,
   OUTPUT_TAG,
+  parenthesize,
+  toJinjaExpression,
 } from "./values.ts";
 
 /** A variable that `set_fact` or `include_vars` defines. */
 export interface VariableAssignment {
-  readonly value: Value;
+  readonly value: TemplateValue;
   readonly when: readonly string[];
   /** The variables that were in scope when the assignment ran. */
-  readonly before: Environment;
+  readonly before: AnsibleVariableLayers;
   /** True for `set_fact`, which renders its value immediately. `include_vars` renders it on each use. */
   readonly isEager: boolean;
 }
@@ -34,15 +39,15 @@ export interface VariableAssignment {
 /**
  * The Ansible variables in scope at one task, lowest precedence first. Inventory variables rank just above `defaults`.
  */
-export interface Environment {
-  readonly defaults: ValueMap;
-  readonly variables: ValueMap;
+export interface AnsibleVariableLayers {
+  readonly defaults: TemplateValueMap;
+  readonly variables: TemplateValueMap;
   readonly assigned: ReadonlyMap<string, VariableAssignment | Untranslatable>;
-  readonly parameters: ValueMap;
+  readonly parameters: TemplateValueMap;
   readonly loopVariable: string | null;
 }
 
-export const NO_VARIABLES: Environment = {
+export const NO_VARIABLES: AnsibleVariableLayers = {
   defaults: {},
   variables: {},
   assigned: new Map(),
@@ -51,22 +56,22 @@ export const NO_VARIABLES: Environment = {
 };
 
 export interface ScopeContext {
-  readonly project: Project;
+  readonly project: AnsibleProject;
   readonly fleet: FleetVariables;
   /** The current play, or null when translating a group or host variable, which may read any role's defaults. */
   readonly play: Play | null;
   /** The directories that `lookup('file', …)` searches. */
   readonly directories: readonly string[];
   /** The `vars` of the role being written. `undefined` reserves a name that must stay without a default. */
-  readonly roleVariables: Map<string, Value | undefined>;
+  readonly roleVariables: Map<string, TemplateValue | undefined>;
   /** Collects the variables that the translation reads, directly or indirectly. */
   readonly reads: Set<string>;
   /** Collects the names that are read without a fallback and defined nowhere. */
   readonly missing: Set<string>;
 }
 
-export function variableName(name: string): string {
-  return RESERVED.has(name) || name === "item" ? `own_${name}` : name;
+export function importedVariableName(name: string): string {
+  return RESERVED_TEMPLATE_NAMES.has(name) || name === "item" ? `own_${name}` : name;
 }
 
 /**
@@ -76,18 +81,22 @@ export function variableName(name: string): string {
  */
 export class TaskScope {
   readonly #context: ScopeContext;
-  readonly #environment: Environment;
+  readonly #environment: AnsibleVariableLayers;
   readonly #resolved = new Map<string, string | undefined>();
   readonly #pending = new Set<string>();
-  readonly #earlier: Map<Environment, TaskScope>;
+  readonly #earlier: Map<AnsibleVariableLayers, TaskScope>;
 
-  constructor(context: ScopeContext, environment: Environment, earlier = new Map<Environment, TaskScope>()) {
+  constructor(
+    context: ScopeContext,
+    environment: AnsibleVariableLayers,
+    earlier = new Map<AnsibleVariableLayers, TaskScope>(),
+  ) {
     this.#context = context;
     this.#environment = environment;
     this.#earlier = earlier;
   }
 
-  value(value: Value): Value {
+  value(value: TemplateValue): TemplateValue {
     return mapAnsibleTexts(value, (text) => this.text(text));
   }
 
@@ -96,7 +105,7 @@ export class TaskScope {
     return this.text(`{{ ${condition} }}`).slice(3, -3);
   }
 
-  text(text: string, locals: readonly string[] = localNames(text)): string {
+  text(text: string, locals: readonly string[] = templateLocalNames(text)): string {
     if (!hasJinja(text)) return text;
     const files = new Set<string>();
     const inlineFiles = (tag: string): string =>
@@ -109,19 +118,22 @@ export class TaskScope {
       if (files.has(name)) return name + keys;
       if (!locals.includes(name)) return this.#reference(name, keys, isGuarded);
       // A template may read a variable before it sets one of the same name.
-      const outer = tryTo(() => this.#resolve(name));
+      const outer = tryTranslate(() => this.#resolve(name));
       return (
-        (typeof outer === "string" && /^\w+$/.test(outer) ? outer : RESERVED.has(name) ? variableName(name) : name) +
-        keys
+        (typeof outer === "string" && /^\w+$/.test(outer)
+          ? outer
+          : RESERVED_TEMPLATE_NAMES.has(name)
+            ? importedVariableName(name)
+            : name) + keys
       );
     };
-    return simplifyFacts(rewriteNames(text, rename, inlineFiles));
+    return simplifyFacts(renameTemplateVariables(text, rename, inlineFiles));
   }
 
   /**
    * Returns the values that a plain `{{ name }}` can have on the play's hosts. Any other value is returned unchanged.
    */
-  possibleValues(value: Value, depth = 0): readonly Value[] {
+  possibleValues(value: TemplateValue, depth = 0): readonly TemplateValue[] {
     const name = typeof value === "string" ? /^\{\{\s*(\w+)\s*\}\}$/.exec(value)?.[1] : undefined;
     const { fleet, play } = this.#context;
     const { defaults, variables, assigned, parameters, loopVariable } = this.#environment;
@@ -134,8 +146,8 @@ export class TaskScope {
   }
 
   /** Returns the flattened form of these items if it is known without a `flatten` filter, and otherwise undefined. */
-  flatList(items: readonly Value[]): Value | undefined {
-    const isSingle = (item: Value): boolean =>
+  flatList(items: readonly TemplateValue[]): TemplateValue | undefined {
+    const isSingle = (item: TemplateValue): boolean =>
       this.possibleValues(item).every((one) => !(Array.isArray(one) || /^\{\{[^}]*\}\}$/.test(String(one))));
     if (items.every(isSingle)) return items;
     const [only = null] = items;
@@ -159,16 +171,17 @@ export class TaskScope {
     const path = project.find(directories, name);
     if (path === undefined || play === null || project.source.kind(path) !== "file") return undefined;
     const text = project.text(path).trimEnd();
-    const isSecret = isEncrypted(text) || isSecretName(name) || /\.key$/.test(name) || suspectedLine(text) !== null;
+    const isSecret =
+      isEncrypted(text) || isSecretName(name) || /\.key$/.test(name) || findSuspectedSecretLine(text) !== null;
     const value = isSecret
       ? project.secrets.reference(name, `${project.shown(path)}, without final whitespace`)
-      : literalText(text);
+      : escapeJinjaTags(text);
     return this.#define(`file_${baseName(name).replace(/\W+/g, "_")}`, value);
   }
 
   #reference(name: string, keys: string, isGuarded: boolean): string {
     const { fleet, project, play, missing } = this.#context;
-    const { key, rest } = firstKey(keys);
+    const { key, rest } = splitFirstKeyAccess(keys);
     if (name === "hostvars") return this.#hostVariable(keys, isGuarded);
     if (name === "groups" && key !== undefined && this.#isSelectable(key))
       return `(nodes('${key === "all" ? key : `group:${key}`}') | map(attribute='name') | list)${rest}`;
@@ -191,7 +204,7 @@ export class TaskScope {
     return this.#context.project.hasVaultFiles && (/^vault(ed)?_/.test(name) || (!isGuarded && isSecretName(name)));
   }
 
-  #vaultSecret(name: string): Value {
+  #vaultSecret(name: string): TemplateValue {
     return this.#context.project.secrets.reference(
       name,
       `${name}, which only an encrypted file can define; override it where nodes differ`,
@@ -208,27 +221,27 @@ export class TaskScope {
     const nodes = fleet.inventory.nodes
       .filter(({ labels }) => group === "all" || labels.has(group))
       .map(({ name }) => name);
-    return fleet.hosts.size === 0 || (members.length > 0 && isSame(members, nodes.sort()));
+    return fleet.hosts.size === 0 || (members.length > 0 && isSameJson(members, nodes.sort()));
   }
 
   #hostVariable(keys: string, isGuarded: boolean): string {
     const { fleet } = this.#context;
-    const host = firstKey(keys);
-    const { key, rest } = firstKey(host.rest);
+    const host = splitFirstKeyAccess(keys);
+    const { key, rest } = splitFirstKeyAccess(host.rest);
     if (key === undefined)
       untranslatable(
         "hostvars is used without a fixed variable name",
         "Use nodes('group:NAME'), whose items have vars and facts.",
       );
     if (host.expression === "node.name") return this.#reference(key, rest, isGuarded);
-    const name = fleet.names.has("inventory_hostname") ? `${grouped(host.expression)} | lower` : host.expression;
+    const name = fleet.names.has("inventory_hostname") ? `${parenthesize(host.expression)} | lower` : host.expression;
     // The number of `nodes()` calls per template is limited, so a loop must not make one call per host.
     const node =
       host.key === undefined ? `(nodes('all') | selectattr('name', 'eq', ${name}) | first)` : `nodes(${name})[0]`;
     if (fleet.names.has(key)) fleet.used.add(key);
     return (
       (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??
-      `${node}.vars.${variableName(key)}${rest}`
+      `${node}.vars.${importedVariableName(key)}${rest}`
     );
   }
 
@@ -247,7 +260,7 @@ export class TaskScope {
 
   #lookUp(name: string): string | undefined {
     const { defaults, variables, assigned, parameters, loopVariable } = this.#environment;
-    const from = (layer: ValueMap): string | undefined =>
+    const from = (layer: TemplateValueMap): string | undefined =>
       Object.hasOwn(layer, name) ? this.#define(name, this.value(layer[name] ?? null)) : undefined;
     if (name === loopVariable) return "item";
     return (
@@ -269,11 +282,11 @@ export class TaskScope {
     );
     if (assignment.when.length === 0)
       return this.#define(name, (assignment.isEager ? before : this).value(assignment.value));
-    const condition = allOf(assignment.when.map((one) => before.condition(one)));
+    const condition = joinConditions(assignment.when.map((one) => before.condition(one)));
     const otherwise = before.#resolve(name) ?? "not_set";
     const value = (assignment.isEager ? before : this).value(assignment.value);
     const chosen = /^[^{\\]{0,60}$/.test(JSON.stringify(value))
-      ? expressionOf(value)
+      ? toJinjaExpression(value)
       : this.#define(`${name}_value`, value);
     return this.#define(name, `{{ ${chosen} if ${condition} else ${otherwise} }}`);
   }
@@ -281,7 +294,7 @@ export class TaskScope {
   #fromFleet(name: string): string | undefined {
     const { fleet, play, roleVariables, reads } = this.#context;
     if (!fleet.names.has(name)) return undefined;
-    const written = variableName(name);
+    const written = importedVariableName(name);
     fleet.used.add(name);
     reads.add(written);
     if (play === null) return written;
@@ -299,9 +312,9 @@ export class TaskScope {
       if (definition === undefined) continue;
       const value = this.value(definition);
       if (
-        !isSame(
+        !isSameJson(
           value,
-          tryTo(() => shared.value(definition)),
+          tryTranslate(() => shared.value(definition)),
         )
       )
         return definitions.size === 1 ? this.#define(name, value) : clash();
@@ -309,27 +322,30 @@ export class TaskScope {
     const given = this.#environment.defaults[name];
     const fallback = given === undefined && this.#mayBeInVault(name, true) ? this.#vaultSecret(name) : given;
     if (fallback === undefined) return written;
-    const value = tryTo(() => this.value(fallback));
-    if (!(value instanceof Untranslatable || readsItem(value)) && isSame(roleVariables.get(written) ?? value, value))
+    const value = tryTranslate(() => this.value(fallback));
+    if (
+      !(value instanceof Untranslatable || readsLoopItem(value)) &&
+      isSameJson(roleVariables.get(written) ?? value, value)
+    )
       roleVariables.set(written, value);
     else if (definitions.has(undefined)) return `(${written} | default(${this.#define(name, this.value(fallback))}))`;
     return written;
   }
 
-  #define(name: string, value: Value | undefined): string {
+  #define(name: string, value: TemplateValue | undefined): string {
     // Role variables cannot refer to a loop's `item`, so such a value is inlined where it is used.
-    if (value !== undefined && readsItem(value)) return expressionOf(value);
+    if (value !== undefined && readsLoopItem(value)) return toJinjaExpression(value);
     const { roleVariables, fleet, reads } = this.#context;
     const fits = (one: string): boolean =>
-      !fleet.names.has(one) && (!roleVariables.has(one) || isSame(roleVariables.get(one), value));
-    const chosen = availableName(variableName(name), fits, "_");
+      !fleet.names.has(one) && (!roleVariables.has(one) || isSameJson(roleVariables.get(one), value));
+    const chosen = availableName(importedVariableName(name), fits, "_");
     roleVariables.set(chosen, value);
     reads.add(chosen);
     return chosen;
   }
 }
 
-export function readsItem(value: Value): boolean {
+export function readsLoopItem(value: TemplateValue): boolean {
   const text = JSON.stringify(value);
   return /\{[{%](?:(?![%}]\}).)*(?<![\w.'])item\b/.test(text) && !/\bfor item in\b/.test(text);
 }

@@ -1,18 +1,18 @@
-import { stringValue } from "../../../templates/jinja/tokens.ts";
-import { isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import { decodeStringLiteral } from "../../../templates/jinja/tokens.ts";
+import { isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { type SourcePlace, untranslatable } from "./findings.ts";
-import { ansibleList, ansibleMap, expressionOf, filtered, isComputed, splitWords } from "./values.ts";
+import { ansibleList, ansibleMap, containsJinja, splitWords, toJinjaExpression, withJinjaFilters } from "./values.ts";
 
-export interface Task extends SourcePlace {
+export interface AnsibleTask extends SourcePlace {
   readonly name: string;
   /** The module's name, without its collection prefix. */
   readonly module: string;
   /** The module's arguments. Free-form text is stored under `_raw`. */
-  readonly args: ValueMap;
-  readonly written: ValueMap;
+  readonly args: TemplateValueMap;
+  readonly written: TemplateValueMap;
 }
 
-export const KEYWORDS: ReadonlySet<string> = new Set(
+export const TASK_KEYWORDS: ReadonlySet<string> = new Set(
   `action always any_errors_fatal args async become become_exe become_flags become_method become_user changed_when check_mode
   collections connection debugger delay delegate_facts delegate_to diff environment failed_when ignore_errors ignore_unreachable
   listen local_action loop loop_control module_defaults name no_log notify poll port register remote_user rescue retries run_once
@@ -21,8 +21,8 @@ export const KEYWORDS: ReadonlySet<string> = new Set(
 
 const COMMAND_OPTION = /(?:^|\s+)(creates|removes|chdir|executable|warn)=((?:\{\{.*?\}\}|"[^"]*"|'[^']*'|\S)+)/g;
 
-export function readTask(written: ValueMap, place: SourcePlace): Task {
-  const key = Object.keys(written).find((one) => !KEYWORDS.has(one) && !one.startsWith("with_"));
+export function readTask(written: TemplateValueMap, place: SourcePlace): AnsibleTask {
+  const key = Object.keys(written).find((one) => !TASK_KEYWORDS.has(one) && !one.startsWith("with_"));
   const [name, given] = key === undefined ? splitAction(written.action ?? written.local_action) : [key, written[key]];
   const module = name.replace(/^(ansible\.(builtin|legacy|posix)|community\.\w+)\./, "");
   const extra = typeof written.args === "string" ? { args: written.args } : ansibleMap(written.args);
@@ -30,7 +30,7 @@ export function readTask(written: ValueMap, place: SourcePlace): Task {
   return { ...place, name: String(written.name ?? ""), module, args, written };
 }
 
-function splitAction(action: Value | undefined): [string, Value] {
+function splitAction(action: TemplateValue | undefined): [string, TemplateValue] {
   if (isMap(action)) {
     const { module, ...args } = action;
     return [String(module), args];
@@ -39,10 +39,10 @@ function splitAction(action: Value | undefined): [string, Value] {
   return [module, rest.join(" ")];
 }
 
-function freeForm(module: string, text: string): ValueMap {
-  const args: Record<string, Value> = {};
+function freeForm(module: string, text: string): TemplateValueMap {
+  const args: Record<string, TemplateValue> = {};
   const take = (_whole: string, key: string, value: string): string => {
-    args[key] = stringValue(/^(["']).*\1$/s.test(value) ? value : `"${value}"`);
+    args[key] = decodeStringLiteral(/^(["']).*\1$/s.test(value) ? value : `"${value}"`);
     return "";
   };
   const rest = /^(command|shell|raw|script)$/.test(module)
@@ -53,7 +53,7 @@ function freeForm(module: string, text: string): ValueMap {
   return rest.trim() === "" ? args : { ...args, _raw: rest.trim() };
 }
 
-export function conditionsOf(when: Value | undefined): readonly string[] {
+export function conditionsOf(when: TemplateValue | undefined): readonly string[] {
   return ansibleList(when)
     .flat()
     .map((condition) =>
@@ -64,7 +64,7 @@ export function conditionsOf(when: Value | undefined): readonly string[] {
 }
 
 /** Returns the items that a task loops over, as a list or as a template that evaluates to a list. */
-export function loopOf({ written }: Task): Value | undefined {
+export function loopOf({ written }: AnsibleTask): TemplateValue | undefined {
   const key = Object.keys(written).find((one) => one === "loop" || one.startsWith("with_"));
   if (key === undefined) return undefined;
   const value = written[key] ?? [];
@@ -76,19 +76,24 @@ export function loopOf({ written }: Task): Value | undefined {
       return value;
     case "with_items":
       // `with_items` flattens one level, and treats a single value as a list of one item.
-      if (typeof value === "string" && isComputed(value)) return filtered([value], "flatten(2)");
-      return items.some((item) => /^\{\{[^}]*\}\}$/.test(String(item))) ? filtered(items, "flatten(1)") : items.flat();
+      if (typeof value === "string" && containsJinja(value)) return withJinjaFilters([value], "flatten(2)");
+      return items.some((item) => /^\{\{[^}]*\}\}$/.test(String(item)))
+        ? withJinjaFilters(items, "flatten(1)")
+        : items.flat();
     case "with_flattened":
-      return filtered(items, "flatten");
+      return withJinjaFilters(items, "flatten");
     case "with_dict":
-      return filtered(first, [...rest.map((map) => `combine(${expressionOf(map)})`), "dict2items"].join(" | "));
+      return withJinjaFilters(
+        first,
+        [...rest.map((map) => `combine(${toJinjaExpression(map)})`), "dict2items"].join(" | "),
+      );
     case "with_nested":
     case "with_cartesian":
-      return filtered(first, `product(${rest.map(expressionOf).join(", ")}) | list`);
+      return withJinjaFilters(first, `product(${rest.map(toJinjaExpression).join(", ")}) | list`);
     case "with_subelements":
-      return filtered(
+      return withJinjaFilters(
         first,
-        `subelements(${expressionOf(rest[0] ?? "")}${ansibleMap(rest[1]).skip_missing ? ", true" : ""})`,
+        `subelements(${toJinjaExpression(rest[0] ?? "")}${ansibleMap(rest[1]).skip_missing ? ", true" : ""})`,
       );
     default:
       return untranslatable(`${key} has no equivalent`, "List the items under for_each.");

@@ -1,19 +1,19 @@
 import { cached } from "../../../kit/cached.ts";
-import type { Value } from "../../../templates/jinja/value.ts";
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { DAEMON_RELOAD } from "./modules/system.ts";
-import type { PlayStep, Section } from "./steps.ts";
-import { type RoleContext, type Translation, translateStep } from "./translate-step.ts";
-import { ansibleList, isSame } from "./values.ts";
+import type { PlaySection, PlayStep } from "./steps.ts";
+import { type RoleContext, type TaskTranslation, translateStep } from "./translate-step.ts";
+import { ansibleList, isSameJson } from "./values.ts";
 
 export interface TranslatedRole {
   name: string;
   readonly origin: string;
-  readonly translations: Translation[];
-  readonly variables: Map<string, Value | undefined>;
+  readonly translations: TaskTranslation[];
+  readonly variables: Map<string, TemplateValue | undefined>;
   /** The variables that the role reads but that are defined nowhere. */
   readonly missing: ReadonlySet<string>;
   /** The systemd unit tasks that must move to the end, because they read files that are declared after them. */
-  readonly lateUnits: Set<Translation>;
+  readonly lateUnits: Set<TaskTranslation>;
 }
 
 const CHANGED = /^\(?(\w+)(?:\.changed|\['changed'\]|\s+is\s+changed|\s*\|\s*changed)\)?$/;
@@ -21,15 +21,15 @@ const MISSING = /^(?:not (\w+)\.stat\.exists|(\w+)\.stat\.exists\s*==\s*[Ff]alse
 const REACTS = /^(command|shell|service|systemd|systemd_service)$/;
 
 export function translateRole(
-  { name, origin, steps }: Section,
+  { name, origin, steps }: PlaySection,
   handlers: readonly PlayStep[],
   shared: Pick<RoleContext, "project" | "fleet" | "play" | "earlier">,
 ): TranslatedRole {
   shared.earlier.startRole();
   const context: RoleContext = { ...shared, roleVariables: new Map(), shipped: new Map(), missing: new Set() };
-  const registered = new Map<Value | undefined, Translation>();
-  const notified = new Map<PlayStep, Translation[]>();
-  const notify = (step: PlayStep, translation: Translation, triggers: readonly Translation[]): void => {
+  const registered = new Map<TemplateValue | undefined, TaskTranslation>();
+  const notified = new Map<PlayStep, TaskTranslation[]>();
+  const notify = (step: PlayStep, translation: TaskTranslation, triggers: readonly TaskTranslation[]): void => {
     for (const topic of ansibleList(step.keywords.notify)) {
       const found = handlersOf(String(topic), step, handlers);
       for (const handler of found) cached(notified, handler, () => []).push(...triggers);
@@ -47,7 +47,7 @@ export function translateRole(
     return translation;
   });
   // Iterating a map also visits the handlers that other handlers add to it.
-  const reactions = new Map<PlayStep, Translation>();
+  const reactions = new Map<PlayStep, TaskTranslation>();
   for (const [handler, triggers] of notified) {
     const translation = triggered(translateStep(handler, "handler", context), triggers);
     reactions.set(handler, translation);
@@ -72,14 +72,14 @@ function handlersOf(topic: string, step: PlayStep, handlers: readonly PlayStep[]
   const named = handlers.filter(({ task }) => task.name === topic.replace(/^\S+ : /, ""));
   const own = named.filter(({ directories }) => directories[0] === step.directories[0]);
   const chosen =
-    own.findLast(({ environment }) => isSame(environment.parameters, step.environment.parameters)) ??
+    own.findLast(({ environment }) => isSameJson(environment.parameters, step.environment.parameters)) ??
     own.at(-1) ??
     named.at(-1);
   return handlers.filter((handler) => handler === chosen || ansibleList(handler.task.written.listen).includes(topic));
 }
 
 /** Turns "stat the path, then act if it is missing" into `creates` or `force: false`. */
-function withCreates(step: PlayStep, registered: ReadonlyMap<unknown, Translation>): PlayStep {
+function withCreates(step: PlayStep, registered: ReadonlyMap<unknown, TaskTranslation>): PlayStep {
   const { task } = step;
   for (const condition of step.when) {
     const probe = registered.get(MISSING.exec(condition)?.slice(1).join(""))?.task;
@@ -97,9 +97,9 @@ function withCreates(step: PlayStep, registered: ReadonlyMap<unknown, Translatio
 
 function translateTask(
   step: PlayStep,
-  registered: ReadonlyMap<unknown, Translation>,
+  registered: ReadonlyMap<unknown, TaskTranslation>,
   context: RoleContext,
-): Translation {
+): TaskTranslation {
   for (const condition of REACTS.test(step.task.module) ? step.when : []) {
     const triggers = condition.split(/\s+or\s+/).map((part) => registered.get(CHANGED.exec(part)?.[1]));
     if (triggers.every((one) => one !== undefined))
@@ -127,9 +127,9 @@ function translateTask(
   return translation;
 }
 
-function triggered(translation: Translation, triggers: readonly Translation[]): Translation {
+function triggered(translation: TaskTranslation, triggers: readonly TaskTranslation[]): TaskTranslation {
   translation.triggers = triggers;
-  const fits = ({ type, state, for_each }: Translation["resources"][number]): boolean =>
+  const fits = ({ type, state, for_each }: TaskTranslation["resources"][number]): boolean =>
     type === "command" ||
     (type === "systemd_unit" &&
       for_each === undefined &&

@@ -1,43 +1,43 @@
-import { isList, isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
-import { VAULTED } from "../inventory/inventory.ts";
+import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
-import { type Obstacle, tryTo, Untranslatable, untranslatable } from "./findings.ts";
-import { moduleNamed, READ_ONLY } from "./modules/index.ts";
-import { type Fields, ModuleArguments } from "./modules/module.ts";
-import { fillIn } from "./plays.ts";
+import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
+import { findModuleTranslator, READ_ONLY_MODULES } from "./modules/index.ts";
+import { type ImportedResourceFields, ModuleArguments } from "./modules/module.ts";
+import { substituteKnownVariables } from "./plays.ts";
 import { isConfidential } from "./secrets.ts";
 import { ShippedFiles, type ShippedSource } from "./shipped-files.ts";
 import { loopVariableOf, NESTED_LOOP, type PlayStep } from "./steps.ts";
-import { loopOf, type Task } from "./task.ts";
-import { readsItem, type ScopeContext, TaskScope } from "./task-scope.ts";
+import { type AnsibleTask, loopOf } from "./task.ts";
+import { readsLoopItem, type ScopeContext, TaskScope } from "./task-scope.ts";
 import {
   ansibleList,
   ansibleMap,
   baseName,
-  expressionOf,
-  filtered,
+  containsJinja,
   isAnsibleTrue,
-  isComputed,
-  isSame,
+  isSameJson,
   mapAnsibleTexts,
   OUTPUT_TAG,
-  parentOf,
-  slug,
+  parentDirectoryOf,
+  slugify,
+  toJinjaExpression,
+  withJinjaFilters,
 } from "./values.ts";
 
 /** The result of translating one Ansible task or handler. */
-export interface Translation {
-  readonly task: Task;
+export interface TaskTranslation {
+  readonly task: AnsibleTask;
   readonly kind: "task" | "handler";
-  resources: Fields[];
+  resources: ImportedResourceFields[];
   /** The reason why the task is kept as a comment, or null if it was translated. */
-  obstacle: Obstacle | null;
-  readonly caveats: Obstacle[];
+  obstacle: TranslationObstacle | null;
+  readonly caveats: TranslationObstacle[];
   readonly files: ReadonlyMap<string, ShippedSource>;
   readonly templates: ReadonlySet<string>;
   readonly reads: Set<string>;
   /** The tasks whose changes trigger this restart or command. */
-  triggers?: readonly Translation[];
+  triggers?: readonly TaskTranslation[];
 }
 
 export interface RoleContext extends Omit<ScopeContext, "directories" | "reads"> {
@@ -45,7 +45,7 @@ export interface RoleContext extends Omit<ScopeContext, "directories" | "reads">
   readonly shipped: Map<string, ShippedSource>;
 }
 
-export function translateStep(step: PlayStep, kind: Translation["kind"], context: RoleContext): Translation {
+export function translateStep(step: PlayStep, kind: TaskTranslation["kind"], context: RoleContext): TaskTranslation {
   const { task, directories } = step;
   const reads = new Set<string>();
   const hasLoop = Object.keys(task.written).some((key) => /^(loop$|with_)/.test(key));
@@ -56,13 +56,13 @@ export function translateStep(step: PlayStep, kind: Translation["kind"], context
   );
   const files = new ShippedFiles(
     context.project,
-    [...directories, ...step.files.slice(-1).map(parentOf)],
+    [...directories, ...step.files.slice(-1).map(parentDirectoryOf)],
     scope,
     context.shipped,
   );
   if (task.module === "template") files.find(String(task.args.src), "templates");
   const translator = new StepTranslator(step, context, scope, files);
-  const result = tryTo(() => translator.resources());
+  const result = tryTranslate(() => translator.resources());
   const failed = result instanceof Untranslatable;
   return {
     task,
@@ -95,7 +95,7 @@ function checkKeywords({ task, keywords, obstacle }: PlayStep): void {
 }
 
 class StepTranslator {
-  readonly caveats: Obstacle[] = [];
+  readonly caveats: TranslationObstacle[] = [];
   readonly #step: PlayStep;
   readonly #context: RoleContext;
   readonly #scope: TaskScope;
@@ -108,12 +108,12 @@ class StepTranslator {
     this.#files = files;
   }
 
-  resources(): Fields[] {
+  resources(): ImportedResourceFields[] {
     const { task } = this.#step;
-    if (READ_ONLY.test(task.module) || (task.module === "meta" && !String(task.args._raw).startsWith("end_")))
+    if (READ_ONLY_MODULES.test(task.module) || (task.module === "meta" && !String(task.args._raw).startsWith("end_")))
       return [];
     checkKeywords(this.#step);
-    moduleNamed(task.module);
+    findModuleTranslator(task.module);
     if (isAnsibleTrue(task.written.ignore_errors) || task.written.failed_when !== undefined)
       this.caveats.push({
         reason: "a failure is no longer ignored, and fails the role",
@@ -124,36 +124,36 @@ class StepTranslator {
     if (!isList(loop)) return this.#instance(args, loop);
     const isPackageList = /^(apt|yum|dnf|package)$/.test(task.module);
     const whole =
-      isComputed(args.src) || isComputed(args.state) || isPackageList || /^(service|systemd)/.test(task.module)
+      containsJinja(args.src) || containsJinja(args.state) || isPackageList || /^(service|systemd)/.test(task.module)
         ? null
-        : tryTo(() => this.#instance(args, loop));
+        : tryTranslate(() => this.#instance(args, loop));
     if (Array.isArray(whole)) return whole;
     // The items decide which files are shipped or which resources are written, so each is translated on its own.
     const resources = loop.flatMap((item) => this.#unrolled(args, item));
     const [first] = resources;
     const differByName = resources.every(
-      (one) => one.name !== undefined && isSame({ ...one, name: "" }, { ...first, name: "" }),
+      (one) => one.name !== undefined && isSameJson({ ...one, name: "" }, { ...first, name: "" }),
     );
     return isPackageList && resources.length > 1 && differByName
       ? [{ ...first, name: undefined, names: resources.map(({ name }) => name ?? "") }]
       : resources;
   }
 
-  #arguments(): ValueMap {
+  #arguments(): TemplateValueMap {
     const { task } = this.#step;
     const { project } = this.#context;
     const { content, line, _raw } = task.args;
-    if (isConfidential(task) && [line, _raw].some((text) => text !== undefined && !isComputed(text)))
+    if (isConfidential(task) && [line, _raw].some((text) => text !== undefined && !containsJinja(text)))
       untranslatable("it has no_log, so its text may be a secret", "Write it by hand, with a secret_ref.");
     const args =
-      isConfidential(task) && content && !isComputed(content) ? { ...task.args, content: VAULTED } : task.args;
-    const masked = project.secrets.mask(args, `${task.file}:${task.line}`, `${slug(task.name)}-`);
+      isConfidential(task) && content && !containsJinja(content) ? { ...task.args, content: VAULTED_VALUE } : task.args;
+    const masked = project.secrets.mask(args, `${task.file}:${task.line}`, `${slugify(task.name)}-`);
     for (const [key, value] of Object.entries(masked))
       if (
         isMap(value) &&
         "secret_ref" in value &&
         key !== "password" &&
-        (isComputed(args[key]) || !/^(content|block|line)$/.test(key))
+        (containsJinja(args[key]) || !/^(content|block|line)$/.test(key))
       )
         untranslatable(
           "an argument looks like a secret",
@@ -162,7 +162,7 @@ class StepTranslator {
     return masked;
   }
 
-  #loop(): Value | undefined {
+  #loop(): TemplateValue | undefined {
     const { task, loop } = this.#step;
     const { project } = this.#context;
     const key = Object.keys(task.written).find((one) => /^(loop$|with_)/.test(one));
@@ -170,24 +170,24 @@ class StepTranslator {
     if (loop !== undefined) throw NESTED_LOOP;
     const written = project.inlineVariables({ [key]: task.written[key] ?? [] }, task);
     if (key === "with_items") return this.#scope.flatList(ansibleList(written[key])) ?? loopOf({ ...task, written });
-    if (key !== "with_fileglob" || isComputed(written)) return loopOf({ ...task, written });
+    if (key !== "with_fileglob" || containsJinja(written)) return loopOf({ ...task, written });
     return ansibleList(task.written[key])
       .map(String)
       .flatMap((glob) =>
         this.#files
           .find(glob.replaceAll("*", "{{ any }}"), "files")
           .map(({ name }) => name)
-          .filter((name) => parentOf(name) === parentOf(glob) && !baseName(name).startsWith(".")),
+          .filter((name) => parentDirectoryOf(name) === parentDirectoryOf(glob) && !baseName(name).startsWith(".")),
       );
   }
 
-  #unrolled(args: ValueMap, item: Value): Fields[] {
+  #unrolled(args: TemplateValueMap, item: TemplateValue): ImportedResourceFields[] {
     const variable = loopVariableOf(this.#step.task);
     const fill = (text: string): string =>
       text.replace(OUTPUT_TAG, (tag, code: string) => {
         const names = code.replace(/'[^']*'|"[^"]*"|[.|]\s*\w+/g, "").match(/[A-Za-z_]\w*/g);
-        if (!names?.every((name) => name === variable) || (isComputed(item) && /[|(]/.test(code))) return tag;
-        const filled = fillIn(tag, { [variable]: item });
+        if (!names?.every((name) => name === variable) || (containsJinja(item) && /[|(]/.test(code))) return tag;
+        const filled = substituteKnownVariables(tag, { [variable]: item });
         return /^(\[|\{'|None$)/.test(filled) || (/^\d+$/.test(filled) && text === args.mode) ? tag : filled;
       });
     const resources = this.#instance(ansibleMap(mapAnsibleTexts(args, fill)), [item]);
@@ -197,11 +197,11 @@ class StepTranslator {
         `{{ ${String(resource.when)} }}`,
         ...(resource.template ? [...this.#files.files.values()].flatMap((one) => ("text" in one ? one.text : [])) : []),
       ];
-      return parts.some(readsItem) ? resource : { ...resource, for_each: undefined };
+      return parts.some(readsLoopItem) ? resource : { ...resource, for_each: undefined };
     });
   }
 
-  #instance(written: ValueMap, loop: Value | undefined): Fields[] {
+  #instance(written: TemplateValueMap, loop: TemplateValue | undefined): ImportedResourceFields[] {
     const { task, when } = this.#step;
     const scope = this.#scope;
     const items = scope
@@ -215,7 +215,7 @@ class StepTranslator {
       user: this.#user(),
       iterations: items.map((item) => ({ [loopVariableOf(task)]: item })),
     });
-    const resources = moduleNamed(task.module)(args);
+    const resources = findModuleTranslator(task.module)(args);
     if (args.unread.length > 0)
       untranslatable(
         `${task.module} with ${args.unread.join(", ")} has no equivalent`,
@@ -232,14 +232,14 @@ class StepTranslator {
   }
 
   /** Returns the user who runs the task, or undefined for root. As in Ansible, variables override keywords. */
-  #user(): Value | undefined {
+  #user(): TemplateValue | undefined {
     const { keywords } = this.#step;
     const scope = this.#scope;
     const variable = (name: string): string | undefined =>
       scope.possibleValues(`{{ ${name} }}`).includes(`{{ ${name} }}`) ? undefined : `{{ ${name} }}`;
     const become = scope.settled(variable("ansible_become") ?? String(keywords.become ?? true));
     const user =
-      isAnsibleTrue(become) || isComputed(become)
+      isAnsibleTrue(become) || containsJinja(become)
         ? (variable("ansible_become_user") ?? keywords.become_user ?? "root")
         : (variable("ansible_ssh_user") ?? variable("ansible_user"));
     if (user === undefined)
@@ -250,7 +250,7 @@ class StepTranslator {
     return user === undefined || scope.settled(String(user)) === "root" ? undefined : user;
   }
 
-  #environment(): Value | undefined {
+  #environment(): TemplateValue | undefined {
     const { task, keywords } = this.#step;
     const layers = ansibleList(keywords.environment).map((layer) =>
       isMap(layer) ? this.#context.project.inlineVariables(layer, task) : layer,
@@ -259,7 +259,7 @@ class StepTranslator {
     if (first === undefined) return undefined;
     if (layers.every(isMap)) return this.#scope.value(ansibleMap(layers));
     return this.#scope.value(
-      rest.length === 0 ? first : filtered(first, `combine(${rest.map(expressionOf).join(", ")})`),
+      rest.length === 0 ? first : withJinjaFilters(first, `combine(${rest.map(toJinjaExpression).join(", ")})`),
     );
   }
 }

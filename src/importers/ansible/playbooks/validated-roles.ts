@@ -1,16 +1,16 @@
 import { readDraft } from "../../../desired/draft.ts";
-import { overlay } from "../../../desired/edit/overlay.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { roleFilesDirectory, roleManifest } from "../../../desired/layout.ts";
-import { judgeDraft } from "../../../desired/load-desired.ts";
+import { validateDraft } from "../../../desired/load-desired.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { arrangeRole, type Item } from "./arrange-role.ts";
-import { roleText, typedForm } from "./manifest-text.ts";
-import type { Project } from "./project.ts";
+import { arrangeRole, type ImportedRoleEntry } from "./arrange-role.ts";
+import { preserveScalarTypes, renderImportedRole } from "./manifest-text.ts";
+import type { AnsibleProject } from "./project.ts";
 import type { TranslatedRole } from "./translate-role.ts";
-import type { Translation } from "./translate-step.ts";
+import type { TaskTranslation } from "./translate-step.ts";
 
 /**
  * Placeholder facts for validating imported roles, since a role with missing facts would be skipped. They are never
@@ -32,7 +32,7 @@ const SAMPLE_FACTS = {
 
 interface WrittenRole {
   readonly role: TranslatedRole;
-  readonly items: readonly Item[];
+  readonly items: readonly ImportedRoleEntry[];
   readonly writes: readonly FileWrite[];
 }
 
@@ -41,14 +41,14 @@ interface WrittenRole {
  * saves the importer from duplicating the validation rules.
  */
 export function validatedRoles(
-  project: Project,
+  project: AnsibleProject,
   files: DesiredFiles,
   roles: readonly TranslatedRole[],
   requires: ReadonlyMap<string, readonly string[]>,
 ): readonly FileWrite[] {
   const write = (role: TranslatedRole): WrittenRole => writeRole(project, role, requires.get(role.name) ?? []);
   const written = new Map(roles.map((role) => [role.name, write(role)]));
-  let current = overlay(
+  let current = overlayWrites(
     files,
     [...written.values()].flatMap(({ writes }) => writes),
   );
@@ -66,7 +66,7 @@ export function validatedRoles(
         ...nodes.flatMap(({ value }) => value.roles),
         ...[...unchecked].map(({ name }) => name),
       ]);
-      const errors = judgeDraft({
+      const errors = validateDraft({
         ...draft,
         nodes,
         roles: draft.roles.filter(({ stem }) => relevant.has(stem)),
@@ -81,7 +81,7 @@ export function validatedRoles(
       if (changed === null) break;
       const rewritten = [...changed].map(write);
       for (const one of rewritten) written.set(one.role.name, one);
-      current = overlay(
+      current = overlayWrites(
         current,
         rewritten.flatMap(({ writes }) => writes),
       );
@@ -90,7 +90,7 @@ export function validatedRoles(
   return [...written.values()].flatMap(({ writes }) => writes);
 }
 
-function writeRole(project: Project, role: TranslatedRole, requires: readonly string[]): WrittenRole {
+function writeRole(project: AnsibleProject, role: TranslatedRole, requires: readonly string[]): WrittenRole {
   const items = arrangeRole(role);
   const kept = role.translations.filter(({ obstacle }) => obstacle === null);
   const variables = [...role.variables].flatMap(([name, value]) =>
@@ -103,13 +103,17 @@ function writeRole(project: Project, role: TranslatedRole, requires: readonly st
     syntax: "jinja",
     mode: "observe",
     requires: requires.length === 0 ? undefined : requires,
-    vars: variables.length === 0 ? undefined : typedForm(Object.fromEntries(variables)),
+    vars: variables.length === 0 ? undefined : preserveScalarTypes(Object.fromEntries(variables)),
   };
   const shipped = [...new Map(kept.flatMap(({ files }) => [...files]))].map(([name, content]) => ({
     path: roleFilesDirectory(role.name) + name,
     text: "text" in content ? content.text : project.source.read(content.path),
   }));
-  return { role, items, writes: [{ path: roleManifest(role.name), text: roleText(keys, items) }, ...shipped] };
+  return {
+    role,
+    items,
+    writes: [{ path: roleManifest(role.name), text: renderImportedRole(keys, items) }, ...shipped],
+  };
 }
 
 /** Comments out or moves the tasks that cause the errors. Returns the changed roles, or null if nothing changed. */
@@ -118,7 +122,7 @@ function repair(
   written: ReadonlyMap<string, WrittenRole>,
 ): ReadonlySet<TranslatedRole> | null {
   const changed = new Set<TranslatedRole>();
-  const moved = new Set<Translation>();
+  const moved = new Set<TaskTranslation>();
   for (const error of errors) {
     const owner = /^host-roles\/([^/]+?)(\.yaml$|\/)/.exec(error.file)?.[1];
     const suspects = [...written.values()].filter(({ role }) => owner === undefined || role.name === owner);
@@ -136,7 +140,7 @@ function repair(
   return changed.size === 0 ? null : changed;
 }
 
-function causesOf({ key }: Diagnostic, { role, items }: WrittenRole): readonly Translation[] {
+function causesOf({ key }: Diagnostic, { role, items }: WrittenRole): readonly TaskTranslation[] {
   const [section, name = "", field = ""] = key.split(".");
   if (section === "vars") return role.translations.filter(({ reads }) => reads.has(name));
   const from = section === "resources" ? (items.filter(({ fields }) => fields !== null)[Number(name)]?.from ?? []) : [];

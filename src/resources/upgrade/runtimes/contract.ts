@@ -23,7 +23,7 @@ type Operations = readonly NodeOperation[];
  * Implements the actions of an upgrade for one way of running services, such as systemd or Docker. Every operation must
  * be idempotent.
  */
-export interface Runtime {
+export interface ServiceRuntime {
   readonly type: string;
   /** The schema of a profile's `runtime` key: a strict object with a literal `type`. */
   readonly schema: z.ZodObject<{ type: z.ZodLiteral<string> }>;

@@ -2,19 +2,19 @@ import * as z from "zod";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { type CheckQuery, NO_QUERIES } from "../../../model/node/node-query.ts";
 import type { ArtifactProblem } from "../artifact.ts";
-import { containerReport, containerVersion } from "../container-report.ts";
 import {
-  backupOf,
   backupOperation,
   configPaths,
   expectedArtifacts,
+  healthPendingPath,
   restoreOperation,
-  unwatchedPath,
-} from "../kept-files.ts";
-import { versionSaid } from "../running-version.ts";
+  upgradeBackupName,
+} from "../backup-files.ts";
+import { containerReport, containerVersion } from "../container-report.ts";
+import { readReportedVersion } from "../running-version.ts";
 import { serviceStatus } from "../service-status.ts";
-import { GLANCE_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-spec.ts";
-import type { Runtime, ServiceStatus } from "./contract.ts";
+import { ROLLBACK_HEALTH_WAIT_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-spec.ts";
+import type { ServiceRuntime, ServiceStatus } from "./contract.ts";
 
 interface DockerSettings extends RuntimeSettings {
   /** The name of the Docker container. */
@@ -22,7 +22,7 @@ interface DockerSettings extends RuntimeSettings {
 }
 
 /** The runtime for services in a Docker container. Config files are on the node and mounted into the container. */
-export const docker: Runtime = {
+export const docker: ServiceRuntime = {
   type: "docker",
   schema: z.strictObject({
     type: z.literal("docker"),
@@ -40,7 +40,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
     ...NO_QUERIES,
     paths: [
       ...upgrade.configs.map(({ path }) => ({ path, hash: true, entries: false })),
-      { path: unwatchedPath(upgrade), hash: false, entries: false },
+      { path: healthPendingPath(upgrade), hash: false, entries: false },
     ],
     checks: [docker.versionCheck(upgrade), reportOf(upgrade)],
   }),
@@ -48,7 +48,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
   presupposes: (upgrade) => ({ units: [], files: configPaths(upgrade) }),
   claims: (upgrade) => [`container:${nameOf(upgrade.runtime)}`, ...upgrade.configs.map(({ path }) => `path:${path}`)],
   startMs: () => 0,
-  stopMs: (upgrade, facts) => seenOf(upgrade, facts)?.stopMs ?? 0,
+  stopMs: (upgrade, facts) => parseContainerReport(upgrade, facts)?.stopMs ?? 0,
 
   backUp: (upgrade) => [
     backupOperation(upgrade, configPaths(upgrade)),
@@ -92,10 +92,10 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
   ],
 
   undoInstall: (upgrade) => [{ do: "undo-container-swap", ...named(upgrade) }],
-  undoConfigs: (upgrade) => [{ do: "undo-files", backup: backupOf(upgrade), paths: configPaths(upgrade) }],
+  undoConfigs: (upgrade) => [{ do: "undo-files", backup: upgradeBackupName(upgrade), paths: configPaths(upgrade) }],
   undoStart: (upgrade) => [{ do: "undo-container-start", ...named(upgrade) }],
   undoStop: (upgrade) => [
-    { do: "undo-container-stop", ...named(upgrade), waitMs: Math.min(GLANCE_MS, upgrade.health.waitMs) },
+    { do: "undo-container-stop", ...named(upgrade), waitMs: Math.min(ROLLBACK_HEALTH_WAIT_MS, upgrade.health.waitMs) },
   ],
 };
 
@@ -104,7 +104,7 @@ function nameOf(runtime: RuntimeSettings): string {
 }
 
 function named(upgrade: UpgradeSpec): { readonly container: string; readonly backup: string } {
-  return { container: nameOf(upgrade.runtime), backup: backupOf(upgrade) };
+  return { container: nameOf(upgrade.runtime), backup: upgradeBackupName(upgrade) };
 }
 
 function replaced(upgrade: UpgradeSpec): ReturnType<typeof named> & { readonly from: string | null } {
@@ -132,7 +132,7 @@ function reportOf(upgrade: UpgradeSpec): CheckQuery {
   return ask(profile, `container:${name}`, containerReport(name, expectedArtifacts(upgrade)));
 }
 
-interface ContainerSeen {
+interface ContainerReport {
   /**
    * Docker's status, or one of: `silent` (the daemon does not respond), `none` (no such container), `swapped` (an
    * interrupted run renamed it to `NAME.bak`) and `doubled` (`NAME.bak` is running too).
@@ -146,7 +146,7 @@ interface ContainerSeen {
 }
 
 /** Parses the container report. Returns null if the check did not run or its output is truncated. */
-function seenOf({ runtime }: UpgradeSpec, { checks }: Pick<NodeFacts, "checks">): ContainerSeen | null {
+function parseContainerReport({ runtime }: UpgradeSpec, { checks }: Pick<NodeFacts, "checks">): ContainerReport | null {
   const fact = checks.get(`container:${nameOf(runtime)}`);
   if (fact?.kind !== "ran") return null;
   const [, words = "", ...notes] = fact.output.split("\n");
@@ -156,13 +156,13 @@ function seenOf({ runtime }: UpgradeSpec, { checks }: Pick<NodeFacts, "checks">)
 }
 
 function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
-  const seen = seenOf(upgrade, facts);
+  const seen = parseContainerReport(upgrade, facts);
   const of = (obstacle: string): ServiceStatus => ({ obstacle, differs: [], version: null });
   if (seen === null || seen.state === "silent") return of("not-observed");
   if (seen.state === "none") return of("no-service");
   if (seen.state === "doubled") return of("backup-running");
   const isReplaced = expectedArtifacts(upgrade).some(({ sha256 }) => sha256 === seen.sha256);
   const isRunning = seen.state === "running" || seen.state === "restarting";
-  const said = versionSaid(upgrade, facts);
+  const said = readReportedVersion(upgrade, facts);
   return { ...serviceStatus(upgrade, { isReplaced, isRunning, said }, facts), notes: seen.notes };
 }

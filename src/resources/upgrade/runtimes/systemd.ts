@@ -8,19 +8,19 @@ import { unpackedSumFile } from "../../../model/upgrade-operation.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import { isArchive } from "../artifact.ts";
 import {
-  backupOf,
   backupOperation,
   configPaths,
   expectedArtifacts,
+  healthPendingPath,
   restoreOperation,
-  unwatchedPath,
-} from "../kept-files.ts";
+  upgradeBackupName,
+} from "../backup-files.ts";
 import { backupManifest, checksumBefore, packageNotes, packageQuery } from "../program-origin.ts";
-import { versionCheck, versionSaid } from "../running-version.ts";
+import { readReportedVersion, versionCheck } from "../running-version.ts";
 import { serviceStatus } from "../service-status.ts";
-import { GLANCE_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-spec.ts";
-import { versionIn } from "../version-text.ts";
-import type { Runtime, ServiceStatus } from "./contract.ts";
+import { ROLLBACK_HEALTH_WAIT_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-spec.ts";
+import { extractVersion } from "../version-text.ts";
+import type { ServiceRuntime, ServiceStatus } from "./contract.ts";
 
 interface SystemdSettings extends RuntimeSettings {
   /** The name of the systemd service, such as `api.service`. */
@@ -28,7 +28,7 @@ interface SystemdSettings extends RuntimeSettings {
 }
 
 /** The runtime for services that are a binary run by systemd. */
-export const systemd: Runtime = {
+export const systemd: ServiceRuntime = {
   type: "systemd",
   schema: z.strictObject({
     type: z.literal("systemd"),
@@ -48,7 +48,7 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
         hash: true,
         entries: false,
       })),
-      { path: unwatchedPath(upgrade), hash: false, entries: false },
+      { path: healthPendingPath(upgrade), hash: false, entries: false },
     ],
     texts: [backupManifest(upgrade)],
     probes: [packageQuery(upgrade)],
@@ -80,7 +80,7 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
     const query = versionCommand === null ? null : { run: versionCommand, program };
     return [{ do: "check-program", path: program, artifacts, query, version }];
   },
-  stop: (upgrade) => [{ do: "stop-service", unit: unitOf(upgrade), backup: backupOf(upgrade) }],
+  stop: (upgrade) => [{ do: "stop-service", unit: unitOf(upgrade), backup: upgradeBackupName(upgrade) }],
   install: ({ program }) => [{ do: "place-staged", paths: [program] }],
   writeConfigs: (upgrade) => [{ do: "place-staged", paths: configPaths(upgrade) }],
   reload: () => [{ do: "reload-daemon", user: null }],
@@ -92,7 +92,7 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
       {
         do: "watch-service",
         unit: unitOf(upgrade),
-        backup: backupOf(upgrade),
+        backup: upgradeBackupName(upgrade),
         ...health,
         check: `version:${profile}`,
         version,
@@ -100,15 +100,15 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
     ];
   },
 
-  undoInstall: (upgrade) => [{ do: "undo-files", backup: backupOf(upgrade), paths: [upgrade.program] }],
-  undoConfigs: (upgrade) => [{ do: "undo-files", backup: backupOf(upgrade), paths: configPaths(upgrade) }],
-  undoStart: (upgrade) => [{ do: "undo-start", unit: unitOf(upgrade), backup: backupOf(upgrade) }],
+  undoInstall: (upgrade) => [{ do: "undo-files", backup: upgradeBackupName(upgrade), paths: [upgrade.program] }],
+  undoConfigs: (upgrade) => [{ do: "undo-files", backup: upgradeBackupName(upgrade), paths: configPaths(upgrade) }],
+  undoStart: (upgrade) => [{ do: "undo-start", unit: unitOf(upgrade), backup: upgradeBackupName(upgrade) }],
   undoStop: (upgrade) => [
     {
       do: "undo-stop",
       unit: unitOf(upgrade),
-      backup: backupOf(upgrade),
-      waitMs: Math.min(GLANCE_MS, upgrade.health.waitMs),
+      backup: upgradeBackupName(upgrade),
+      waitMs: Math.min(ROLLBACK_HEALTH_WAIT_MS, upgrade.health.waitMs),
     },
   ],
 };
@@ -140,12 +140,12 @@ const RUNNING = new Set(["active", "reloading", "activating"]);
 
 function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const unit = factOf(upgrade, facts);
-  const said = versionSaid(upgrade, facts);
+  const said = readReportedVersion(upgrade, facts);
   const file = facts.paths.get(upgrade.program)?.found ?? null;
   const of = (obstacle: string): ServiceStatus => ({
     obstacle,
     differs: [],
-    version: said === null ? null : versionIn(said.output),
+    version: said === null ? null : extractVersion(said.output),
   });
   if (unit === undefined || !unit.reachable) return of("not-observed");
   if (unit.loadState === "not-found") return of("no-service");

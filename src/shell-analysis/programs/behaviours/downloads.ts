@@ -1,8 +1,8 @@
-import { askNode, printing, printingAnyway, printingOnSuccess } from "../../world/evaluation.ts";
-import { NOTHING } from "../../world/value.ts";
-import type { World } from "../../world/world.ts";
+import { branchOnNodeState, withOutput, withOutputAlways, withOutputOnSuccess } from "../../world/evaluation.ts";
+import { EMPTY_VALUE } from "../../world/value.ts";
+import type { ShellExecution } from "../../world/world.ts";
 import { alwaysPrints } from "../always-prints.ts";
-import { type Behaviour, type Call, changes, outputOf } from "../call.ts";
+import { evaluateAsChange, type ProgramBehaviour, type ProgramCall, programOutputOf } from "../call.ts";
 
 /** A program's option syntax: the short options that take a value, and the short form of each long option. */
 interface Grammar {
@@ -47,20 +47,20 @@ function optionsGiven(args: readonly string[], { valued, long }: Grammar): Reado
 }
 
 const isNowhere = (target: string): boolean => /^(\/dev\/(null|stdout|stderr)|-)$/.test(target);
-const usesTemporaryFile = (call: Call): boolean => call.words.some((word) => word.temporary);
+const usesTemporaryFile = (call: ProgramCall): boolean => call.words.some((word) => word.temporary);
 
-const curl: Behaviour = (call) => {
+const curl: ProgramBehaviour = (call) => {
   const given = optionsGiven(call.args, CURL);
   const strict = given.has("f");
   const target = given.get("o");
-  if (usesTemporaryFile(call)) return fetched(call, strict, NOTHING);
+  if (usesTemporaryFile(call)) return fetched(call, strict, EMPTY_VALUE);
   const saves = (target !== undefined && !isNowhere(target)) || given.has("O") || given.has("T");
-  if (saves || acts(call, given)) return changes(call);
-  return fetched(call, strict, target === "/dev/null" && !given.has("w") ? NOTHING : outputOf(call));
+  if (saves || acts(call, given)) return evaluateAsChange(call);
+  return fetched(call, strict, target === "/dev/null" && !given.has("w") ? EMPTY_VALUE : programOutputOf(call));
 };
 
 /** Returns whether an HTTP request changes something. A POST with data is often a query, so `verify` may send one. */
-function acts(call: Call, given: ReadonlyMap<string, string>): boolean {
+function acts(call: ProgramCall, given: ReadonlyMap<string, string>): boolean {
   const sends = given.has("d") || given.has("F");
   const method = given.get("X")?.toUpperCase() ?? (sends ? "POST" : "GET");
   if (method === "POST") return call.scope.field === "apply" || !sends;
@@ -72,20 +72,20 @@ const NO_FAIL = { reason: "without -f, curl exits 0 for an HTTP error too", hint
 /**
  * Models an HTTP fetch, whose output is the response. If `strict`, an HTTP error fails the command and prints nothing.
  */
-function fetched(call: Call, strict: boolean, output: Parameters<typeof printingAnyway>[1]): World[] {
+function fetched(call: ProgramCall, strict: boolean, output: Parameters<typeof withOutputAlways>[1]): ShellExecution[] {
   const question = strict ? ({ kind: "download" } as const) : ({ kind: "weak", advice: NO_FAIL } as const);
-  const asked = askNode(call.world, call.scope, call.line, { ...question, mayNotAnswer: true });
-  if (alwaysPrints(call.line)) return asked.map((world) => printing(world, output));
-  return (strict ? printingOnSuccess : printingAnyway)(asked, output);
+  const asked = branchOnNodeState(call.world, call.scope, call.line, { ...question, mayNotAnswer: true });
+  if (alwaysPrints(call.line)) return asked.map((world) => withOutput(world, output));
+  return (strict ? withOutputOnSuccess : withOutputAlways)(asked, output);
 }
 
 /** Models wget, which fails on HTTP errors and saves a file by default. */
-const wget: Behaviour = (call) => {
+const wget: ProgramBehaviour = (call) => {
   const given = optionsGiven(call.args, WGET);
   const target = given.get("O");
-  if (given.has("spider") || usesTemporaryFile(call)) return fetched(call, true, NOTHING);
-  if (target === undefined || !isNowhere(target)) return changes(call);
-  return fetched(call, true, target === "/dev/null" ? NOTHING : outputOf(call));
+  if (given.has("spider") || usesTemporaryFile(call)) return fetched(call, true, EMPTY_VALUE);
+  if (target === undefined || !isNowhere(target)) return evaluateAsChange(call);
+  return fetched(call, true, target === "/dev/null" ? EMPTY_VALUE : programOutputOf(call));
 };
 
-export const DOWNLOADS: Readonly<Record<string, Behaviour>> = { curl, wget };
+export const DOWNLOAD_BEHAVIOURS: Readonly<Record<string, ProgramBehaviour>> = { curl, wget };

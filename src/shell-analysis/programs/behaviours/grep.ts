@@ -1,13 +1,13 @@
 import type { Advice } from "../../world/advice.ts";
-import { branchOn, printing, printingOnSuccess } from "../../world/evaluation.ts";
-import { NODE_LINE, NODE_TEXT, type ShellValue, SOME_TEXT, shown } from "../../world/value.ts";
-import { reading, type World, withStatus } from "../../world/world.ts";
+import { branchOn, withOutput, withOutputOnSuccess } from "../../world/evaluation.ts";
+import { NODE_LINE, NODE_TEXT, type ShellValue, SOME_CONSTANT_TEXT, shellValueText } from "../../world/value.ts";
+import { recordNodeRead, type ShellExecution, withStatus } from "../../world/world.ts";
 import { ALWAYS_PRINTS_ADVICE } from "../always-prints.ts";
 import { hasOption } from "../arguments.ts";
-import type { Behaviour, Call } from "../call.ts";
+import type { ProgramBehaviour, ProgramCall } from "../call.ts";
 
 /** Models grep, which exits 0 if a line matches and 1 if none does. */
-export const grep: Behaviour = (call) => {
+export const grepBehaviour: ProgramBehaviour = (call) => {
   const { operands, scope, world } = call;
   const given = call.args.findIndex((arg) => /^(-[a-zA-Z]*[ef]|--regexp|--file)$/.test(arg));
   const pattern = given >= 0 ? call.args[given + 1] : operands[0];
@@ -18,11 +18,15 @@ export const grep: Behaviour = (call) => {
     return [withStatus(world, 1, { reason: "grep has nothing to read", hint: "name a file, or put a pipe before it" })];
   if (input.source === "constant") return constantMatch(call, pattern ?? "", input);
   if (input.filled && ANY_TEXT.test(pattern ?? "") && !hasOption(call, "-v", "--invert-match", "-x", "-F")) {
-    const after = withStatus(reading(world, call.line), 0, ALWAYS_PRINTS_ADVICE);
+    const after = withStatus(recordNodeRead(world, call.line), 0, ALWAYS_PRINTS_ADVICE);
     return [
       quiet(call)
         ? after
-        : printing(after, { ...NODE_LINE, origin: `${shown(input)} | ${call.line}`, nonzero: hasOption(call, "-c") }),
+        : withOutput(after, {
+            ...NODE_LINE,
+            origin: `${shellValueText(input)} | ${call.line}`,
+            nonzero: hasOption(call, "-c"),
+          }),
     ];
   }
   return search(call, pattern ?? "", input, files);
@@ -30,10 +34,10 @@ export const grep: Behaviour = (call) => {
 
 const ANY_TEXT = /^\^?((\.|\\S)(\*|\\?\+)?)?$/;
 
-const quiet = (call: Call): boolean => hasOption(call, "-q", "--quiet", "--silent");
-const inverted = (call: Call): boolean => hasOption(call, "-v", "--invert-match");
+const quiet = (call: ProgramCall): boolean => hasOption(call, "-q", "--quiet", "--silent");
+const inverted = (call: ProgramCall): boolean => hasOption(call, "-v", "--invert-match");
 
-function constantMatch(call: Call, pattern: string, input: ShellValue): World[] {
+function constantMatch(call: ProgramCall, pattern: string, input: ShellValue): ShellExecution[] {
   const found =
     input.text === undefined || input.text.split("\n").some((line) => line !== "" && lineFits(call, pattern, line));
   if (found === inverted(call)) return [withStatus(call.world, 1)];
@@ -41,7 +45,7 @@ function constantMatch(call: Call, pattern: string, input: ShellValue): World[] 
     reason: "it searches text that is the same on every node",
     hint: "search what the node says",
   });
-  return [quiet(call) ? after : printing(after, SOME_TEXT)];
+  return [quiet(call) ? after : withOutput(after, SOME_CONSTANT_TEXT)];
 }
 
 /**
@@ -50,7 +54,7 @@ function constantMatch(call: Call, pattern: string, input: ShellValue): World[] 
  */
 const REPEATS = /\)[*+{]|[^\\][*+{].*[^\\][*+{]/;
 
-function lineFits(call: Call, pattern: string, line: string): boolean {
+function lineFits(call: ProgramCall, pattern: string, line: string): boolean {
   const source = hasOption(call, "-F") ? pattern.replace(/\W/g, "\\$&") : pattern;
   if (REPEATS.test(source) || line.length > 1000) return true;
   try {
@@ -75,14 +79,14 @@ const IN_ITS_OPPOSITE: Advice = {
   hint: "compare the whole line with grep -qx, or ask for the exit status alone",
 };
 
-function fitsOpposite(call: Call, pattern: string, input: ShellValue): boolean {
+function fitsOpposite(call: ProgramCall, pattern: string, input: ShellValue): boolean {
   if (input.origin === undefined || hasOption(call, "-x")) return false;
   const word = pattern.toLowerCase();
   if (word === "running") return /^(service|rc-service) /.test(input.origin);
   return word === "active" && !hasOption(call, "-w") && /^(systemctl|ufw|service|loginctl) /.test(input.origin);
 }
 
-function search(call: Call, pattern: string, input: ShellValue, files: readonly string[]): World[] {
+function search(call: ProgramCall, pattern: string, input: ShellValue, files: readonly string[]): ShellExecution[] {
   const { world, scope, args } = call;
   const own = input.source === "environment" || input.source === "count";
   const processes = input.processes !== undefined && !/[[\]^$]/.test(pattern) && !hasOption(call, "-x");
@@ -96,14 +100,14 @@ function search(call: Call, pattern: string, input: ShellValue, files: readonly 
           ? IN_ITS_OPPOSITE
           : undefined;
   const kind = own ? input.source : advice === undefined ? "fact" : "weak";
-  const text = `grep ${args.join(" ")} < ${files.join(" ") || shown(input)}`;
-  const asked = branchOn(own ? world : reading(world, call.line), scope, text, {
+  const text = `grep ${args.join(" ")} < ${files.join(" ") || shellValueText(input)}`;
+  const asked = branchOn(own ? world : recordNodeRead(world, call.line), scope, text, {
     kind,
     advice,
     mayNotAnswer: input.mayNotAnswer === true,
   });
   if (quiet(call)) return asked;
   const output: ShellValue = { ...NODE_LINE, origin: text, mayNotAnswer: input.mayNotAnswer === true };
-  if (hasOption(call, "-c", "--count")) return asked.map((at) => printing(at, output));
-  return printingOnSuccess(asked, { ...output, processes: processes ? "others" : undefined });
+  if (hasOption(call, "-c", "--count")) return asked.map((at) => withOutput(at, output));
+  return withOutputOnSuccess(asked, { ...output, processes: processes ? "others" : undefined });
 }

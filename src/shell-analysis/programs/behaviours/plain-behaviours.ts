@@ -1,46 +1,54 @@
-import { isEverywhere, isInEveryShell } from "../../conditions/everywhere.ts";
-import { printing } from "../../world/evaluation.ts";
-import { constant, NODE_LINE, SOME_TEXT } from "../../world/value.ts";
-import { hangs, hasWritten, reading, type World, withStatus } from "../../world/world.ts";
+import { existsOnEveryNode, isInEveryShell } from "../../conditions/everywhere.ts";
+import { withOutput } from "../../world/evaluation.ts";
+import { constantValue, NODE_LINE, SOME_CONSTANT_TEXT } from "../../world/value.ts";
+import { hasWritten, markHanging, recordNodeRead, type ShellExecution, withStatus } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
-import { asks, type Behaviour, type Call, changes, outputOf } from "../call.ts";
+import {
+  evaluateAsChange,
+  evaluateAsQuery,
+  type ProgramBehaviour,
+  type ProgramCall,
+  programOutputOf,
+} from "../call.ts";
 
 const isFlag = (arg: string): boolean => arg.startsWith("-");
 
-const always: Behaviour = ({ world }) => [printing(withStatus(world, 0), SOME_TEXT)];
+const always: ProgramBehaviour = ({ world }) => [withOutput(withStatus(world, 0), SOME_CONSTANT_TEXT)];
 
-const fails: Behaviour = ({ world }) => [withStatus(world, 1, { reason: "false always fails", hint: "leave it out" })];
+const fails: ProgramBehaviour = ({ world }) => [
+  withStatus(world, 1, { reason: "false always fails", hint: "leave it out" }),
+];
 
-const lists: Behaviour = (call) => {
+const lists: ProgramBehaviour = (call) => {
   const advice = call.advice ?? {
     reason: `${shortName(call)} exits 0 whatever it finds`,
     hint: "add | grep -q TEXT, with the text that must be there",
   };
-  const filled = ALWAYS_PRINTS.test(call.name) || (call.name === "ls" && call.operands.every(isEverywhere));
-  return [printing(reading(withStatus(call.world, 0, advice), call.line), outputOf(call, { filled }))];
+  const filled = ALWAYS_PRINTS.test(call.name) || (call.name === "ls" && call.operands.every(existsOnEveryNode));
+  return [withOutput(recordNodeRead(withStatus(call.world, 0, advice), call.line), programOutputOf(call, { filled }))];
 };
 
 /** Returns a program's name with its subcommand, such as `docker ps`, for use in messages. */
-const shortName = ({ name, operands: [verb = ""] }: Call): string =>
+const shortName = ({ name, operands: [verb = ""] }: ProgramCall): string =>
   /^[a-z][a-z-]+$/.test(verb) && !/^(ps|ls|df|du|last|id|w)$/.test(name) ? `${name} ${verb}` : name;
 
 const ALWAYS_PRINTS =
   /^(hostname|uname|whoami|nproc|id|arch|uptime|df|free|ps|env|printenv|mount|lsblk|lscpu|getconf|pwd)$/;
 
-const findsProgram: Behaviour = (call) =>
-  call.operands.length > 0 && call.operands.every(isInEveryShell) ? lists(call) : asks(call);
+const findsProgram: ProgramBehaviour = (call) =>
+  call.operands.length > 0 && call.operands.every(isInEveryShell) ? lists(call) : evaluateAsQuery(call);
 
-const fact: Behaviour = (call) => {
+const fact: ProgramBehaviour = (call) => {
   const { operands, name } = call;
-  const isThere = (path: string) => isEverywhere(path) || hasWritten(call.world, path);
+  const isThere = (path: string) => existsOnEveryNode(path) || hasWritten(call.world, path);
   if (/^(cat|ls|stat|file)$/.test(name) && operands.length > 0 && operands.every(isThere)) return lists(call);
-  return asks(call);
+  return evaluateAsQuery(call);
 };
 
-const weak: Behaviour = (call) => asks(call, "weak");
+const weak: ProgramBehaviour = (call) => evaluateAsQuery(call, "weak");
 
-const reads: Behaviour = (call) =>
-  asks(
+const reads: ProgramBehaviour = (call) =>
+  evaluateAsQuery(
     call,
     "weak",
     call.advice ?? {
@@ -52,10 +60,10 @@ const reads: Behaviour = (call) =>
 /**
  * Models a program that changes files. Changing only temporary files from mktemp does not count as changing the node.
  */
-const changing: Behaviour = (call) => {
+const changing: ProgramBehaviour = (call) => {
   const files = call.words.filter((word) => word.text === undefined || !isFlag(word.text));
   if (files.length > 0 && files.every((file) => file.temporary)) return [withStatus(call.world, 0)];
-  return changes(call);
+  return evaluateAsChange(call);
 };
 
 const ANSWERED = [
@@ -64,31 +72,31 @@ const ANSWERED = [
   ),
 ];
 
-const asksFirst: Behaviour = (call) => {
+const asksFirst: ProgramBehaviour = (call) => {
   const { name, scope, world } = call;
   const quiet = hasOption(call, name === "zypper" ? "-n" : "-qq");
   const frontend =
     world.variables.get("DEBIAN_FRONTEND")?.text === "noninteractive" && /^(dpkg-reconfigure|debconf)/.test(name);
   const answers = scope.input?.filled || (scope.input?.text ?? "") !== "";
-  if (hasOption(call, ...ANSWERED) || quiet || frontend || answers || scope.bounded) return changes(call);
+  if (hasOption(call, ...ANSWERED) || quiet || frontend || answers || scope.bounded) return evaluateAsChange(call);
   const { reason, hint } = call.advice ?? {
     reason: `${shortName(call)} asks a question, and nobody answers`,
     hint: "add -y, or the option with which it does not ask",
   };
-  return [hangs(world, reason, hint)];
+  return [markHanging(world, reason, hint)];
 };
 
-const endless: Behaviour = (call) => {
-  if (call.scope.bounded) return asks(call);
+const endless: ProgramBehaviour = (call) => {
+  if (call.scope.bounded) return evaluateAsQuery(call);
   const advice = call.advice ?? {
     reason: `${call.name} does not end, or waits for a person`,
     hint: "use a command that ends by itself, or put timeout before it",
   };
-  return [hangs(printing(call.world, outputOf(call)), advice.reason, advice.hint)];
+  return [markHanging(withOutput(call.world, programOutputOf(call)), advice.reason, advice.hint)];
 };
 
-const temporaryFile: Behaviour = ({ world, line }) => [
-  printing(withStatus(world, 0), {
+const temporaryFile: ProgramBehaviour = ({ world, line }) => [
+  withOutput(withStatus(world, 0), {
     text: undefined,
     source: "environment",
     filled: true,
@@ -98,27 +106,27 @@ const temporaryFile: Behaviour = ({ world, line }) => [
   }),
 ];
 
-const sleep: Behaviour = ({ args, world, scope }) => {
+const sleep: ProgramBehaviour = ({ args, world, scope }) => {
   if (!args[0]?.startsWith("inf")) return [withStatus(world, 0)];
   return scope.bounded
     ? [withStatus(world, 124)]
-    : [hangs(world, "sleep infinity never ends", "give it a number of seconds")];
+    : [markHanging(world, "sleep infinity never ends", "give it a number of seconds")];
 };
 
-const clock: Behaviour = ({ world, line }) => [printing(withStatus(world, 0), { ...NODE_LINE, origin: line })];
+const clock: ProgramBehaviour = ({ world, line }) => [withOutput(withStatus(world, 0), { ...NODE_LINE, origin: line })];
 
-const nothing: Behaviour = ({ world }) => [printing(withStatus(world, 0), constant(""))];
+const nothing: ProgramBehaviour = ({ world }) => [withOutput(withStatus(world, 0), constantValue(""))];
 
 /** Models `ps`. A listing that shows arguments also contains the `grep` that reads it. */
-const processes: Behaviour = (call) => {
+const processes: ProgramBehaviour = (call) => {
   const { args } = call;
-  if (hasOption(call, "-p", "-C", "--pid", "-q")) return asks(call);
+  if (hasOption(call, "-p", "-C", "--pid", "-q")) return evaluateAsQuery(call);
   const shows = hasOption(call, "-f", "-F") || args.some((arg) => /^-?[aux]{2,}|args|cmd|command/.test(arg));
   const [world] = lists(call);
   return world === undefined ? [] : [{ ...world, output: { ...world.output, processes: shows ? "all" : undefined } }];
 };
 
-export const PLAIN_BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
+export const PLAIN_BEHAVIOURS: Readonly<Record<string, ProgramBehaviour>> = {
   constant: always,
   fails,
   lists,
@@ -136,4 +144,4 @@ export const PLAIN_BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
   processes,
 };
 
-export const listing = (call: Call): World[] => lists(call);
+export const listingBehaviour = (call: ProgramCall): ShellExecution[] => lists(call);

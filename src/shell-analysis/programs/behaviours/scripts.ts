@@ -1,33 +1,39 @@
-import { printing } from "../../world/evaluation.ts";
-import { NODE_TEXT, SOME_TEXT } from "../../world/value.ts";
-import { hangs, reading, type World, withStatus } from "../../world/world.ts";
-import { asks, type Behaviour, type Call, changes, unknown } from "../call.ts";
-import { guess } from "../classify.ts";
+import { withOutput } from "../../world/evaluation.ts";
+import { NODE_TEXT, SOME_CONSTANT_TEXT } from "../../world/value.ts";
+import { markHanging, recordNodeRead, type ShellExecution, withStatus } from "../../world/world.ts";
+import {
+  evaluateAsChange,
+  evaluateAsQuery,
+  evaluateAsUnknown,
+  type ProgramBehaviour,
+  type ProgramCall,
+} from "../call.ts";
+import { guessBehaviour } from "../classify.ts";
 
 /**
  * Models inline programs such as `python3 -c TEXT` and `node -e TEXT`. They are not interpreted: the functions that
  * they call indicate whether they read or change the node.
  */
-export const script: Behaviour = (call) => {
+export const inlineScriptBehaviour: ProgramBehaviour = (call) => {
   const { name, args, words, scope, world } = call;
   const edits = /^(perl|ruby)$/.test(name) && args.some((arg) => /^-\w*i/.test(arg) && !/^-[MI]/.test(arg));
-  if (edits) return changes(call);
+  if (edits) return evaluateAsChange(call);
   if (name === "php" && /^-[imv]$/.test(args[0] ?? ""))
-    return [printing(reading(withStatus(world, 0), call.line), NODE_TEXT)];
-  if (checksOnly(call)) return asks(call);
+    return [withOutput(recordNodeRead(withStatus(world, 0), call.line), NODE_TEXT)];
+  if (checksOnly(call)) return evaluateAsQuery(call);
   const at = args.findIndex(
     (arg) => /^-[a-zA-Z]*[cer]$|^--(eval|print)$/.test(arg) || (arg === "-p" && /^node/.test(name)),
   );
   if (at < 0 && scope.input?.text === undefined) return scriptFile(call);
   const code = at >= 0 ? words[at + 1] : scope.input;
-  if (code?.text === undefined) return asks(call);
+  if (code?.text === undefined) return evaluateAsQuery(call);
   // `perl -ne TEXT FILE` runs the program for each line, so its exit status depends on the file.
   const readsLines = /^(perl|ruby)$/.test(name) && args.some((arg) => /^-\w*[np]\w*$/.test(arg));
-  return readsLines && ENDS_BY_ITSELF.test(code.text) ? asks(call) : programText(call, code.text);
+  return readsLines && ENDS_BY_ITSELF.test(code.text) ? evaluateAsQuery(call) : programText(call, code.text);
 };
 
 /** Returns whether a call only checks syntax (`perl -c FILE`) or loads a module (`perl -MName -e 1`). */
-function checksOnly({ name, args }: Call): boolean {
+function checksOnly({ name, args }: ProgramCall): boolean {
   if (!/^(perl|ruby|php)$/.test(name)) return false;
   return /^-[cl]$/.test(args[0] ?? "") || args.some((arg) => /^-[Mr]\w/.test(arg));
 }
@@ -37,25 +43,27 @@ const NOT_READ = {
   hint: "end the script with a failure when the fact does not hold",
 };
 
-function scriptFile(call: Call): World[] {
+function scriptFile(call: ProgramCall): ShellExecution[] {
   const { args, operands, world } = call;
   const module = args[args.indexOf("-m") + 1];
   if (args.includes("-m")) {
-    if (module === "http.server") return [hangs(world, "a server does not end", "start it as a service")];
+    if (module === "http.server") return [markHanging(world, "a server does not end", "start it as a service")];
     if (/^(pip|venv|ensurepip)$/.test(module ?? "")) return pythonPackages(call, module === "pip");
-    return /^(json\.tool|py_compile|unittest|pytest)$/.test(module ?? "") ? asks(call) : unknown(call, NOT_READ);
+    return /^(json\.tool|py_compile|unittest|pytest)$/.test(module ?? "")
+      ? evaluateAsQuery(call)
+      : evaluateAsUnknown(call, NOT_READ);
   }
   const [file, ...words] = operands;
   if (file === undefined) return [withStatus(world, 0)];
   // The script's arguments may reveal a change, as in `python3 manage.py migrate`.
-  return guess({ args: words }) === "changes" ? changes(call) : unknown(call, NOT_READ);
+  return guessBehaviour({ args: words }) === "changes" ? evaluateAsChange(call) : evaluateAsUnknown(call, NOT_READ);
 }
 
-function pythonPackages(call: Call, isPip: boolean): World[] {
-  if (!isPip) return changes(call);
+function pythonPackages(call: ProgramCall, isPip: boolean): ShellExecution[] {
+  if (!isPip) return evaluateAsChange(call);
   const { scope, words, args } = call;
   const [first] = words;
-  if (first === undefined) return changes(call);
+  if (first === undefined) return evaluateAsChange(call);
   return scope.evaluator.command(
     [{ text: "pip", source: "constant" }, ...words.slice(args.indexOf("pip") + 1)],
     call.world,
@@ -78,28 +86,28 @@ const COMES_WITH_LANGUAGE =
 const ANSWERS = /\b(?:os\.path\.(?:exists|isfile|isdir)|(?:fs\.)?existsSync)\s*\(/g;
 /** Matches code that can end a program with a failure. */
 const ENDS = new RegExp(`\\b(?:exit|_exit|assert|raise|die|throw|exitCode)\\b|${READS.source}`);
-const ONLY_SAID = {
+const RESULT_IGNORED = {
   reason: "the program asks, and exits 0 whatever the answer is",
   hint: "end it with the answer: sys.exit(not FACT)",
 };
 
 /** Classifies an inline program by the functions that it calls, ignoring its strings and comments. */
-function programText(call: Call, text: string): World[] {
+function programText(call: ProgramCall, text: string): ShellExecution[] {
   const { world, line } = call;
   const code = text.replace(/(["'])(?:\\.|(?!\1).)*\1/gs, '""').replace(/#.*$/gm, "");
-  if (WRITES.test(code) && WRITES_WHERE.test(code) && !/std(out|err)\.write/.test(code)) return changes(call);
+  if (WRITES.test(code) && WRITES_WHERE.test(code) && !/std(out|err)\.write/.test(code)) return evaluateAsChange(call);
   if (/while\s*\(?\s*(1|True|true)\b/.test(code) && !/break|exit/.test(code))
-    return [hangs(world, "the program has an endless loop", "count the tries")];
+    return [markHanging(world, "the program has an endless loop", "count the tries")];
   if (READS.test(code) || EXIT_BY_CALL.test(code) || loadsModule(code, text)) {
     const swallowed =
       /except\b[^:]*:\s*pass\s*$/.test(code) || (/exit\(0\)\s*;?\s*$/.test(code) && /\bcatch\b|except/.test(code));
     const advice = { reason: "the program catches the error and exits 0", hint: "let the error end it, or exit 1" };
     if (!swallowed && ANSWERS.test(code) && !ENDS.test(code.replace(ANSWERS, "")))
-      return [printing(reading(withStatus(world, 0, ONLY_SAID), line), NODE_TEXT)];
-    return swallowed ? [reading(withStatus(world, 0, advice), line)] : asks(call);
+      return [withOutput(recordNodeRead(withStatus(world, 0, RESULT_IGNORED), line), NODE_TEXT)];
+    return swallowed ? [recordNodeRead(withStatus(world, 0, advice), line)] : evaluateAsQuery(call);
   }
   const throws = /exit\s*\(?\s*[1-9]|\braise\b|\bdie\b|\bthrow\b/.test(code) && !/\bif\b|\?|\bunless\b/.test(code);
-  return throws ? [withStatus(world, 1)] : [printing(withStatus(world, 0), SOME_TEXT)];
+  return throws ? [withStatus(world, 1)] : [withOutput(withStatus(world, 0), SOME_CONSTANT_TEXT)];
 }
 
 function loadsModule(code: string, text: string): boolean {

@@ -1,9 +1,9 @@
-import { branchOn, printingAnyway, type ShellScope } from "../../world/evaluation.ts";
-import { constant, NODE_TEXT, type ShellValue, shown } from "../../world/value.ts";
-import type { World } from "../../world/world.ts";
+import { branchOn, type ShellScope, withOutputAlways } from "../../world/evaluation.ts";
+import { constantValue, NODE_TEXT, type ShellValue, shellValueText } from "../../world/value.ts";
+import type { ShellExecution } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
-import { asks, type Behaviour, unknown } from "../call.ts";
-import { usingLostOutput } from "./filters.ts";
+import { evaluateAsQuery, evaluateAsUnknown, type ProgramBehaviour } from "../call.ts";
+import { markFailedOutputUsed } from "./filters.ts";
 
 const NOT_READ = {
   reason: "rollcall does not read the script, so its exit status must say whether the fact holds",
@@ -15,7 +15,7 @@ const NOT_KNOWN = {
 };
 
 /** Models a nested shell, as in `sh -c TEXT`, `sh FILE` or `… | sh`. */
-export const shell: Behaviour = (call) => {
+export const nestedShellBehaviour: ProgramBehaviour = (call) => {
   const { name, words, args, operands, scope, world } = call;
   const dialect = /^(bash|zsh|ksh)$/.test(name) ? "bash" : "sh";
   const at = args.findIndex((arg) => /^-[a-z]*c$/.test(arg));
@@ -25,17 +25,21 @@ export const shell: Behaviour = (call) => {
     const [text, , ...positional] = words
       .slice(at + 1)
       .filter((word, index) => index > 0 || !word.text?.startsWith("-"));
-    return shellText(text, { ...world, ...options, positional }, { ...scope, dialect }).map((after) =>
+    return evaluateNestedScript(text, { ...world, ...options, positional }, { ...scope, dialect }).map((after) =>
       restoring(after, world),
     );
   }
-  if (hasOption(call, "-n")) return asks(call);
-  if (operands.some((operand) => operand !== "-") && !hasOption(call, "-s")) return unknown(call, NOT_READ);
+  if (hasOption(call, "-n")) return evaluateAsQuery(call);
+  if (operands.some((operand) => operand !== "-") && !hasOption(call, "-s")) return evaluateAsUnknown(call, NOT_READ);
   if (scope.input === undefined) return [{ ...world, status: 0 }];
-  return shellText(scope.input, usingLostOutput(world, scope.input), { ...scope, dialect, input: undefined });
+  return evaluateNestedScript(scope.input, markFailedOutputUsed(world, scope.input), {
+    ...scope,
+    dialect,
+    input: undefined,
+  });
 };
 
-const restoring = (after: World, before: World): World => ({
+const restoring = (after: ShellExecution, before: ShellExecution): ShellExecution => ({
   ...after,
   errexit: before.errexit,
   pipefail: before.pipefail,
@@ -43,7 +47,11 @@ const restoring = (after: World, before: World): World => ({
 });
 
 /** Evaluates a script in a separate shell. */
-export function shellText(text: ShellValue | undefined, world: World, scope: ShellScope): World[] {
+export function evaluateNestedScript(
+  text: ShellValue | undefined,
+  world: ShellExecution,
+  scope: ShellScope,
+): ShellExecution[] {
   if (text?.text === undefined) return unknownText(text, world, scope);
   const inside: ShellScope = { ...scope, condition: false, inLoop: false };
   const { text: script } = text;
@@ -52,19 +60,19 @@ export function shellText(text: ShellValue | undefined, world: World, scope: She
   );
 }
 
-function unknownText(text: ShellValue | undefined, world: World, scope: ShellScope): World[] {
-  const name = `a script: ${text === undefined ? "" : shown(text)}`;
+function unknownText(text: ShellValue | undefined, world: ShellExecution, scope: ShellScope): ShellExecution[] {
+  const name = `a script: ${text === undefined ? "" : shellValueText(text)}`;
   const changed = scope.field === "apply" ? { ...world, changes: [...world.changes, name] } : world;
-  return printingAnyway(
+  return withOutputAlways(
     branchOn({ ...changed, ranUnknown: true }, scope, name, { kind: "unknown", advice: NOT_KNOWN }),
     NODE_TEXT,
   );
 }
 
 /** Models programs that pass their `-c` argument to a shell, such as `su` and `flock`. */
-export const shellOption: Behaviour = (call) => {
+export const commandOptionBehaviour: ProgramBehaviour = (call) => {
   const at = call.args.findIndex((arg) => arg === "-c" || arg.startsWith("--command"));
   const inline = call.words[at]?.text?.split("=").slice(1).join("=");
-  const text = inline ? constant(inline) : call.words[at + 1];
-  return shellText(text, call.world, { ...call.scope, dialect: "sh" });
+  const text = inline ? constantValue(inline) : call.words[at + 1];
+  return evaluateNestedScript(text, call.world, { ...call.scope, dialect: "sh" });
 };

@@ -1,19 +1,25 @@
-import { onward, printing } from "../../world/evaluation.ts";
-import { constant, NODE_LINE, type ShellValue } from "../../world/value.ts";
-import { hangs, type World, withStatus } from "../../world/world.ts";
+import { continueExecutions, withOutput } from "../../world/evaluation.ts";
+import { constantValue, NODE_LINE, type ShellValue } from "../../world/value.ts";
+import { markHanging, type ShellExecution, withStatus } from "../../world/world.ts";
 import { hasOption, innerCommandAt } from "../arguments.ts";
-import { asks, type Behaviour, type Call, changes, unknown } from "../call.ts";
-import { shell, shellOption, shellText } from "./shells.ts";
+import {
+  evaluateAsChange,
+  evaluateAsQuery,
+  evaluateAsUnknown,
+  type ProgramBehaviour,
+  type ProgramCall,
+} from "../call.ts";
+import { commandOptionBehaviour, evaluateNestedScript, nestedShellBehaviour } from "./shells.ts";
 
 /** Models wrappers such as `sudo`, `env` and `timeout`, which exit with the status of their inner command. */
 const wraps =
-  (skipped: number): Behaviour =>
+  (skipped: number): ProgramBehaviour =>
   (call) => {
     const { name, scope, world } = call;
     const command = call.words.slice(innerCommandAt(call, skipped));
     if (command.length === 0) {
-      if (name === "su") return [hangs(world, "su opens a shell and waits", "add -c 'COMMAND'")];
-      return [printing(withStatus(world, 0), NODE_LINE)];
+      if (name === "su") return [markHanging(world, "su opens a shell and waits", "add -c 'COMMAND'")];
+      return [withOutput(withStatus(world, 0), NODE_LINE)];
     }
     const inside = { ...scope, bounded: scope.bounded || name === "timeout" };
     if (name === "flock" && hasOption(call, "-n", "-w", "--nonblock", "--timeout"))
@@ -28,11 +34,11 @@ const wraps =
       .map((after) => ({ ...after, variables: world.variables }));
   };
 
-function withAssignments({ args, world }: Call, commandLength: number): World["variables"] {
+function withAssignments({ args, world }: ProgramCall, commandLength: number): ShellExecution["variables"] {
   const variables = new Map(world.variables);
   for (const arg of args.slice(0, args.length - commandLength)) {
     const [, name, value] = /^(\w+)=(.*)$/s.exec(arg) ?? [];
-    if (name !== undefined) variables.set(name, constant(value ?? ""));
+    if (name !== undefined) variables.set(name, constantValue(value ?? ""));
   }
   return variables;
 }
@@ -40,17 +46,17 @@ function withAssignments({ args, world }: Call, commandLength: number): World["v
 const SSH_VALUES = "-p -i -o -l -F -J -L -R -D -W -b -c -e".split(" ");
 const OTHER_MACHINE = { reason: "it only proves that the other machine answers", hint: "ask this node for the fact" };
 
-const ssh: Behaviour = (call) => {
+const ssh: ProgramBehaviour = (call) => {
   const { operands, scope, world } = call;
   const command = call.words.slice(innerCommandAt({ ...call, valued: SSH_VALUES }, 1));
   if (command.length === 0) {
-    if (scope.input === undefined) return asks(call, "weak", OTHER_MACHINE);
-    return shellText(scope.input, world, { ...scope, dialect: "bash", input: undefined });
+    if (scope.input === undefined) return evaluateAsQuery(call, "weak", OTHER_MACHINE);
+    return evaluateNestedScript(scope.input, world, { ...scope, dialect: "bash", input: undefined });
   }
   const known = command.every((word) => word.text !== undefined);
-  const text: ShellValue | undefined = known ? constant(command.map((word) => word.text).join(" ")) : undefined;
+  const text: ShellValue | undefined = known ? constantValue(command.map((word) => word.text).join(" ")) : undefined;
   return reached({ ...call, line: `reach ${operands[0]}`, advice: OTHER_MACHINE }, "weak", (at) =>
-    shellText(text, at, { ...scope, dialect: "bash" }),
+    evaluateNestedScript(text, at, { ...scope, dialect: "bash" }),
   );
 };
 
@@ -58,11 +64,15 @@ const ssh: Behaviour = (call) => {
  * Models a command that runs in another place, such as a container: the place must be reachable, and then the command
  * runs.
  */
-function reached(call: Call, kind: "fact" | "weak", command: (world: World) => World[]): World[] {
+function reached(
+  call: ProgramCall,
+  kind: "fact" | "weak",
+  command: (world: ShellExecution) => ShellExecution[],
+): ShellExecution[] {
   const inside = command(call.world);
   // If the inner command reads the node but always succeeds, reachability must not make it look like a real check.
   if (inside.every((end) => end.status === 0 && end.read !== undefined)) return inside;
-  return onward(asks(call, kind), call.scope, (at) =>
+  return continueExecutions(evaluateAsQuery(call, kind), call.scope, (at) =>
     at.status === 0 ? command({ ...at, output: call.world.output }) : [at],
   );
 }
@@ -75,7 +85,7 @@ const CONTAINER_RUNS = { reason: "it only proves that the container runs", hint:
 const DEFAULT_COMMAND = { reason: "what the container runs by default is not known", hint: "name the command" };
 
 /** Models `docker exec NAME COMMAND`, `kubectl exec POD -- COMMAND` and `docker run --rm IMAGE COMMAND`. */
-const inContainer: Behaviour = (call) => {
+const inContainer: ProgramBehaviour = (call) => {
   const { name, args, words, scope, world } = call;
   const verb = args.findIndex((arg) => arg === "exec" || arg === "run");
   const rest = { words: words.slice(verb + 1), args: args.slice(verb + 1), valued: CONTAINER_VALUES };
@@ -87,8 +97,8 @@ const inContainer: Behaviour = (call) => {
   const isRun = args[verb] === "run";
   if (name !== "kubectl" && has("t", "--tty") && (!isRun || (has("i", "--interactive") && !has("d", "--detach"))))
     return [withStatus(world, 1, { reason: "a step has no terminal, so -t fails", hint: "leave out -t" })];
-  if (isRun && !args.includes("--rm")) return changes(call);
-  if (command.length === 0) return unknown(call, DEFAULT_COMMAND);
+  if (isRun && !args.includes("--rm")) return evaluateAsChange(call);
+  if (command.length === 0) return evaluateAsUnknown(call, DEFAULT_COMMAND);
   const container = own.find((arg) => !arg.startsWith("-"));
   return reached({ ...call, line: `reach ${container}`, advice: CONTAINER_RUNS }, "weak", (at) =>
     scope.evaluator.subshell(at, scope, (inner) =>
@@ -98,25 +108,25 @@ const inContainer: Behaviour = (call) => {
 };
 
 /** Models `docker compose …` by evaluating it as `docker-compose …`. */
-const compose: Behaviour = (call) => {
+const compose: ProgramBehaviour = (call) => {
   const at = call.args.indexOf("compose");
   return call.scope.evaluator.command(
-    [constant("docker-compose"), ...call.words.slice(at + 1)],
+    [constantValue("docker-compose"), ...call.words.slice(at + 1)],
     call.world,
     call.scope,
   );
 };
 
-const up: Behaviour = (call) => {
-  if (hasOption(call, "-d", "--detach", "--wait") || call.scope.bounded) return changes(call);
-  return [hangs(call.world, "up stays in the foreground", "add -d")];
+const up: ProgramBehaviour = (call) => {
+  if (hasOption(call, "-d", "--detach", "--wait") || call.scope.bounded) return evaluateAsChange(call);
+  return [markHanging(call.world, "up stays in the foreground", "add -d")];
 };
 
-export const WRAPPERS: Readonly<Record<string, Behaviour>> = {
+export const WRAPPER_BEHAVIOURS: Readonly<Record<string, ProgramBehaviour>> = {
   wraps: wraps(0),
   "wraps-after-one": wraps(1),
-  shell,
-  "shell-option": shellOption,
+  shell: nestedShellBehaviour,
+  "shell-option": commandOptionBehaviour,
   ssh,
   "in-container": inContainer,
   compose,

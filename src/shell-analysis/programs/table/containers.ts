@@ -1,5 +1,5 @@
 /** The behaviour table for container, cluster, virtual machine and cloud tools. */
-export const CONTAINERS = `
+export const CONTAINER_PROGRAMS = `
 docker podman nerdctl:
   values -H --context --log-level --config -c
   in-container exec run

@@ -1,5 +1,5 @@
 /** The behaviour table for database and cache tools. */
-export const DATABASES = `
+export const DATABASE_PROGRAMS = `
 changes createdb dropdb createuser dropuser vacuumdb reindexdb clusterdb initdb pg_basebackup pg_rewind mongorestore mongodump
 changes mysql_upgrade mariadb-upgrade mysqlimport mysql_install_db mariadb-install-db mongoimport pgbench
 filter mysqldump mariadb-dump pg_dump pg_dumpall mongoexport

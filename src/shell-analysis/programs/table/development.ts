@@ -1,5 +1,5 @@
 /** The behaviour table for version control, build tools, interpreters and test runners. */
-export const DEVELOPMENT = `
+export const DEVELOPMENT_PROGRAMS = `
 changes cmake ninja meson gcc g++ clang cc ld autoreconf
 fact shellcheck yamllint jsonlint eslint pytest hadolint actionlint markdownlint flake8 pylint mypy tsc json_verify
 fact phpunit jest vitest rspec

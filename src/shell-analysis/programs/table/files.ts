@@ -1,5 +1,5 @@
 /** The behaviour table for file, text and archive tools and basic utilities. README.md describes the format. */
-export const FILES = `
+export const FILE_PROGRAMS = `
 nothing true : sync tput clear reset stty times
 constant yes seq tty basename dirname alias jobs factor cal shuf figlet cowsay
 sleep sleep usleep

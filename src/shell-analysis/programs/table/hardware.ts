@@ -1,5 +1,5 @@
 /** The behaviour table for disk, volume, file system, kernel module and hardware tools. */
-export const HARDWARE = `
+export const HARDWARE_PROGRAMS = `
 lists df du lsblk lscpu lspci lsusb lsmod lsmem lsirq lshw lsscsi lsdev lsns lsipc inxi dmidecode biosdecode uname arch getconf acpi
 lists sensors hwinfo numastat hostid cpuid x86info lsinitramfs lstopo sysbench
 lists ipcs ioping quota repquota nfsstat

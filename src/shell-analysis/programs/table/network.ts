@@ -1,5 +1,5 @@
 /** The behaviour table for network, DNS, firewall, download and VPN tools. */
-export const NETWORK = `
+export const NETWORK_PROGRAMS = `
 curl:
   values -o -X -H -u -A -b -m -T -e -F -K -w -d -x --output --request --header --user --max-time --connect-timeout --retry --data --write-out
   values --cacert --cert --key --resolve --retry-delay --url --unix-socket --data-binary --data-raw --json --retry-max-time

@@ -1,5 +1,5 @@
 /** The behaviour table for the package managers of distributions and programming languages. */
-export const PACKAGES = `
+export const PACKAGE_PROGRAMS = `
 apt apt-get aptitude:
   values -o -t -c --target-release --option
   lists list search show policy madison changelog depends rdepends why showsrc

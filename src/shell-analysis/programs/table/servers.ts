@@ -1,5 +1,5 @@
 /** The behaviour table for web, mail, DNS, proxy and monitoring servers and their configuration checks. */
-export const SERVERS = `
+export const SERVER_PROGRAMS = `
 fact named-checkconf named-checkzone testparm unbound-checkconf pg_isready checkrestart
 fact rabbitmq-diagnostics varnishtest chkrootkit rkhunter lynis debsecan opendkim-testkey
 changes a2ensite a2dissite a2enmod a2dismod a2enconf a2disconf phpenmod phpdismod lighttpd-enable-mod lighttpd-disable-mod

@@ -1,5 +1,5 @@
 /** The behaviour table for tools that manage services, timers, processes, logs, booting and the clock. */
-export const SERVICES = `
+export const SERVICE_PROGRAMS = `
 systemctl:
   values -H -M -t -p -n -o -s -P --type --property --state --lines --output --host --machine --signal --kill-who
   fact is-active is-system-running status cat

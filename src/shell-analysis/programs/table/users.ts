@@ -1,5 +1,5 @@
 /** The behaviour table for account and permission tools, and for wrappers that run another command. */
-export const USERS = `
+export const ACCOUNT_PROGRAMS = `
 lists w who whoami users last lastb lastlog groups logname locale finger faillog lslogins pwdx
 changes useradd userdel usermod groupadd groupdel groupmod deluser addgroup delgroup gpasswd chpasswd newusers
 changes chgpasswd groupmems ssh-copy-id newgidmap pwconv pwunconv grpconv

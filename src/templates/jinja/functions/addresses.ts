@@ -1,6 +1,6 @@
 import ipaddr from "ipaddr.js";
 import { typeError } from "../template-error.ts";
-import { isList, type Value } from "../value.ts";
+import { isList, type TemplateValue } from "../value.ts";
 import type { FunctionTable } from "./signature.ts";
 
 /** The common queries of Ansible's `ipaddr` filter. An invalid address gives false, or is dropped from a list. */
@@ -32,7 +32,7 @@ function parse(text: string): Network | null {
   return { bits, prefix, address, first: address - (address % size), size };
 }
 
-function answer(input: Value, query: string, bits: number | null): Value {
+function answer(input: TemplateValue, query: string, bits: number | null): TemplateValue {
   if (isList(input)) return input.map((item) => answer(item, query, bits)).filter(Boolean);
   const network = parse(String(input));
   if (network === null || network.bits !== (bits ?? network.bits)) return false;
@@ -47,7 +47,7 @@ function answer(input: Value, query: string, bits: number | null): Value {
   );
 }
 
-function property({ bits, prefix, address, first, size }: Network, query: string): Value {
+function property({ bits, prefix, address, first, size }: Network, query: string): TemplateValue {
   const text = (value: bigint): string =>
     ipaddr
       .fromByteArray(
@@ -59,7 +59,7 @@ function property({ bits, prefix, address, first, size }: Network, query: string
     const index = BigInt(query);
     return index >= -size && index < size && `${text(first + ((index + size) % size))}/${prefix}`;
   }
-  const properties: Readonly<Record<string, Value>> = {
+  const properties: Readonly<Record<string, TemplateValue>> = {
     address: address === first && size > 2n ? null : text(address),
     network: text(first),
     netmask: text((1n << BigInt(bits)) - size),

@@ -1,10 +1,10 @@
 import { stableJson } from "../../../kit/stable-json.ts";
 import { limitError, typeError } from "../template-error.ts";
-import { isList, isMap, pythonText, type Value, type ValueMap } from "../value.ts";
-import { asList, asMap, asNumber, compare, type FunctionTable, growthLimit } from "./signature.ts";
+import { isList, isMap, pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
+import { asList, asMap, asNumber, compareTemplateValues, type FunctionTable, growthLimit } from "./signature.ts";
 
-const keys = { secrets: "kept", run: (input: Value): Value => Object.keys(asMap(input)) } as const;
-const items = { secrets: "kept", run: (input: Value): Value => Object.entries(asMap(input)) } as const;
+const keys = { secrets: "kept", run: (input: TemplateValue): TemplateValue => Object.keys(asMap(input)) } as const;
+const items = { secrets: "kept", run: (input: TemplateValue): TemplateValue => Object.entries(asMap(input)) } as const;
 const MAX_COMBINATIONS = 100_000;
 
 export const COLLECTION_FUNCTIONS: FunctionTable = {
@@ -77,7 +77,10 @@ export const COLLECTION_FUNCTIONS: FunctionTable = {
       const lists = [input, ...others].map((list) => asList(list));
       if (lists.reduce((count, { length }) => count * length, 1) > MAX_COMBINATIONS)
         throw limitError("produces too many combinations");
-      return lists.reduce<Value[][]>((rows, list) => rows.flatMap((row) => list.map((item) => [...row, item])), [[]]);
+      return lists.reduce<TemplateValue[][]>(
+        (rows, list) => rows.flatMap((row) => list.map((item) => [...row, item])),
+        [[]],
+      );
     },
   },
   union: { run: (input, other) => distinct([...asList(input), ...asList(other)]) },
@@ -85,55 +88,62 @@ export const COLLECTION_FUNCTIONS: FunctionTable = {
   difference: { run: (input, other) => distinct(asList(input)).filter(memberTest(other, false)) },
 };
 
-export function memberTest(list: Value | undefined, expected: boolean): (item: Value) => boolean {
+export function memberTest(list: TemplateValue | undefined, expected: boolean): (item: TemplateValue) => boolean {
   const members = new Set(asList(list).map((item) => stableJson(item)));
   return (item) => members.has(stableJson(item)) === expected;
 }
 
-function distinct(list: readonly Value[]): Value[] {
+function distinct(list: readonly TemplateValue[]): TemplateValue[] {
   return [...new Map(list.map((item) => [stableJson(item), item])).values()];
 }
 
-function memberOf(container: Value, key: Value): Value {
+function memberOf(container: TemplateValue, key: TemplateValue): TemplateValue {
   const members = isList(container) ? container : asMap(container);
   if (!Object.hasOwn(members, String(key))) throw typeError(`an item has no key ${key}`);
-  return (members as ValueMap)[String(key)] ?? null;
+  return (members as TemplateValueMap)[String(key)] ?? null;
 }
 
-function attributeOf(item: Value, path: Value = null): Value {
+function attributeOf(item: TemplateValue, path: TemplateValue = null): TemplateValue {
   return path === null ? item : String(path).split(".").reduce(memberOf, item);
 }
 
-function indexOf(input: Value, item: Value = null): number {
+function indexOf(input: TemplateValue, item: TemplateValue = null): number {
   const index =
     typeof input === "string" ? input.indexOf(String(item)) : asList(input).findIndex(memberTest([item], true));
   if (index === -1) throw typeError("index() did not find the item");
   return index;
 }
 
-function join(input: Value, separator: Value = "", attribute: Value = null): string {
+function join(input: TemplateValue, separator: TemplateValue = "", attribute: TemplateValue = null): string {
   const limited = growthLimit();
   return asList(input)
     .map((item, index) => limited(`${index === 0 ? "" : separator}${pythonText(attributeOf(item, attribute))}`))
     .join("");
 }
 
-function sum(input: Value, attribute: Value = null, start: Value = 0): Value {
+function sum(input: TemplateValue, attribute: TemplateValue = null, start: TemplateValue = 0): TemplateValue {
   const terms = [start, ...asList(input).map((item) => attributeOf(item, attribute))];
   return isList(start)
     ? terms.flatMap((term) => asList(term))
     : terms.reduce<number>((total, term) => total + asNumber(term), 0);
 }
 
-function dictsort(input: Value, isCaseSensitive: Value = false, by: Value = "key", reverse: Value = false): Value {
-  const sortKey = ([key, value]: [string, Value]): Value => {
+function dictsort(
+  input: TemplateValue,
+  isCaseSensitive: TemplateValue = false,
+  by: TemplateValue = "key",
+  reverse: TemplateValue = false,
+): TemplateValue {
+  const sortKey = ([key, value]: [string, TemplateValue]): TemplateValue => {
     const chosen = by === "value" ? value : key;
     return typeof chosen === "string" && !isCaseSensitive ? chosen.toLowerCase() : chosen;
   };
-  return Object.entries(asMap(input)).sort((a, b) => compare(sortKey(a), sortKey(b)) * (reverse ? -1 : 1));
+  return Object.entries(asMap(input)).sort(
+    (a, b) => compareTemplateValues(sortKey(a), sortKey(b)) * (reverse ? -1 : 1),
+  );
 }
 
-function combine(base: ValueMap, other: ValueMap, isRecursive: boolean): ValueMap {
+function combine(base: TemplateValueMap, other: TemplateValueMap, isRecursive: boolean): TemplateValueMap {
   const merged = Object.entries(other).map(([key, value]) => {
     const before = base[key];
     return [key, isRecursive && isMap(before) && isMap(value) ? combine(before, value, true) : value];
@@ -141,6 +151,6 @@ function combine(base: ValueMap, other: ValueMap, isRecursive: boolean): ValueMa
   return { ...base, ...Object.fromEntries(merged) };
 }
 
-function flatten(list: readonly Value[], levels: number): Value[] {
+function flatten(list: readonly TemplateValue[], levels: number): TemplateValue[] {
   return list.flatMap((item) => (item === null ? [] : isList(item) && levels > 0 ? flatten(item, levels - 1) : [item]));
 }

@@ -4,8 +4,8 @@ import { bytesToHex } from "@noble/hashes/utils.js";
 import { Document, isCollection, isPair, visit } from "yaml";
 import { containsSecret, filterMark } from "../secret-marks.ts";
 import { typeError } from "../template-error.ts";
-import { isList, isMap, pythonText, type Value } from "../value.ts";
-import { asWidth, compare, type FunctionTable } from "./signature.ts";
+import { isList, isMap, pythonText, type TemplateValue } from "../value.ts";
+import { asWidth, compareTemplateValues, type FunctionTable } from "./signature.ts";
 
 const HASHES: Readonly<Record<string, (bytes: Uint8Array) => Uint8Array>> = { md5, sha1, sha256, sha512 };
 const JSON_PARAMETERS = ["indent", "sort_keys", "ensure_ascii"];
@@ -49,7 +49,7 @@ export const ENCODING_FUNCTIONS: FunctionTable = {
     run: (input, indent = null) =>
       json(input, { indent, sorts: true, isAscii: true }).replace(/[<>&']/g, unicodeEscape),
   },
-  from_json: { run: (input) => JSON.parse(pythonText(input)) as Value },
+  from_json: { run: (input) => JSON.parse(pythonText(input)) as TemplateValue },
   to_yaml: {
     parameters: YAML_PARAMETERS,
     run: (input, indent = 2, _width = null, sorts = true, flow = null) =>
@@ -65,11 +65,11 @@ export const ENCODING_FUNCTIONS: FunctionTable = {
   checksum: { run: (input) => hash(input) },
 };
 
-function bytesOf(input: Value): Uint8Array {
+function bytesOf(input: TemplateValue): Uint8Array {
   return new TextEncoder().encode(pythonText(input));
 }
 
-function hash(input: Value, name: Value = "sha1"): string {
+function hash(input: TemplateValue, name: TemplateValue = "sha1"): string {
   const digest = HASHES[String(name)];
   if (digest === undefined)
     throw typeError(`there is no hash ${name}`, `Use one of ${Object.keys(HASHES).join(", ")}.`);
@@ -80,7 +80,7 @@ function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'"'"'`)}'`;
 }
 
-function percentEncoded(input: Value): string {
+function percentEncoded(input: TemplateValue): string {
   return encodeURIComponent(pythonText(input)).replace(
     /[!'()*]/g,
     (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
@@ -92,13 +92,17 @@ function unicodeEscape(letter: string): string {
 }
 
 /** Serializes a value as JSON with Python's separators. */
-function json(value: Value, options: { indent: Value; sorts: Value; isAscii: Value }, margin = "\n"): string {
+function json(
+  value: TemplateValue,
+  options: { indent: TemplateValue; sorts: TemplateValue; isAscii: TemplateValue },
+  margin = "\n",
+): string {
   if (typeof value === "string" && containsSecret(value)) return filterMark(["to_json"], value);
   if (!isList(value) && !isMap(value))
     return options.isAscii ? JSON.stringify(value).replace(/[^ -~]/g, unicodeEscape) : JSON.stringify(value);
   const inner = margin + " ".repeat(asWidth(options.indent ?? 0));
   const entries = Object.entries(value);
-  if (options.sorts && isMap(value)) entries.sort(([a], [b]) => compare(a, b));
+  if (options.sorts && isMap(value)) entries.sort(([a], [b]) => compareTemplateValues(a, b));
   const members = entries.map(
     ([key, member]) => `${isMap(value) ? `${json(key, options)}: ` : ""}${json(member, options, inner)}`,
   );
@@ -110,7 +114,7 @@ function json(value: Value, options: { indent: Value; sorts: Value; isAscii: Val
 }
 
 /** Serializes a value as YAML like PyYAML, which writes the innermost collections on one line by default. */
-function yaml(value: Value, indent: number, sortMapEntries: boolean, hasFlowLeaves: boolean): string {
+function yaml(value: TemplateValue, indent: number, sortMapEntries: boolean, hasFlowLeaves: boolean): string {
   const document = new Document(value, { version: "1.1", sortMapEntries, aliasDuplicateObjects: false });
   visit(document, {
     Collection(_, collection) {

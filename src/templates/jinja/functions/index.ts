@@ -1,12 +1,12 @@
-import { containsSecret, filterMark, replaceMarks, secretMisuse } from "../secret-marks.ts";
+import { containsSecret, filterMark, replaceMarks, secretMisuseError } from "../secret-marks.ts";
 import { TemplateError, typeError } from "../template-error.ts";
-import { pythonText, type Value, type ValueMap } from "../value.ts";
+import { pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
 import { ADDRESS_FUNCTIONS } from "./addresses.ts";
 import { COLLECTION_FUNCTIONS } from "./collections.ts";
 import { ENCODING_FUNCTIONS } from "./encodings.ts";
 import { NUMBER_FUNCTIONS } from "./numbers.ts";
 import { PATTERN_FUNCTIONS } from "./patterns.ts";
-import { asList, type FunctionTable, isTrue } from "./signature.ts";
+import { asList, type FunctionTable, isTemplateTruthy } from "./signature.ts";
 import { TEST_FUNCTIONS } from "./tests.ts";
 import { TEXT_FUNCTIONS } from "./text.ts";
 
@@ -38,7 +38,7 @@ const GUARD_FUNCTIONS: FunctionTable = {
       throw typeError("division by zero");
     },
   },
-  _condition: { secrets: "kept", run: (input) => (isTrue(input) ? input : "") },
+  _condition: { secrets: "kept", run: (input) => (isTemplateTruthy(input) ? input : "") },
   _items: { secrets: "kept", run: (input) => asList(input) },
   _no_secret: { run: (input) => input },
   _print: { run: (input) => pythonText(input ?? "") },
@@ -48,7 +48,7 @@ const GUARD_FUNCTIONS: FunctionTable = {
  * All template functions by name. Methods start with a dot, internal functions with an underscore, and the rest are
  * filters.
  */
-export const FUNCTIONS: FunctionTable = {
+export const TEMPLATE_FUNCTIONS: FunctionTable = {
   ...GUARD_FUNCTIONS,
   ...TEXT_FUNCTIONS,
   ...PATTERN_FUNCTIONS,
@@ -58,18 +58,22 @@ export const FUNCTIONS: FunctionTable = {
   ...ADDRESS_FUNCTIONS,
 };
 
-export const TESTS = TEST_FUNCTIONS;
+export const TEMPLATE_TESTS = TEST_FUNCTIONS;
 
 /** Calls a template filter, method or test, and enforces its rules for secrets. Tests are named `is NAME`. */
-export function callFunction(name: string, [input = null, ...positional]: readonly Value[], named: ValueMap): Value {
-  const called = name.startsWith("is ") ? TESTS[name.slice(3)] : FUNCTIONS[name];
+export function callTemplateFunction(
+  name: string,
+  [input = null, ...positional]: readonly TemplateValue[],
+  named: TemplateValueMap,
+): TemplateValue {
+  const called = name.startsWith("is ") ? TEMPLATE_TESTS[name.slice(3)] : TEMPLATE_FUNCTIONS[name];
   if (called === undefined) throw typeError(`there is no filter ${name}`);
   const hasSecret = called.secrets !== "kept" && containsSecret([input, positional, named]);
   const misuse = (): Error =>
-    secretMisuse(name.startsWith("_") ? "compared, measured or converted" : `passed to ${name}`);
+    secretMisuseError(name.startsWith("_") ? "compared, measured or converted" : `passed to ${name}`);
   if (hasSecret && called.secrets !== "deferred") throw misuse();
   if ("apply" in called) return called.apply(input, positional, named);
-  const args: (Value | undefined)[] = [...positional];
+  const args: (TemplateValue | undefined)[] = [...positional];
   for (const [key, value] of Object.entries(named)) {
     const index = called.parameters?.indexOf(key) ?? -1;
     if (index === -1)
@@ -89,7 +93,9 @@ export function insertSecrets(
   onForm?: (form: string) => void,
 ): string {
   return replaceMarks(text, valueFor, ([name = "", ...args], input) => {
-    const form = pythonText(callFunction(name, [input, ...args.map((word) => JSON.parse(word) ?? undefined)], {}));
+    const form = pythonText(
+      callTemplateFunction(name, [input, ...args.map((word) => JSON.parse(word) ?? undefined)], {}),
+    );
     onForm?.(form);
     return form;
   });

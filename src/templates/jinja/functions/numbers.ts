@@ -1,4 +1,4 @@
-import { pythonText, type Value } from "../value.ts";
+import { pythonText, type TemplateValue } from "../value.ts";
 import { asNumber, type FunctionTable } from "./signature.ts";
 
 export const NUMBER_FUNCTIONS: FunctionTable = {
@@ -24,7 +24,7 @@ export const NUMBER_FUNCTIONS: FunctionTable = {
   },
 };
 
-function decimal(input: Value): number | null {
+function decimal(input: TemplateValue): number | null {
   if (typeof input === "object") return null;
   return typeof input !== "string" || /^\s*[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?\s*$/i.test(input) ? Number(input) : null;
 }

@@ -1,4 +1,4 @@
-import { pythonText, type Value } from "../value.ts";
+import { pythonText, type TemplateValue } from "../value.ts";
 import { type FunctionTable, growthLimit } from "./signature.ts";
 
 export const PATTERN_FUNCTIONS: FunctionTable = {
@@ -34,7 +34,11 @@ export const PATTERN_FUNCTIONS: FunctionTable = {
 };
 
 /** Converts a Python regular expression to JavaScript, translating inline flags, named groups, `\A`, `\Z` and `$`. */
-export function pythonPattern(pattern: Value = "", ignoreCase: Value = false, multiline: Value = false): RegExp {
+export function pythonPattern(
+  pattern: TemplateValue = "",
+  ignoreCase: TemplateValue = false,
+  multiline: TemplateValue = false,
+): RegExp {
   const [, inline = "", body = ""] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(pythonText(pattern)) ?? [];
   const flags = new Set(`g${inline}${ignoreCase ? "i" : ""}${multiline ? "m" : ""}`);
   const forms: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
-import { containsSecret, secretMisuse } from "../secret-marks.ts";
+import { containsSecret, secretMisuseError } from "../secret-marks.ts";
 import { limitError, typeError } from "../template-error.ts";
-import { isList, isMap, typeName, type Value, type ValueMap } from "../value.ts";
+import { isList, isMap, type TemplateValue, type TemplateValueMap, typeName } from "../value.ts";
 
 /** The implementation of a template filter, method or test. */
 export interface TemplateFunction {
@@ -11,42 +11,42 @@ export interface TemplateFunction {
    * known. If omitted, secrets are rejected.
    */
   readonly secrets?: "kept" | "deferred";
-  run(input: Value, ...args: (Value | undefined)[]): Value;
+  run(input: TemplateValue, ...args: (TemplateValue | undefined)[]): TemplateValue;
 }
 
 /** A template function that takes any number of arguments, and receives the named arguments as a map. */
 export interface VariadicFunction extends Pick<TemplateFunction, "secrets"> {
-  apply(input: Value, args: readonly Value[], named: ValueMap): Value;
+  apply(input: TemplateValue, args: readonly TemplateValue[], named: TemplateValueMap): TemplateValue;
 }
 
 export type FunctionTable = Readonly<Record<string, TemplateFunction | VariadicFunction>>;
 
 /** Converts a template value to a list, or throws a type error. A map yields its keys. */
-export function asList(value: Value = null): readonly Value[] {
+export function asList(value: TemplateValue = null): readonly TemplateValue[] {
   if (isList(value)) return value;
   if (isMap(value)) return Object.keys(value);
   if (value === "") return [];
   throw typeError(`expected a list, found ${typeName(value)}`);
 }
 
-export function asMap(value: Value = null): ValueMap {
+export function asMap(value: TemplateValue = null): TemplateValueMap {
   if (isMap(value)) return value;
   throw typeError(`expected a map, found ${typeName(value)}`);
 }
 
-export function asNumber(value: Value = null): number {
+export function asNumber(value: TemplateValue = null): number {
   if (typeof value === "number" || typeof value === "boolean") return Number(value);
   throw typeError(`expected a number, found ${typeName(value)}`, "Convert it with | int or | float.");
 }
 
 /** Converts a template value to a width or indentation, bounded so that one call cannot exhaust memory. */
-export function asWidth(value: Value = null): number {
+export function asWidth(value: TemplateValue = null): number {
   if (asNumber(value) > 1000) throw typeError("a width can be at most 1000");
   return asNumber(value);
 }
 
-export function isTrue(value: Value = null): boolean {
-  if (typeof value === "string" && containsSecret(value)) throw secretMisuse("used in a condition");
+export function isTemplateTruthy(value: TemplateValue = null): boolean {
+  if (typeof value === "string" && containsSecret(value)) throw secretMisuseError("used in a condition");
   if (typeof value === "string" && /^(no|false|off)$/i.test(value))
     throw typeError(
       `the text "${value}" is tested for truth, and any text counts as true`,
@@ -55,19 +55,19 @@ export function isTrue(value: Value = null): boolean {
   return typeof value === "object" && value !== null ? Object.keys(value).length > 0 : Boolean(value);
 }
 
-export function compare(left: Value, right: Value = null): number {
+export function compareTemplateValues(left: TemplateValue, right: TemplateValue = null): number {
   if (typeof left === "string" && typeof right === "string") return left < right ? -1 : Number(left > right);
   if (isList(left) && isList(right))
     return (
       left
         .slice(0, right.length)
-        .map((item, index) => compare(item, right[index]))
+        .map((item, index) => compareTemplateValues(item, right[index]))
         .find((order) => order !== 0) ?? left.length - right.length
     );
   return asNumber(left) - asNumber(right);
 }
 
-export const LONGEST_OUTPUT = 4 * 1024 * 1024;
+export const MAX_TEMPLATE_OUTPUT = 4 * 1024 * 1024;
 
 /**
  * Returns a function that counts the pieces of a result and throws at the size limit, because the engine's memory limit
@@ -77,7 +77,7 @@ export function growthLimit(): (piece: string) => string {
   let length = 0;
   return (piece) => {
     length += piece.length;
-    if (length > LONGEST_OUTPUT) throw limitError("produces more than 4 MiB");
+    if (length > MAX_TEMPLATE_OUTPUT) throw limitError("produces more than 4 MiB");
     return piece;
   };
 }

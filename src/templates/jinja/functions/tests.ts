@@ -1,8 +1,14 @@
 import { typeError } from "../template-error.ts";
-import { mapValues, pythonText, type Value } from "../value.ts";
+import { mapValues, pythonText, type TemplateValue } from "../value.ts";
 import { memberTest } from "./collections.ts";
 import { pythonPattern } from "./patterns.ts";
-import { asList, compare, type FunctionTable, isTrue, type TemplateFunction } from "./signature.ts";
+import {
+  asList,
+  compareTemplateValues,
+  type FunctionTable,
+  isTemplateTruthy,
+  type TemplateFunction,
+} from "./signature.ts";
 
 const ORDERINGS: Readonly<Record<string, readonly number[]>> = {
   lt: [-1],
@@ -28,14 +34,16 @@ const version: TemplateFunction = {
   run(input, other = "", operator = "eq") {
     const signs = OPERATORS[String(operator)];
     if (signs === undefined) throw typeError(`there is no version operator ${operator}`, "Use <, <=, ==, !=, >= or >.");
-    return signs.includes(Math.sign(compare(versionParts(input), versionParts(other))));
+    return signs.includes(Math.sign(compareTemplateValues(versionParts(input), versionParts(other))));
   },
 };
 
 export const TEST_FUNCTIONS: FunctionTable = {
   ...mapValues(
     ORDERINGS,
-    (signs): TemplateFunction => ({ run: (input, other) => signs.includes(Math.sign(compare(input, other))) }),
+    (signs): TemplateFunction => ({
+      run: (input, other) => signs.includes(Math.sign(compareTemplateValues(input, other))),
+    }),
   ),
   iterable,
   sequence: iterable,
@@ -51,10 +59,10 @@ export const TEST_FUNCTIONS: FunctionTable = {
   },
   subset: { run: (input, other) => asList(input).every(memberTest(other, true)) },
   superset: { run: (input, other) => asList(other).every(memberTest(input, true)) },
-  truthy: { run: (input) => isTrue(input) },
-  falsy: { run: (input) => !isTrue(input) },
-  any: { run: (input) => asList(input).some((item) => isTrue(item)) },
-  all: { run: (input) => asList(input).every((item) => isTrue(item)) },
+  truthy: { run: (input) => isTemplateTruthy(input) },
+  falsy: { run: (input) => !isTemplateTruthy(input) },
+  any: { run: (input) => asList(input).some((item) => isTemplateTruthy(item)) },
+  all: { run: (input) => asList(input).every((item) => isTemplateTruthy(item)) },
 };
 
 function patternTest(accepts: (index: number) => boolean): TemplateFunction {
@@ -65,7 +73,7 @@ function patternTest(accepts: (index: number) => boolean): TemplateFunction {
   };
 }
 
-function versionParts(input: Value): Value {
+function versionParts(input: TemplateValue): TemplateValue {
   return (pythonText(input).match(/\d+|[a-z]+|[^\da-z.]+/g) ?? []).map((part) =>
     /^\d/.test(part) ? Number(part) : part,
   );

@@ -1,8 +1,8 @@
 import { typeError } from "../template-error.ts";
-import { isList, isMap, pythonText, type Value, type ValueMap } from "../value.ts";
+import { isList, isMap, pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
 import { asList, asMap, asNumber, asWidth, type FunctionTable, growthLimit } from "./signature.ts";
 
-const COMMENT_STYLES: Readonly<Record<string, ValueMap>> = {
+const COMMENT_STYLES: Readonly<Record<string, TemplateValueMap>> = {
   plain: { decoration: "# " },
   erlang: { decoration: "% " },
   c: { decoration: "// " },
@@ -11,7 +11,7 @@ const COMMENT_STYLES: Readonly<Record<string, ValueMap>> = {
 };
 const HTML: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&#34;", "'": "&#39;" };
 const escapeHtml = {
-  run: (input: Value): string => pythonText(input).replace(/[&<>"']/g, (mark) => HTML[mark] ?? mark),
+  run: (input: TemplateValue): string => pythonText(input).replace(/[&<>"']/g, (mark) => HTML[mark] ?? mark),
 };
 
 export const TEXT_FUNCTIONS: FunctionTable = {
@@ -56,14 +56,19 @@ export const TEXT_FUNCTIONS: FunctionTable = {
   },
 };
 
-function trim(input: Value, chars: Value = null): string {
+function trim(input: TemplateValue, chars: TemplateValue = null): string {
   if (chars === null) return pythonText(input).trim();
   const letters = [...pythonText(input)];
   const stays = (letter: string): boolean => !String(chars).includes(letter);
   return letters.slice(Math.max(0, letters.findIndex(stays)), letters.findLastIndex(stays) + 1).join("");
 }
 
-function indent(input: Value, width: Value = 4, first: Value = false, blank: Value = false): string {
+function indent(
+  input: TemplateValue,
+  width: TemplateValue = 4,
+  first: TemplateValue = false,
+  blank: TemplateValue = false,
+): string {
   const prefix = typeof width === "string" ? width : " ".repeat(asWidth(width));
   return pythonText(input)
     .split("\n")
@@ -71,7 +76,12 @@ function indent(input: Value, width: Value = 4, first: Value = false, blank: Val
     .join("\n");
 }
 
-function replace(input: Value, old: Value = "", replacement: Value = "", count: Value = -1): string {
+function replace(
+  input: TemplateValue,
+  old: TemplateValue = "",
+  replacement: TemplateValue = "",
+  count: TemplateValue = -1,
+): string {
   let replaced = 0;
   const limited = growthLimit();
   return pythonText(input).replaceAll(pythonText(old), (found) =>
@@ -79,7 +89,7 @@ function replace(input: Value, old: Value = "", replacement: Value = "", count: 
   );
 }
 
-function split(input: Value, separator: Value = null, limit: Value = -1): Value {
+function split(input: TemplateValue, separator: TemplateValue = null, limit: TemplateValue = -1): TemplateValue {
   const text = separator === null ? pythonText(input).trim() : pythonText(input);
   const parts = separator === null ? (text.match(/\S+/g) ?? []) : text.split(String(separator));
   const count = asNumber(limit);
@@ -91,11 +101,12 @@ function split(input: Value, separator: Value = null, limit: Value = -1): Value 
   return [...parts.slice(0, count), rest];
 }
 
-function comment(text: string, options: ValueMap): string {
+function comment(text: string, options: TemplateValueMap): string {
   const decoration = String(options.decoration);
   const bare = decoration.trimEnd();
   const { beginning = "", end = "", prefix = bare, postfix = bare, prefix_count = 1, postfix_count = 1 } = options;
-  const repeated = (line: Value, count: Value): Value[] => Array.from({ length: asWidth(count) }, () => line);
+  const repeated = (line: TemplateValue, count: TemplateValue): TemplateValue[] =>
+    Array.from({ length: asWidth(count) }, () => line);
   const lines = text
     .split("\n")
     .map((line, index, all) => (line === "" && index < all.length - 1 ? bare : decoration + line));
@@ -105,14 +116,14 @@ function comment(text: string, options: ValueMap): string {
   return [...opening, ...lines, ...repeated(postfix, postfix_count), ...(end === "" ? [] : [end])].join("\n");
 }
 
-function percent(left: Value, right: Value = null): Value {
+function percent(left: TemplateValue, right: TemplateValue = null): TemplateValue {
   if (typeof left === "string") return percentFormat(left, isList(right) ? right : [right], isMap(right) ? right : {});
   const divisor = asNumber(right);
   if (divisor === 0) throw typeError("division by zero");
   return ((asNumber(left) % divisor) + divisor) % divisor;
 }
 
-function percentFormat(format: string, args: readonly Value[], named: ValueMap): string {
+function percentFormat(format: string, args: readonly TemplateValue[], named: TemplateValueMap): string {
   const left = [...args];
   return format.replace(
     /%(?:\((\w+)\))?(-?)([\d.]*.?)/g,
@@ -123,7 +134,7 @@ function percentFormat(format: string, args: readonly Value[], named: ValueMap):
   );
 }
 
-function braceFormat(format: string, args: readonly Value[], named: ValueMap): string {
+function braceFormat(format: string, args: readonly TemplateValue[], named: TemplateValueMap): string {
   const left = [...args];
   return format.replace(/\{\{|\}\}|\{([^:}]*):?([^}]*)\}/g, (whole, name: string | undefined, form: string) => {
     if (name === undefined) return whole.slice(1);
@@ -133,7 +144,7 @@ function braceFormat(format: string, args: readonly Value[], named: ValueMap): s
 
 const RADIX: Readonly<Record<string, number>> = { d: 10, i: 10, x: 16, X: 16, o: 8, b: 2 };
 
-function formatted(value: Value | undefined, form: string): string {
+function formatted(value: TemplateValue | undefined, form: string): string {
   const [whole, align, zero, width, digits, kind = ""] =
     /^([<>])?(0)?(\d{0,3})(?:\.(\d\d?))?([sdixXobf])?$/.exec(form) ?? [];
   if (whole === undefined) throw typeError(`the format ${form} is not supported`);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { refusalOf } from "../../../../src/adapters/git/git-remote.ts";
+import { classifyGitFailure } from "../../../../src/adapters/git/git-remote.ts";
 
 const GIT_SAYS =
   "fatal: Could not read from remote repository.\n\nPlease make sure you have the correct access rights\n";
@@ -11,6 +11,11 @@ it.each([
   ["ERROR: The key you are authenticating with has been marked as read only.", "remote-unauthorized", "write access"],
   ["ERROR: Repository not found.", "remote-missing", "check the address"],
 ])("reports %s as it is, with the code %s", (message, code, hint) => {
-  const refusal = refusalOf({ code: 128, out: Buffer.alloc(0), err: `${message}\r\n${GIT_SAYS}`, timedOut: false });
+  const refusal = classifyGitFailure({
+    code: 128,
+    out: Buffer.alloc(0),
+    err: `${message}\r\n${GIT_SAYS}`,
+    timedOut: false,
+  });
   expect(refusal).toEqual({ kind: "failed", code, message, hint: expect.stringContaining(hint) });
 });

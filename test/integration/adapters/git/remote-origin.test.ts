@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
-import { copiedFleet } from "../../../../src/commands/copied-fleet.ts";
+import { refuseCopiedFleet } from "../../../../src/commands/copied-fleet.ts";
 import type { Fleet } from "../../../../src/desired/desired-state.ts";
 import { emptyDirectory } from "../../../support/git-remote/bare-remote.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
@@ -58,7 +58,7 @@ it.each([
   ["acme/fleet", "git@enterprise:acme/fleet.git", "copied-fleet"],
 ])("the home %s with the remote %s is refused with %s", async (home, url, code) => {
   const fleet = { identity: { id: "f", home } } as Fleet;
-  expect((await copiedFleet(fleet, cloneOf(url)))?.code).toBe(code);
+  expect((await refuseCopiedFleet(fleet, cloneOf(url)))?.code).toBe(code);
 });
 
 it.each([

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { lockStands } from "../../../../src/adapters/observed/remote-refs.ts";
+import { checkLockStatus } from "../../../../src/adapters/observed/remote-refs.ts";
 import { type LockRecord, lockRecordSchema } from "../../../../src/model/observed/lock-record.ts";
 import { bareRemote, clone, fleetCheckout } from "../../../support/git-remote/bare-remote.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
@@ -66,13 +66,16 @@ describe("the lock", () => {
     expect(lockIn(remote.path)).toMatchObject({ epoch: 1, run_id: "r1", holder: "octocat, r1" });
     const other = clone(remote);
     const own = { runId: "r1", epoch: 1 };
-    expect(await lockStands(other, "observed", own)).toEqual({ kind: "held" });
+    expect(await checkLockStatus(other, "observed", own)).toEqual({ kind: "held" });
     clock.minutes(50);
     expect(await two.lock(request("r2"))).toMatchObject({ kind: "refused", code: "locked" });
     const again = await two.lock(request("r1"));
     expect(again).toMatchObject({ kind: "held", tookOver: null, lock: { epoch: 2, runId: "r1" } });
     expect(lockIn(remote.path).left_for).toBeUndefined();
-    expect(await lockStands(other, "observed", own)).toMatchObject({ kind: "lost", by: expect.stringContaining("r1") });
+    expect(await checkLockStatus(other, "observed", own)).toMatchObject({
+      kind: "lost",
+      by: expect.stringContaining("r1"),
+    });
     expect(again.kind === "held" && (await again.lock.leave(60 * 60_000))).toBe(true);
     clock.minutes(61);
     expect(await one.lock(request("r2"))).toMatchObject({ kind: "held", lock: { epoch: 3 } });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { gitWords } from "../../../../src/adapters/git/git-process.ts";
+import { summarizeGitError } from "../../../../src/adapters/git/git-process.ts";
 import { fleetCheckout } from "../../../support/git-remote/bare-remote.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 import { httpRemote } from "../../../support/git-remote/http-remote.ts";
@@ -40,5 +40,5 @@ it.each([400, 403, 404])("status %i is not retried", async (status) => {
 
 it("a message keeps the cause that git prints on its second line", () => {
   const said = "fatal: unable to connect to 127.0.0.1:\n127.0.0.1[0: 127.0.0.1]: errno=Connection refused\n";
-  expect(gitWords(said)).toMatch(/unable to connect.*Connection refused/);
+  expect(summarizeGitError(said)).toMatch(/unable to connect.*Connection refused/);
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { fileOfMain } from "../../../../src/adapters/git/git-repository.ts";
+import { readFileFromMain } from "../../../../src/adapters/git/git-repository.ts";
 import { gitObservedStore } from "../../../../src/adapters/observed/git-store.ts";
 import { stateSigning } from "../../../../src/cli/fleet.ts";
 import { bareRemote, clone } from "../../../support/git-remote/bare-remote.ts";
@@ -44,7 +44,7 @@ function fleet(signers: string, id = "0123456789abcdef") {
       branch: "observed",
       clock: movedClock(),
       signing: stateSigning(
-        (path) => fileOfMain(directory, path),
+        (path) => readFileFromMain(directory, path),
         () => environment,
       ),
     });

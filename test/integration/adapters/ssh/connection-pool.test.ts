@@ -1,9 +1,9 @@
 import { EventEmitter } from "node:events";
 import { describe, expect, it } from "vitest";
-import { limiter } from "../../../../src/adapters/ssh/connect.ts";
+import { createLimiter } from "../../../../src/adapters/ssh/connect.ts";
 import { connectFailure } from "../../../../src/adapters/ssh/connect-failure.ts";
 import { connectionPool, type Lease } from "../../../../src/adapters/ssh/connection-pool.ts";
-import type { Link } from "../../../../src/adapters/ssh/link.ts";
+import type { SshConnection } from "../../../../src/adapters/ssh/link.ts";
 import type { NodeTarget } from "../../../../src/model/node/node.ts";
 
 /** A connection that remembers whether it was closed; as ssh2's, it tells so later. */
@@ -43,7 +43,7 @@ function fakePool() {
   const pool = connectionPool(async (node) => {
     const client = new FakeClient(node);
     clients.push(client);
-    return client as unknown as Link;
+    return client as unknown as SshConnection;
   });
   const lease = async (node: NodeTarget): Promise<Lease> => {
     const result = await pool.lease(node);
@@ -116,7 +116,7 @@ describe("connectionPool", () => {
 
   it("gives the bastion's channel back when the node cannot be reached", async () => {
     const pool = connectionPool(async (node) =>
-      node.jump === null ? (new FakeClient(node) as unknown as Link) : connectFailure("unreachable", "no"),
+      node.jump === null ? (new FakeClient(node) as unknown as SshConnection) : connectFailure("unreachable", "no"),
     );
     for (let index = 0; index < 200; index++) {
       expect(await pool.lease(target(`n${index}`, target("bastion")))).toMatchObject({ outcome: "unreachable" });
@@ -137,7 +137,7 @@ describe("connectionPool", () => {
     let isDead = true;
     const pool = connectionPool(async (node) => {
       tried.push(node.name);
-      return isDead ? connectFailure("unreachable", "no answer") : (new FakeClient(node) as unknown as Link);
+      return isDead ? connectFailure("unreachable", "no answer") : (new FakeClient(node) as unknown as SshConnection);
     });
     for (const name of ["a", "b", "c"]) {
       const failure = { outcome: "unreachable", message: "jump host bastion: no answer" };
@@ -160,7 +160,7 @@ describe("connectionPool", () => {
 
 describe("limiter", () => {
   it("lets so many through at a time, in order, whatever fails", async () => {
-    const through = limiter(2);
+    const through = createLimiter(2);
     const began: number[] = [];
     const endings: (() => void)[] = [];
     const work = Array.from({ length: 5 }, (_, index) =>

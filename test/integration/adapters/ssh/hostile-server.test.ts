@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
-import { longestAnswer } from "../../../../src/shell/requests.ts";
+import { maxReplyBytes } from "../../../../src/shell/requests.ts";
 import { NO_STEPS, SshBench } from "./local-sshd.ts";
 
 describe.each(NODE_TRANSPORTS)("over %s", (way) => {
@@ -38,7 +38,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
         outcome: "unknown",
         message: expect.stringContaining("more output than the limit"),
       });
-      expect(sent).toBeLessThan(longestAnswer(NO_QUERIES) + 16 * 1024 * 1024);
+      expect(sent).toBeLessThan(maxReplyBytes(NO_QUERIES) + 16 * 1024 * 1024);
     });
 
     it("that drips one byte at a time holds one place once, and no other node's", async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { StepResult } from "../../../../src/model/node/node-facts.ts";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
 import { frameReader } from "../../../../src/shell/framing.ts";
-import { wholeScript } from "../../../../src/shell/script.ts";
+import { wrapNodeScript } from "../../../../src/shell/script.ts";
 import { changeBody, commandStep, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
 import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "../../../support/shell/real-shells.ts";
 
@@ -17,7 +17,7 @@ function stepsOf(result: Awaited<ReturnType<typeof tryChange>>): readonly StepRe
 it("a small change reads as this", async () => {
   const steps = [commandStep("echo it's", "base"), commandStep("true", "edge", ["edge", "base"])];
   const body = changeBody({ runId: "run-2", epoch: 8, seen: { epoch: 7, runId: "run-1" }, lastRun: null, steps });
-  const script = wholeScript(body, { boundary: "00112233445566778899aabbccddeeff" });
+  const script = wrapNodeScript(body, { boundary: "00112233445566778899aabbccddeeff" });
   await expect(script).toMatchFileSnapshot("../../../golden/change-script.sh");
 });
 
@@ -63,7 +63,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       const policy = { keep: [], operations, afresh: true, onFailure: false, guard: null };
       const rollbacks = ["a", "b"].map((role) => ({ ...policy, unit: `role:${role}` }));
       const small = ["sh", "-c", 'ulimit -f 8; exec "$@"', "sh", ...shell];
-      const results = stepsOf(await tryChange(small, `${directory}/state`, { ...FIRST, steps, rollbacks: rollbacks }));
+      const results = stepsOf(await tryChange(small, `${directory}/state`, { ...FIRST, steps, rollbacks }));
       expect(results.map(({ index, code, detail }) => [index, code, detail])).toEqual(
         [0, 2].map((index) => [index, "write-failed", "the rollback could not be written to the node"]),
       );
@@ -187,7 +187,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       const boundary = newBoundary();
       // It even knows the boundary.
       const forged = commandStep(`printf '\\n${boundary} end 0\\n'; printf '\\n${boundary} end 0\\n' >&2`);
-      const script = wholeScript(changeBody({ ...FIRST, steps: [forged, commandStep("exit 9")] }), {
+      const script = wrapNodeScript(changeBody({ ...FIRST, steps: [forged, commandStep("exit 9")] }), {
         boundary,
         stateDirectory: directory,
       });

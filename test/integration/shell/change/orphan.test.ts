@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { describe, expect, it } from "vitest";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
-import { wholeScript } from "../../../../src/shell/script.ts";
+import { wrapNodeScript } from "../../../../src/shell/script.ts";
 import { changeBody, commandStep, type Trial, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
 import { answerOf, inDirectory, newBoundary, SHELLS } from "../../../support/shell/real-shells.ts";
 
@@ -31,7 +31,7 @@ function heldRun(
   };
   const setting = { boundary: newBoundary(), stateDirectory: `${directory}/state` };
   const child = spawn(shell[0] as string, shell.slice(1), { stdio: ["pipe", "pipe", "ignore"] });
-  child.stdin?.end(wholeScript(changeBody(trial), setting));
+  child.stdin?.end(wrapNodeScript(changeBody(trial), setting));
   return {
     child,
     trial,

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { STATE_DIRECTORY } from "../../../../src/model/node/state-directory.ts";
 import { payloadOf } from "../../../../src/model/node/step.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
-import { hasPayload, shipPayload } from "../../../../src/shell/functions/payloads.ts";
+import { payloadPresentCondition, shipPayload } from "../../../../src/shell/functions/payloads.ts";
 import { renderChecks } from "../../../../src/shell/queries/checks.ts";
 import { answerOf, inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
 import { fakeTools } from "../fake-tools.ts";
@@ -17,7 +17,7 @@ it.each(SHELLS)("every name that a shipped file may have arrives in %s %s", (...
       const payload = payloadOf(names.map((name) => ({ name, content: textContent(`of ${name}\n`) })));
       if (payload === null) throw new Error("it has files");
       const [program = "sh", ...words] = shell;
-      const ask = `if ${hasPayload(payload)}; then echo there; else echo missing; fi`;
+      const ask = `if ${payloadPresentCondition(payload)}; then echo there; else echo missing; fi`;
       // Whoever runs this owns them.
       const before = fakeTools(directory, { chown: "exit 0" });
       const script = `${before}rc_state=${STATE_DIRECTORY}\n${ask}\n${shipPayload(payload)}\n${ask}\n`;

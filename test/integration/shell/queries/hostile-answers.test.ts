@@ -3,7 +3,7 @@ import { describe, it } from "vitest";
 import { NO_QUERIES, type NodeQueries } from "../../../../src/model/node/node-query.ts";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
 import { frameReader } from "../../../../src/shell/framing.ts";
-import { factsFrom } from "../../../../src/shell/requests.ts";
+import { parseNodeFacts } from "../../../../src/shell/requests.ts";
 import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 const BOUNDARY = "0123456789abcdef0123456789abcdef";
@@ -92,7 +92,7 @@ function reading(answer: string, piece = 32_768): () => void {
     for (let at = 0; at < answer.length; at += piece) reader.push(answer.slice(at, at + piece));
     const { sections } = reader.frame();
     parseVerdict(sections);
-    factsFrom(sections, QUERIES);
+    parseNodeFacts(sections, QUERIES);
   };
 }
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { Frame } from "../../../../src/shell/framing.ts";
-import { loginCommand, type Reply, replyFailure } from "../../../../src/shell/reply.ts";
+import { loginCommand, replyFailure, type ScriptReply } from "../../../../src/shell/reply.ts";
 
 const NOTHING: Frame = { greeted: false, begun: false, sections: new Map(), status: null };
 const GREETED: Frame = { ...NOTHING, greeted: true };
 const BEGUN: Frame = { ...GREETED, begun: true };
 
-function reply(parts: Partial<Reply>): Reply {
+function reply(parts: Partial<ScriptReply>): ScriptReply {
   return { end: "exited", frame: NOTHING, exit: { code: 1, signal: null }, stderr: "", ...parts };
 }
 

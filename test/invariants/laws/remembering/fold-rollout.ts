@@ -3,11 +3,11 @@ import * as real from "../../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../../src/plan/rollout/rollout.ts";
 
 export {
+  applyEventToDraft,
+  checkSignal,
   describeFailure,
   describeRollback,
-  draftAfter,
   rolloutState,
-  signalAnswer,
 } from "../../../../src/plan/rollout/fold-rollout.ts";
 
 const ids = new WeakMap<RolloutEvent, string>();

@@ -1,9 +1,9 @@
-import type { madeOf as real } from "../../../../src/observed/read-cache.ts";
+import type { parseCached as real } from "../../../../src/observed/read-cache.ts";
 
 // The text is the outer key because simulated fleets share the same string, whose hash is already computed.
 const known = new Map<string | undefined, Map<string, unknown>>();
 
-export const madeOf: typeof real = <Made>(
+export const parseCached: typeof real = <Made>(
   _: unknown,
   path: string,
   text: string | undefined,

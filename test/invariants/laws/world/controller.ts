@@ -1,4 +1,4 @@
-import type { Boundary, Fault, Orphan } from "../../../../src/adapters/memory/faults.ts";
+import type { Fault, FaultBoundary, OrphanedRunFate } from "../../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
@@ -17,8 +17,8 @@ export type Death =
       readonly node: string;
       readonly nth: number | readonly number[];
       /** A number means after the first operation of the step with that index. */
-      readonly at: Boundary | number;
-      readonly orphan: Orphan;
+      readonly at: FaultBoundary | number;
+      readonly orphan: OrphanedRunFate;
       /** Whether only the link to the node is cut, while the controller keeps running. */
       readonly isCut?: boolean;
     }

@@ -1,5 +1,5 @@
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
-import { MemoryRefs, snapshot } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryRefs, snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { runApply } from "../../../../src/commands/nodes/apply.ts";
@@ -16,7 +16,7 @@ import type { Board } from "../../../../src/model/document/board.ts";
 import { nodeStatePath } from "../../../../src/model/observed/observed-layout.ts";
 import type { ProgressEvent } from "../../../../src/model/progress-event.ts";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
-import type { ReadBefore } from "../../../../src/observed/read-cache.ts";
+import type { ParseCache } from "../../../../src/observed/read-cache.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../../src/units/index.ts";
@@ -182,7 +182,7 @@ export class World {
   }
 
   get observedState(): ObservedState {
-    return readObservedState(snapshot(this.refs.observed), snapshot(this.refs.live), READ_BEFORE);
+    return readObservedState(snapshotBranch(this.refs.observed), snapshotBranch(this.refs.live), READ_BEFORE);
   }
 
   /** The current board. */
@@ -297,6 +297,6 @@ export class World {
   }
 }
 
-const READ_BEFORE: ReadBefore = new Map();
+const READ_BEFORE: ParseCache = new Map();
 /** Caches the digest of each role. */
 const DIGESTS = new WeakMap<Declared, Map<string, string | null>>();

@@ -2,7 +2,7 @@ import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { type Marker, markerId } from "../../../../src/model/observed/marker.ts";
 import type { Heartbeat } from "../../../../src/model/observed/node-record.ts";
 import {
-  HEARTBEATS,
+  HEARTBEATS_FILE,
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
@@ -94,6 +94,6 @@ export function observedFiles(nodes: readonly string[]): ReadonlyMap<string, str
 export function liveFiles(nodes: readonly string[], at: Date): ReadonlyMap<string, string> {
   return new Map([
     ...nodes.map((node) => [liveReportPath(node), reportText(node)] as const),
-    [HEARTBEATS, liveHeartbeats(nodes, at)],
+    [HEARTBEATS_FILE, liveHeartbeats(nodes, at)],
   ]);
 }

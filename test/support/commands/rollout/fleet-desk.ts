@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import type { Fault } from "../../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import { type MemoryBranch, MemoryRefs, snapshot } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { type MemoryBranch, MemoryRefs, snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
@@ -151,7 +151,10 @@ export class FleetDesk {
   }
 
   #past(observed: MemoryBranch): Pick<BoardPorts, "store" | "isPast"> {
-    return { store: () => ({ read: async () => ({ observed: snapshot(observed), live: NO_FILES }) }), isPast: true };
+    return {
+      store: () => ({ read: async () => ({ observed: snapshotBranch(observed), live: NO_FILES }) }),
+      isPast: true,
+    };
   }
 
   check(): Promise<Answer> {

@@ -3,7 +3,7 @@ import { Bash, type Command, type CommandName, defineCommand } from "just-bash";
 import { debianNode, type NodeSeed } from "../../../../src/adapters/memory/debian-node.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
-import { unpack } from "../../../../src/simulation/packages/packages.ts";
+import { unpackSimulatedPackage } from "../../../../src/simulation/packages/packages.ts";
 import { advanceTime } from "../../../../src/simulation/passing-time.ts";
 import type { NodeSystem } from "../commands/command.ts";
 import { NODE_COMMANDS } from "../commands/index.ts";
@@ -57,7 +57,10 @@ export class Machine {
     this.#aptMs = aptMs;
     // A node that was just switched on could not tell "never" from "at the start".
     advanceTime(this.node, UPTIME_MS);
-    unpack(this.node, repositoryPackage({ name: "dpkg", version: "1.21.22", architecture: this.node.architecture }));
+    unpackSimulatedPackage(
+      this.node,
+      repositoryPackage({ name: "dpkg", version: "1.21.22", architecture: this.node.architecture }),
+    );
   }
 
   async boot(login: string): Promise<void> {

@@ -4,7 +4,7 @@ import type { PlanPorts } from "../../../../src/commands/plan/plan-document-of.t
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import {
   FLEET_STATE_FILE,
-  HEARTBEATS,
+  HEARTBEATS_FILE,
   liveReportPath,
   nodeStatePath,
 } from "../../../../src/model/observed/observed-layout.ts";
@@ -110,7 +110,7 @@ export function observedFiles({ commit, reconciled, states, reports, heartbeats 
       ...[...states].map(([node, state]) => [nodeStatePath(node), state] as const),
     ]),
     live: json([
-      [HEARTBEATS, { v: 1, nodes: Object.fromEntries(heartbeats) }],
+      [HEARTBEATS_FILE, { v: 1, nodes: Object.fromEntries(heartbeats) }],
       ...[...reports].map(([node, report]) => [liveReportPath(node), report] as const),
     ]),
   };

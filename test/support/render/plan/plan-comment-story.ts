@@ -5,13 +5,13 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
 import { segmentPath } from "../../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
-import type { PlanFrame } from "../../../../src/render/plan/plan-comment-frame.ts";
+import type { PlanCommentContext } from "../../../../src/render/plan/plan-comment-frame.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { COMMIT, provedRecord } from "../../engine/predict/proved-record.ts";
 import { doorsOf, observedFiles, readScenario, type Scenario } from "../../plan/document/plan-scenario.ts";
 import { logOf } from "../../plan/rollout/rollout-log.ts";
 
-export const FRAME: PlanFrame = {
+export const FRAME: PlanCommentContext = {
   mark: {
     base: COMMIT,
     head: "e".repeat(40),

@@ -3,7 +3,7 @@ import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
 import type { OperationFailure } from "../../../../src/model/node/node-facts.ts";
 import type { NodeOperation } from "../../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
-import { perform } from "../../../../src/shell/operations/index.ts";
+import { simulateOperation } from "../../../../src/shell/operations/index.ts";
 import { putFile, putLink } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
@@ -18,7 +18,7 @@ const write = (at: string, text = "hello\n"): NodeOperation & { do: "write-file"
 };
 const _prober = unit("gyrum-prober.service");
 const all = (of: MemoryNode, ...operations: NodeOperation[]): void => {
-  for (const operation of operations) expect(perform(of, operation)).toBeNull();
+  for (const operation of operations) expect(simulateOperation(of, operation)).toBeNull();
 };
 
 describe("an impossible operation on a simulated node", () => {
@@ -81,7 +81,7 @@ describe("an impossible operation on a simulated node", () => {
       "package-failed",
       "anything while another is half-configured",
       install("tool"),
-      (of) => perform(of, install("broken")),
+      (of) => simulateOperation(of, install("broken")),
     ],
     ["package-held", "another version of a held package", install("tool", "1.2"), (of) => hold(of, "tool")],
     ["package-held", "removal of a held package", { do: "remove-package", name: "tool" }, (of) => hold(of, "tool")],
@@ -150,14 +150,14 @@ describe("an impossible operation on a simulated node", () => {
     const web = node();
     prepare?.(web);
     const before = portrait(web);
-    expect(perform(web, operation)).toMatchObject({ code, detail: expect.stringMatching(/./) });
+    expect(simulateOperation(web, operation)).toMatchObject({ code, detail: expect.stringMatching(/./) });
     const leavesTraces = operation.do === "install-package" || operation.do === "start-unit";
     if (!leavesTraces) expect(portrait(web)).toEqual(before);
   });
 
   it("leaves a package that failed to install half-configured until it is repaired", () => {
     const web = node();
-    perform(web, install("broken"));
+    simulateOperation(web, install("broken"));
     expect(answerQueries(web, asking({ packages: ["broken"] })).packages.get("broken")?.instances).toMatchObject([
       { want: "install", status: "half-configured" },
     ]);

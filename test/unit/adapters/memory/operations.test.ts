@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
 import type { NodeOperation } from "../../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
-import { perform } from "../../../../src/shell/operations/index.ts";
+import { simulateOperation } from "../../../../src/shell/operations/index.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { asking, node, path, portrait, unit } from "../../../support/adapters/memory/fixture.ts";
 
@@ -15,7 +15,7 @@ const write = (at: string, text = "hello\n"): NodeOperation & { do: "write-file"
 };
 const prober = unit("gyrum-prober.service");
 const all = (of: MemoryNode, ...operations: NodeOperation[]): void => {
-  for (const operation of operations) expect(perform(of, operation)).toBeNull();
+  for (const operation of operations) expect(simulateOperation(of, operation)).toBeNull();
 };
 
 const PROGRAM = [{ architecture: "any", url: "https://releases.example.org/v2", sha256: "2".repeat(64) }] as const;

@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
-import { type Boundary, boundariesOf, ControllerKilled, type Orphan } from "../../../../src/adapters/memory/faults.ts";
+import {
+  ControllerKilled,
+  type FaultBoundary,
+  faultBoundariesOf,
+  type OrphanedRunFate,
+} from "../../../../src/adapters/memory/faults.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { ChangeResult } from "../../../../src/ports/transport.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
@@ -13,9 +18,14 @@ async function finished(): Promise<MemoryNode> {
 }
 
 describe("a change on a simulated node that is interrupted by a lost link or a killed controller", () => {
-  const boundaries = boundariesOf(STEPS);
-  const name = (at: Boundary) => (typeof at === "string" ? at : `${at.step}.${at.operation}`);
-  const attempt = async (web: MemoryNode, fault: "link-lost" | "controller-killed", at: Boundary, orphan: Orphan) => {
+  const boundaries = faultBoundariesOf(STEPS);
+  const name = (at: FaultBoundary) => (typeof at === "string" ? at : `${at.step}.${at.operation}`);
+  const attempt = async (
+    web: MemoryNode,
+    fault: "link-lost" | "controller-killed",
+    at: FaultBoundary,
+    orphan: OrphanedRunFate,
+  ) => {
     const transport = reach(web, [{ node: "web-01", fault, at, orphan }]);
     const change = transport.change(target(), request(STEPS), nothing);
     if (fault === "link-lost") return expect(await change).toMatchObject({ kind: "failure", outcome: "unknown" });

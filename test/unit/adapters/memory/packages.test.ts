@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { contentText, textContent } from "../../../../src/model/text-content.ts";
-import { perform } from "../../../../src/shell/operations/index.ts";
+import { simulateOperation } from "../../../../src/shell/operations/index.ts";
 import { putFile, putLink } from "../../../../src/simulation/files/file-operations.ts";
 import { FileTree } from "../../../../src/simulation/files/file-tree.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
@@ -10,8 +10,8 @@ import { repositoryPackage } from "../../../../src/simulation/packages/package-r
 import { asking, node, PROBER_UNIT, path, REPOSITORY, unit } from "../../../support/adapters/memory/fixture.ts";
 
 const install = (of: MemoryNode, name: string, version: string | null = null) =>
-  perform(of, { do: "install-package", name, version, repair: false });
-const remove = (of: MemoryNode, name: string) => perform(of, { do: "remove-package", name });
+  simulateOperation(of, { do: "install-package", name, version, repair: false });
+const remove = (of: MemoryNode, name: string) => simulateOperation(of, { do: "remove-package", name });
 const fact = (of: MemoryNode, name: string) => answerQueries(of, asking({ packages: [name] })).packages.get(name);
 const text = (of: MemoryNode, at: string) => {
   const entry = of.files.follow(at);
@@ -101,7 +101,7 @@ describe("packages on a simulated node", () => {
     expect(prober()).toMatchObject({ activeState: "active", unitFileState: "enabled" });
     remove(web, "eager");
     expect(prober()).toMatchObject({ activeState: "inactive", needDaemonReload: true });
-    perform(web, { do: "reload-daemon", user: null });
+    simulateOperation(web, { do: "reload-daemon", user: null });
     expect(prober()).toMatchObject({ activeState: "inactive", loadState: "not-found" });
   });
 });
@@ -118,7 +118,7 @@ describe("debianNode", () => {
   it("creates the requested files, users and groups, and throws for an unknown package", () => {
     const web = debianNode({ name: "web", files: { "/srv/a/b": "c" }, users: ["ann"], groups: ["crew"] });
     expect(
-      perform(web, { do: "make-directory", path: "/srv/a", owner: "ann", group: "crew", mode: "0600" }),
+      simulateOperation(web, { do: "make-directory", path: "/srv/a", owner: "ann", group: "crew", mode: "0600" }),
     ).toBeNull();
     expect(() => debianNode({ name: "web", installed: ["nothing"] })).toThrow("no package nothing");
   });

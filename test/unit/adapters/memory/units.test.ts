@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
 import type { NodeOperation } from "../../../../src/model/node/node-operation.ts";
 import type { UnitName } from "../../../../src/model/node/node-query.ts";
-import { perform } from "../../../../src/shell/operations/index.ts";
+import { simulateOperation } from "../../../../src/shell/operations/index.ts";
 import { putDirectories, putFile, putLink } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { advanceTime } from "../../../../src/simulation/passing-time.ts";
@@ -13,7 +13,7 @@ const ETC = "/etc/systemd/system";
 const simple = "[Service]\nExecStart=/bin/x\n[Install]\nWantedBy=multi-user.target\n";
 
 const does = (of: MemoryNode, verb: (NodeOperation & { unit: UnitName })["do"], name: UnitName) =>
-  perform(of, { do: verb, unit: name, how: "restart", because: [] } as NodeOperation);
+  simulateOperation(of, { do: verb, unit: name, how: "restart", because: [] } as NodeOperation);
 const fact = (of: MemoryNode, name: UnitName) => {
   const [found] = answerQueries(of, asking({ units: [name] })).units.values();
   if (found === undefined) throw new Error("no answer");
@@ -114,7 +114,7 @@ describe("a service on a simulated node", () => {
     expect(does(web, "reload-unit", of)).toBeNull();
     expect(fact(web, of).activeForMs).toBe(0);
     putFile(web, `${ETC}/x.service`, simple.replace("[Install]", "ExecReload=/bin/y\n[Install]"));
-    perform(web, { do: "reload-daemon", user: null });
+    simulateOperation(web, { do: "reload-daemon", user: null });
     web.nowMs += 1000;
     expect(does(web, "reload-unit", of)).toBeNull();
     // Each operation takes one millisecond, and there were two: the daemon-reload and this reload.
@@ -141,7 +141,7 @@ describe("a service on a simulated node", () => {
     expect(fact(web, unit("x.service"))).toMatchObject({ type: "simple", needDaemonReload: true });
     does(web, "restart-unit", unit("x.service"));
     expect(fact(web, unit("x.service"))).toMatchObject({ subState: "running", needDaemonReload: true });
-    perform(web, { do: "reload-daemon", user: null });
+    simulateOperation(web, { do: "reload-daemon", user: null });
     expect(fact(web, unit("x.service"))).toMatchObject({
       type: "oneshot",
       subState: "running",
@@ -155,9 +155,9 @@ describe("a service on a simulated node", () => {
     const web = node();
     putFile(web, `${ETC}/x.service`, simple);
     does(web, "start-unit", unit("x.service"));
-    perform(web, { do: "remove-file", path: `${ETC}/x.service` });
+    simulateOperation(web, { do: "remove-file", path: `${ETC}/x.service` });
     expect(fact(web, unit("x.service"))).toMatchObject({ loadState: "loaded", needDaemonReload: true });
-    perform(web, { do: "reload-daemon", user: null });
+    simulateOperation(web, { do: "reload-daemon", user: null });
     expect(fact(web, unit("x.service"))).toMatchObject({
       loadState: "not-found",
       activeState: "active",

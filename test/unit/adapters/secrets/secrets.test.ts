@@ -6,7 +6,7 @@ import { armor, Encrypter, generateHybridIdentity, generateX25519Identity, ident
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SourceResolution } from "../../../../src/adapters/secrets/contract.ts";
 import { newHashKey, openSecrets } from "../../../../src/adapters/secrets/index.ts";
-import { runSecrets } from "../../../../src/adapters/secrets/run-secrets.ts";
+import { createRunSecrets } from "../../../../src/adapters/secrets/run-secrets.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { secretValues } from "../../../../src/engine/node/secret-values.ts";
 import { secretRef } from "../../../../src/model/secret/secret-ref.ts";
@@ -57,7 +57,7 @@ describe("a secret whose value equals the name of a node and a role", () => {
       }),
     );
     if (state === null) throw new Error("it is not valid");
-    const secrets = runSecrets({ root, environment: { TOKEN: "postgres" } });
+    const secrets = createRunSecrets({ root, environment: { TOKEN: "postgres" } });
     await secretValues(state, secrets);
     const hint = "rollcall rollout retry role:postgres postgres";
     expect([secrets.redactAnswer(hint), secrets.redact("FATAL: no login with postgres")]).toEqual([

@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { identityOf, parseKnownHosts, verifyHostKey } from "../../../../src/adapters/ssh/known-hosts.ts";
-import { fingerprint, type PublicKey, publicKey } from "../../../../src/kit/ssh/public-key.ts";
+import { lookUpHostIdentity, parseKnownHosts, verifyHostKey } from "../../../../src/adapters/ssh/known-hosts.ts";
+import { fingerprint, type PublicKey, parseWirePublicKey } from "../../../../src/kit/ssh/public-key.ts";
 import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 // Public keys made for this test.
@@ -27,7 +27,8 @@ function hashed(name: string): string {
   return `|1|${salt.toString("base64")}|${hash}`;
 }
 
-const keysOf = (text: string, address: string, port = 22) => identityOf(parseKnownHosts(text), address, port).keys;
+const keysOf = (text: string, address: string, port = 22) =>
+  lookUpHostIdentity(parseKnownHosts(text), address, port).keys;
 
 describe("known_hosts parsing", () => {
   it.each([
@@ -42,7 +43,7 @@ describe("known_hosts parsing", () => {
   });
 
   it("finds a host on a non-default port despite a wildcard @revoked line", () => {
-    const identity = identityOf(parseKnownHosts(line("*", B, "@revoked ") + line("web", A)), "web", 2222);
+    const identity = lookUpHostIdentity(parseKnownHosts(line("*", B, "@revoked ") + line("web", A)), "web", 2222);
     expect([A, B].map((key) => verifyHostKey(identity, key))).toEqual(["known", "revoked"]);
   });
 
@@ -80,7 +81,7 @@ describe("known_hosts parsing", () => {
 
   it("classifies a presented key as known, unknown, changed or revoked", () => {
     const verdict = (text: string, presented: PublicKey, port = 22) =>
-      verifyHostKey(identityOf(parseKnownHosts(text), "web", port), presented);
+      verifyHostKey(lookUpHostIdentity(parseKnownHosts(text), "web", port), presented);
     expect(verdict(line("web", A), A)).toBe("known");
     expect(verdict(line("web", A), B)).toBe("changed");
     expect(verdict(line("web", A), E)).toBe("changed");
@@ -92,15 +93,16 @@ describe("known_hosts parsing", () => {
 
   it("falls back to an entry without a port, as OpenSSH does", () => {
     const text = line("web", A);
-    const at = (presented: PublicKey) => verifyHostKey(identityOf(parseKnownHosts(text), "web", 2222), presented);
+    const at = (presented: PublicKey) =>
+      verifyHostKey(lookUpHostIdentity(parseKnownHosts(text), "web", 2222), presented);
     expect(at(A)).toBe("known");
     expect(at(B)).toBe("unknown");
     const both = text + line("[web]:2222", B);
-    expect(verifyHostKey(identityOf(parseKnownHosts(both), "web", 2222), A)).toBe("changed");
+    expect(verifyHostKey(lookUpHostIdentity(parseKnownHosts(both), "web", 2222), A)).toBe("changed");
   });
 
   it("detects a host that has only a @cert-authority entry", () => {
-    const identity = (text: string) => identityOf(parseKnownHosts(text), "web", 22);
+    const identity = (text: string) => lookUpHostIdentity(parseKnownHosts(text), "web", 22);
     expect(identity(line("web", A, "@cert-authority ")).authorityOnly).toBe(true);
     expect(identity(line("web", A, "@cert-authority ") + line("web", B)).authorityOnly).toBe(false);
     expect(identity("").authorityOnly).toBe(false);
@@ -113,8 +115,8 @@ describe("known_hosts parsing", () => {
 
   it("takes a key's type from its bytes, not from the line's type field", () => {
     expect(keysOf(`web ssh-rsa ${A.base64}\n`, "web")).toEqual([A]);
-    expect(publicKey(Buffer.from([0, 0, 0, 99, 1, 2, 3, 4]))).toBeUndefined();
-    expect(publicKey(Buffer.from([0, 0]))).toBeUndefined();
+    expect(parseWirePublicKey(Buffer.from([0, 0, 0, 99, 1, 2, 3, 4]))).toBeUndefined();
+    expect(parseWirePublicKey(Buffer.from([0, 0]))).toBeUndefined();
   });
 
   it("matches wildcards like the equivalent regular expression, without exponential backtracking", () => {
@@ -133,7 +135,7 @@ describe("known_hosts parsing", () => {
     expectLinearGrowth(10_000, (length) => {
       const hosts = parseKnownHosts(Array.from({ length }, (_, index) => line(`node-${index}`, A)).join(""));
       return () => {
-        const found = Array.from({ length }, (_, index) => identityOf(hosts, `node-${index}`, 22).keys.length);
+        const found = Array.from({ length }, (_, index) => lookUpHostIdentity(hosts, `node-${index}`, 22).keys.length);
         expect(new Set(found)).toEqual(new Set([1]));
       };
     });

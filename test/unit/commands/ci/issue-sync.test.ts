@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Reporter } from "../../../../src/commands/ci/github-reporter.ts";
+import { GitHubReporter } from "../../../../src/commands/ci/github-reporter.ts";
 import { ALL_ISSUES, IssueSync } from "../../../../src/commands/ci/issue-sync.ts";
 import { answerOf, closeServers, trial } from "../../../support/github/forge-fixture.ts";
 
@@ -15,7 +15,7 @@ const issue = (text: string, state: "open" | "closed" = "open") => ({
 
 it("IssueSync edits an issue at most every 30 seconds, except for the final update", async () => {
   const { forge, world, github } = await trial();
-  const reporter = new Reporter(forge, "");
+  const reporter = new GitHubReporter(forge, "");
   const issues = new IssueSync(reporter, { now: () => new Date(world.now) }, ALL_ISSUES);
   const edits = () => github.requests.filter((one) => one === "issues/update").length;
   await issues.keep(issue("one"), false);
@@ -33,7 +33,7 @@ it("IssueSync edits an issue at most every 30 seconds, except for the final upda
 it("IssueSync creates no issue while listing the existing issues fails", async () => {
   const { forge, world, github } = await trial();
   github.fault({ on: "issues/list-for-repo", kind: "answer", status: 500, times: 99 });
-  const reporter = new Reporter(forge, "");
+  const reporter = new GitHubReporter(forge, "");
   const issues = new IssueSync(reporter, { now: () => new Date(world.now) }, ALL_ISSUES);
   for (const text of ["one", "two", "three", "four", "five"]) await issues.keep(issue(text), false);
   expect(world.issues.size).toBe(0);

@@ -2,13 +2,13 @@ import { mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { handedFile } from "../../../../src/adapters/files/handed-file.ts";
+import { readJobArtifact } from "../../../../src/adapters/files/job-artifacts.ts";
 import { workflowRun } from "../../../../src/adapters/github/workflow-run.ts";
-import { claimIn, handOver } from "../../../../src/commands/ci/shards/handed-files.ts";
+import { parseShardResult, writeShardInputs } from "../../../../src/commands/ci/shards/shard-files.ts";
 import { WaveJobs } from "../../../../src/commands/ci/shards/wave-jobs.ts";
 import type { ReconcileResult } from "../../../../src/engine/run/reconcile.ts";
-import type { HandedNodes } from "../../../../src/engine/shards/collect.ts";
-import type { Shard } from "../../../../src/engine/shards/hand-out.ts";
+import type { ShardAssignment } from "../../../../src/engine/shards/collect.ts";
+import type { Shard } from "../../../../src/engine/shards/sharded-wave.ts";
 import type { NodeOutcome } from "../../../../src/model/node/node-outcome.ts";
 
 /** Writes two shards of a wave to a directory, as the previous job would. */
@@ -22,7 +22,7 @@ async function handed() {
   };
   const shards = ["n1", "n2"].map((node) => ({ nodes: [node] }) as unknown as Shard);
   const wave = { unit: "role:site", digest: "d", shards };
-  await handOver(run, wave, { runId: "r", epoch: 3 }, new Date("2026-12-24T02:00:00Z"));
+  await writeShardInputs(run, wave, { runId: "r", epoch: 3 }, new Date("2026-12-24T02:00:00Z"));
   const names = JSON.parse(outputs.get("shards") ?? "[]") as string[];
   return { directory, run, names, wave: outputs.get("wave") ?? "" };
 }
@@ -30,20 +30,20 @@ async function handed() {
 it("a shard job rejects a handed-over file that is missing or was swapped for another", async () => {
   const { directory, names, wave } = await handed();
   const [one = "", other = ""] = names;
-  expect(JSON.parse(await handedFile(directory, wave))).toMatchObject({
+  expect(JSON.parse(await readJobArtifact(directory, wave))).toMatchObject({
     run_id: "r",
     epoch: 3,
     shards: [["n1"], ["n2"]],
   });
-  expect(await handedFile(directory, one)).toContain('"n1"');
+  expect(await readJobArtifact(directory, one)).toContain('"n1"');
   renameSync(join(directory, `${other}.json`), join(directory, `${one}.json`));
-  await expect(handedFile(directory, one)).rejects.toMatchObject({ code: "not-handed-over" });
-  await expect(handedFile(directory, other)).rejects.toMatchObject({ code: "not-handed-over" });
+  await expect(readJobArtifact(directory, one)).rejects.toMatchObject({ code: "not-handed-over" });
+  await expect(readJobArtifact(directory, other)).rejects.toMatchObject({ code: "not-handed-over" });
   expect(readdirSync(directory)).toHaveLength(2);
 });
 
 it("claimIn returns null for a missing or malformed shard result", () => {
-  for (const text of [null, "", "{", "{}", '{ "v": 1, "run_id": "r" }']) expect(claimIn(text)).toBeNull();
+  for (const text of [null, "", "{", "{}", '{ "v": 1, "run_id": "r" }']) expect(parseShardResult(text)).toBeNull();
 });
 
 it.each([
@@ -62,7 +62,7 @@ it.each([
       repository: { main: async () => null },
       forge,
     };
-    const wave = { handed: {} as HandedNodes, claims: [] };
+    const wave = { handed: {} as ShardAssignment, claims: [] };
     const jobs = new WaveJobs(ports as unknown as ConstructorParameters<typeof WaveJobs>[0], { wave, cancelled });
     const visits = [{ unit: "role:a", outcome: { node: "n1", outcome, message: "" }, reports: [] }];
     jobs.options.ending?.ended({ visits, unknown: [], refused: [] });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { applyExit } from "../../../../src/commands/nodes/apply-exit.ts";
-import { checkExit } from "../../../../src/commands/nodes/check.ts";
+import { applyExitCode } from "../../../../src/commands/nodes/apply-exit.ts";
+import { checkExitCode } from "../../../../src/commands/nodes/check.ts";
 import { type NodeOutcome, OUTCOMES, type OutcomeCode } from "../../../../src/model/node/node-outcome.ts";
 
 function outcomes(...codes: OutcomeCode[]): NodeOutcome[] {
@@ -17,7 +17,7 @@ describe("the exit code of check", () => {
     [4, ["identity-mismatch"]],
     // No node was read.
     [4, ["skipped"]],
-  ] as const)("is %d for the node outcomes %j", (code, codes) => expect(checkExit(outcomes(...codes))).toBe(code));
+  ] as const)("is %d for the node outcomes %j", (code, codes) => expect(checkExitCode(outcomes(...codes))).toBe(code));
 });
 
 describe("the exit code of apply", () => {
@@ -35,7 +35,7 @@ describe("the exit code of apply", () => {
     [2, ["converged", "identity-mismatch"]],
     [2, ["duplicate-machine", "duplicate-machine"]],
     [1, ["identity-mismatch", "unreachable"]],
-  ] as const)("is %d for the node outcomes %j", (code, codes) => expect(applyExit(outcomes(...codes))).toBe(code));
+  ] as const)("is %d for the node outcomes %j", (code, codes) => expect(applyExitCode(outcomes(...codes))).toBe(code));
 });
 
 test("converged and skipped are the only node outcomes that count as success", () => {

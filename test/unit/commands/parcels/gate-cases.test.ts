@@ -2,7 +2,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import { type Prepared, prepareRegistration } from "../../../../src/commands/parcels/prepare-registration.ts";
+import {
+  type PreparedRegistration,
+  prepareRegistration,
+} from "../../../../src/commands/parcels/prepare-registration.ts";
 import type { Diagnostic } from "../../../../src/kit/diagnostic.ts";
 import { STEP_GATES, TARGET_GATES } from "../../../../src/registration/index.ts";
 import { FLEET, node, role, textFiles } from "../../../support/desired/text-files.ts";
@@ -102,7 +105,7 @@ function expectOnlyItsOwnFlag(one: Case, gate: string): void {
   expect(codes(passed), `${own} lets ${gate} pass`).toEqual(others);
   if (others.length > 0) return;
   const reason = own === "--risk safe" ? "risk: safe" : "it is right";
-  expect((passed as Prepared).registration.escapes).toEqual([{ gate, reason, by: "octocat" }]);
+  expect((passed as PreparedRegistration).registration.escapes).toEqual([{ gate, reason, by: "octocat" }]);
 }
 
 it("every parcel registration check has a test case that it blocks, and is listed only once", () => {

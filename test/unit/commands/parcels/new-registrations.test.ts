@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { newRegistrations } from "../../../../src/commands/parcels/new-registrations.ts";
+import { validateNewRegistrations } from "../../../../src/commands/parcels/new-registrations.ts";
 import { readDraft } from "../../../../src/desired/draft.ts";
 import { fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
@@ -10,7 +10,7 @@ const BASE = fleetFiles(NAMES, 1, "site\n");
 
 function codes(steps: object, registration: object = {}, base: Readonly<Record<string, string>> = BASE) {
   const head = textFiles({ ...BASE, ...parcelFiles({ steps, registration }) });
-  return newRegistrations(textFiles(base), readDraft(head)).map(({ code }) => code);
+  return validateNewRegistrations(textFiles(base), readDraft(head)).map(({ code }) => code);
 }
 
 it("a hand-written parcel registration gets the same checks and target limits as rollcall register", () => {

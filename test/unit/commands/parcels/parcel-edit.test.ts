@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { prepareRegistration } from "../../../../src/commands/parcels/prepare-registration.ts";
 import { guardedEdit } from "../../../../src/desired/edit/guarded-edit.ts";
-import { overlay } from "../../../../src/desired/edit/overlay.ts";
+import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { newParcel, withdrawParcel } from "../../../../src/desired/edit/parcel-edits.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
@@ -12,7 +12,7 @@ const WORD = { by: "octocat", at: "2026-12-01T10:00:00Z" };
 
 function edited(files: DesiredFiles, edit: Parameters<typeof guardedEdit>[2]) {
   const { ok, writes, diagnostics } = guardedEdit(files, { generation: null, above: null }, edit, "0123456789abcdef");
-  return { ok, codes: diagnostics.map(({ code }) => code), files: overlay(files, writes) };
+  return { ok, codes: diagnostics.map(({ code }) => code), files: overlayWrites(files, writes) };
 }
 
 describe("parcel new", () => {
@@ -32,7 +32,7 @@ describe("parcel new", () => {
     const path = "parcels/second/parcel.yaml";
     const text = `${new TextDecoder().decode(files.read(path)?.bytes())}after: ["parcel:first"]\n`;
     const changes = { canary: null, concurrent: null, risk: null, allowed: [], reason: "" };
-    const answer = prepareRegistration(overlay(files, [{ path, text }]), { id: "second", ...WORD, ...changes });
+    const answer = prepareRegistration(overlayWrites(files, [{ path, text }]), { id: "second", ...WORD, ...changes });
     expect(answer).toMatchObject({
       diagnostics: [{ code: "after-draft", hint: expect.stringContaining("register first") }],
     });
@@ -42,8 +42,8 @@ describe("parcel new", () => {
   it("drafts an upgrade for the only or named profile, and registering needs a node with that profile", () => {
     const profile = (name: string) =>
       `profile: ${name}\nruntime: { type: systemd, service: ${name}.service }\ninstall_target: /usr/local/bin/${name}\nversion: { command: /usr/local/bin/${name} --version }\n`;
-    const one = overlay(FILES, [{ path: "roster/profiles/api.yaml", text: profile("api") }]);
-    const two = overlay(one, [{ path: "roster/profiles/web.yaml", text: profile("web") }]);
+    const one = overlayWrites(FILES, [{ path: "roster/profiles/api.yaml", text: profile("api") }]);
+    const two = overlayWrites(one, [{ path: "roster/profiles/web.yaml", text: profile("web") }]);
     const draft = (files: DesiredFiles, name: string | null) =>
       edited(files, newParcel("v2", { kind: "upgrade", profile: name }));
     expect(loadDesired(draft(one, null).files).diagnostics.map(({ code }) => code)).toEqual([
@@ -53,14 +53,14 @@ describe("parcel new", () => {
     const changes = { canary: null, concurrent: null, risk: null, allowed: [], reason: "" };
     const registered = (files: DesiredFiles) => prepareRegistration(files, { id: "v2", ...WORD, ...changes });
     expect(registered(draft(one, null).files)).toMatchObject({ diagnostics: [{ code: "unknown-target" }] });
-    const runs = overlay(one, [{ path: "roster/nodes/web-01.yaml", text: `${node("web-01")}profiles: [api]\n` }]);
+    const runs = overlayWrites(one, [{ path: "roster/nodes/web-01.yaml", text: `${node("web-01")}profiles: [api]\n` }]);
     expect(registered(draft(runs, null).files)).toMatchObject({ registration: { targets: ["web-01"] } });
     expect(draft(two, "web").files.read("parcels/v2/parcel.yaml")).toBeDefined();
     const image = {
       path: "roster/profiles/shop.yaml",
       text: "profile: shop\nruntime: { type: docker, container: web }\n",
     };
-    const shop = draft(overlay(FILES, [image]), null);
+    const shop = draft(overlayWrites(FILES, [image]), null);
     expect(loadDesired(shop.files).diagnostics.map(({ code }) => code)).toEqual(["unregistered", "unknown-target"]);
     expect([draft(FILES, null), draft(two, null), draft(two, "db")].map(({ codes }) => codes)).toEqual(
       Array(3).fill(["unknown-profile"]),

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
 import { runWorkflows } from "../../../../src/commands/repository/workflows.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
-import { stamped } from "../../../../src/render/workflows/stamp.ts";
+import { withVersionStamp } from "../../../../src/render/workflows/stamp.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 
 const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
@@ -118,7 +118,7 @@ it("upgrades an edited reconcile.yml with shards that 0.2.0 wrote", async () => 
   directory.more = "shard_size: 1\n";
   directory.files.set(
     "reconcile.yml",
-    stamped(readFileSync("test/support/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"),
+    withVersionStamp(readFileSync("test/support/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"),
   );
   directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
   const { exitCode, text } = await directory.write("0.3.0", at("2"), "API_TOKEN");

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts";
-import { turnsOf } from "../../../../src/plan/fleet/turns.ts";
+import { waveConcurrency } from "../../../../src/plan/fleet/wave-concurrency.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { unitsOf } from "../../../../src/units/index.ts";
 import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
@@ -95,7 +95,7 @@ it("a role that may reboot takes a quarter of a class at a time, as one that res
   const mostOf = (more: object) => {
     const { state } = loadDesired(textFiles({ ...files, "host-roles/host.yaml": role("one", more) }));
     const [unit] = state === null ? [] : unitsOf(state, EMPTY_OBSERVED_STATE);
-    return unit === undefined ? null : turnsOf([unit], 50, () => true).max("web");
+    return unit === undefined ? null : waveConcurrency([unit], 50, () => true).max("web");
   };
   expect([mostOf({}), mostOf({ reboot: "if-needed" })]).toEqual([Number.POSITIVE_INFINITY, 2]);
 });

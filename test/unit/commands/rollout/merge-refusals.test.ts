@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { committed } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { withCommit } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { runApply } from "../../../../src/commands/nodes/apply.ts";
 import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
@@ -67,7 +67,7 @@ const lineage = (more: object) => ({
   }),
 });
 const recorded = (path: string, text: string) => (world: World) => {
-  world.refs.observed = committed(world.refs.observed, new Map([[path, text]]), "by somebody else");
+  world.refs.observed = withCommit(world.refs.observed, new Map([[path, text]]), "by somebody else");
   return {};
 };
 

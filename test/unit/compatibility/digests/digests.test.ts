@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import * as z from "zod";
-import { digestForm } from "../../../../src/desired/roles/digest-form.ts";
+import { omitDefaultsForDigest } from "../../../../src/desired/roles/digest-form.ts";
 import { boolean } from "../../../../src/model/scalar.ts";
 import { resourceType } from "../../../../src/resources/index.ts";
 
@@ -44,7 +44,7 @@ it("hashes a later key only when it differs from its default", () => {
       tags: z.array(z.string()).default([]),
     })
     .transform((record) => record);
-  const digested = (written) => digestForm(resourceType("file").alwaysHashed, schema, schema.parse(written));
+  const digested = (written) => omitDefaultsForDigest(resourceType("file").alwaysHashed, schema, schema.parse(written));
   expect(digested({})).toEqual({ mode: "0644" });
   expect(digested({ backup: "false" })).toEqual({ mode: "0644" });
   expect(digested({ backup: "true", tags: ["a"] })).toEqual({ mode: "0644", backup: true, tags: ["a"] });

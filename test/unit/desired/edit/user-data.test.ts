@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { userData } from "../../../../src/desired/edit/user-data.ts";
+import { renderCloudInitUserData } from "../../../../src/desired/edit/user-data.ts";
 
 const given = {
   name: "n1",
   opens: ["ssh-ed25519 AAAA"],
   hostKey: { private: "secret\n", public: "ssh-ed25519 BBBB n1" },
 };
-const logins = (user: string, become: "sudo" | "none") => parse(userData({ ...given, user, become }));
+const logins = (user: string, become: "sudo" | "none") => parse(renderCloudInitUserData({ ...given, user, become }));
 
 it("the login is made as the roster wants it: with sudo, without, or root itself", () => {
   expect(logins("deploy", "sudo").users).toEqual([

@@ -3,9 +3,9 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Composer } from "yaml";
 import { COMPOSE_OPTIONS } from "../../../../src/desired/yaml/compose.ts";
-import { readPlain } from "../../../../src/desired/yaml/plain-yaml.ts";
+import { parseSimpleYaml } from "../../../../src/desired/yaml/plain-yaml.ts";
 import { tokenize } from "../../../../src/desired/yaml/tokens.ts";
-import { toValue } from "../../../../src/desired/yaml/values.ts";
+import { yamlTreeToValue } from "../../../../src/desired/yaml/values.ts";
 
 const FLEET = ["test/fixtures/sample-fleet"].flatMap((directory) =>
   readdirSync(directory, { recursive: true, encoding: "utf8" })
@@ -17,13 +17,13 @@ const FLEET = ["test/fixtures/sample-fleet"].flatMap((directory) =>
 function readByPackage(text: string) {
   const { tokens, findings, whole } = tokenize(text);
   const [document, second] = new Composer(COMPOSE_OPTIONS).compose(tokens, true, text.length);
-  const { value, findings: more } = toValue(document?.contents);
+  const { value, findings: more } = yamlTreeToValue(document?.contents);
   const reported = [...findings, ...more, ...(document?.errors ?? []), ...(document?.warnings ?? [])];
   return whole && second === undefined && reported.length === 0 ? value : undefined;
 }
 
 it("reads the files of the example fleet without the package", () => {
-  expect(FLEET.filter((text) => readPlain(text) === undefined)).toEqual([]);
+  expect(FLEET.filter((text) => parseSimpleYaml(text) === undefined)).toEqual([]);
 });
 
 /** Pieces that mean something to YAML, somewhere. */
@@ -110,7 +110,7 @@ it("gives what the package gives, or leaves the text to it", () => {
   const runs = Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 0) * 1000 || 5000;
   let plain = 0;
   const same = (text: string) => {
-    const value = readPlain(text);
+    const value = parseSimpleYaml(text);
     if (value === undefined) return;
     plain++;
     expect(value).toEqual(readByPackage(text));

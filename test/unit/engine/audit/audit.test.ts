@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { snapshot } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { runAudit } from "../../../../src/commands/nodes/audit.ts";
 import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
-import { HEARTBEATS, liveReportPath, nodeStatePath } from "../../../../src/model/observed/observed-layout.ts";
+import { HEARTBEATS_FILE, liveReportPath, nodeStatePath } from "../../../../src/model/observed/observed-layout.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import { NO_FILES } from "../../../../src/ports/no-files.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
@@ -62,7 +62,7 @@ describe("what an audit keeps", () => {
   it("is a sign of life and a report of each node; the second time only times change", async () => {
     const world = await proved();
     await audit(world);
-    expect([...world.refs.live.files.keys()].sort()).toEqual([HEARTBEATS, ...NAMES.map(liveReportPath)].sort());
+    expect([...world.refs.live.files.keys()].sort()).toEqual([HEARTBEATS_FILE, ...NAMES.map(liveReportPath)].sort());
     const at = new Date(world.nowMs).toISOString();
     const rest = { outcome: "converged", message: "", failing_since: null, recheck: null };
     expect(heartbeat(world, "n1")).toEqual({ observed_at: at, attempted_at: at, ...rest });
@@ -103,7 +103,7 @@ describe("what an audit keeps", () => {
     expect(NAMES.map((name) => heartbeat(world, name)?.outcome)).toEqual(["drift", "converged"]);
     editNode(world, "n2", { joined: false });
     await audit(world);
-    expect([...world.refs.live.files.keys()].sort()).toEqual([HEARTBEATS, liveReportPath("n1")].sort());
+    expect([...world.refs.live.files.keys()].sort()).toEqual([HEARTBEATS_FILE, liveReportPath("n1")].sort());
   });
 
   it("by a clock that was a year ahead does not silence the audits after it", async () => {
@@ -168,7 +168,7 @@ describe("what changed on nodes", () => {
       ["n1", 1],
       ["n2", 1],
     ]);
-    const kept = readObservedState(snapshot(world.refs.observed), NO_FILES).reports;
+    const kept = readObservedState(snapshotBranch(world.refs.observed), NO_FILES).reports;
     expect(NAMES.map((name) => kept.get(name)?.items.length)).toEqual([1, 1]);
     world.nowMs += 365 * 24 * HOUR;
     world.write("n1", "a", world.declared.roles.a?.text ?? "");
@@ -208,7 +208,7 @@ describe("a record that is broken", () => {
   it("is said; what of it is live is written anew", async () => {
     const world = await proved();
     await audit(world);
-    const damaged = [HEARTBEATS, liveReportPath("n1")];
+    const damaged = [HEARTBEATS_FILE, liveReportPath("n1")];
     world.refs.live = {
       ...world.refs.live,
       files: new Map([...world.refs.live.files, ...damaged.map((path) => [path, "{"] as const)]),

@@ -3,7 +3,7 @@ import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../../src/engine/node/node-work.ts";
-import { check } from "../../../../src/engine/run/check.ts";
+import { checkNodes } from "../../../../src/engine/run/check.ts";
 import type { NodeTarget } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES, type NodeQueries, TEXT_LIMIT } from "../../../../src/model/node/node-query.ts";
 import type { Observation } from "../../../../src/ports/transport.ts";
@@ -71,7 +71,7 @@ describe("check --diff", () => {
         putFile(node, "/etc/env", "KEY=hunter1\n");
       },
     );
-    const { diffs, reports } = await check(works, run, { diff: true });
+    const { diffs, reports } = await checkNodes(works, run, { diff: true });
     expect(transport.asked.map(({ texts }) => texts.filter(isDeclaredFile))).toEqual([
       ["/etc/env"],
       ["/etc/a", "/etc/gone"],
@@ -94,21 +94,21 @@ describe("check --diff", () => {
 
   it("without --diff, and where no file differs, asks once and what it always asked", async () => {
     const plain = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"));
-    const result = await check(plain.works, plain.run);
+    const result = await checkNodes(plain.works, plain.run);
     expect([
       plain.transport.asked.length,
       plain.transport.asked[0]?.texts.filter(isDeclaredFile),
       Object.keys(result),
     ]).toEqual([1, [], ["reports", "outcomes"]]);
     const same = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "new\n"));
-    expect((await check(same.works, same.run, { diff: true })).diffs).toEqual([]);
+    expect((await checkNodes(same.works, same.run, { diff: true })).diffs).toEqual([]);
     expect(same.transport.asked).toHaveLength(1);
   });
 
   it("leaves the reports as they are without it", async () => {
     const one = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"));
-    const plain = await check(one.works, one.run);
-    const { diffs: _diffs, ...rest } = await check(one.works, one.run, { diff: true });
+    const plain = await checkNodes(one.works, one.run);
+    const { diffs: _diffs, ...rest } = await checkNodes(one.works, one.run, { diff: true });
     expect(rest).toEqual(plain);
   });
 
@@ -143,7 +143,7 @@ describe("check --diff", () => {
     ],
   ])("shows nothing that the node has of a file that %s", async (_what, resource, prepare, expected) => {
     const { works, run } = world([resource], prepare);
-    const { diffs } = await check(works, run, { diff: true });
+    const { diffs } = await checkNodes(works, run, { diff: true });
     expect(diffs).toMatchObject([expected]);
     expect(JSON.stringify(diffs)).not.toContain("hunter2");
   });
@@ -153,7 +153,7 @@ describe("check --diff", () => {
     const entry = node.files.get("/etc/a");
     if (entry?.type !== "file") throw new Error("no file");
     node.files.put("/etc/a", { ...entry, mode: "0600" });
-    expect((await check(works, run, { diff: true })).diffs).toMatchObject([withheld]);
+    expect((await checkNodes(works, run, { diff: true })).diffs).toMatchObject([withheld]);
     expect(transport.asked).toHaveLength(1);
   });
 
@@ -162,7 +162,7 @@ describe("check --diff", () => {
     const first = world([env], () => {});
     expect((await applyWorks(first.works, first.run)).outcomes).toMatchObject([{ outcome: "converged" }]);
     const { works, run, transport } = world([file("/etc/a", "x\n")], () => {}, "none", first.node);
-    expect((await check(works, run, { diff: true })).diffs).toMatchObject([withheld]);
+    expect((await checkNodes(works, run, { diff: true })).diffs).toMatchObject([withheld]);
     expect(transport.asked.flatMap(({ texts }) => texts)).toEqual([]);
   });
 
@@ -174,7 +174,7 @@ describe("check --diff", () => {
         for (const path of paths) putFile(node, path, "y".repeat(TEXT_LIMIT));
       },
     );
-    const { diffs = [] } = await check(works, run, { diff: true });
+    const { diffs = [] } = await checkNodes(works, run, { diff: true });
     expect(transport.asked[1]?.texts.filter(isDeclaredFile)).toEqual(paths.slice(0, 16));
     expect(diffs.map(({ status }) => status)).toEqual([...Array(16).fill("text"), ...Array(4).fill("unread")]);
   });
@@ -182,9 +182,9 @@ describe("check --diff", () => {
   it("says of a file that changed in between, or of a lost node, that it was not read", async () => {
     const changed = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"));
     changed.transport.between = () => putFile(changed.node, "/etc/a", "newer\n");
-    expect((await check(changed.works, changed.run, { diff: true })).diffs).toMatchObject([{ status: "unread" }]);
+    expect((await checkNodes(changed.works, changed.run, { diff: true })).diffs).toMatchObject([{ status: "unread" }]);
     const lost = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"), "second-lost");
-    const { diffs, outcomes } = await check(lost.works, lost.run, { diff: true });
+    const { diffs, outcomes } = await checkNodes(lost.works, lost.run, { diff: true });
     expect(diffs).toMatchObject([{ status: "unread", message: expect.stringMatching(/./) }]);
     expect(outcomes).toMatchObject([{ outcome: "drift" }]);
   });
@@ -193,7 +193,7 @@ describe("check --diff", () => {
     const { works, run } = world([file("/etc", "x\n"), file("/etc/m", "m\n", { mode: "0600" })], (node) =>
       putFile(node, "/etc/m", "m\n"),
     );
-    const { diffs, reports } = await check(works, run, { diff: true });
+    const { diffs, reports } = await checkNodes(works, run, { diff: true });
     expect([reports[0]?.items.length, diffs]).toEqual([2, []]);
   });
 });

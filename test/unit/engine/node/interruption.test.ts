@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  type Boundary,
-  boundariesOf,
   ControllerKilled,
   type Fault,
-  type Orphan,
+  type FaultBoundary,
+  faultBoundariesOf,
+  type OrphanedRunFate,
 } from "../../../../src/adapters/memory/faults.ts";
 import { type MemoryFleet, MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
@@ -18,7 +18,13 @@ import { expectNoRestartLost } from "../restarts.ts";
 import { PROPERTY_RUNS, run, runOver } from "../run-in-memory.ts";
 
 const node = NODES[0] ?? "";
-const ORPHANS: readonly Orphan[] = ["finishes", "dies", { boundaries: 0 }, { boundaries: 1 }, { boundaries: 4 }];
+const ORPHANS: readonly OrphanedRunFate[] = [
+  "finishes",
+  "dies",
+  { boundaries: 0 },
+  { boundaries: 1 },
+  { boundaries: 4 },
+];
 
 /** Every boundary of every pass that one apply takes on the first node. */
 async function cutsOf(state: DesiredState, fleet: MemoryFleet) {
@@ -30,15 +36,15 @@ async function cutsOf(state: DesiredState, fleet: MemoryFleet) {
     return change(target, request, onStep);
   };
   await runOver("apply", state, transport);
-  return passes.flatMap((steps, nth) => boundariesOf(steps).map((at) => ({ at, nth })));
+  return passes.flatMap((steps, nth) => faultBoundariesOf(steps).map((at) => ({ at, nth })));
 }
 
 /** Cuts an apply there, lets a second one come, and compares the end with `expected`. */
 async function interruptAt(
   past: History,
   fault: "link-lost" | "controller-killed",
-  { at, nth }: { at: Boundary; nth: number },
-  orphan: Orphan,
+  { at, nth }: { at: FaultBoundary; nth: number },
+  orphan: OrphanedRunFate,
 ): Promise<void> {
   const state = desired(past.after);
   const fleet = await nodesOf(past);

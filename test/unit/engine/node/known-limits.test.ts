@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
-import { perform } from "../../../../src/shell/operations/index.ts";
+import { simulateOperation } from "../../../../src/shell/operations/index.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
@@ -54,8 +54,8 @@ describe("what only an earlier step of the same run brings to light", () => {
       app({ state: "started", enabled: "false" }),
       (web) => {
         putFile(web, UNIT, good);
-        perform(web, { do: "enable-unit", unit: { name: "app.service", user: null } });
-        perform(web, { do: "remove-file", path: UNIT });
+        simulateOperation(web, { do: "enable-unit", unit: { name: "app.service", user: null } });
+        simulateOperation(web, { do: "remove-file", path: UNIT });
       },
     ],
     ["our unit file was emptied, which masks the unit", app({ state: "started" }), (web) => putFile(web, UNIT, "")],
@@ -71,10 +71,10 @@ describe("a unit that was loaded from a broken file, which a run mended before i
   it("is reloaded and restarted by the next run", async () => {
     const web = debianNode({ name: "web-01" });
     putFile(web, UNIT, good);
-    perform(web, { do: "start-unit", unit: { name: "app.service", user: null } });
+    simulateOperation(web, { do: "start-unit", unit: { name: "app.service", user: null } });
     putFile(web, UNIT, "[Service]\n");
-    perform(web, { do: "reload-daemon", user: null });
-    perform(web, {
+    simulateOperation(web, { do: "reload-daemon", user: null });
+    simulateOperation(web, {
       do: "note-pending",
       unit: { name: "app.service", user: null },
       how: "restart",

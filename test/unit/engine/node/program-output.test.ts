@@ -1,5 +1,9 @@
 import { expect, it } from "vitest";
-import { showableOutput, showableUndo, withShowableOutput } from "../../../../src/engine/node/program-output.ts";
+import {
+  showableOutput,
+  withShowableOutput,
+  withShowableRollbackOutput,
+} from "../../../../src/engine/node/program-output.ts";
 import { historyHash } from "../../../../src/plan/drift/secret-history.ts";
 import { caseFacts } from "../../../support/resources/resource-case.ts";
 
@@ -24,7 +28,7 @@ it("shows other output of a node whose earlier values were replaced", () => {
 
 it("withholds why a rollback failed while the node may hold an unknown value", () => {
   const undo = { result: "undo-failed", why: "anything" };
-  expect(showableUndo(work("it waits"), undo).why).toBe("output withheld, because it waits");
+  expect(withShowableRollbackOutput(work("it waits"), undo).why).toBe("output withheld, because it waits");
   const facts = withShowableOutput(work("it waits"), { ...caseFacts(), undone: new Map([["role:a", undo]]) });
   expect(facts.undone.get("role:a").why).toBe("output withheld, because it waits");
 });

@@ -1,7 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { boundariesOf, ControllerKilled, type Fault, type Orphan } from "../../../../src/adapters/memory/faults.ts";
+import {
+  ControllerKilled,
+  type Fault,
+  faultBoundariesOf,
+  type OrphanedRunFate,
+} from "../../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import type { NodeOperation, Step } from "../../../../src/model/node/node-operation.ts";
@@ -13,7 +18,7 @@ import { APP, NODE, smallFleet } from "../small-fleet.ts";
 
 type OnRelease = "keep" | "remove";
 
-const ORPHANS: readonly Orphan[] = ["finishes", "dies", { boundaries: 0 }, { boundaries: 2 }];
+const ORPHANS: readonly OrphanedRunFate[] = ["finishes", "dies", { boundaries: 0 }, { boundaries: 2 }];
 const REMOVALS = new Set<NodeOperation["do"]>([
   "remove-file",
   "remove-directory",
@@ -77,7 +82,7 @@ describe.each(["keep", "remove"] as const)("what is released with on_release: %s
     expect(changes.length).toBe(onRelease === "keep" ? 1 : 3);
     const end = portrait(straight);
     for (const [nth, steps] of changes.entries()) {
-      for (const at of boundariesOf(steps)) {
+      for (const at of faultBoundariesOf(steps)) {
         for (const orphan of ORPHANS) {
           const fault = { fault: "controller-killed", at, orphan, on: { kind: "change", nth } } as const;
           expect(await interrupted(onRelease, state, fault)).toEqual(end);
@@ -94,7 +99,7 @@ describe("a role that leaves before the apply that was to bring it could end", (
     const newNode = () => debianNode({ name: NODE, repository: REPOSITORY });
     const [steps = []] = await changesOf(whole, newNode());
     expect(steps.length).toBe(APP.length + 1);
-    for (const at of boundariesOf(steps)) {
+    for (const at of faultBoundariesOf(steps)) {
       for (const orphan of ORPHANS) {
         const web = newNode();
         const fleet = new Map([[NODE, web]]);

@@ -6,7 +6,7 @@ import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../../src/engine/node/observe-node.ts";
 import { declaredStateOf } from "../../../../src/engine/predict/known-state.ts";
-import { predict } from "../../../../src/engine/predict/predict.ts";
+import { predictNodes } from "../../../../src/engine/predict/predict.ts";
 import type { NodePrediction } from "../../../../src/engine/predict/prediction.ts";
 import { SIMULATED_SECRETS } from "../../../../src/engine/predict/simulated-run.ts";
 import { convergeNode } from "../../../../src/engine/visit/converge-node.ts";
@@ -29,7 +29,7 @@ async function predicted(before: DesiredState, after: DesiredState, observedStat
     simulator: memorySimulator,
     now: NOW,
   };
-  const predictions = await predict(new Map([["web-01", visits]]), input);
+  const predictions = await predictNodes(new Map([["web-01", visits]]), input);
   return predictions.get("web-01") ?? new Map();
 }
 
@@ -181,7 +181,7 @@ describe("many nodes", () => {
       simulator,
       now: NOW,
     };
-    const predictions = await predict(new Map(after.nodes.map(({ name }) => [name, visits])), input);
+    const predictions = await predictNodes(new Map(after.nodes.map(({ name }) => [name, visits])), input);
     expect(simulated).toBe(2);
     expect(predictions.get("web-1")?.get("role:host")).toMatchObject([{ resource: "package:tool", verb: "upgrade" }]);
     expect(predictions.get("web-999")).toBe(predictions.get("web-1"));

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { declaredStateOf } from "../../../../src/engine/predict/known-state.ts";
-import { predict } from "../../../../src/engine/predict/predict.ts";
+import { predictNodes } from "../../../../src/engine/predict/predict.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { provedRecord } from "../../../support/engine/predict/proved-record.ts";
 
@@ -20,7 +20,7 @@ function stateOf(resources) {
 
 async function planned(applied, declared) {
   const [before, after] = [stateOf(applied), stateOf(declared)];
-  const predictions = await predict(new Map([["n1", [{ unit: "role:host", action: "converge" }]]]), {
+  const predictions = await predictNodes(new Map([["n1", [{ unit: "role:host", action: "converge" }]]]), {
     head: declaredStateOf(after),
     sources: [declaredStateOf(before), declaredStateOf(after)],
     observedState: provedRecord(before),

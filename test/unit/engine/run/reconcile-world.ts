@@ -1,7 +1,7 @@
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { ControllerKilled, type Fault } from "../../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import { committed, MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryRefs, withCommit } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
@@ -144,7 +144,7 @@ export class World {
       severity: "drift" as const,
     };
     const written = new Map([[liveReportPath(node), nodeReportText({ ...report, items: [item] })]]);
-    this.refs.live = committed(this.refs.live, written, "an audit");
+    this.refs.live = withCommit(this.refs.live, written, "an audit");
   }
 
   /** What an operator tells the rollout, from another machine. */

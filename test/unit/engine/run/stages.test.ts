@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
-import { promote } from "../../../../src/commands/rollout/promote.ts";
-import { escalations } from "../../../../src/plan/document/escalation.ts";
+import { promoteStage } from "../../../../src/commands/rollout/promote.ts";
+import { findEscalations } from "../../../../src/plan/document/escalation.ts";
 import { boardOf } from "../../../../src/plan/fleet/board.ts";
 import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
 import { renderSimulation } from "../../../../src/render/board/simulation.ts";
@@ -46,7 +46,7 @@ async function settled() {
   const approve = async (state, reason = null) => {
     const view = { plans: plans(state), store: new MemoryStore(world.refs, world.clock) };
     return (
-      await promote(
+      await promoteStage(
         view,
         { unit: "role:web", reason, by: "octocat", runId: `promote-${world.nowMs}` },
         world.clock.now(),
@@ -128,7 +128,7 @@ it("says that new nodes, and simulated faults, wait behind a closed stage", asyn
 it("suggests the unit when a promotion names it without its kind", async () => {
   const world = new World([]);
   const plans = currentPlan(fleet("one"), world.observedState, world.clock.now()).units;
-  const { document } = await promote({ plans }, { unit: "web", reason: null }, world.clock.now());
+  const { document } = await promoteStage({ plans }, { unit: "web", reason: null }, world.clock.now());
   expect(JSON.stringify(document)).toContain("did you mean role:web?");
 });
 
@@ -194,7 +194,7 @@ it("stops a merge that adds an unreviewed node to a closed stage", async () => {
     "roster/groups/cached.yaml": "nodes: [web-02]\nroles: [cache]\n",
   });
   const all = await reviewed({ ...PRODUCTION_ONLY, "roster/groups/cached.yaml": "match: [all]\nroles: [cache]\n" });
-  expect(escalations(staging.document, all.document)).toMatchObject([{ code: "node", nodes: ["web-01"] }]);
+  expect(findEscalations(staging.document, all.document)).toMatchObject([{ code: "node", nodes: ["web-01"] }]);
 });
 
 it("refuses a stage without nodes", () => {

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
-import { handOver } from "../../../../src/commands/ci/shards/handed-files.ts";
 import { runShard } from "../../../../src/commands/ci/shards/shard.ts";
-import type { HandedWave } from "../../../../src/engine/shards/hand-out.ts";
-import { packed, unpacked } from "../../../../src/model/packed.ts";
+import { writeShardInputs } from "../../../../src/commands/ci/shards/shard-files.ts";
+import type { WaveShardSet } from "../../../../src/engine/shards/sharded-wave.ts";
+import { packAsJson, unpackFromJson } from "../../../../src/model/packed.ts";
 import { desiredFleet, file, World } from "../run/reconcile-world.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"];
@@ -15,8 +15,8 @@ const fleet = (content: string) =>
 
 it("a job of a wave that is started again after its run has ended changes nothing", async () => {
   const world = new World(NAMES);
-  const waves: HandedWave[] = [];
-  const shards = { size: 2, take: (wave: HandedWave) => void waves.push(wave) };
+  const waves: WaveShardSet[] = [];
+  const shards = { size: 2, take: (wave: WaveShardSet) => void waves.push(wave) };
   await world.reconcile(fleet("good\n"));
   await world.reconcile(fleet("bad\n"), { runId: "bad-run", shards, leaves: true });
   const [wave] = waves;
@@ -28,7 +28,7 @@ it("a job of a wave that is started again after its run has ended changes nothin
     output: async () => {},
   };
   const until = new Date(world.nowMs + 3_600_000);
-  await handOver(keep, wave, { runId: "bad-run", epoch: lock.epoch }, until);
+  await writeShardInputs(keep, wave, { runId: "bad-run", epoch: lock.epoch }, until);
   const contents = () =>
     NAMES.map((name) => {
       const entry = world.node(name).files.get("/etc/site");
@@ -39,7 +39,7 @@ it("a job of a wave that is started again after its run has ended changes nothin
       {
         run: { document: async () => {} },
         interrupted: () => false,
-        lockStands: async (_branch, own) => {
+        isLockHeld: async (_branch, own) => {
           const now = world.refs.lock;
           const isOwn = now?.holder != null && now.run_id === own.runId && now.epoch === own.epoch;
           return isOwn ? { kind: "held" } : { kind: "lost", by: now?.holder ?? "nobody" };
@@ -66,5 +66,5 @@ it("a job of a wave that is started again after its run has ended changes nothin
 
 it("what is handed over is the same afterwards, also where somebody named a key as the format does", () => {
   const value = { removal: { $map: "x" }, other: { $bytes: "y", more: new Map([["a", { $object: [1] }]]) } };
-  expect(unpacked(packed(value))).toEqual(value);
+  expect(unpackFromJson(packAsJson(value))).toEqual(value);
 });

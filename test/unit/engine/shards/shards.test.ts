@@ -7,13 +7,17 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { reconcile } from "../../../../src/engine/run/reconcile.ts";
 import { RunRecorder } from "../../../../src/engine/run/run-recorder.ts";
 import { applyShard } from "../../../../src/engine/shards/apply-shard.ts";
-import { type Collected, collectShards, type HandedNodes } from "../../../../src/engine/shards/collect.ts";
-import type { HandedWave, Shard } from "../../../../src/engine/shards/hand-out.ts";
-import { placed } from "../../../../src/engine/shards/placement.ts";
+import {
+  type CollectedShardResults,
+  collectShards,
+  type ShardAssignment,
+} from "../../../../src/engine/shards/collect.ts";
+import { partitionIntoShards } from "../../../../src/engine/shards/placement.ts";
+import type { Shard, WaveShardSet } from "../../../../src/engine/shards/sharded-wave.ts";
 import { Visits } from "../../../../src/engine/visit/visits.ts";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { type ShardClaim, shardClaimSchema } from "../../../../src/model/observed/shard-claim.ts";
-import { packed, unpacked } from "../../../../src/model/packed.ts";
+import { packAsJson, unpackFromJson } from "../../../../src/model/packed.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts";
 import type { UnitTarget } from "../../../../src/units/contract.ts";
 import { assignmentsOf, unitsOf } from "../../../../src/units/index.ts";
@@ -37,9 +41,9 @@ async function inShards(
   state: DesiredState,
   { size = 3, change = (claim) => claim, interrupts, ...settings }: RunSettings & InShards = {},
 ) {
-  const waves: HandedWave[] = [];
+  const waves: WaveShardSet[] = [];
   const runId = `run-of-${world.refs.observed.commits.length}`;
-  const shards = { size, take: (wave: HandedWave) => void waves.push(wave) };
+  const shards = { size, take: (wave: WaveShardSet) => void waves.push(wave) };
   const first = await world.reconcile(state, { ...settings, runId, shards, leaves: true });
   const [wave] = waves;
   if (wave === undefined) throw new Error("nothing was handed out");
@@ -64,14 +68,14 @@ async function inShards(
       progress: { event: () => {}, end: () => {} },
     };
     const deadline = new Date(world.nowMs + 3_000_000);
-    const handed = unpacked(packed(shard)) as Shard;
+    const handed = unpackFromJson(packAsJson(shard)) as Shard;
     const given = { run, secrets: world.secrets, deadline, interrupted: () => index === interrupts };
     const { claim } = await applyShard(handed, given);
     const told = await change(JSON.parse(JSON.stringify(claim)), index);
     claims.push(told === null ? null : shardClaimSchema.parse(told));
   }
   const begun = world.observedState;
-  const handed: HandedNodes = {
+  const handed: ShardAssignment = {
     run_id: runId,
     epoch,
     unit: wave.unit,
@@ -88,13 +92,13 @@ interface InShards {
   readonly change?: (claim: ShardClaim, index: number) => unknown;
 }
 
-async function end(world: World, state: DesiredState, handed: HandedNodes, claims: readonly (ShardClaim | null)[]) {
+async function end(world: World, state: DesiredState, handed: ShardAssignment, claims: readonly (ShardClaim | null)[]) {
   const store = new MemoryStore(world.refs, world.clock);
   const answer = await store.lock({ holder: "the last", runId: handed.run_id, leaseMs: 600_000, takeOver: null });
   if (answer.kind === "refused") throw new Error(answer.message);
   const shared = { runId: handed.run_id, clock: world.clock, secrets: world.secrets, lock: answer.lock };
   const recorder = await RunRecorder.open(store, { ...shared, actor: "octocat", nodes: state.nodes, isMain: true });
-  const collected: Collected = collectShards(handed, claims, { recorder, epoch: answer.lock.epoch });
+  const collected: CollectedShardResults = collectShards(handed, claims, { recorder, epoch: answer.lock.epoch });
   const visits = new Visits({
     state,
     secrets: world.secrets,
@@ -266,7 +270,7 @@ describe("a wave in shards", () => {
 it("what is handed over says the same there, whatever kind of unit it is about", async () => {
   const { state } = loadDesired(await gitRepository("test/fixtures/sample-fleet").workingTree());
   if (state === null) throw new Error("this repository's own fleet is not valid");
-  const there = unpacked(packed(state)) as DesiredState;
+  const there = unpackFromJson(packAsJson(state)) as DesiredState;
   const told = (one: DesiredState) => [
     unitsOf(one, EMPTY_OBSERVED_STATE),
     one.nodes.map((node) => assignmentsOf(node, one)),
@@ -274,7 +278,7 @@ it("what is handed over says the same there, whatever kind of unit it is about",
   expect(new Set(unitsOf(state, EMPTY_OBSERVED_STATE).map(({ kind }) => kind))).toEqual(
     new Set(["role", "parcel", "agent"]),
   );
-  expect(sha256Hex(packed(told(there)))).toBe(sha256Hex(packed(told(state))));
+  expect(sha256Hex(packAsJson(told(there)))).toBe(sha256Hex(packAsJson(told(state))));
 });
 
 describe("where the nodes of a wave go", () => {
@@ -290,20 +294,23 @@ describe("where the nodes of a wave go", () => {
 
   it("stays the same when others come and go", () => {
     const all = targets(1000);
-    const placeOf = (parts: ReturnType<typeof placed>) =>
+    const placeOf = (parts: ReturnType<typeof partitionIntoShards>) =>
       new Map(parts.flatMap((part, index) => part.map(({ node }) => [node, index] as const)));
-    const [before, after] = [placeOf(placed(all, settings)), placeOf(placed(all.slice(30), settings))];
+    const [before, after] = [
+      placeOf(partitionIntoShards(all, settings)),
+      placeOf(partitionIntoShards(all.slice(30), settings)),
+    ];
     expect(new Set(before.values()).size).toBe(10);
     for (const [node, place] of after) expect(before.get(node)).toBe(place);
   });
 
   it("keeps a class together that is too small for a quarter of it to change in each part", () => {
-    const few = placed([...targets(1000), ...targets(5, "db")], { ...settings, interrupts: true });
+    const few = partitionIntoShards([...targets(1000), ...targets(5, "db")], { ...settings, interrupts: true });
     expect(few.filter((part) => part.some((target) => target.class === "db"))).toHaveLength(1);
     expect(few.filter((part) => part.some((target) => target.class === "server")).length).toBeGreaterThan(5);
   });
 
   it("are no more parts than nodes may change at one time", () => {
-    expect(placed(targets(1000), { ...settings, parallel: 3 }).length).toBe(3);
+    expect(partitionIntoShards(targets(1000), { ...settings, parallel: 3 }).length).toBe(3);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { copiesEvent, unreportedCopies } from "../../../../src/engine/visit/reported-copies.ts";
+import { savedCopiesEvent, unreportedCopies } from "../../../../src/engine/visit/reported-copies.ts";
 import type { NodeFacts } from "../../../../src/model/node/node-facts.ts";
 import { describeCopies } from "../../../../src/model/node/saved-copy.ts";
 import type { Marker } from "../../../../src/model/observed/marker.ts";
@@ -22,7 +22,7 @@ it("the log has the whole text of many copies with long paths, manual edits firs
   const others = Array.from({ length: 7 }, (_, index) => `saved unknown 0 /${"long/".repeat(60)}${index}`);
   const { saved = [] } = outcome(...others, "saved edit 0 /etc/b");
   const stamp = { seq: 1, at: "2030-01-01T00:00:00Z", run_id: "r1", actor: "ann" };
-  const event = { ...stamp, ...rolloutEventSchema.parse({ ...copiesEvent("n1", saved), ...stamp }) };
+  const event = { ...stamp, ...rolloutEventSchema.parse({ ...savedCopiesEvent("n1", saved), ...stamp }) };
   const [entry] = logEntries(new Map([["role:a@1", [event]]]), { unit: null, names: null });
   expect(entry?.what).toBe(describeCopies(saved));
   expect(entry?.what).toMatch(

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { boundariesOf, type Orphan } from "../../../../src/adapters/memory/faults.ts";
+import { faultBoundariesOf, type OrphanedRunFate } from "../../../../src/adapters/memory/faults.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { settled } from "../../../invariants/laws/search.ts";
 import { fleetOf } from "../../../invariants/laws/world/declared.ts";
@@ -34,7 +34,7 @@ it("a node without systemd is told what it lacks for a change that may cut it of
 });
 
 /** Steps that go on by themselves would have the service judged before it dies. */
-const IN_THE_UNDO: readonly Orphan[] = ["dies", "finishes", { boundaries: 1 }, { boundaries: 3 }];
+const IN_THE_UNDO: readonly OrphanedRunFate[] = ["dies", "finishes", { boundaries: 1 }, { boundaries: 3 }];
 
 it("a version that fails leaves its node as it was, wherever its run is killed, also while it takes it back", async () => {
   const begin = await settled(fleetOf("n1 | a"));
@@ -44,7 +44,7 @@ it("a version that fails leaves its node as it was, wherever its run is killed, 
   await straight.reconcile();
   expect(standing(straight)).toEqual(standing(begin));
   const deaths = (straight.told?.changes ?? []).flatMap(({ nth, steps }) => [
-    ...boundariesOf(steps).map((at) => ({ node: "n1", nth, at, orphan: "dies" as const })),
+    ...faultBoundariesOf(steps).map((at) => ({ node: "n1", nth, at, orphan: "dies" as const })),
     ...IN_THE_UNDO.map((orphan) => ({ node: "n1", nth, at: "undo" as const, orphan })),
   ]);
   expect(deaths.length).toBeGreaterThan(15);

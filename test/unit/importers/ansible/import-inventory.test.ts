@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { readFleet } from "../../../../src/desired/draft.ts";
-import { overlay } from "../../../../src/desired/edit/overlay.ts";
+import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { nodeFile } from "../../../../src/desired/layout.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
 import type { InventoryFile } from "../../../../src/importers/ansible/inventory/inventory.ts";
-import { nodeText } from "../../../../src/importers/machine/node-text.ts";
+import { importedNodeYaml } from "../../../../src/importers/machine/node-text.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 
 const files = textFiles({ "roster/fleet.yaml": FLEET });
@@ -138,8 +138,8 @@ it("names every variable, file and group that has no place here", () => {
 it("200 hosts become 200 valid nodes that say the same", () => {
   const text = `[web]\nWEB_[001:150] text="it's: {a} # b" port=80\n[db]\ndb-[a:z].example.org\nd[00:23]\n`;
   const { nodes, leftOut } = imported({ hosts: text });
-  const writes = nodes.map((one) => ({ path: nodeFile(one.name), text: nodeText(one) }));
-  const { state, diagnostics } = loadDesired(overlay(files, writes));
+  const writes = nodes.map((one) => ({ path: nodeFile(one.name), text: importedNodeYaml(one) }));
+  const { state, diagnostics } = loadDesired(overlayWrites(files, writes));
   expect({ diagnostics, leftOut, count: state?.nodes.length }).toEqual({ diagnostics: [], leftOut: [], count: 200 });
   const first = state?.nodes.find(({ name }) => name === "web_001");
   expect(first).toMatchObject({ class: "web", address: "WEB_001", vars: { text: "it's: {a} # b", port: "80" } });

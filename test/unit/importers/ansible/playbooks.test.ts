@@ -6,9 +6,9 @@ import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { ansibleSource } from "../../../../src/adapters/files/ansible-source.ts";
 import { vaultReader } from "../../../../src/adapters/files/ansible-vault.ts";
-import { inventoryFiles } from "../../../../src/adapters/files/inventory-files.ts";
+import { readInventoryFiles } from "../../../../src/adapters/files/inventory-files.ts";
 import { readDraft } from "../../../../src/desired/draft.ts";
-import { overlay } from "../../../../src/desired/edit/overlay.ts";
+import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
@@ -35,7 +35,7 @@ function imported(tasks: readonly string[], more: Readonly<Record<string, string
     variableNames,
   );
   const inventory = importInventory(
-    inventoryWithVaultNames(inventoryFiles([join(directory, "hosts")], []).files, readVault),
+    inventoryWithVaultNames(readInventoryFiles([join(directory, "hosts")], []).files, readVault),
     {},
     [],
   );
@@ -46,7 +46,7 @@ function imported(tasks: readonly string[], more: Readonly<Record<string, string
     extraVariables: {},
   };
   const { writes, report } = importPlaybooks(request, inventory, before);
-  const files = overlay(before, writes);
+  const files = overlayWrites(before, writes);
   expect(loadDesired(files).diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   const variants = [...expandRoles(readDraft(files)).variants.values()];
   return {

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { readDraft } from "../../../../src/desired/draft.ts";
-import { overlay } from "../../../../src/desired/edit/overlay.ts";
+import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { machineQueries } from "../../../../src/importers/machine/machine-queries.ts";
-import { namedPaths } from "../../../../src/importers/machine/named-paths.ts";
+import { findMentionedPaths } from "../../../../src/importers/machine/named-paths.ts";
 import { proposedRole, roleWrites } from "../../../../src/importers/machine/proposed-role.ts";
 import type { NodeFacts, UnitFact } from "../../../../src/model/node/node-facts.ts";
 import { UNKNOWN_UNIT } from "../../../../src/model/node/node-facts.ts";
@@ -56,12 +56,12 @@ it("a secret in a file is named and never copied, and a service restarts for its
   const { resources, missed } = proposedRole(parseSurvey(SURVEY), machine);
   expect(missed).toMatchObject([{ what: "/etc/caddy/key.pem", reason: "secret" }]);
   const writes = roleWrites("web-01", "web-01", resources);
-  const files = overlay(textFiles({ "roster/fleet.yaml": FLEET }), writes);
+  const files = overlayWrites(textFiles({ "roster/fleet.yaml": FLEET }), writes);
   expect(files.paths.join()).not.toContain("key.pem");
   const { diagnostics } = loadDesired(files);
   expect(diagnostics).toEqual([]);
   const draft = readDraft(
-    overlay(files, [{ path: "roster/nodes/a.yaml", text: "{ name: a, class: b, address: c, roles: [web-01] }" }]),
+    overlayWrites(files, [{ path: "roster/nodes/a.yaml", text: "{ name: a, class: b, address: c, roles: [web-01] }" }]),
   );
   const role = expandRoles(draft).variants.get("web-01")?.get("a")?.role.value;
   expect(role).toMatchObject({ mode: "observe" });
@@ -108,7 +108,7 @@ ExecStart=/usr/local/bin/shopd --config=/etc/shop.yaml /usr/bin/env x/opt/none
 ExecStop=/opt/shop/bin/../stop //etc/passwd /opt/../home/shop/.ssh/id_ed25519 /opt/./../../../etc/passwd
 `;
   const path = "/etc/systemd/system/shop.service";
-  const named = namedPaths(facts({ [path]: unit }));
+  const named = findMentionedPaths(facts({ [path]: unit }));
   expect(named).toEqual(["/etc/shop.yaml", "/opt/shop/stop", "/usr/local/bin/shopd"]);
   const service = { id: "shop.service", activeState: "active", unitFileState: "enabled", fragmentPath: path };
   const machine = facts({ [path]: unit, "/usr/local/bin/shopd": "#!/bin/sh\n", "/usr/local/bin/other": "" }, [service]);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isHashOf, withOnlyKey } from "../../../../src/kit/ssh/host-names.ts";
+import { isHashOf, replaceHostKey } from "../../../../src/kit/ssh/host-names.ts";
 
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIH3YQ1Yf5f2QBTqv2KmoY1eMfzFRqP4XDZ2fmvUiTcZc";
 /** `ssh-keygen -H` made it of 192.0.2.7. */
@@ -7,10 +7,10 @@ const HASHED = "|1|lu21iJkthG7p1EPgopWfIGCijag=|RcTuIvPzZ5u5K7RetIRueqbindg=";
 
 it("a host has one key in known_hosts, whatever stood there before", () => {
   const before = `# ours\nold,192.0.2.7 ${KEY} old\n192.0.2.7 ${KEY}\n${HASHED} ${KEY}\n@revoked 192.0.2.7 ${KEY}\n*.example.org ${KEY}`;
-  expect(withOnlyKey(before, "192.0.2.7", "ssh-ed25519 NEW n1")).toBe(
+  expect(replaceHostKey(before, "192.0.2.7", "ssh-ed25519 NEW n1")).toBe(
     `# ours\nold ${KEY} old\n@revoked 192.0.2.7 ${KEY}\n*.example.org ${KEY}\n192.0.2.7 ssh-ed25519 NEW n1\n`,
   );
-  expect(withOnlyKey("", "[n1]:2222", "ssh-ed25519 NEW")).toBe("[n1]:2222 ssh-ed25519 NEW\n");
+  expect(replaceHostKey("", "[n1]:2222", "ssh-ed25519 NEW")).toBe("[n1]:2222 ssh-ed25519 NEW\n");
 });
 
 it("a hashed name is the hash of one name", () => {

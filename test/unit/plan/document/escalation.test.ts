@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { planDocumentOf } from "../../../../src/commands/plan/plan-document-of.ts";
 import type { PlanDocument, PlannedItem } from "../../../../src/model/document/plan-document.ts";
-import { escalations } from "../../../../src/plan/document/escalation.ts";
-import { moved } from "../../../../src/plan/document/plan-diff.ts";
+import { findEscalations } from "../../../../src/plan/document/escalation.ts";
+import { diffPlans } from "../../../../src/plan/document/plan-diff.ts";
 import { doorsOf, readScenario } from "../../../support/plan/document/plan-scenario.ts";
 
 async function planOf(name: string, edit = (text: string) => text): Promise<PlanDocument> {
@@ -25,11 +25,11 @@ function changed(plan: PlanDocument, change: (item: PlannedItem) => PlannedItem[
 describe("a fresh plan escalates", () => {
   it("not when it is the reviewed one, nor when less is done", async () => {
     const plan = await planOf("content-and-restart");
-    expect(escalations(plan, plan)).toEqual([]);
-    expect(moved(plan, plan)).toEqual([]);
+    expect(findEscalations(plan, plan)).toEqual([]);
+    expect(diffPlans(plan, plan)).toEqual([]);
     const less = changed(plan, (item) => (item.kind === "restart" ? [] : [item]));
-    expect(escalations(plan, less)).toEqual([]);
-    expect(moved(plan, less).map(({ code, subject }) => `${code} ${subject}`)).toEqual(
+    expect(findEscalations(plan, less)).toEqual([]);
+    expect(diffPlans(plan, less).map(({ code, subject }) => `${code} ${subject}`)).toEqual(
       Array.from({ length: 4 }, () => "gone systemd_unit:caddy.service"),
     );
   });
@@ -37,7 +37,7 @@ describe("a fresh plan escalates", () => {
   it("by a unit that was not reviewed, however harmless", async () => {
     const reviewed = await planOf("nothing-changes");
     const fresh = await planOf("content-and-restart");
-    expect(escalations(reviewed, fresh)).toMatchObject([
+    expect(findEscalations(reviewed, fresh)).toMatchObject([
       { code: "unit", unit: "role:edge", nodes: ["desk-01", "web-01", "web-02", "web-03"] },
     ]);
   });
@@ -48,7 +48,7 @@ describe("a fresh plan escalates", () => {
       ...unit,
       targets: unit.targets.filter(({ node }) => node !== "web-03"),
     }));
-    expect(escalations({ ...fresh, units }, fresh)).toContainEqual(
+    expect(findEscalations({ ...fresh, units }, fresh)).toContainEqual(
       expect.objectContaining({ code: "node", nodes: ["web-03"] }),
     );
   });
@@ -59,28 +59,30 @@ describe("a fresh plan escalates", () => {
       ...plan,
       trust: [{ code: "login" as const, nodes, subject: "", from, to }],
     });
-    expect(escalations(plan, login(["web-01"], "deploy", "root"))).toMatchObject([
+    expect(findEscalations(plan, login(["web-01"], "deploy", "root"))).toMatchObject([
       { code: "trust", nodes: ["web-01"] },
     ]);
     const reviewed = login(["web-01"], "ops", "root");
-    expect(escalations(reviewed, login(["web-01"], "deploy", "root"))).toEqual([]);
-    expect(escalations(reviewed, login(["web-01", "web-02"], "deploy", "root"))).toMatchObject([{ nodes: ["web-02"] }]);
+    expect(findEscalations(reviewed, login(["web-01"], "deploy", "root"))).toEqual([]);
+    expect(findEscalations(reviewed, login(["web-01", "web-02"], "deploy", "root"))).toMatchObject([
+      { nodes: ["web-02"] },
+    ]);
   });
 
   it("by something that is taken away", async () => {
     const fresh = await planOf("released-removed");
     const reviewed = changed(fresh, (item) => [{ ...item, kind: "keep", verb: "noop" }]);
-    expect(escalations(reviewed, fresh)).toMatchObject([
+    expect(findEscalations(reviewed, fresh)).toMatchObject([
       { code: "destructive", subject: "package:telnetd", nodes: ["desk-01", "web-01", "web-02", "web-03"] },
     ]);
   });
 
   it("by a directory that is purged", async () => {
     const fresh = await planOf("content-and-restart", (text) => text.replace('mode: "0750"', "purge: true"));
-    expect(escalations(await planOf("content-and-restart"), fresh)).toMatchObject([
+    expect(findEscalations(await planOf("content-and-restart"), fresh)).toMatchObject([
       { code: "destructive", text: "directory:/var/log/caddy would be purged" },
     ]);
-    expect(escalations(fresh, fresh)).toEqual([]);
+    expect(findEscalations(fresh, fresh)).toEqual([]);
   });
 
   it("by a package that becomes older, and not by one that becomes newer", async () => {
@@ -90,20 +92,22 @@ describe("a fresh plan escalates", () => {
         const [base, head] = text.split("--- head");
         return `${base}--- head${head?.replace('version: "2.6"', `version: "${version}"`)}`;
       });
-    expect(escalations(reviewed, await toVersion("2.5"))).toMatchObject([
+    expect(findEscalations(reviewed, await toVersion("2.5"))).toMatchObject([
       { code: "destructive", subject: "package:caddy", nodes: ["desk-01", "web-01", "web-02", "web-03"] },
     ]);
-    expect(escalations(reviewed, await toVersion("2.7"))).toEqual([]);
+    expect(findEscalations(reviewed, await toVersion("2.7"))).toEqual([]);
   });
 
   it("by a restart, and not by other content", async () => {
     const fresh = await planOf("content-and-restart");
     const reviewed = changed(fresh, (item) => (item.kind === "restart" ? [] : [item]));
-    expect(escalations(reviewed, fresh)).toMatchObject([{ code: "restart", subject: "systemd_unit:caddy.service" }]);
+    expect(findEscalations(reviewed, fresh)).toMatchObject([
+      { code: "restart", subject: "systemd_unit:caddy.service" },
+    ]);
     const otherBytes = changed(fresh, (item) => [
       item.type === "file" ? { ...item, params: { ...item.params, sha256: "f".repeat(64) } } : item,
     ]);
-    expect(escalations(fresh, otherBytes)).toEqual([]);
-    expect(moved(fresh, otherBytes).map(({ code }) => code)).toEqual(Array.from({ length: 4 }, () => "changed"));
+    expect(findEscalations(fresh, otherBytes)).toEqual([]);
+    expect(diffPlans(fresh, otherBytes).map(({ code }) => code)).toEqual(Array.from({ length: 4 }, () => "changed"));
   });
 });

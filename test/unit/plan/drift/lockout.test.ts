@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Step } from "../../../../src/model/node/node-operation.ts";
 import { compareNode } from "../../../../src/plan/drift/drift.ts";
-import { stepsFor } from "../../../../src/plan/drift/steps.ts";
+import { planSteps } from "../../../../src/plan/drift/steps.ts";
 import { resourceType } from "../../../../src/resources/index.ts";
 import { caseContext, caseFacts, declare } from "../../../support/resources/resource-case.ts";
 
@@ -10,7 +10,7 @@ function stepWriting(path: string): Step | undefined {
   const roles = [{ name: "edge", requires: [], mode: "enforce", onRelease: "keep", resources }] as const;
   const facts = caseFacts({ paths: { [path]: null } });
   const { entries } = compareNode(roles, { host: "n1", facts, at: new Date(0), everyRole: roles });
-  return stepsFor(entries, roles, facts).steps[0];
+  return planSteps(entries, roles, facts).steps[0];
 }
 
 it.each([

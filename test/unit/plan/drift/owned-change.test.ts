@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
-import { unpack } from "../../../../src/simulation/packages/packages.ts";
+import { unpackSimulatedPackage } from "../../../../src/simulation/packages/packages.ts";
 import { REPOSITORY } from "../../../support/adapters/memory/fixture.ts";
 import { run } from "../../engine/run-in-memory.ts";
 import { NODE, smallFleet } from "../../engine/small-fleet.ts";
@@ -14,7 +14,7 @@ const tool = (version: string) => REPOSITORY.find((one) => one.name === "tool" &
 function install(web: MemoryNode, version: string): void {
   const found = tool(version);
   if (found === undefined) throw new Error("no such package");
-  unpack(web, found);
+  unpackSimulatedPackage(web, found);
 }
 
 /** Ids in the node's record after an apply of one resource to a node that was prepared, next to a file that is new. */

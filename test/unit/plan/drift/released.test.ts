@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { rolesOf } from "../../../../src/desired/roles/roles-of.ts";
 import type { OwnedResource } from "../../../../src/model/node/owned-resource.ts";
-import { ownedResource, releasedItems } from "../../../../src/plan/drift/released.ts";
+import { classifyOwnedResources, ownedResource } from "../../../../src/plan/drift/released.ts";
 import { NODE, smallFleet } from "../../engine/small-fleet.ts";
 
 function rolesWith(...resources: object[]) {
@@ -59,7 +59,7 @@ describe("what is released", () => {
     ["a file in it", directory("/etc/app"), file("/etc/app/sub/a")],
   ];
   it.each(one)("is not what is declared as %s", (_what, was, now) => {
-    expect(releasedItems([owned(was)], rolesWith(now))).toMatchObject({ released: [], rejected: 0 });
+    expect(classifyOwnedResources([owned(was)], rolesWith(now))).toMatchObject({ released: [], rejected: 0 });
   });
 
   const other: readonly [string, object, object][] = [
@@ -73,6 +73,6 @@ describe("what is released", () => {
   ];
   it.each(other)("is what stands beside %s", (_what, was, now) => {
     const spec = owned(was);
-    expect(releasedItems([spec], rolesWith(now)).released.map((entry) => entry.owned)).toEqual([spec]);
+    expect(classifyOwnedResources([spec], rolesWith(now)).released.map((entry) => entry.owned)).toEqual([spec]);
   });
 });

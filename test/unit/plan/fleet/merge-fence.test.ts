@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { textContent } from "../../../../src/model/text-content.ts";
-import { mergeFence } from "../../../../src/plan/fleet/merge-fence.ts";
+import { staleMergeRefusal } from "../../../../src/plan/fleet/merge-fence.ts";
 import type { Lineage } from "../../../../src/ports/repository.ts";
 
 // A history is a line of merges, newest last: what each has for content, and the number in its fleet.yaml.
@@ -30,7 +30,7 @@ function fence(line: readonly Merge[], recorded: number | null, over: Partial<Li
     ...over,
   };
   const last = before === undefined ? null : { commit: id(recorded ?? 0) };
-  return mergeFence(lineage, { generation: head.generation ?? 1, commit: id(line.length - 1) }, last);
+  return staleMergeRefusal(lineage, { generation: head.generation ?? 1, commit: id(line.length - 1) }, last);
 }
 
 describe("the fence at a merge", () => {

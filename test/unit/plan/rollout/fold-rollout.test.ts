@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
-import { foldRollout, signalAnswer } from "../../../../src/plan/rollout/fold-rollout.ts";
+import { checkSignal, foldRollout } from "../../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../../src/plan/rollout/rollout.ts";
 import {
   begin,
@@ -135,7 +135,7 @@ describe("a bypass", () => {
 
 describe("signalAnswer", () => {
   const ask = (rollout: Rollout | null, word: Parameters<typeof signal>[0], nodes: string[] = []) =>
-    signalAnswer(rollout, { signal: word, nodes, acceptAlreadyTrue: false });
+    checkSignal(rollout, { signal: word, nodes, acceptAlreadyTrue: false });
   const failed = folded(...FAILED);
   const running = folded(...BEGUN, succeed("a"));
   const paused = folded(WAVES, signal("pause"));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RolloutEvent, RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
-import { outlivedRollouts } from "../../../../src/plan/rollout/retention.ts";
+import { expiredRollouts } from "../../../../src/plan/rollout/retention.ts";
 import { digestOf } from "../../../support/plan/recorded.ts";
 import { begin, created, fail, logOf, signal, succeed, wave } from "../../../support/plan/rollout/rollout-log.ts";
 
@@ -23,18 +23,18 @@ const id = (figure: string, unit = "role:edge") => `${unit}@${digestOf(figure).s
 
 describe("what may go of the rollouts", () => {
   it("is what ended long ago; the newest of a unit and what it would be taken back to stay", () => {
-    expect(outlivedRollouts(logs(log("1", OLD), log("2", OLD), log("3", OLD)), BEFORE)).toEqual([id("1")]);
+    expect(expiredRollouts(logs(log("1", OLD), log("2", OLD), log("3", OLD)), BEFORE)).toEqual([id("1")]);
   });
 
   it("is of each unit on its own", () => {
     const other = { unit: "role:web" };
     const all = logs(log("1", OLD), log("2", OLD, DONE, other), log("3", OLD, DONE, other), log("4", OLD, DONE, other));
-    expect(outlivedRollouts(all, BEFORE)).toEqual([id("2", "role:web")]);
+    expect(expiredRollouts(all, BEFORE)).toEqual([id("2", "role:web")]);
   });
 
   it("stays up to the very moment of the retention, whatever zone that is written in", () => {
     const newer = ["4", "5"].map((figure) => log(figure, "2026-10-01T00:00:00Z"));
-    const at = (moment: string) => outlivedRollouts(logs(log("1", moment), ...newer), BEFORE);
+    const at = (moment: string) => expiredRollouts(logs(log("1", moment), ...newer), BEFORE);
     expect(at("2026-09-01T00:00:00Z")).toEqual([]);
     expect(at("2026-08-31T23:59:59.999Z")).toEqual([id("1")]);
     expect(at("2026-09-01T01:59:00+02:00")).toEqual([id("1")]);
@@ -45,8 +45,8 @@ describe("what may go of the rollouts", () => {
     const [name, events] = log("1", OLD);
     const young = events.map((event, index) => (index === 1 ? { ...event, at: "2026-10-01T00:00:00Z" } : event));
     const newer = ["4", "5"].map((figure) => log(figure, "2026-10-02T00:00:00Z"));
-    expect(outlivedRollouts(logs([name, young], ...newer), BEFORE)).toEqual([]);
-    expect(outlivedRollouts(logs([name, events], ...newer), BEFORE)).toEqual([id("1")]);
+    expect(expiredRollouts(logs([name, young], ...newer), BEFORE)).toEqual([]);
+    expect(expiredRollouts(logs([name, events], ...newer), BEFORE)).toEqual([id("1")]);
   });
 
   it.each<[string, readonly RolloutEventBody[]]>([
@@ -54,24 +54,24 @@ describe("what may go of the rollouts", () => {
     ["runs", [wave(1), begin("a")]],
     ["has failed", FAILED],
   ])("is no rollout that %s", (_what, bodies) => {
-    expect(outlivedRollouts(logs(log("1", OLD, bodies), log("4", OLD), log("5", OLD)), BEFORE)).toEqual([]);
+    expect(expiredRollouts(logs(log("1", OLD, bodies), log("4", OLD), log("5", OLD)), BEFORE)).toEqual([]);
   });
 
   it("is one that another took the place of, but not what completed before the newest one", () => {
     const all = logs(log("1", OLD), log("2", OLD, SUPERSEDED), log("3", OLD, SUPERSEDED), log("4", OLD));
-    expect(outlivedRollouts(all, BEFORE)).toEqual([id("2"), id("3")]);
+    expect(expiredRollouts(all, BEFORE)).toEqual([id("2"), id("3")]);
   });
 
   it("is not the newest by generation, even when an older one was spoken of later", () => {
     const canceled = [wave(1), signal("cancel")];
     const all = logs(log("1", OLD), log("2", "2026-08-20T00:00:00Z", canceled), log("3", OLD), log("4", OLD));
-    expect(outlivedRollouts(all, BEFORE)).toEqual([]);
+    expect(expiredRollouts(all, BEFORE)).toEqual([]);
     const more = logs(...all, log("5", OLD));
-    expect(outlivedRollouts(more, BEFORE)).toEqual([id("3")]);
+    expect(expiredRollouts(more, BEFORE)).toEqual([id("3")]);
   });
 
   it("is no log that begins no rollout", () => {
     const [name, events] = log("1", OLD);
-    expect(outlivedRollouts(logs([name, events.slice(1)], log("4", OLD), log("5", OLD)), BEFORE)).toEqual([]);
+    expect(expiredRollouts(logs([name, events.slice(1)], log("4", OLD), log("5", OLD)), BEFORE)).toEqual([]);
   });
 });

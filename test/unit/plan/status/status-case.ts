@@ -8,7 +8,7 @@ import { holdingRollout } from "../../../../src/plan/rollout/holder.ts";
 import type { Rollout } from "../../../../src/plan/rollout/rollout.ts";
 import { openVisitsOf } from "../../../../src/plan/status/open-visits.ts";
 import type { StatusContext } from "../../../../src/plan/status/status.ts";
-import { CONTINUOUS_CONDUCT } from "../../../../src/units/continuous-conduct.ts";
+import { CONTINUOUS_UNIT_DEFAULTS } from "../../../../src/units/continuous-unit-defaults.ts";
 import type { Unit } from "../../../../src/units/contract.ts";
 import { digestOf, heartbeat, item, MACHINE, marker, NO_RECORD, report } from "../../../support/plan/recorded.ts";
 import { begin, created, fail, logOf, signal, succeed, wave } from "../../../support/plan/rollout/rollout-log.ts";
@@ -88,7 +88,7 @@ type UnitCase = Pick<StatusCase, "provable" | "repeats" | "enforced" | "release"
 
 export function unitOf({ provable, repeats = true, enforced, release, by_hand, refusal }: UnitCase): Unit {
   return {
-    ...CONTINUOUS_CONDUCT,
+    ...CONTINUOUS_UNIT_DEFAULTS,
     confirmWaitMs: 180_000,
     id: "role:edge",
     kind: "role",

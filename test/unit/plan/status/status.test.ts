@@ -3,10 +3,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
-import { markerId, RESULTS } from "../../../../src/model/observed/marker.ts";
+import { MARKER_RESULTS, markerId } from "../../../../src/model/observed/marker.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
-import { type Cell, PENDING_REASONS } from "../../../../src/plan/status/cell.ts";
-import { cellsOf } from "../../../../src/plan/status/status.ts";
+import { type BoardCell, PENDING_REASONS } from "../../../../src/plan/status/cell.ts";
+import { boardCellsOf } from "../../../../src/plan/status/status.ts";
 import { contextOf, type StatusCase, statusCase, unitOf } from "./status-case.ts";
 
 const directory = new URL("../../../fixtures/cases/status/", import.meta.url);
@@ -15,8 +15,8 @@ const suites = readdirSync(directory).map((name) => ({
   cases: z.array(statusCase).parse(parse(readFileSync(new URL(name, directory), "utf8"))),
 }));
 
-function cellOf(given: StatusCase): Cell {
-  const [cell, ...others] = cellsOf(unitOf(given), contextOf(given));
+function cellOf(given: StatusCase): BoardCell {
+  const [cell, ...others] = boardCellsOf(unitOf(given), contextOf(given));
   if (cell === undefined || others.length > 0) throw new Error("one target has one cell");
   return cell;
 }
@@ -36,7 +36,7 @@ it("every reason has a case, so that none can go unsaid", () => {
 
 it("a target that is no node is a fault of ours", () => {
   const given = statusCase.parse({ name: "", cell: {} });
-  expect(() => cellsOf(unitOf(given), { ...contextOf(given), nodes: new Map() })).toThrow("no node");
+  expect(() => boardCellsOf(unitOf(given), { ...contextOf(given), nodes: new Map() })).toThrow("no node");
 });
 
 /** Mostly what fits, so that cells of every state come up often enough to judge. */
@@ -90,7 +90,7 @@ const anything: fc.Arbitrary<StatusCase> = fc.record({
       digest: digit,
       machine_id: fc.option(machine),
       address: fc.constantFrom("192.0.2.1:22", "192.0.2.1:22", "192.0.2.9:22"),
-      result: mostly.chain((usual) => fc.constantFrom(...(usual ? (["converged"] as const) : RESULTS))),
+      result: mostly.chain((usual) => fc.constantFrom(...(usual ? (["converged"] as const) : MARKER_RESULTS))),
       unit: word.unit,
     }),
   ),
@@ -203,7 +203,7 @@ describe("the four states", () => {
         const [target] = unitOf(rest.given).targets;
         if (target === undefined) throw new Error("no target");
         const unit = { ...unitOf(rest.given), targets: order.map(({ name }) => ({ ...target, node: name })) };
-        const cells = new Map(cellsOf(unit, context).map((cell) => [cell.node, cell]));
+        const cells = new Map(boardCellsOf(unit, context).map((cell) => [cell.node, cell]));
         for (const { given, name } of named) {
           const alone = {
             ...given,
@@ -212,14 +212,14 @@ describe("the four states", () => {
             heal: rest.given.heal,
             release: rest.given.release,
           };
-          const [cell] = cellsOf(unitOf(alone), {
+          const [cell] = boardCellsOf(unitOf(alone), {
             ...contextOf(alone),
             rollout: null,
             open: new Map(),
             held: null,
             missing: base.missing,
           });
-          const renamed = JSON.parse(JSON.stringify(cell).replaceAll("web-01", name)) as Cell;
+          const renamed = JSON.parse(JSON.stringify(cell).replaceAll("web-01", name)) as BoardCell;
           expect(cells.get(name)).toEqual(renamed);
         }
       }),
@@ -230,7 +230,7 @@ describe("the four states", () => {
     // A record that nobody wrote is pending everywhere, never green.
     const empty = { commit: null, paths: [], read: () => undefined };
     const given = statusCase.parse({ name: "", marker: {}, cell: {} });
-    const [cell] = cellsOf(unitOf(given), { ...contextOf(given), observedState: readObservedState(empty, empty) });
+    const [cell] = boardCellsOf(unitOf(given), { ...contextOf(given), observedState: readObservedState(empty, empty) });
     expect(cell).toMatchObject({ state: "pending", reason: "never-reported" });
   });
 });

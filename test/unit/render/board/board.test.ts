@@ -4,7 +4,7 @@ import addFormats from "ajv-formats";
 import { describe, expect, it } from "vitest";
 import { boardSchema } from "../../../../src/model/document/board.ts";
 import { markerId } from "../../../../src/model/observed/marker.ts";
-import { boardExit, boardOf } from "../../../../src/plan/fleet/board.ts";
+import { boardExitCode, boardOf } from "../../../../src/plan/fleet/board.ts";
 import { renderBoard } from "../../../../src/render/board/board.ts";
 import { boardMarkdown } from "../../../../src/render/board/board-markdown.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
@@ -162,7 +162,7 @@ const SCENES: Readonly<Record<string, () => SimulatedFleet>> = {
 
 function drawn(fleet: SimulatedFleet, desired: Parameters<typeof boardOf>[3] = MAIN) {
   const board = boardOf(fleet.state, fleet.observedState, NOW, desired);
-  const exit = boardExit(board);
+  const exit = boardExitCode(board);
   return { board, exit, text: renderBoard(board, exit, PLAIN), page: boardMarkdown(board) };
 }
 

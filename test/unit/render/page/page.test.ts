@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderBoard } from "../../../../src/render/board/board.ts";
-import { causesOf } from "../../../../src/render/page/causes.ts";
-import { page } from "../../../../src/render/page/page.ts";
+import { renderBoardPage } from "../../../../src/render/page/page.ts";
+import { todoItemsOf } from "../../../../src/render/page/todo-items.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { SimulatedFleet } from "../../../support/plan/fleet/simulated-run.ts";
 import { stateOf } from "../../../support/plan/recorded.ts";
@@ -19,7 +19,7 @@ function textOf(markup: string): string {
 describe("the page", () => {
   it("begins with what to do: one entry a cause, with the command that the board prints", () => {
     const view = viewOf(troubledFleet());
-    const causes = causesOf(view);
+    const causes = todoItemsOf(view);
     expect(causes.map(({ subject, what, units, hint }) => [subject, what, units, hint])).toEqual([
       ["web-02", "changed on the node", ["role:host"], "rollcall apply web-02"],
       ["role:edge", "failed on web-01", [], "rollcall revert role:edge, or rollcall rollout retry role:edge"],
@@ -27,13 +27,13 @@ describe("the page", () => {
     ]);
     const board = renderBoard(view.board, 1, PLAIN);
     for (const { hint } of causes) expect(board).toContain(`next: ${hint}`);
-    const text = textOf(page(view));
+    const text = textOf(renderBoardPage(view));
     expect(text.indexOf("3 things need you")).toBeLessThan(text.indexOf("rollcall apply web-02"));
     expect(text.indexOf(`rollcall node down db-02 --reason "…"`)).toBeLessThan(text.indexOf("What is where"));
   });
 
   it("has the four states as four numbers, and a word beside each mark", () => {
-    const rows = page(viewOf(troubledFleet()))
+    const rows = renderBoardPage(viewOf(troubledFleet()))
       .split("\n")
       .filter((line) => line.startsWith("<tr class=f><th scope=row><a"));
     const cells = rows.map((row) =>
@@ -52,7 +52,7 @@ describe("the page", () => {
     const fleet = troubledFleet();
     fleet.signal("role:edge", { signal: "retry" });
     fleet.signal("role:edge", { signal: "pause", reason: "wait for the vendor" });
-    expect(causesOf(viewOf(fleet))).toContainEqual({
+    expect(todoItemsOf(viewOf(fleet))).toContainEqual({
       subject: "role:edge",
       what: "paused",
       units: [],
@@ -63,7 +63,7 @@ describe("the page", () => {
   });
 
   it("says one thing of a site without power, however many units wait for it", () => {
-    const causes = causesOf(largeView());
+    const causes = todoItemsOf(largeView());
     expect(causes.filter(({ what }) => what === "do not answer")).toMatchObject([
       { subject: "396 nodes", hint: "rollcall check api-waw-0481" },
     ]);
@@ -72,7 +72,7 @@ describe("the page", () => {
 
   it("has every name of ten thousand nodes with thirty units in 600 KB", () => {
     const view = largeView();
-    const text = page(view);
+    const text = renderBoardPage(view);
     expect(new TextEncoder().encode(text).length).toBeLessThanOrEqual(600_000);
     const words = new Set(textOf(text).split(/\s+/));
     expect(view.nodes.filter(({ node }) => !words.has(node))).toEqual([]);
@@ -81,14 +81,18 @@ describe("the page", () => {
   it("is not green where nothing was applied", () => {
     const edge = { edge: { resources: [{ type: "file", path: "/etc/edge", content: "x" }] } };
     const fleet = new SimulatedFleet(stateOf({ "web-01": { roles: ["edge"] } }, edge));
-    expect(page(viewOf(fleet))).toContain("<h1 class=wait>1 unit due in the next run</h1><p>0 of 1 unit applied.</p>");
+    expect(renderBoardPage(viewOf(fleet))).toContain(
+      "<h1 class=wait>1 unit due in the next run</h1><p>0 of 1 unit applied.</p>",
+    );
     fleet.run();
-    expect(page(viewOf(fleet))).toContain("<h1 class=good>All applied</h1><p>1 of 1 unit applied.</p>");
-    expect(page(viewOf(new SimulatedFleet(stateOf({ "web-01": {} }, {}))))).toContain("No unit is enforced yet");
+    expect(renderBoardPage(viewOf(fleet))).toContain("<h1 class=good>All applied</h1><p>1 of 1 unit applied.</p>");
+    expect(renderBoardPage(viewOf(new SimulatedFleet(stateOf({ "web-01": {} }, {}))))).toContain(
+      "No unit is enforced yet",
+    );
   });
 
   it("shows what nodes and people wrote as text, with its invisible characters", () => {
-    const text = page(
+    const text = renderBoardPage(
       viewOf(troubledFleet(`"><img src=x onerror=alert(1)>\u202e</style></script><script>alert(2)</script>`)),
     );
     expect(text.match(/<(script|img|style)\b/g)).toEqual(["<style", "<script"]);
@@ -100,6 +104,6 @@ describe("the page", () => {
 
 it("gives a failure's message once", () => {
   const view = viewOf(troubledFleet());
-  const [message] = causesOf(view).find(({ subject }) => subject === "role:edge").why;
-  expect(textOf(page(view)).split(message.split(": ").at(-1))).toHaveLength(2);
+  const [message] = todoItemsOf(view).find(({ subject }) => subject === "role:edge").why;
+  expect(textOf(renderBoardPage(view)).split(message.split(": ").at(-1))).toHaveLength(2);
 });

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  BASES,
   DECISION_CODES,
   ITEM_KINDS,
+  PLAN_ITEM_BASES,
   type PlanDocument,
   type PlannedUnit,
   planDocumentSchema,
@@ -56,7 +56,7 @@ const item = fc.record({
   }),
   severity: fc.constantFrom("drift" as const, "error" as const),
   reasons: fc.array(fc.constantFrom("missing", "content"), { maxLength: 2 }),
-  basis: fc.constantFrom(...BASES),
+  basis: fc.constantFrom(...PLAN_ITEM_BASES),
   why: text,
   guarded: fc.boolean(),
   content,

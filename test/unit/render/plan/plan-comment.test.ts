@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../../src/model/github/forge.ts";
 import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
-import { moved } from "../../../../src/plan/document/plan-diff.ts";
+import { diffPlans } from "../../../../src/plan/document/plan-diff.ts";
 import { planComment } from "../../../../src/render/plan/plan-comment.ts";
 import { decisionKey } from "../../../../src/render/plan/plan-comment-decisions.ts";
-import type { PlanFrame } from "../../../../src/render/plan/plan-comment-frame.ts";
+import type { PlanCommentContext } from "../../../../src/render/plan/plan-comment-frame.ts";
 import { begin, created, fail, wave } from "../../../support/plan/rollout/rollout-log.ts";
 import { documentOf, expectGolden, FRAME, storyOf } from "../../../support/render/plan/plan-comment-story.ts";
 
@@ -39,7 +39,7 @@ const withConflict = (document: PlanDocument): PlanDocument => ({
   })),
 });
 
-const STORIES: readonly (readonly [string, () => Promise<readonly [PlanDocument, Partial<PlanFrame>]>])[] = [
+const STORIES: readonly (readonly [string, () => Promise<readonly [PlanDocument, Partial<PlanCommentContext>]>])[] = [
   ["nothing-to-do", async () => [await documentOf(storyOf("plan/nothing-changes")), {}]],
   ["role-on-three-nodes", async () => [await documentOf(storyOf("plan-comment/role-on-three-nodes")), {}]],
   ["removal", async () => [await documentOf(storyOf("plan/released-removed")), {}]],
@@ -66,7 +66,7 @@ const STORIES: readonly (readonly [string, () => Promise<readonly [PlanDocument,
         head: { from: "a".repeat(40), to: "e".repeat(40) },
         base: { from: "c".repeat(40), to: "c".repeat(40) },
         observed: { from: "b".repeat(40), to: "c".repeat(40) },
-        moved: moved(before, after),
+        moved: diffPlans(before, after),
         seen: new Set(before.decisions.map(decisionKey)),
       };
       return [after, { previous: look }];

@@ -8,7 +8,7 @@ import { nodeSchema } from "../../../../src/desired/schema/node.ts";
 import { commandSchema, upgradeSchema } from "../../../../src/desired/schema/parcel.ts";
 import { profileSchema } from "../../../../src/desired/schema/profile.ts";
 import { fileFields, resourceFields } from "../../../../src/desired/schema/resource-fields.ts";
-import { wholeRoleSchema } from "../../../../src/desired/schema/role.ts";
+import { completeRoleSchema } from "../../../../src/desired/schema/role.ts";
 import { EXAMPLE_FILES, type ExampleFile } from "../../../../src/render/repository/example-files.ts";
 import { gateTable, parcelPages } from "../../../../src/render/repository/parcel-pages.ts";
 import { resourcePages } from "../../../../src/render/repository/resource-pages.ts";
@@ -55,7 +55,7 @@ describe("the example of each kind of file", () => {
   const SCHEMAS: Readonly<Record<ExampleFile, z.ZodType>> = {
     "roster/fleet.yaml": fleetSchema,
     "roster/nodes/web-01.yaml": nodeSchema,
-    "host-roles/shop.yaml": wholeRoleSchema,
+    "host-roles/shop.yaml": completeRoleSchema,
     "parcels/2026-11-utc/parcel.yaml": commandSchema,
     "roster/profiles/api.yaml": profileSchema,
     "parcels/api-v1.5.0/parcel.yaml": upgradeSchema,

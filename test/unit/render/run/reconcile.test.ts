@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { UnitCourse } from "../../../../src/plan/rollout/progress.ts";
+import type { RolloutSummary } from "../../../../src/plan/rollout/summarize-rollout.ts";
 import { type ReconcileView, renderReconcile } from "../../../../src/render/run/reconcile.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 
@@ -34,8 +34,8 @@ const view = (more: Partial<ReconcileView>): ReconcileView => ({
 const text = (more: Partial<ReconcileView>) => renderReconcile(view(more), PLAIN);
 
 /** `db-01 desk-01!not-converged db-02?`: each word a wave of its own, `!` with the outcome of a failure, `?` for what is to come. */
-function course(waves: string, more: Partial<UnitCourse> = {}): UnitCourse {
-  const wave = (names: string): UnitCourse["waves"][number] =>
+function course(waves: string, more: Partial<RolloutSummary> = {}): RolloutSummary {
+  const wave = (names: string): RolloutSummary["waves"][number] =>
     names.split(",").map((name) => {
       const [node = "", outcome] = name.split("!");
       if (outcome !== undefined) return { node, state: "failed", outcome: outcome as "failed" };

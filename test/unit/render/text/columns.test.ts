@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { columns } from "../../../../src/render/text/columns.ts";
+import { alignColumns } from "../../../../src/render/text/columns.ts";
 
 describe("columns", () => {
   it("stand two spaces apart, and nothing follows the last one", () => {
@@ -7,7 +7,7 @@ describe("columns", () => {
       ["write", "file:/etc/a", "content"],
       ["start", "systemd_unit:b.service", ""],
     ];
-    expect(columns(rows, "  ")).toEqual([
+    expect(alignColumns(rows, "  ")).toEqual([
       "  write  file:/etc/a             content",
       "  start  systemd_unit:b.service",
     ]);
@@ -19,7 +19,7 @@ describe("columns", () => {
       [long, "content"],
       ["file:/etc/a", "mode"],
     ];
-    const [first, second] = columns(rows);
+    const [first, second] = alignColumns(rows);
     expect(first).toBe(`${long}  content`);
     expect(second?.length).toBeLessThan(80);
   });
@@ -28,7 +28,7 @@ describe("columns", () => {
 it("colour codes take no room in a column", () => {
   const green = "\u001b[32mok\u001b[39m";
   expect(
-    columns([
+    alignColumns([
       [green, "a"],
       ["failed", "b"],
     ]),

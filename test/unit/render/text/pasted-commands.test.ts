@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { renderInit } from "../../../../src/render/repository/init.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
-import { broken } from "../../../../src/render/text/wrap.ts";
+import { wrapWords } from "../../../../src/render/text/wrap.ts";
 import { emptyDirectory } from "../../../support/git-remote/bare-remote.ts";
 
 it.each([
@@ -13,8 +13,8 @@ it.each([
 ])("%s stays on one line at every width", (command) => {
   const text = `the change failed on the node, so run: ${command}; then try again`;
   for (let width = 10; width < text.length; width++) {
-    expect(broken(text, width).join("\n")).toContain(command);
-    expect(broken(text, width).join(" ")).toBe(text);
+    expect(wrapWords(text, width).join("\n")).toContain(command);
+    expect(wrapWords(text, width).join(" ")).toBe(text);
   }
 });
 

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { refused } from "../../../../src/commands/result.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
-import { columns } from "../../../../src/render/text/columns.ts";
-import { visible, visibleJson } from "../../../../src/render/text/printable.ts";
+import { alignColumns } from "../../../../src/render/text/columns.ts";
+import { escapeUnprintable, terminalSafeJson } from "../../../../src/render/text/printable.ts";
 
 test("control characters, escape sequences and bidi controls of a node never reach the terminal", () => {
-  expect(visible("a\u001b[31mred\u001b[0m\r\n\tb\u0000\u009b\u202e")).toBe(
+  expect(escapeUnprintable("a\u001b[31mred\u001b[0m\r\n\tb\u0000\u009b\u202e")).toBe(
     "a\\x1b[31mred\\x1b[0m\\r\\n\\tb\\x00\\x9b\\u202e",
   );
-  expect(visible("a\u061cb")).toBe("a\\u061cb");
-  expect(visible("/etc/größe 日本")).toBe("/etc/größe 日本");
+  expect(escapeUnprintable("a\u061cb")).toBe("a\\u061cb");
+  expect(escapeUnprintable("/etc/größe 日本")).toBe("/etc/größe 日本");
 });
 
 test.each([
@@ -19,16 +19,16 @@ test.each([
   ["of another script", "/etc/p\u0430sswd", "/etc/p\\u0430sswd"],
   ["all of another script", "/\u0435\u0441/x", "/\\u0435\\u0441/x"],
   ["that passes for a slash", "a\u2215b", "a\\u2215b"],
-])("a character %s is seen", (_what, text, shown) => expect(visible(text)).toBe(shown));
+])("a character %s is seen", (_what, text, shown) => expect(escapeUnprintable(text)).toBe(shown));
 
 test("what people write in their language stays as it is", () => {
   for (const text of ["für die Grüße – „gut“ …", "сервер базы данных", "ο διακομιστής", "サーバー", "web 日本"])
-    expect(visible(text)).toBe(text);
+    expect(escapeUnprintable(text)).toBe(text);
 });
 
 test("a document has the same meaning and nothing that a terminal acts on", () => {
   const document = { message: "\u009b31mred\u202e\u061c\u007f\u001b[0m größe" };
-  const text = visibleJson(document);
+  const text = terminalSafeJson(document);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what must not be there
   expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u061c\u202e]/);
   expect(text).toContain("größe");
@@ -41,7 +41,7 @@ test("what a hook of the remote said cannot colour a refusal", () => {
 });
 
 test("columns align all but the last cell and keep ragged rows", () => {
-  expect(columns([["a", "bb", "c"], ["aaa", "b", "dd"], ["x"]], "  ")).toEqual([
+  expect(alignColumns([["a", "bb", "c"], ["aaa", "b", "dd"], ["x"]], "  ")).toEqual([
     "  a    bb  c",
     "  aaa  b   dd",
     "  x",

@@ -1,11 +1,11 @@
-import type { Value } from "../../../../templates/jinja/value.ts";
+import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { expressionOf, filtered, isAnsibleTrue, isComputed } from "../values.ts";
+import { containsJinja, isAnsibleTrue, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import {
   checkedCommand,
-  type Fields,
+  type ImportedResourceFields,
   type ModuleArguments,
-  type Modules,
+  type ModuleTranslators,
   mayBeOmitted,
   sh,
   shellOptions,
@@ -16,11 +16,15 @@ import {
  * Returns a `useradd` command for a system account without `shell`. A `user` resource would give it no login shell, and
  * declaring Ansible's default would change existing accounts.
  */
-function creation(args: ModuleArguments, name: string): readonly Fields[] {
+function creation(args: ModuleArguments, name: string): readonly ImportedResourceFields[] {
   if (!args.flag("system") || args.raw("shell") !== undefined) return [];
   const group = args.value("group");
-  const choose = (value: Value, on: string, off: string): string =>
-    isComputed(value) ? filtered(value, `bool | ternary('${on}', '${off}')`) : isAnsibleTrue(value) ? on : off;
+  const choose = (value: TemplateValue, on: string, off: string): string =>
+    containsJinja(value)
+      ? withJinjaFilters(value, `bool | ternary('${on}', '${off}')`)
+      : isAnsibleTrue(value)
+        ? on
+        : off;
   const options =
     choose(args.valueOr(false, "system"), " -r", "") +
     choose(args.valueOr(true, "create_home", "createhome"), " -m", " -M") +
@@ -39,11 +43,11 @@ function rememberGroups(args: ModuleArguments): void {
   const groups = args.everyText("group");
   for (const [index, name] of args.everyText("name", "user").entries()) {
     const group = groups[index] || String(args.earlier.groups.get(name) ?? name);
-    if (!isComputed(group)) args.earlier.groups.set(name, group);
+    if (!containsJinja(group)) args.earlier.groups.set(name, group);
   }
 }
 
-function user(args: ModuleArguments): readonly Fields[] {
+function user(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = args.text("name", "user");
   const state = args.presence();
   args.allow({ move_home: false, generate_ssh_key: false, local: false });
@@ -57,7 +61,7 @@ function user(args: ModuleArguments): readonly Fields[] {
   const hasHome = args.valueOr(true, "create_home", "createhome");
   const append = args.flag("append");
   const [group, comment] = [args.value("group"), args.value("comment")];
-  const when = state === undefined ? [] : [`${expressionOf(state)} != 'absent'`];
+  const when = state === undefined ? [] : [`${toJinjaExpression(state)} != 'absent'`];
   rememberGroups(args);
   return [
     ...creation(args, name).map((one) => ({ ...one, when })),
@@ -69,7 +73,7 @@ function user(args: ModuleArguments): readonly Fields[] {
       group,
       comment,
       home,
-      create_home: isComputed(hasHome)
+      create_home: containsJinja(hasHome)
         ? hasHome
         : system || !isAnsibleTrue(hasHome)
           ? isAnsibleTrue(hasHome)
@@ -97,7 +101,7 @@ function printKeys(args: ModuleArguments, key: string): string {
  * Translates `authorized_key`. A task that is not exclusive becomes a command, because a `user` resource replaces the
  * whole list of keys.
  */
-function authorizedKey(args: ModuleArguments): readonly Fields[] {
+function authorizedKey(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.allow({ manage_dir: true });
   const isAbsent = args.choice("state", ["present", "absent"]) === "absent";
   const name = args.text("user");
@@ -105,7 +109,7 @@ function authorizedKey(args: ModuleArguments): readonly Fields[] {
   if (args.everyText("key").some((one) => one.startsWith("http")))
     untranslatable("the keys are fetched from a URL", "List them under authorized_keys of the user.");
   if (args.isOn("exclusive") && !isAbsent) {
-    const keys = isComputed(key) ? filtered(key, KEY_LINES) : (key.match(/^[^#\s].*/gm) ?? []);
+    const keys = containsJinja(key) ? withJinjaFilters(key, KEY_LINES) : (key.match(/^[^#\s].*/gm) ?? []);
     return [{ type: "user", name, authorized_keys: keys }];
   }
   // Like Ansible, this identifies a key by its data, so that new options replace the line without them.
@@ -125,7 +129,7 @@ mkdir -p "$HOME/.ssh" && touch "$file" &&
   return [checkedCommand(run, variables + unless, name)];
 }
 
-export const ACCOUNT_MODULES: Modules = {
+export const ACCOUNT_MODULES: ModuleTranslators = {
   authorized_key: authorizedKey,
   group: (args) => [
     {

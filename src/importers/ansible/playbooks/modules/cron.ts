@@ -1,6 +1,6 @@
-import type { Value } from "../../../../templates/jinja/value.ts";
+import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { checkedCommand, type Fields, type ModuleArguments, mayBeOmitted, sh } from "./module.ts";
+import { checkedCommand, type ImportedResourceFields, type ModuleArguments, mayBeOmitted, sh } from "./module.ts";
 
 /**
  * Awk programs that print the edited crontab. As in Ansible, a job keeps its position and a new variable is inserted
@@ -27,7 +27,7 @@ END { if (!found) print ENVIRON["LINE"]; printf "%s", rest }`,
 
 const TIME_FIELDS = [["minute"], ["hour"], ["day", "dom"], ["month"], ["weekday", "dow"]];
 
-function jobLine(args: ModuleArguments, user: Value | undefined): string {
+function jobLine(args: ModuleArguments, user: TemplateValue | undefined): string {
   const special = args.value("special_time");
   const schedule =
     special === undefined ? TIME_FIELDS.map((names) => args.valueOr("*", ...names)) : [`@${String(special)}`];
@@ -37,7 +37,7 @@ function jobLine(args: ModuleArguments, user: Value | undefined): string {
 }
 
 /** Returns the shell commands that print the crontab and that replace it with `$table`. */
-function tableCommands(args: ModuleArguments, user: Value): { readonly read: string; readonly write: string } {
+function tableCommands(args: ModuleArguments, user: TemplateValue): { readonly read: string; readonly write: string } {
   const print = `printf "\${table:+%s\\\\n}" "$table"`;
   if (args.raw("cron_file") === undefined)
     return { read: sh`crontab -u ${user} -l`, write: print + sh` | crontab -u ${user} -` };
@@ -49,7 +49,7 @@ function tableCommands(args: ModuleArguments, user: Value): { readonly read: str
  * Translates `cron` to a command that edits the same crontab as Ansible. A `cron` resource uses its own file, so the
  * job would run twice.
  */
-export function cronModule(args: ModuleArguments): readonly Fields[] {
+export function cronModule(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("backup", "job", "value", "disabled", ...TIME_FIELDS.flat());
   for (const key of ["special_time", "cron_file"])
     if (mayBeOmitted(args.value(key)))

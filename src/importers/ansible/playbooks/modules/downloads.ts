@@ -1,40 +1,49 @@
 import { isList } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { filtered, isComputed } from "../values.ts";
+import { containsJinja, withJinjaFilters } from "../values.ts";
 import {
   checkedCommand,
-  type Fields,
+  type ImportedResourceFields,
   type ModuleArguments,
-  type Modules,
+  type ModuleTranslators,
   mayBeOmitted,
   sh,
   shellOptions,
   shellWord,
 } from "./module.ts";
-import { attributes, attributesOnly, createdParent, destination, newAttributes } from "./paths.ts";
+import {
+  attributeOnlyResources,
+  createParentCommands,
+  newFileAttributes,
+  taskDestinationPath,
+  taskFileAttributes,
+} from "./paths.ts";
 
-function getUrl(args: ModuleArguments): readonly Fields[] {
+function getUrl(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("timeout", "backup", "tmp_dest");
   args.allow({ validate_certs: true, force: false });
   const url = args.text("url");
-  const path = destination(args, "url");
+  const path = taskDestinationPath(args, "url");
   const partial = `${path}.part`;
   const [fetch, move] = [sh`curl -gfsSL -o ${partial} ${url}`, sh`mv -T ${partial} ${path}`];
   const settled = args.settled("checksum", "sha256sum") ?? "";
   if (settled === "")
-    return [checkedCommand(`${fetch} && ${move}`, sh`test -f ${path}`, args.user), ...attributesOnly(args, path)];
+    return [
+      checkedCommand(`${fetch} && ${move}`, sh`test -f ${path}`, args.user),
+      ...attributeOnlyResources(args, path),
+    ];
   if (settled.includes("://")) untranslatable("the checksum is fetched from a URL", "Write a download with sha256.");
   args.ignore("force");
   const algorithm = /^(md5|sha\d+):/.exec(settled)?.[1] ?? "sha256";
   const checksum = args.text("checksum", "sha256sum").replace(/^\w+:/, "");
-  const digest = isComputed(checksum)
-    ? filtered(checksum, `replace('${algorithm}:', '') | lower`)
+  const digest = containsJinja(checksum)
+    ? withJinjaFilters(checksum, `replace('${algorithm}:', '') | lower`)
     : checksum.toLowerCase();
-  if (algorithm === "sha256") return [{ type: "download", url, sha256: digest, path, ...newAttributes(args) }];
+  if (algorithm === "sha256") return [{ type: "download", url, sha256: digest, path, ...newFileAttributes(args) }];
   const verify = (file: string): string => sh`printf '%s  %s\\n' ${digest} ${file} | ${algorithm}sum -c`;
   return [
     checkedCommand(`${fetch} && ${verify(partial)} && ${move}`, verify(path), args.user),
-    ...attributesOnly(args, path),
+    ...attributeOnlyResources(args, path),
   ];
 }
 
@@ -42,7 +51,7 @@ const UNPACK_INSTEAD = "Write a download with sha256 and unpack: true.";
 
 /** Returns shell lines that apply the task's owner, group and mode to each path that the command `list` prints. */
 function attributeCommands(args: ModuleArguments, list: string): readonly string[] {
-  const { owner, group, mode } = attributes(args);
+  const { owner, group, mode } = taskFileAttributes(args);
   if ([owner, group, mode].some(mayBeOmitted)) untranslatable("an attribute may be omitted", UNPACK_INSTEAD);
   const changes = Object.entries({ "chown -h": owner, "chgrp -h": group, 'test -L "./$name" || chmod': mode }).flatMap(
     ([command, value]) => (value === undefined ? [] : `  ${command} ${shellWord(value)} "./$name"`),
@@ -54,7 +63,7 @@ function attributeCommands(args: ModuleArguments, list: string): readonly string
  * Translates `unarchive` to the commands that Ansible runs, because a `download` resource would not recognize the files
  * that Ansible unpacked.
  */
-function unarchive(args: ModuleArguments): readonly Fields[] {
+function unarchive(args: ModuleArguments): readonly ImportedResourceFields[] {
   const settled = args.settled("src") ?? "";
   const [isUrl, isZip] = [settled.includes("://"), settled.endsWith(".zip")];
   const isRemote = args.isOn("remote_src") || !args.isOn("copy", true);
@@ -87,7 +96,7 @@ function unarchive(args: ModuleArguments): readonly Fields[] {
   return [checkedCommand(run, `${source}\n${enter} && ! ${differences}`, args.user)];
 }
 
-function git(args: ModuleArguments): readonly Fields[] {
+function git(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("force", "depth", "single_branch");
   args.allow({ clone: true });
   const [repo, path, commit] = [args.text("repo", "name"), args.path("dest"), args.value("version")];
@@ -123,10 +132,10 @@ function git(args: ModuleArguments): readonly Fields[] {
     args.user,
   );
   return [
-    ...createdParent(args, "dest"),
+    ...createParentCommands(args, "dest"),
     { type: "git", repo, path, commit, owner: args.user, group: args.group },
     ...(isRecursive ? [submodules] : []),
   ];
 }
 
-export const DOWNLOAD_MODULES: Modules = { get_url: getUrl, git, unarchive };
+export const DOWNLOAD_MODULES: ModuleTranslators = { get_url: getUrl, git, unarchive };

@@ -1,14 +1,20 @@
-import type { Value } from "../../../../templates/jinja/value.ts";
+import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { expressionOf, filtered, isComputed, slug } from "../values.ts";
+import { containsJinja, slugify, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import { inlineContent } from "./files.ts";
-import { checkedCommand, type Fields, type ModuleArguments, type Modules, sh } from "./module.ts";
-import { attributesOnly, createdParent, PATH } from "./paths.ts";
+import {
+  checkedCommand,
+  type ImportedResourceFields,
+  type ModuleArguments,
+  type ModuleTranslators,
+  sh,
+} from "./module.ts";
+import { attributeOnlyResources, createParentCommands, PATH_ARGUMENT_NAMES } from "./paths.ts";
 
 /** Converts a Python regular expression for use between slashes in Perl, where `$` and `@` would start variables. */
 function perlPattern(args: ModuleArguments, ...names: readonly string[]): string {
   const text = args.text(...names);
-  if (isComputed(text)) untranslatable("the pattern is computed", "Write a line with match.");
+  if (containsJinja(text)) untranslatable("the pattern is computed", "Write a line with match.");
   return text.replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\$(?![|)]|$)|[@/]/gs, (part) => {
     if (part === "\\Z") return "\\z";
     if (part === "$") return "(?:$)";
@@ -26,7 +32,7 @@ function perlReplacement(text: string): string {
     const group = name ?? number;
     if (group === "0") return "$&";
     if (group !== undefined) return /^\d/.test(group) ? `\${${group}}` : `$+{${group}}`;
-    if (part.startsWith("{{")) return filtered(part, escapes);
+    if (part.startsWith("{{")) return withJinjaFilters(part, escapes);
     return part.length === 1 ? `\\${part}` : part;
   });
 }
@@ -35,20 +41,20 @@ function perlReplacement(text: string): string {
  * Returns a command that edits a file with Perl, whose regular expressions are close to Python's and which every Debian
  * system has.
  */
-function perlEdit(args: ModuleArguments, program: string): readonly Fields[] {
+function perlEdit(args: ModuleArguments, program: string): readonly ImportedResourceFields[] {
   args.ignore("backup");
-  const path = args.path(...PATH);
+  const path = args.path(...PATH_ARGUMENT_NAMES);
   return [
     checkedCommand(
       sh`perl -0777 -pi -e ${program} "$(readlink -f ${path})"`,
       sh`perl -0777 -pe ${program} ${path} | cmp -s - ${path}`,
       args.user,
     ),
-    ...attributesOnly(args, path),
+    ...attributeOnlyResources(args, path),
   ];
 }
 
-function replace(args: ModuleArguments): readonly Fields[] {
+function replace(args: ModuleArguments): readonly ImportedResourceFields[] {
   const substitution = `s/${perlPattern(args, "regexp")}/${perlReplacement(String(args.valueOr("", "replace")))}/mg`;
   const [after, before] = ["after", "before"].map((name) => (args.raw(name) ? perlPattern(args, name) : ""));
   if (!(after || before)) return perlEdit(args, substitution);
@@ -60,7 +66,7 @@ function replace(args: ModuleArguments): readonly Fields[] {
  * Translates `lineinfile` with `backrefs`, which replaces one matching line and leaves a file without a match
  * unchanged.
  */
-function lineWithBackrefs(args: ModuleArguments): readonly Fields[] {
+function lineWithBackrefs(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.choice("state", ["present"]);
   args.allow({ create: false });
   const lines = args.isOn("firstmatch") ? "@lines" : "reverse @lines";
@@ -72,20 +78,20 @@ function lineWithBackrefs(args: ModuleArguments): readonly Fields[] {
   );
 }
 
-function pattern(value: Value | undefined): Value | undefined {
+function pattern(value: TemplateValue | undefined): TemplateValue | undefined {
   if (typeof value !== "string") return value;
   return value.replace(/\\.|\(\?P</g, (part) => ({ "\\A": "^", "\\Z": "$", "(?P<": "(?<" })[part] ?? part);
 }
 
-function edit(args: ModuleArguments, type: string, fields: Fields): readonly Fields[] {
+function edit(args: ModuleArguments, type: string, fields: ImportedResourceFields): readonly ImportedResourceFields[] {
   args.ignore("backup");
-  const path = args.path(...PATH);
+  const path = args.path(...PATH_ARGUMENT_NAMES);
   const [after, before] = [pattern(args.value("insertafter")), pattern(args.value("insertbefore"))];
   const position = [after, before].includes("BOF")
     ? { before: "^" }
     : { after: after === "EOF" ? undefined : after, before };
   const [create, validate, state] = [args.flag("create"), args.value("validate"), fields.state ?? args.presence()];
-  const attributes = attributesOnly(args, path);
+  const attributes = attributeOnlyResources(args, path);
   if (state === "absent") {
     // The file may be missing, and then has no attributes to manage.
     if (attributes.length > 0)
@@ -94,7 +100,7 @@ function edit(args: ModuleArguments, type: string, fields: Fields): readonly Fie
   }
   const mayBeAmbiguous = fields.match !== undefined || (position.before ?? "^") !== "^";
   const occurrence = args.isOn("firstmatch") ? "first" : mayBeAmbiguous ? "last" : undefined;
-  const when = state === undefined ? [] : [`${expressionOf(state)} != 'absent'`];
+  const when = state === undefined ? [] : [`${toJinjaExpression(state)} != 'absent'`];
   return [
     ...(create ? createdFile(args, path).map((one) => ({ ...one, when })) : []),
     {
@@ -115,31 +121,32 @@ function edit(args: ModuleArguments, type: string, fields: Fields): readonly Fie
  * Returns the commands that `create: true` needs, because a `line` resource creates no parent directory and makes root
  * the owner.
  */
-function createdFile(args: ModuleArguments, path: string): readonly Fields[] {
+function createdFile(args: ModuleArguments, path: string): readonly ImportedResourceFields[] {
   const touch = { type: "command", run: sh`touch ${path}`, creates: path, user: args.user };
-  return [...createdParent(args, ...PATH), ...(args.user === undefined ? [] : [touch])];
+  return [...createParentCommands(args, ...PATH_ARGUMENT_NAMES), ...(args.user === undefined ? [] : [touch])];
 }
 
-function lineinfile(args: ModuleArguments): readonly Fields[] {
+function lineinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
   if (args.isOn("backrefs")) return lineWithBackrefs(args);
   const search = args.value("search_string");
-  const match = search === undefined ? pattern(args.value("regexp", "regex")) : filtered(search, "regex_escape");
+  const match =
+    search === undefined ? pattern(args.value("regexp", "regex")) : withJinjaFilters(search, "regex_escape");
   const line = args.value("line", "value");
   if (match !== undefined && args.presence() === "absent") return edit(args, "line", { match });
   return edit(args, "line", { match, line: typeof line === "string" ? line.replace(/\n$/, "") : line });
 }
 
-function blockinfile(args: ModuleArguments): readonly Fields[] {
+function blockinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
   const marker = String(args.valueOr("# {mark} ANSIBLE MANAGED BLOCK", "marker"));
-  const name = isComputed(marker)
-    ? filtered(marker, "replace('{mark}', '') | regex_findall('[a-zA-Z0-9]+') | join('-') | lower")
-    : slug(marker.replace("{mark}", ""));
+  const name = containsJinja(marker)
+    ? withJinjaFilters(marker, "replace('{mark}', '') | regex_findall('[a-zA-Z0-9]+') | join('-') | lower")
+    : slugify(marker.replace("{mark}", ""));
   const content = args.value("block", "content") ?? "";
   // An empty block is removed together with its markers.
   const mayBeEmpty = [...args.possibleValues("block", "content"), ...args.everyText("block", "content")].includes("");
   return edit(args, "block", {
     state: mayBeEmpty
-      ? `{{ ${expressionOf(args.valueOr("present", "state"))} if ${expressionOf(content)} else 'absent' }}`
+      ? `{{ ${toJinjaExpression(args.valueOr("present", "state"))} if ${toJinjaExpression(content)} else 'absent' }}`
       : undefined,
     name,
     marker,
@@ -147,4 +154,4 @@ function blockinfile(args: ModuleArguments): readonly Fields[] {
   });
 }
 
-export const EDIT_MODULES: Modules = { blockinfile, lineinfile, replace };
+export const EDIT_MODULES: ModuleTranslators = { blockinfile, lineinfile, replace };

@@ -1,27 +1,42 @@
-import { isList, isMap, type Value } from "../../../../templates/jinja/value.ts";
+import { isList, isMap, type TemplateValue } from "../../../../templates/jinja/value.ts";
 import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
 import { untranslatable } from "../findings.ts";
-import { baseName, expressionOf, isComputed } from "../values.ts";
-import { checkedCommand, type Fields, type ModuleArguments, type Modules, sh, shellOptions } from "./module.ts";
-import { attributes, attributesOnly, destination, directoryCheck, fileModeOf, newAttributes, PATH } from "./paths.ts";
+import { baseName, containsJinja, toJinjaExpression } from "../values.ts";
+import {
+  checkedCommand,
+  type ImportedResourceFields,
+  type ModuleArguments,
+  type ModuleTranslators,
+  sh,
+  shellOptions,
+} from "./module.ts";
+import {
+  attributeOnlyResources,
+  directoryCheck,
+  fileModeOf,
+  newFileAttributes,
+  PATH_ARGUMENT_NAMES,
+  taskDestinationPath,
+  taskFileAttributes,
+} from "./paths.ts";
 
 /** Returns whether a value is a list, a map, or an expression that may evaluate to either. */
-function mayBeCollection(value: Value): boolean {
+function mayBeCollection(value: TemplateValue): boolean {
   if (typeof value !== "string") return isList(value) || (isMap(value) && !("secret_ref" in value));
   return /^\{\{(?!.*\{\{).*\|\s*(combine|items2dict|dict2items|from_json|list)(\([^|]*\))?\s*\}\}$/s.test(value);
 }
 
-export function inlineContent(content: Value): Fields {
+export function inlineContent(content: TemplateValue): ImportedResourceFields {
   if (typeof content === "object" && !(isMap(content) && "secret_ref" in content))
     untranslatable("the content is not text", "Pass a variable through to_json.");
-  return { content, template: isComputed(content) || undefined };
+  return { content, template: containsJinja(content) || undefined };
 }
 
 /**
  * Returns a command that creates a `dest` ending in a slash, as Ansible does. A `directory` resource would also change
  * an existing directory.
  */
-function createdDestination(args: ModuleArguments): readonly Fields[] {
+function createdDestination(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("directory_mode");
   if (
     !args.settled("dest")?.endsWith("/") ||
@@ -29,7 +44,7 @@ function createdDestination(args: ModuleArguments): readonly Fields[] {
   )
     return [];
   const path = args.path("dest");
-  const { owner, group } = newAttributes(args);
+  const { owner, group } = newFileAttributes(args);
   const options = shellOptions({ "-o": owner, "-g": group, "-m": fileModeOf(args, "directory_mode", true) });
   const create = `create() { test -d "$1" || { create "$(dirname "$1")" && install -d${options} "$1"; }; }\n`;
   return [
@@ -41,39 +56,39 @@ function createdDestination(args: ModuleArguments): readonly Fields[] {
   ];
 }
 
-function wholeFile(args: ModuleArguments, content: Fields): readonly Fields[] {
+function wholeFile(args: ModuleArguments, content: ImportedResourceFields): readonly ImportedResourceFields[] {
   args.ignore("backup", "unsafe_writes");
   args.allow({ follow: false, decrypt: true, trim_blocks: true, lstrip_blocks: false });
   return [
     ...createdDestination(args),
     {
       type: "file",
-      path: destination(args, "src"),
+      path: taskDestinationPath(args, "src"),
       ...content,
-      ...newAttributes(args),
+      ...newFileAttributes(args),
       validate: args.value("validate"),
       create_only: !args.isOn("force", true) || undefined,
     },
   ];
 }
 
-function remoteCopy(args: ModuleArguments): readonly Fields[] {
+function remoteCopy(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("backup");
   if (args.settled("src")?.endsWith("/")) untranslatable("the source is a directory on the node");
-  const [source, path] = [args.path("src"), destination(args, "src")];
+  const [source, path] = [args.path("src"), taskDestinationPath(args, "src")];
   const unless = args.isOn("force", true) ? sh`cmp -s ${source} ${path}` : sh`test -e ${path}`;
   return [
     ...createdDestination(args),
     checkedCommand(sh`cp -fT --no-preserve=mode ${source} ${path}`, unless, args.user),
-    ...attributesOnly(args, path),
+    ...attributeOnlyResources(args, path),
   ];
 }
 
-function copy(args: ModuleArguments): readonly Fields[] {
+function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
   const content = args.value("content");
   if (typeof content === "string" && args.possibleValues("content").some(mayBeCollection)) {
     // Ansible's copy writes a list or map as JSON, where a template would print it in Python's notation.
-    const value = expressionOf(content);
+    const value = toJinjaExpression(content);
     return wholeFile(args, inlineContent(`{{ ${value} if ${value} is string else ${value} | to_json }}`));
   }
   if (content !== undefined) return wholeFile(args, inlineContent(content));
@@ -82,7 +97,7 @@ function copy(args: ModuleArguments): readonly Fields[] {
   if (!args.files.isDirectory(source))
     return wholeFile(args, args.files.ship(source, "files", /0$/.test(args.settled("mode") ?? "")));
   args.allow({ force: true });
-  const { mode, ...owners } = newAttributes(args);
+  const { mode, ...owners } = newFileAttributes(args);
   const path = args.path("dest") + (source.endsWith("/") ? "" : `/${baseName(source)}`);
   return [
     {
@@ -102,9 +117,9 @@ const FILE_EXTENSION =
   /\.(conf|cfg|cnf|ini|json|ya?ml|list|repo|service|socket|timer|txt|html|log|sh|t?gz|zip|deb|pem|crt)$/;
 
 /** Returns the owner and group for a home directory, which would otherwise default to root. */
-function homeOwners(args: ModuleArguments): Fields {
-  const name = /^\/home\/([^/]+)$/.exec(args.path(...PATH))?.[1];
-  const groups = args.everyPath(...PATH).map((path) => args.earlier.groups.get(baseName(path)));
+function homeOwners(args: ModuleArguments): ImportedResourceFields {
+  const name = /^\/home\/([^/]+)$/.exec(args.path(...PATH_ARGUMENT_NAMES))?.[1];
+  const groups = args.everyPath(...PATH_ARGUMENT_NAMES).map((path) => args.earlier.groups.get(baseName(path)));
   if (name === undefined || groups.includes(undefined)) return {};
   return {
     owner: args.value("owner") ?? name,
@@ -112,22 +127,24 @@ function homeOwners(args: ModuleArguments): Fields {
   };
 }
 
-function directory(args: ModuleArguments, path: string, recurse: boolean): readonly Fields[] {
-  args.earlier.addDirectories(args.everyPath(...PATH));
-  const stated = attributes(args, true);
+function directory(args: ModuleArguments, path: string, recurse: boolean): readonly ImportedResourceFields[] {
+  args.earlier.addDirectories(args.everyPath(...PATH_ARGUMENT_NAMES));
+  const stated = taskFileAttributes(args, true);
   const statesNothing = Object.values(stated).every((value) => value === undefined);
-  if (statesNothing && args.everyPath(...PATH).every((one) => STANDARD_DIRECTORY.test(one))) return [];
+  if (statesNothing && args.everyPath(...PATH_ARGUMENT_NAMES).every((one) => STANDARD_DIRECTORY.test(one))) return [];
   if (!recurse || statesNothing)
-    return [{ type: "directory", path, parents: true, ...newAttributes(args, true), ...homeOwners(args) }];
-  return [{ type: "directory", path, parents: true, ...attributes(args), recurse }];
+    return [{ type: "directory", path, parents: true, ...newFileAttributes(args, true), ...homeOwners(args) }];
+  return [{ type: "directory", path, parents: true, ...taskFileAttributes(args), recurse }];
 }
 
-function file(args: ModuleArguments): readonly Fields[] {
-  const path = args.path(...PATH);
+function file(args: ModuleArguments): readonly ImportedResourceFields[] {
+  const path = args.path(...PATH_ARGUMENT_NAMES);
   const recurse = args.isOn("recurse");
   const force = args.flag("force");
   args.ignore("follow", "modification_time", "access_time");
-  const isDirectory = args.everyText(...PATH).every((one) => one.endsWith("/") || args.earlier.isDirectory(one));
+  const isDirectory = args
+    .everyText(...PATH_ARGUMENT_NAMES)
+    .every((one) => one.endsWith("/") || args.earlier.isDirectory(one));
   switch (
     args.choice("state", [
       recurse || isDirectory ? "directory" : "file",
@@ -151,26 +168,26 @@ function file(args: ModuleArguments): readonly Fields[] {
     case "absent":
       args.ignore("owner", "group", "mode", "src");
       return [
-        !isDirectory && args.everyText(...PATH).every((one) => FILE_EXTENSION.test(one))
+        !isDirectory && args.everyText(...PATH_ARGUMENT_NAMES).every((one) => FILE_EXTENSION.test(one))
           ? { type: "file", path, state: "absent" }
           : { type: "directory", path, state: "absent", purge: true, force: true },
       ];
     case "touch":
       // The attributes also apply to a file that exists, which create_only would never compare.
-      if (attributesOnly(args, path).length > 0)
+      if (attributeOnlyResources(args, path).length > 0)
         return [
           { type: "command", run: sh`touch ${path}`, creates: path, user: args.user },
-          ...attributesOnly(args, path),
+          ...attributeOnlyResources(args, path),
         ];
-      return [{ type: "file", path, content: "", create_only: true, ...newAttributes(args) }];
+      return [{ type: "file", path, content: "", create_only: true, ...newFileAttributes(args) }];
     default:
       if (/^a?\+x$/.test(args.settled("mode") ?? ""))
         return [checkedCommand(sh`chmod a+x ${path}`, sh`find -H ${path} -maxdepth 0 -perm -111 | grep -q .`)];
-      return attributesOnly(args, path);
+      return attributeOnlyResources(args, path);
   }
 }
 
-export const FILE_MODULES: Modules = {
+export const FILE_MODULES: ModuleTranslators = {
   copy,
   file,
   template: (args) => wholeFile(args, args.files.ship(String(args.raw("src")), "templates")),

@@ -3,11 +3,11 @@ import { ACCOUNT_MODULES } from "./accounts.ts";
 import { DOWNLOAD_MODULES } from "./downloads.ts";
 import { EDIT_MODULES } from "./edits.ts";
 import { FILE_MODULES } from "./files.ts";
-import type { Module } from "./module.ts";
+import type { ModuleTranslator } from "./module.ts";
 import { PACKAGE_MODULES } from "./packages.ts";
 import { SYSTEM_MODULES } from "./system.ts";
 
-const MODULES: ReadonlyMap<string, Module> = new Map(
+const MODULES: ReadonlyMap<string, ModuleTranslator> = new Map(
   Object.entries({
     ...ACCOUNT_MODULES,
     ...DOWNLOAD_MODULES,
@@ -19,7 +19,7 @@ const MODULES: ReadonlyMap<string, Module> = new Map(
 );
 
 /** Matches the modules that change nothing. They are dropped, and any task that uses their result is reported. */
-export const READ_ONLY =
+export const READ_ONLY_MODULES =
   /^(debug|ping|setup|stat|slurp|find|getent|wait_for_connection|(gather|package|service)_facts)$/;
 
 const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
@@ -34,7 +34,7 @@ const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
   [/^script$/, "Ship the script as a file, and run it with a command that has unless or creates."],
 ];
 
-export function moduleNamed(name: string): Module {
+export function findModuleTranslator(name: string): ModuleTranslator {
   return (
     MODULES.get(name) ??
     untranslatable(`the module ${name} has no equivalent`, ADVICE.find(([modules]) => modules.test(name))?.[1])

@@ -1,46 +1,46 @@
 import { quote } from "../../../../shell/text.ts";
-import { isList, type Value, type ValueMap } from "../../../../templates/jinja/value.ts";
+import { isList, type TemplateValue, type TemplateValueMap } from "../../../../templates/jinja/value.ts";
 import type { EarlierTasks } from "../earlier-tasks.ts";
-import { type Obstacle, untranslatable } from "../findings.ts";
-import { fillIn } from "../plays.ts";
+import { type TranslationObstacle, untranslatable } from "../findings.ts";
+import { substituteKnownVariables } from "../plays.ts";
 import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
-import { ansibleList, expressionOf, filtered, isAnsibleTrue, isComputed } from "../values.ts";
+import { ansibleList, containsJinja, isAnsibleTrue, toJinjaExpression, withJinjaFilters } from "../values.ts";
 
 /** The keys of a resource to write into a role manifest. Undefined values are omitted. */
-export type Fields = Record<string, Value | undefined>;
+export type ImportedResourceFields = Record<string, TemplateValue | undefined>;
 
 /** Translates a task of one Ansible module into resources. An empty result means that the task is not needed. */
-export type Module = (args: ModuleArguments) => readonly Fields[];
+export type ModuleTranslator = (args: ModuleArguments) => readonly ImportedResourceFields[];
 
-export type Modules = Readonly<Record<string, Module>>;
+export type ModuleTranslators = Readonly<Record<string, ModuleTranslator>>;
 
 interface TaskContext {
   readonly scope: TaskScope;
   readonly files: ShippedFiles;
   readonly earlier: EarlierTasks;
   /** The untranslated name of the user who runs the task, or undefined for root. */
-  readonly user: Value | undefined;
+  readonly user: TemplateValue | undefined;
   /** The loop variable with each value that it is known to take. */
-  readonly iterations: readonly ValueMap[];
+  readonly iterations: readonly TemplateValueMap[];
 }
 
 /** The arguments of a task, translated when they are read. An argument that the module does not read stops the translation. */
 export class ModuleArguments {
   readonly files: ShippedFiles;
   /** The user who runs the task, or undefined for root. */
-  readonly user: Value | undefined;
+  readonly user: TemplateValue | undefined;
   /** The primary group of the user who runs the task. */
-  readonly group: Value | undefined;
+  readonly group: TemplateValue | undefined;
   readonly earlier: EarlierTasks;
   /** The ways in which the translation behaves differently from the task. */
-  readonly caveats: Obstacle[] = [];
-  readonly #written: ValueMap;
+  readonly caveats: TranslationObstacle[] = [];
+  readonly #written: TemplateValueMap;
   readonly #scope: TaskScope;
-  readonly #iterations: readonly ValueMap[];
+  readonly #iterations: readonly TemplateValueMap[];
   readonly #unread: Set<string>;
 
-  constructor(written: ValueMap, { scope, files, earlier, user, iterations }: TaskContext) {
+  constructor(written: TemplateValueMap, { scope, files, earlier, user, iterations }: TaskContext) {
     this.#written = written;
     this.#scope = scope;
     this.files = files;
@@ -65,16 +65,16 @@ export class ModuleArguments {
   /** Marks boolean arguments as handled if they have the given values. */
   allow(switches: Readonly<Record<string, boolean>>): void {
     for (const [name, value] of Object.entries(switches))
-      if (!isComputed(this.#written[name]) && isAnsibleTrue(this.#written[name]) === value) this.ignore(name);
+      if (!containsJinja(this.#written[name]) && isAnsibleTrue(this.#written[name]) === value) this.ignore(name);
   }
 
   /** The untranslated value of an argument or one of its aliases. */
-  raw(...names: readonly string[]): Value | undefined {
+  raw(...names: readonly string[]): TemplateValue | undefined {
     this.ignore(...names);
     return names.map((name) => this.#written[name] ?? undefined).find((value) => value !== undefined);
   }
 
-  value(...names: readonly string[]): Value | undefined {
+  value(...names: readonly string[]): TemplateValue | undefined {
     const value = this.raw(...names);
     return value === undefined ? undefined : this.#scope.value(value);
   }
@@ -92,7 +92,7 @@ export class ModuleArguments {
     const text = this.settled(...names) ?? "";
     return this.#iterations.length === 0
       ? [text]
-      : this.#iterations.map((one) => this.#scope.settled(fillIn(text, one)));
+      : this.#iterations.map((one) => this.#scope.settled(substituteKnownVariables(text, one)));
   }
 
   everyPath(...names: readonly string[]): readonly string[] {
@@ -100,12 +100,12 @@ export class ModuleArguments {
   }
 
   /** Returns an argument's value, or `fallback` if it is missing or evaluates to `omit`. */
-  valueOr(fallback: Value, ...names: readonly string[]): Value {
+  valueOr(fallback: TemplateValue, ...names: readonly string[]): TemplateValue {
     const value = this.value(...names) ?? fallback;
     if (!mayBeOmitted(value)) return value;
     const plain = /^\{\{\s*([\w.]+)\s*\|\s*(?:default|d)\(none\)\s*\}\}$/.exec(String(value))?.[1];
-    if (plain !== undefined) return `{{ ${plain} | default(${expressionOf(fallback)}) }}`;
-    return `{{ ${expressionOf(fallback)} if ${expressionOf(value)} is none else ${expressionOf(value)} }}`;
+    if (plain !== undefined) return `{{ ${plain} | default(${toJinjaExpression(fallback)}) }}`;
+    return `{{ ${toJinjaExpression(fallback)} if ${toJinjaExpression(value)} is none else ${toJinjaExpression(value)} }}`;
   }
 
   text(...names: readonly string[]): string {
@@ -119,7 +119,8 @@ export class ModuleArguments {
     const path = this.text(...names);
     if (!/^[/{]/.test(path)) untranslatable(`the path ${path} is relative`, "Write the absolute path.");
     const settled = this.settled(...names) ?? "";
-    if (/\/\/|.\/$/.test(settled) && !/\/\/|\/$/.test(path)) return filtered(path, "regex_replace('/+(?=/|$)', '')");
+    if (/\/\/|.\/$/.test(settled) && !/\/\/|\/$/.test(path))
+      return withJinjaFilters(path, "regex_replace('/+(?=/|$)', '')");
     return path.replace(/\/+(?=\/)|(?<=.)\/$/g, "");
   }
 
@@ -127,19 +128,21 @@ export class ModuleArguments {
    * Returns an argument as a list. The argument may be a list, comma-separated text, or an expression that yields
    * either.
    */
-  list(...names: readonly string[]): Value | undefined {
+  list(...names: readonly string[]): TemplateValue | undefined {
     const value = this.value(...names);
     if (value === undefined || (isList(value) && !value.some((item) => /^\{\{[^}]*\}\}$/.test(String(item)))))
       return value;
-    if (isComputed(value)) {
-      if (this.possibleValues(...names).some((one) => typeof one === "string" && !isComputed(one) && one.includes(",")))
-        return filtered([value], "flatten | join(',') | split(',') | map('trim') | select | list");
+    if (containsJinja(value)) {
+      if (
+        this.possibleValues(...names).some((one) => typeof one === "string" && !containsJinja(one) && one.includes(","))
+      )
+        return withJinjaFilters([value], "flatten | join(',') | split(',') | map('trim') | select | list");
       const flat = this.#scope.flatList(ansibleList(this.raw(...names)));
       if (flat !== undefined) return this.#scope.value(flat);
-      const flattened = `${expressionOf(ansibleList(value))} | flatten`;
+      const flattened = `${toJinjaExpression(ansibleList(value))} | flatten`;
       // Preserve `none`, because an omitted list leaves the current state alone while an empty list clears it.
       return /\bnone\b/.test(String(value))
-        ? `{{ none if ${expressionOf(value)} is none else ${flattened} }}`
+        ? `{{ none if ${toJinjaExpression(value)} is none else ${flattened} }}`
         : `{{ ${flattened} }}`;
     }
     return String(value)
@@ -148,12 +151,12 @@ export class ModuleArguments {
       .filter((item) => item !== "");
   }
 
-  flag(...names: readonly string[]): Value | undefined {
+  flag(...names: readonly string[]): TemplateValue | undefined {
     const value = this.value(...names);
-    return value === undefined || isComputed(value) ? value : isAnsibleTrue(value);
+    return value === undefined || containsJinja(value) ? value : isAnsibleTrue(value);
   }
 
-  possibleValues(...names: readonly string[]): readonly Value[] {
+  possibleValues(...names: readonly string[]): readonly TemplateValue[] {
     return this.#scope.possibleValues(this.raw(...names) ?? null);
   }
 
@@ -163,7 +166,7 @@ export class ModuleArguments {
    */
   isOn(name: string, fallback = false): boolean {
     const value = this.settled(name) ?? fallback;
-    return !isComputed(value)
+    return !containsJinja(value)
       ? isAnsibleTrue(value)
       : untranslatable(`${name} depends on a variable`, "Write one resource for each case, with when.");
   }
@@ -175,13 +178,13 @@ export class ModuleArguments {
       words.find((word) => word === value) ??
       untranslatable(
         `${name}: ${String(value)} has no equivalent`,
-        isComputed(value) ? "Write one resource for each case, with when." : undefined,
+        containsJinja(value) ? "Write one resource for each case, with when." : undefined,
       )
     );
   }
 
   /** Returns the `state` argument, or undefined if it is the default, `present`. */
-  presence(): Value | undefined {
+  presence(): TemplateValue | undefined {
     const state = this.value("state");
     return state === "present" ? undefined : state;
   }
@@ -192,35 +195,35 @@ export class ModuleArguments {
 }
 
 /** Returns whether an expression may evaluate to Ansible's `omit`, which is translated to `none`. */
-export function mayBeOmitted(value: Value | undefined): boolean {
-  return isComputed(value) && /\bnone\b/.test(String(value));
+export function mayBeOmitted(value: TemplateValue | undefined): boolean {
+  return containsJinja(value) && /\bnone\b/.test(String(value));
 }
 
 /**
  * Formats command-line options, each with a leading space. `true` gives a bare flag, and `false` or undefined omits the
  * option.
  */
-export function shellOptions(options: Fields): string {
+export function shellOptions(options: ImportedResourceFields): string {
   const words = Object.entries(options).map(([flag, value]) => {
     if (value === undefined || value === false) return "";
     if (value === true) return ` ${flag}`;
     if (!mayBeOmitted(value)) return ` ${flag} ${shellWord(value)}`;
-    return `{{ '' if ${expressionOf(value)} is none else ' ${flag} ' ~ (${expressionOf(value)} | quote) }}`;
+    return `{{ '' if ${toJinjaExpression(value)} is none else ' ${flag} ' ~ (${toJinjaExpression(value)} | quote) }}`;
   });
   return words.join("");
 }
 
-export function shellWord(value: Value): string {
+export function shellWord(value: TemplateValue): string {
   if (isList(value)) return value.map(shellWord).join(" ");
-  if (isComputed(value)) return filtered(value, "quote");
+  if (containsJinja(value)) return withJinjaFilters(value, "quote");
   return /^[\w@%+=:,./-]+$/.test(String(value)) ? String(value) : quote(String(value));
 }
 
 /** A template tag that builds a shell command and quotes each interpolated value. A list gives one word per item. */
-export function sh(parts: TemplateStringsArray, ...values: readonly Value[]): string {
+export function sh(parts: TemplateStringsArray, ...values: readonly TemplateValue[]): string {
   return parts.map((part, index) => (index === 0 ? part : shellWord(values[index - 1] ?? "") + part)).join("");
 }
 
-export function checkedCommand(run: string, unless: string, user?: Value): Fields {
+export function checkedCommand(run: string, unless: string, user?: TemplateValue): ImportedResourceFields {
   return { type: "command", run, unless, user };
 }

@@ -1,11 +1,11 @@
 import { isList } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { ansibleList, expressionOf, filtered, isComputed } from "../values.ts";
+import { ansibleList, containsJinja, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import {
   checkedCommand,
-  type Fields,
+  type ImportedResourceFields,
   type ModuleArguments,
-  type Modules,
+  type ModuleTranslators,
   mayBeOmitted,
   sh,
   shellOptions,
@@ -14,7 +14,7 @@ import {
 
 const NAME = ["name", "pkg", "package"];
 
-function packages(args: ModuleArguments): readonly Fields[] {
+function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore(
     "update_cache",
     "update-cache",
@@ -34,7 +34,7 @@ function packages(args: ModuleArguments): readonly Fields[] {
     ? ansibleList(written)
     : args.list(...NAME);
   if (names === undefined) return [];
-  const wanted = isComputed(args.settled("state"))
+  const wanted = containsJinja(args.settled("state"))
     ? args.text("state")
     : args.choice("state", ["present", "installed", "latest", "absent", "removed"]);
   if (wanted === "latest")
@@ -42,13 +42,13 @@ function packages(args: ModuleArguments): readonly Fields[] {
       "state: latest installs the package, and no longer upgrades it",
       "Pin a version, or upgrade with a parcel of kind: patch.",
     );
-  const state = isComputed(wanted) ? wanted : /absent|removed/.test(wanted) ? "absent" : undefined;
+  const state = containsJinja(wanted) ? wanted : /absent|removed/.test(wanted) ? "absent" : undefined;
   const purge = args.flag("purge");
   const options = {
     state,
     purge:
-      purge && isComputed(state)
-        ? `{{ ${expressionOf(purge)} if ${expressionOf(wanted)} == 'absent' else none }}`
+      purge && containsJinja(state)
+        ? `{{ ${toJinjaExpression(purge)} if ${toJinjaExpression(wanted)} == 'absent' else none }}`
         : state === "absent"
           ? purge
           : undefined,
@@ -67,8 +67,8 @@ function sourceListName(line: string, settled: string): string | undefined {
   const pattern = "^deb[^ ]* (?:\\[.*?\\] )?(?:[a-z]+://)?(?:[^@ ]*@)?([^ ]+)";
   const address = new RegExp(pattern).exec(settled)?.[1];
   if (address === undefined) return undefined;
-  if (!isComputed(address)) return address.match(/[a-zA-Z0-9]+/g)?.join("_");
-  return filtered(line, `regex_findall('${pattern}') | first | regex_findall('[a-zA-Z0-9]+') | join('_')`);
+  if (!containsJinja(address)) return address.match(/[a-zA-Z0-9]+/g)?.join("_");
+  return withJinjaFilters(line, `regex_findall('${pattern}') | first | regex_findall('[a-zA-Z0-9]+') | join('_')`);
 }
 
 function printKey(args: ModuleArguments): string {
@@ -84,7 +84,7 @@ function printKey(args: ModuleArguments): string {
  * Translates `apt_key` to commands that use the same keyring. As in Ansible, the check fetches the key unless its id is
  * given.
  */
-function aptKey(args: ModuleArguments): readonly Fields[] {
+function aptKey(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.allow({ validate_certs: true });
   const keyring = args.raw("keyring") === undefined ? undefined : args.path("keyring");
   const program = `apt-key${shellOptions({ "--keyring": keyring })}`;
@@ -103,7 +103,7 @@ function aptKey(args: ModuleArguments): readonly Fields[] {
 /**
  * Returns a command that removes a repository from every apt source list and deletes emptied lists, as Ansible does.
  */
-function repositoryRemoval(line: string): Fields {
+function repositoryRemoval(line: string): ImportedResourceFields {
   const isSource = 'join(" ", split " ", s/#.*//r) eq $ENV{SOURCE}';
   const forEachList = (action: string): string => `export SOURCE=${shellWord(line)}
 for list in /etc/apt/sources.list /etc/apt/sources.list.d/*.list; do
@@ -120,14 +120,14 @@ done
  * Translates `apt_repository` to a line in the file that Ansible uses, because a second definition of the repository
  * would conflict.
  */
-function aptRepository(args: ModuleArguments): readonly Fields[] {
+function aptRepository(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("update_cache", "validate_certs");
   if (/^0?644$/.test(String(args.raw("mode") ?? "644")) === false)
     untranslatable("the source list has a special mode", "Write it as a file.");
   const tidy = (text: string): string => text.replace(/ #.*/s, "").trim().replace(/\s+/g, " ");
   const written = tidy(args.text("repo"));
   const line = written.startsWith("{")
-    ? filtered(written, "split('#') | first | regex_findall('\\S+') | join(' ')")
+    ? withJinjaFilters(written, "split('#') | first | regex_findall('\\S+') | join(' ')")
     : written;
   const name = args.value("filename") ?? sourceListName(line, tidy(args.settled("repo") ?? ""));
   if (name === undefined || mayBeOmitted(name) || args.everyText("repo").some((one) => one.startsWith("ppa:")))
@@ -140,15 +140,15 @@ function aptRepository(args: ModuleArguments): readonly Fields[] {
   if (state === undefined) return [present];
   if (state === "absent") return [repositoryRemoval(line)];
   return [
-    { ...present, when: `${expressionOf(state)} != 'absent'` },
-    { ...repositoryRemoval(line), when: `${expressionOf(state)} == 'absent'` },
+    { ...present, when: `${toJinjaExpression(state)} != 'absent'` },
+    { ...repositoryRemoval(line), when: `${toJinjaExpression(state)} == 'absent'` },
   ];
 }
 
 /** Returns the pip requirements as shell words, each with its version if it has one. */
 function pipRequirements(args: ModuleArguments): string {
   const names = args.list("name");
-  const known = isComputed(args.settled("name")) ? args.possibleValues("name").flat() : [args.settled("name")];
+  const known = containsJinja(args.settled("name")) ? args.possibleValues("name").flat() : [args.settled("name")];
   if (
     names === undefined ||
     !known
@@ -159,11 +159,11 @@ function pipRequirements(args: ModuleArguments): string {
     untranslatable("only package names and exact versions can be checked with pip show");
   const version = args.value("version");
   if (mayBeOmitted(version)) untranslatable("the version may be omitted", "Write one command for each package.");
-  const words = isList(names) ? shellWord(names) : filtered(names, "map('quote') | join(' ')");
+  const words = isList(names) ? shellWord(names) : withJinjaFilters(names, "map('quote') | join(' ')");
   return version === undefined ? words : words + sh`==${version}`;
 }
 
-function pip(args: ModuleArguments): readonly Fields[] {
+function pip(args: ModuleArguments): readonly ImportedResourceFields[] {
   const isAbsent = args.choice("state", ["present", "absent"]) === "absent";
   const requirements = pipRequirements(args);
   const environment = args.raw("virtualenv") === undefined ? undefined : args.path("virtualenv");
@@ -187,11 +187,12 @@ function pip(args: ModuleArguments): readonly Fields[] {
   return [{ type: "command", run, creates: `${environment}/bin/activate`, user: args.user }, install];
 }
 
-function debconf(args: ModuleArguments): readonly Fields[] {
+function debconf(args: ModuleArguments): readonly ImportedResourceFields[] {
   const type = args.choice("vtype", ["string", "boolean", "select", "multiselect"]);
   const [name, question] = [args.text("name", "pkg"), args.text("question", "selection", "setting")];
   const written = args.text("value", "answer");
-  const value = type !== "boolean" ? written : isComputed(written) ? filtered(written, "lower") : written.toLowerCase();
+  const value =
+    type !== "boolean" ? written : containsJinja(written) ? withJinjaFilters(written, "lower") : written.toLowerCase();
   return [
     checkedCommand(
       sh`printf '%s\\n' ${`${name} ${question} ${type} ${value}`} | debconf-set-selections`,
@@ -200,7 +201,7 @@ function debconf(args: ModuleArguments): readonly Fields[] {
   ];
 }
 
-export const PACKAGE_MODULES: Modules = {
+export const PACKAGE_MODULES: ModuleTranslators = {
   apt: packages,
   apt_key: aptKey,
   apt_repository: aptRepository,

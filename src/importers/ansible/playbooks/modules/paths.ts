@@ -1,11 +1,11 @@
-import type { Value } from "../../../../templates/jinja/value.ts";
+import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { baseName, filtered, isComputed, parentOf } from "../values.ts";
-import { checkedCommand, type Fields, type ModuleArguments, sh } from "./module.ts";
+import { baseName, containsJinja, parentDirectoryOf, withJinjaFilters } from "../values.ts";
+import { checkedCommand, type ImportedResourceFields, type ModuleArguments, sh } from "./module.ts";
 
-export const PATH = ["path", "dest", "destfile", "name"];
+export const PATH_ARGUMENT_NAMES = ["path", "dest", "destfile", "name"];
 
-export function fileModeOf(args: ModuleArguments, key: string, isDirectory: boolean): Value | undefined {
+export function fileModeOf(args: ModuleArguments, key: string, isDirectory: boolean): TemplateValue | undefined {
   const mode = args.value(key);
   if (typeof mode === "number") {
     const octal = mode.toString(8).padStart(4, "0");
@@ -15,9 +15,9 @@ export function fileModeOf(args: ModuleArguments, key: string, isDirectory: bool
     );
     return octal;
   }
-  if (isComputed(mode) && args.possibleValues(key).some((value) => typeof value === "number"))
+  if (containsJinja(mode) && args.possibleValues(key).some((value) => typeof value === "number"))
     untranslatable("the mode is a variable with a decimal number", "Quote it, with a leading zero.");
-  if (typeof mode !== "string" || isComputed(mode)) return mode;
+  if (typeof mode !== "string" || containsJinja(mode)) return mode;
   if (/^(0o)?[0-7]+$/.test(mode)) return mode.replace("o", "");
   const digits = new Map<string, number>();
   for (const clause of mode.split(",")) {
@@ -31,48 +31,51 @@ export function fileModeOf(args: ModuleArguments, key: string, isDirectory: bool
   return `0${digits.get("u")}${digits.get("g")}${digits.get("o")}`;
 }
 
-export function attributes(args: ModuleArguments, isDirectory = false): Fields {
+export function taskFileAttributes(args: ModuleArguments, isDirectory = false): ImportedResourceFields {
   return { owner: args.value("owner"), group: args.value("group"), mode: fileModeOf(args, "mode", isDirectory) };
 }
 
 /**
  * Returns the owner, group and mode of a path that a task creates. Ownership defaults to the user who runs the task.
  */
-export function newAttributes(args: ModuleArguments, isDirectory = false): Fields {
-  const { owner = args.user, group = args.group, mode } = attributes(args, isDirectory);
+export function newFileAttributes(args: ModuleArguments, isDirectory = false): ImportedResourceFields {
+  const { owner = args.user, group = args.group, mode } = taskFileAttributes(args, isDirectory);
   return { owner: owner === "root" ? undefined : owner, group: group === "root" ? undefined : group, mode };
 }
 
-export function attributesOnly(args: ModuleArguments, path: string): readonly Fields[] {
-  const stated = attributes(args);
+export function attributeOnlyResources(args: ModuleArguments, path: string): readonly ImportedResourceFields[] {
+  const stated = taskFileAttributes(args);
   return Object.values(stated).some((value) => value !== undefined) ? [{ type: "file", path, ...stated }] : [];
 }
 
 /** Returns the path of the file that a task writes, appending the source's name if `dest` is a directory. */
-export function destination(args: ModuleArguments, sourceKey: "src" | "url"): string {
+export function taskDestinationPath(args: ModuleArguments, sourceKey: "src" | "url"): string {
   const path = args.path("dest");
   const isDirectory = (one: string): boolean => /(\/|\.d|\/sites-\w+)$/.test(one) || args.earlier.isDirectory(one);
   if (!args.everyText("dest").every(isDirectory)) return path;
   let source = args.text(sourceKey);
   if (sourceKey === "url" && args.everyText("url").some((url) => url.includes("?")))
-    source = isComputed(source) ? filtered(source, "split('?') | first") : source.replace(/\?.*/, "");
-  return `${path}/${/\{\{|\}\}/.test(baseName(source)) ? filtered(source, "basename") : baseName(source)}`;
+    source = containsJinja(source) ? withJinjaFilters(source, "split('?') | first") : source.replace(/\?.*/, "");
+  return `${path}/${/\{\{|\}\}/.test(baseName(source)) ? withJinjaFilters(source, "basename") : baseName(source)}`;
 }
 
 function mayLackParent(args: ModuleArguments, ...names: readonly string[]): boolean {
   return !args
     .everyPath(...names)
-    .every((path) => path.includes("/") && args.earlier.providesDirectory(parentOf(path)));
+    .every((path) => path.includes("/") && args.earlier.providesDirectory(parentDirectoryOf(path)));
 }
 
 /**
  * Returns a command that creates a path's parent directory, as some modules do. A `directory` resource would also
  * change an existing directory.
  */
-export function createdParent(args: ModuleArguments, ...names: readonly string[]): readonly Fields[] {
+export function createParentCommands(
+  args: ModuleArguments,
+  ...names: readonly string[]
+): readonly ImportedResourceFields[] {
   if (!mayLackParent(args, ...names)) return [];
   const path = args.path(...names);
-  const parent = /[}%]\}[^/]*$/.test(path) ? filtered(path, "dirname") : parentOf(path);
+  const parent = /[}%]\}[^/]*$/.test(path) ? withJinjaFilters(path, "dirname") : parentDirectoryOf(path);
   return [checkedCommand(sh`mkdir -p ${parent}`, directoryCheck(parent), args.user)];
 }
 

@@ -1,12 +1,19 @@
 import { untranslatable } from "../findings.ts";
-import { ansibleList, escapePattern, expressionOf, filtered, isComputed, splitWords } from "../values.ts";
+import {
+  ansibleList,
+  containsJinja,
+  escapePattern,
+  splitWords,
+  toJinjaExpression,
+  withJinjaFilters,
+} from "../values.ts";
 import { cronModule } from "./cron.ts";
 import {
   checkedCommand,
-  type Fields,
-  type Module,
+  type ImportedResourceFields,
   type ModuleArguments,
-  type Modules,
+  type ModuleTranslator,
+  type ModuleTranslators,
   sh,
   shellWord,
 } from "./module.ts";
@@ -17,7 +24,7 @@ export const DAEMON_RELOAD = "systemctl daemon-reload";
 function unitName(name: string, settled: string): string {
   if (new RegExp(`\\.(${UNIT_TYPES})$`).test(settled)) return name;
   return /^\{\{[^}]*\}\}$/.test(settled)
-    ? `${name}{{ '' if ${expressionOf(name)} is search('[.](${UNIT_TYPES})$') else '.service' }}`
+    ? `${name}{{ '' if ${toJinjaExpression(name)} is search('[.](${UNIT_TYPES})$') else '.service' }}`
     : `${name}.service`;
 }
 
@@ -25,7 +32,7 @@ function unitName(name: string, settled: string): string {
  * Translates `service` and `systemd`. The states `restarted` and `reloaded` are kept, and later become triggers if the
  * task is a handler.
  */
-function service(args: ModuleArguments): readonly Fields[] {
+function service(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("no_block", "sleep", "use");
   args.allow({ masked: false });
   args.choice("scope", ["system"]);
@@ -43,7 +50,7 @@ function service(args: ModuleArguments): readonly Fields[] {
   ];
 }
 
-function command(args: ModuleArguments, run: string): readonly Fields[] {
+function command(args: ModuleArguments, run: string): readonly ImportedResourceFields[] {
   args.ignore("warn");
   const cwd = args.raw("chdir") === undefined ? undefined : args.path("chdir");
   const path = (name: string): string | undefined => {
@@ -84,7 +91,7 @@ function withoutShell(args: ModuleArguments): string {
   return splitWords(line).map(escapeWord).join(" ");
 }
 
-function shell(args: ModuleArguments): readonly Fields[] {
+function shell(args: ModuleArguments): readonly ImportedResourceFields[] {
   const script = args.text("cmd", "_raw");
   const program = args.value("executable") ?? "/bin/sh";
   return command(args, program === "/bin/sh" ? script : sh`${program} -c ${script}`);
@@ -92,8 +99,8 @@ function shell(args: ModuleArguments): readonly Fields[] {
 
 /** Normalizes boolean sysctl values to 1 or 0, as Ansible does. */
 function sysctlValue(text: string): string {
-  if (isComputed(text))
-    return filtered(
+  if (containsJinja(text))
+    return withJinjaFilters(
       text,
       "string | trim | regex_replace('(?i)^(true|yes|on)$', '1') | regex_replace('(?i)^(false|no|off)$', '0')",
     );
@@ -106,10 +113,10 @@ function sysctlValue(text: string): string {
 /**
  * Translates `sysctl` to a line in the file that Ansible uses, so that an already configured machine shows no drift.
  */
-function sysctl(args: ModuleArguments): readonly Fields[] {
+function sysctl(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = args.text("name", "key");
   const path = args.valueOr("/etc/sysctl.conf", "sysctl_file");
-  const match = `^\\s*${isComputed(name) ? filtered(name, "regex_escape") : escapePattern(name)}\\s*=`;
+  const match = `^\\s*${containsJinja(name) ? withJinjaFilters(name, "regex_escape") : escapePattern(name)}\\s*=`;
   const isLive = [args.isOn("reload", true), args.isOn("sysctl_set")].includes(true);
   args.ignore("value");
   if (args.choice("state", ["present", "absent"]) === "absent") return [{ type: "line", path, match, state: "absent" }];
@@ -123,14 +130,16 @@ function sysctl(args: ModuleArguments): readonly Fields[] {
 }
 
 /** Builds the translator for a module that takes only a name and becomes a command with an `unless` check. */
-function named(write: (name: string, args: ModuleArguments) => readonly [run: string, unless: string]): Module {
+function named(
+  write: (name: string, args: ModuleArguments) => readonly [run: string, unless: string],
+): ModuleTranslator {
   return (args) => {
     args.choice("state", ["present"]);
     return [checkedCommand(...write(args.text("name"), args), args.user)];
   };
 }
 
-function alternatives(args: ModuleArguments): readonly Fields[] {
+function alternatives(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.choice("state", ["selected"]);
   const [name, path] = [args.text("name"), args.path("path")];
   const link =
@@ -142,7 +151,7 @@ function alternatives(args: ModuleArguments): readonly Fields[] {
   return [checkedCommand(run, sh`readlink ${`/etc/alternatives/${name}`} | grep -qxF ${path}`)];
 }
 
-function apacheModule(args: ModuleArguments): readonly Fields[] {
+function apacheModule(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = args.text("name");
   const link = `/etc/apache2/mods-enabled/${name}.load`;
   if (args.choice("state", ["present", "absent"]) === "present")
@@ -150,7 +159,7 @@ function apacheModule(args: ModuleArguments): readonly Fields[] {
   return [checkedCommand(sh`a2dismod ${args.isOn("force") ? ["-f", name] : name}`, sh`test ! -e ${link}`)];
 }
 
-export const SYSTEM_MODULES: Modules = {
+export const SYSTEM_MODULES: ModuleTranslators = {
   alternatives,
   apache2_module: apacheModule,
   command: (args) =>
@@ -162,7 +171,7 @@ export const SYSTEM_MODULES: Modules = {
   ]),
   modprobe: named((name) => [
     sh`modprobe ${name}`,
-    sh`test -d ${`/sys/module/${isComputed(name) ? filtered(name, "replace('-', '_')") : name.replaceAll("-", "_")}`}`,
+    sh`test -d ${`/sys/module/${containsJinja(name) ? withJinjaFilters(name, "replace('-', '_')") : name.replaceAll("-", "_")}`}`,
   ]),
   service,
   shell,

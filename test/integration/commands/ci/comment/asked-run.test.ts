@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { speakerOf } from "../../../../../src/commands/ci/comment/asked-run.ts";
+import { requestAuthorOf } from "../../../../../src/commands/ci/comment/requested-command.ts";
 
 it.each([
   ["github-actions[bot]", "7 12 ann", "ann"],
   ["github-actions[bot]", null, "github-actions[bot]"],
   ["mallory", "7 12 ann", "mallory"],
 ])("a run that %s started with %j is that of %s", (actor, answerTo, speaker) => {
-  expect(speakerOf({ actor, answerTo })).toBe(speaker);
+  expect(requestAuthorOf({ actor, answerTo })).toBe(speaker);
 });

@@ -5,7 +5,7 @@ import { MemoryRefs } from "../../../../../src/adapters/memory/observed/memory-r
 import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
 import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
-import { bumped } from "../../../../../src/commands/ci/comment/bump.ts";
+import { bumpPullRequest } from "../../../../../src/commands/ci/comment/bump.ts";
 import { clone } from "../../../../support/git-remote/bare-remote.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
 import { WrittenRun } from "../../../../support/github/written-run.ts";
@@ -32,8 +32,10 @@ async function bumpAfter(merged: Parameters<PullRequestTrial["commit"]>[0]) {
     store: () => new MemoryStore(new MemoryRefs(), clock),
     branch: branchEditor(directory, repository, clock),
   };
-  const event = { forge: trial.forge.forge, number: trial.number, author: "hubot" } as Parameters<typeof bumped>[1];
-  const answer = () => bumped(ports, event);
+  const event = { forge: trial.forge.forge, number: trial.number, author: "hubot" } as Parameters<
+    typeof bumpPullRequest
+  >[1];
+  const answer = () => bumpPullRequest(ports, event);
   const merge = () => trial.remote.git("merge-tree", "--write-tree", "main", "topic");
   return { trial, head, answer, merge };
 }

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { COMMAND_ROWS, commentCommand } from "../../../../../src/commands/ci/comment/comment-command.ts";
+import { COMMAND_ROWS, parseCommentCommand } from "../../../../../src/commands/ci/comment/comment-command.ts";
 
 const word = (say: string, unit: string, more: object = {}) => ({
   kind: "word",
@@ -35,7 +35,7 @@ describe("a command in a comment", () => {
       word("resume", "role:edge", { acceptAlreadyTrue: true, reason: "ok" }),
     ],
     ['/rollcall pause role:edge --reason "--live"', word("pause", "role:edge", { reason: "--live" })],
-  ])("%j", (body, command) => expect(commentCommand(body)).toEqual(command));
+  ])("%j", (body, command) => expect(parseCommentCommand(body)).toEqual(command));
 
   it.each([
     "",
@@ -44,7 +44,7 @@ describe("a command in a comment", () => {
     "/rollcallx",
     "> /rollcall pause role:edge",
     "text\n/rollcall pause role:edge",
-  ])("%j is none", (body) => expect(commentCommand(body)).toBeNull());
+  ])("%j is none", (body) => expect(parseCommentCommand(body)).toBeNull());
 
   it.each([
     ["/rollcall puase role:edge", "did you mean pause?"],
@@ -58,7 +58,7 @@ describe("a command in a comment", () => {
     ["/rollcall pause role:edge\n/rollcall resume role:edge", "one command per comment"],
     [`/rollcall pause ${"x".repeat(5000)}`, "`/rollcall help`"],
   ])("%j is not understood, and says how", (body, hint) => {
-    expect(commentCommand(body)).toMatchObject({ kind: "unclear", hint: expect.stringContaining(hint) });
+    expect(parseCommentCommand(body)).toMatchObject({ kind: "unclear", hint: expect.stringContaining(hint) });
   });
 
   it("never throws, whatever stands there, and gives names and units on only when they are plain words", () => {
@@ -81,7 +81,7 @@ describe("a command in a comment", () => {
     );
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
-        const command = commentCommand(`/rollcall ${pieces.join(" ")}`);
+        const command = parseCommentCommand(`/rollcall ${pieces.join(" ")}`);
         if (command?.kind === "unclear") {
           expect(command.message).not.toMatch(/\p{Cc}/u);
           expect(command.message.length).toBeLessThan(200);
@@ -99,7 +99,7 @@ describe("a command in a comment", () => {
     fc.assert(
       fc.property(reason, (text) => {
         const quoted = text.replace(/[\\"]/g, "\\$&");
-        expect(commentCommand(`/rollcall pause role:edge --reason "${quoted}"`)).toEqual(
+        expect(parseCommentCommand(`/rollcall pause role:edge --reason "${quoted}"`)).toEqual(
           word("pause", "role:edge", { reason: text }),
         );
       }),

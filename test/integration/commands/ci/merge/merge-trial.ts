@@ -5,7 +5,7 @@ import { gitRepository } from "../../../../../src/adapters/git/git-repository.ts
 import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
 import type { Fault } from "../../../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
-import { MemoryRefs, snapshot } from "../../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryRefs, snapshotBranch } from "../../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { gitObservedStore } from "../../../../../src/adapters/observed/git-store.ts";
@@ -124,7 +124,7 @@ export class MergeTrial {
   }
 
   #recordNow(): string | null {
-    const now = snapshot(this.record.observed);
+    const now = snapshotBranch(this.record.observed);
     this.#seen.set(now.commit, now);
     return now.commit;
   }

@@ -1,0 +1,32 @@
+import { containsSecret, secretMark, secretMisuseError, secretReferences } from "../../templates/jinja/secret-marks.ts";
+import type { TemplateValue } from "../../templates/jinja/value.ts";
+import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
+import type { YamlValue } from "../yaml/values.ts";
+import { childOrigin, expansionErrorAt, type SourceOrigin } from "./expansion-error.ts";
+
+/** The resource keys that may contain secrets, because their values only reach a file or a process environment. */
+const TEXT_KEYS = new Set(["content", "line"]);
+const ENVIRONMENT_KEYS = new Set(["vars", "env"]);
+
+/**
+ * Converts a rendered value to the all-strings form of parsed YAML, which the schemas expect. `keys` is its path within
+ * the resource.
+ */
+export function toSchemaInput(value: TemplateValue, origin: SourceOrigin, keys: readonly string[] = []): YamlValue {
+  if (isList(value))
+    return value.map((item, index) => toSchemaInput(item, childOrigin(origin, index), [...keys, String(index)]));
+  if (isMap(value)) {
+    // A value of `None` omits the key, like Ansible's `omit`.
+    const entries = Object.entries(value).filter(([, member]) => member !== null);
+    if (entries.some(([key]) => containsSecret(key))) throw expansionErrorAt(origin, secretMisuseError("a key"));
+    return mapValues(Object.fromEntries(entries), (member, key) =>
+      toSchemaInput(member, childOrigin(origin, key), [...keys, key]),
+    );
+  }
+  const text = String(value ?? "");
+  const [reference] = secretReferences(text);
+  const [key = "this value"] = keys;
+  if (reference === undefined || TEXT_KEYS.has(key)) return text;
+  if (!ENVIRONMENT_KEYS.has(key)) throw expansionErrorAt(origin, secretMisuseError(`used in ${key}`));
+  return text === secretMark(reference) ? { secret_ref: reference } : text;
+}

@@ -1,0 +1,42 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { inParallel } from "../../kit/in-parallel.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { isActive, type NodeWork } from "../node/node-work.ts";
+import type { RunContext } from "../node/run-context.ts";
+import type { FactQuery } from "./fact-query.ts";
+
+export interface FleetFactAnswers {
+  /** The distinct answers with their nodes, most common first. */
+  readonly answers: readonly { readonly answer: string; readonly nodes: readonly string[] }[];
+  /** The outcomes of nodes that could not be queried. */
+  readonly outcomes: readonly NodeOutcome[];
+}
+
+/** Reads one fact from many nodes, in one round trip each, and groups the nodes by answer. */
+export async function queryFleetFact(
+  selected: readonly NodeWork[],
+  { queries, read }: FactQuery,
+  run: RunContext,
+): Promise<FleetFactAnswers> {
+  const works = selected.filter(isActive);
+  run.progress.event({ kind: "begin", task: "ask", nodes: works.map(({ node }) => node.name) });
+  const responses = await inParallel(works, run.parallel, async ({ node, target }) => {
+    const answer = await run.transport.observe(target, queries);
+    const outcome = answer.kind === "failure" ? answer.outcome : "converged";
+    run.progress.event({ kind: "finished", node: node.name, outcome });
+    return { node: node.name, answer };
+  });
+  const asked = responses.flatMap(({ node, answer }) =>
+    answer.kind === "failure" ? [] : [{ node, said: run.secrets.redact(read(answer.facts)) }],
+  );
+  const groups = [...groupBy(asked, ({ said }) => said)].map(([answer, nodes]) => ({
+    answer,
+    nodes: nodes.map(({ node }) => node),
+  }));
+  return {
+    answers: groups.sort((a, b) => b.nodes.length - a.nodes.length || (a.answer < b.answer ? -1 : 1)),
+    outcomes: responses.flatMap(({ node, answer }) =>
+      answer.kind === "failure" ? [{ node, outcome: answer.outcome, message: answer.message }] : [],
+    ),
+  };
+}

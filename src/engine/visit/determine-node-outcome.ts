@@ -1,0 +1,225 @@
+import { isConverged } from "../../model/node/drift-report.ts";
+import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts";
+import { type Step, stepName } from "../../model/node/node-operation.ts";
+import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
+import { unitKey } from "../../model/node/node-query.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
+import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
+import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { type BlockedRole, blockedRoles, impossibleEdits, isBlockingError } from "../../plan/drift/requirements.ts";
+import { actionableEntries } from "../../plan/drift/steps.ts";
+import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import { affectedRoles } from "../node/node-work.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import { showableOutput } from "../node/program-output.ts";
+import type { RunContext } from "../node/run-context.ts";
+import type { EarlierPasses } from "./passes.ts";
+import { describeBrokenDependent, describeFailedHealthCheck, errorSummary } from "./service-failures.ts";
+
+/** The steps that a run applied to a node, with their results and the node's state before and after. */
+export interface AppliedStepResults {
+  readonly before: ObservedNode;
+  readonly after: ObservedNode;
+  readonly steps: readonly Step[];
+  readonly results: readonly StepResult[];
+  readonly earlier?: EarlierPasses | null;
+  /** Whether the node's list of managed resources was read back as expected. */
+  readonly recorded: boolean;
+  /** Masks secrets. It must be called before text is truncated. */
+  readonly redact: (text: string) => string;
+}
+
+/** Maps step failures that are not the change's fault to their outcomes. */
+const SOFT: ReadonlyMap<string, OutcomeCode> = new Map([
+  [NO_HEALTH_DATA, "health-unknown"],
+  ["fetch-later", "not-fetched"],
+]);
+
+/** Determines a node's outcome: the first failed step if there is one, and otherwise the state that was read back. */
+export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
+  const done = { ...given, redact: outputFilter(given.after, given.redact) };
+  const { after, steps, results } = done;
+  const blocked = blockedText([...notBegun(done.before), ...leftOut(steps, results)]);
+  const failed = results.find((result) => result.state === "failed" || result.state === "cut-off");
+  if (failed !== undefined) {
+    const code = SOFT.get(failed.code ?? "failed") ?? "failed";
+    return outcome(after, code, failedStep(done, failed), blocked);
+  }
+  const enforced = after.entries.filter(
+    (entry) => entry.role.mode === "enforce" && !isHealthCheck(entry.resource.spec),
+  );
+  if (!isConverged(enforced.map((entry) => entry.item))) {
+    const first =
+      enforced.find(isBlockingError) ??
+      impossibleEdits(enforced)[0] ??
+      enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
+    return outcome(after, "not-converged", first === undefined ? "" : stillDiffers(first, done), blocked);
+  }
+  const { earlier, before, redact } = done;
+  const ran = [...(earlier?.steps ?? []), ...results.flatMap(({ index }) => steps[index] ?? [])];
+  const broken =
+    describeBrokenDependent(ran, (earlier ?? before).facts, after, redact) ?? describeFailedHealthCheck(after, redact);
+  if (broken !== null) return outcome(after, "not-converged", broken, blocked);
+  if (!done.recorded) {
+    return outcome(after, "failed", `${STATE_DIRECTORY}/owned could not be written; is its disk full or read-only?`);
+  }
+  return outcome(
+    after,
+    "converged",
+    [...rotatedSecrets(before.entries.map(({ item }) => item)).map(describeSecretChange), describeNodeWarnings(after)]
+      .filter((words) => words !== "")
+      .join("; "),
+  );
+}
+
+/**
+ * Returns a filter that redacts program output, or withholds it if it may contain a secret that the run does not know.
+ */
+export function outputFilter(
+  { work }: ObservedNode,
+  redact: AppliedStepResults["redact"],
+): AppliedStepResults["redact"] {
+  return (text) => {
+    const shown = showableOutput(work, text);
+    return shown === text ? redact(text) : shown;
+  };
+}
+
+/** Determines the outcome of a node that was read without applying any steps. */
+export function outcomeWithoutSteps(read: ObservedNode, { secrets }: Pick<RunContext, "secrets">): NodeOutcome {
+  const redact = (text: string): string => secrets.redact(text);
+  return determineNodeOutcome({ before: read, after: read, steps: [], results: [], recorded: true, redact });
+}
+
+/** Returns warnings about a node, for inclusion in its outcome message. */
+export function describeNodeWarnings(observed: ObservedNode): string {
+  return [describeRejectedEntries(observed), describeAdoption(observed), stillUnhealthy(observed)]
+    .filter((words) => words !== "")
+    .join("; ");
+}
+
+function stillUnhealthy({ entries, work }: ObservedNode): string {
+  const id = entries.map(({ resource }) => resource.spec.id).find((one) => work.health?.tolerated.has(one));
+  return id === undefined ? "" : `still unhealthy: ${id} already failed before this change`;
+}
+
+function describeAdoption({ work, facts }: ObservedNode): string {
+  const { node, fleet } = work;
+  if (node.adopt === null) return "";
+  if (facts.authority !== null && authorityStatus(node, fleet, facts.authority) === "takeover")
+    return `managed by ${fleetName(facts.authority)} until the next run takes it over`;
+  return `the takeover is done; remove its line: rollcall node adopt ${node.name} --remove`;
+}
+
+/** Describes the invalid entries that were ignored in the node's list of managed resources. */
+function describeRejectedEntries({ facts, reading }: ObservedNode): string {
+  const rejected = facts.owned.rejected + reading.rejected;
+  if (rejected === 0) return "";
+  const lines = rejected === 1 ? "1 entry is" : `${rejected} entries are`;
+  return `${lines} ignored in ${STATE_DIRECTORY}/owned: not written by rollcall`;
+}
+
+/** Returns the roles that had changes to make but were blocked from starting. */
+function notBegun({ entries, work }: ObservedNode): readonly BlockedRole[] {
+  const roles = affectedRoles(work);
+  const acted = new Set(actionableEntries(entries, roles));
+  const waiting = entries.filter(
+    (entry) => !acted.has(entry) && entry.finding.verb !== "noop" && entry.role.mode === "enforce",
+  );
+  return blockedRoles(roles, entries).filter(({ role }) => waiting.some((entry) => entry.role.name === role));
+}
+
+/** Returns the roles whose steps were skipped because a role that they require failed. */
+function leftOut(steps: readonly Step[], results: readonly StepResult[]): readonly BlockedRole[] {
+  const rolesWith = (...states: StepResult["state"][]): Set<string> =>
+    new Set(results.filter(({ state }) => states.includes(state)).flatMap(({ index }) => steps[index]?.role ?? []));
+  const failed = rolesWith("failed", "cut-off");
+  return [...rolesWith("skipped")].flatMap((role) => {
+    if (failed.has(role)) return [];
+    const needs = steps.find((step) => step.role === role)?.needs ?? [];
+    const because = needs.find((name) => failed.has(name));
+    return because === undefined ? [] : [{ role, because, why: "failed" as const }];
+  });
+}
+
+interface BlockedText {
+  readonly roles: ReadonlySet<string>;
+  readonly text: string;
+}
+
+function blockedText(blocked: readonly BlockedRole[]): BlockedText {
+  const lines = blocked.map(({ role, because, why }) => {
+    const reason = why === "failed" ? "failed" : "differs; its role only observes";
+    return `blocked: role ${role}, because ${because} ${reason}`;
+  });
+  return { roles: new Set(blocked.map(({ role }) => role)), text: lines.join("; ") };
+}
+
+function outcome(of: ObservedNode, code: OutcomeCode, message: string, blocked?: BlockedText): NodeOutcome {
+  const parts = [message, blocked?.text ?? ""].filter((part) => part !== "");
+  return { node: of.work.node.name, outcome: code, message: parts.join("; ") };
+}
+
+function failedStep(done: AppliedStepResults, failed: StepResult): string {
+  const { steps, results } = done;
+  const step = steps[failed.index];
+  const role = step?.role;
+  const skipped = results.filter(({ index, state }) => state === "skipped" && steps[index]?.role === role).length;
+  const entry = done.before.entries.find(
+    ({ resource, role: own }) => own.name === role && resource.spec.id === step?.resource,
+  );
+  const logged = failed.code === "unit-failed" && entry !== undefined ? serviceLogSummary(entry, done) : "";
+  const isLog = failed.code === "unit-failed" || failed.code === "config-refused";
+  const printed = isLog
+    ? errorSummary([failed.detail], done.redact)
+    : (done.redact(failed.detail).trim().split("\n").at(-1) ?? "");
+  const detail = logged === "" ? printed : logged;
+  const rest = skipped === 0 ? "" : `; ${skipped} later ${skipped === 1 ? "step" : "steps"} not run`;
+  const code = failed.state === "cut-off" ? "interrupted" : (failed.code ?? "failed");
+  return `${step === undefined ? "?" : stepName(step)}: ${code}${detail === "" ? "" : `: ${detail}`}${rest}`;
+}
+
+function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
+  if (entry.finding.reasons.includes(STALE_SECRET)) return staleSecretAdvice(rotatedSecrets([entry.item]));
+  const logged = serviceLogSummary(entry, done);
+  const how = done.steps.length === 0 ? "differs" : "still differs after apply";
+  const why = entry.finding.reasons.map((reason) =>
+    done.steps.length === 0 ? reason : (AFTER_STEPS[reason] ?? reason),
+  );
+  const differs = `${entry.item.resource.id} ${how}: ${why.join(", ")}${explanation(entry)}`;
+  return logged === "" ? differs : `${differs}; its log ends with: ${logged}`;
+}
+
+/** Returns the resource type's explanation of an error, since the code alone does not tell the user what to do. */
+function explanation({ resource, finding }: DriftEntry): string {
+  const documented = resourceType(resource.spec.type).docs.reasons.find(
+    ({ severity, codes }) => severity === "error" && codes.includes(finding.reasons[0] ?? ""),
+  );
+  return finding.severity === "error" && documented !== undefined ? ` (${documented.means})` : "";
+}
+
+/** Explanations for drift reasons that remain after every step succeeded. */
+const AFTER_STEPS: Readonly<Record<string, string>> = {
+  "verify-fails": "verify-fails; either apply does something else, or verify reads the wrong place",
+  "unless-fails":
+    "unless-fails; either run does not make the check pass, or the check reads a changed resource that run_on must list",
+  "live-value": "live-value; the kernel adjusted the value, or a later parameter reset it",
+};
+
+/** Summarizes the last log output of a failed service, excluding systemd's own messages. */
+export function serviceLogSummary(
+  { resource }: DriftEntry,
+  { after, redact }: Pick<AppliedStepResults, "after" | "redact">,
+): string {
+  const [unit] = resourceType(resource.spec.type).queries(resource.spec).units;
+  if (unit === undefined) return "";
+  const { units } = after.facts;
+  const names = [unit.name, ...(units.get(unitKey(unit))?.parts ?? [])];
+  return errorSummary(
+    names.flatMap((name) => units.get(unitKey({ name, user: unit.user }))?.said ?? []),
+    redact,
+  );
+}

@@ -1,0 +1,31 @@
+import { cached } from "../../kit/cached.ts";
+import type { GroupLimits } from "../../kit/in-parallel-by-group.ts";
+import type { Unit } from "../../units/contract.ts";
+
+/**
+ * Returns the concurrency limits of a wave. If services are interrupted, at most a quarter of each class changes at
+ * once.
+ */
+export function waveConcurrency(
+  units: readonly Unit[],
+  parallel: number,
+  isInterrupted: (node: string) => boolean,
+): GroupLimits<{ readonly node: string }> {
+  const classes = new Map(units.flatMap(({ targets }) => targets.map((target) => [target.node, target.class])));
+  const paced = units.filter(({ pace }) => pace.interrupts);
+  const groups = new Map<string, string>();
+  const limits = new Map([[UNLIMITED, Infinity]]);
+  return {
+    limit: Math.min(...units.map(({ pace }) => pace.parallel), parallel),
+    groupOf: ({ node }) =>
+      cached(groups, node, () =>
+        paced.length > 0 && isInterrupted(node) ? (classes.get(node) ?? UNLIMITED) : UNLIMITED,
+      ),
+    max: (name) =>
+      cached(limits, name, () =>
+        Math.min(...paced.map(({ targets }) => Math.floor(targets.filter((one) => one.class === name).length / 4))),
+      ),
+  };
+}
+
+const UNLIMITED = "";

@@ -1,0 +1,54 @@
+import type { Rollout, RolloutNode } from "./rollout.ts";
+
+/** A summary of a rollout's results, wave by wave. */
+export interface RolloutSummary {
+  readonly unit: string;
+  readonly rollout: string;
+  readonly round: number;
+  readonly waves: readonly (readonly RolloutSummaryNode[])[];
+  /** One sentence that explains the choice of the first wave's nodes. */
+  readonly canary: string;
+  /** Why there was no second canary of another class or OS, or null if there was one or the strategy needs none. */
+  readonly second_canary_missing: string | null;
+  /** The name that 0.1.0 used for `second_canary_missing`. */
+  readonly second_look_missing: string | null;
+  readonly warnings: readonly string[];
+}
+
+export interface RolloutSummaryNode {
+  readonly node: string;
+  readonly state: RolloutNode["state"];
+  /** The outcome of the last attempt, or null if there was none. */
+  readonly outcome: RolloutNode["outcome"];
+  /** `signal` if an operator skipped the node, or null if it was not skipped. */
+  readonly skipped: "signal" | null;
+}
+
+export function summarizeRollout({
+  id,
+  unit,
+  round,
+  waves,
+  nodes,
+  reasons,
+  strategy,
+  skipped,
+}: Rollout): RolloutSummary {
+  const { missing, why } = reasons.second_canary;
+  const whyMissing = missing && strategy !== "safe" ? why : null;
+  return {
+    unit,
+    rollout: id,
+    round,
+    waves: waves.map((names) =>
+      names.map((node) => {
+        const { state = "pending", outcome = null } = nodes.get(node) ?? {};
+        return { node, state, outcome, skipped: skipped.has(node) ? "signal" : null };
+      }),
+    ),
+    canary: reasons.canary,
+    second_canary_missing: whyMissing,
+    second_look_missing: whyMissing,
+    warnings: reasons.warnings,
+  };
+}

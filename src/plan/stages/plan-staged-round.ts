@@ -1,0 +1,112 @@
+import type { UnitTarget } from "../../units/contract.ts";
+import type { DueTarget } from "../fleet/due-targets.ts";
+import type { NextUnitAction, UnitStage } from "../fleet/fleet-plan.ts";
+import { planNextRound, type UnitSituation } from "../fleet/next-round.ts";
+import type { StageContext, StageGate } from "./stage-gate.ts";
+import { stageGate } from "./stage-gate.ts";
+
+export interface StagedRound {
+  readonly next: NextUnitAction;
+  readonly stages: readonly UnitStage[];
+  /** The nodes to check before a stage opens. */
+  readonly witnesses: readonly string[];
+}
+
+type Start = Extract<NextUnitAction, { kind: "start" }>;
+
+/**
+ * Plans each stage as a separate fleet, so that a node of a later stage cannot serve as a canary. `all` includes due
+ * nodes that wait for other units. `shape` subdivides the waves of one stage.
+ */
+export function planStagedRound(
+  situation: UnitSituation,
+  all: readonly DueTarget[],
+  context: StageContext,
+  shape: (next: NextUnitAction) => NextUnitAction,
+): StagedRound {
+  const { unit, cells } = situation;
+  if (context.stages.length === 0 || situation.atOnce || !unit.enforced || all.length === 0)
+    return { next: shape(planNextRound(situation)), stages: [], witnesses: [] };
+  const coming = new Set<string>();
+  const witnesses = new Set<string>();
+  const nexts: NextUnitAction[] = [];
+  const stages = context.stages.map(({ name }, index): UnitStage => {
+    const isOwn = ({ node }: { node: string }): boolean => context.stageOf.get(node) === index;
+    const own = all.filter(({ candidate }) => isOwn(candidate));
+    const nodes = own.map(({ candidate }) => candidate.node);
+    if (own.length === 0) return { name, nodes, state: "skipped", detail: "nothing to change", version: "" };
+    const exempt = exemptions(situation, own, isOwn);
+    const waiting = nodes.filter((node) => !exempt.has(node));
+    const { witnesses: relied, ...gate } =
+      waiting.length === 0 ? OPEN : stageGate({ unit, cells, index, waiting, coming }, context);
+    for (const node of relied) witnesses.add(node);
+    const due = situation.due.filter(
+      ({ candidate }) => isOwn(candidate) && (gate.state === "open" || exempt.has(candidate.node)),
+    );
+    const next = shape(
+      planNextRound({
+        ...situation,
+        unit: { ...unit, targets: unit.targets.filter(isOwn) },
+        cells: cells.filter(isOwn),
+        due,
+        proved: situation.proved.filter(isOwn),
+        released: situation.released.filter(isOwn),
+      }),
+    );
+    if (due.length > 0) nexts.push(next);
+    if (next.kind === "start") for (const node of next.waves.flat()) coming.add(node);
+    return { name, nodes, ...gate };
+  });
+  const starts = nexts.filter((next) => next.kind === "start");
+  const next =
+    joined(starts) ??
+    nexts.find(({ kind }) => kind !== "nothing" && kind !== "no-node") ??
+    waitingAt(stages, situation) ??
+    planNextRound({ ...situation, due: [] });
+  return { next, stages, witnesses: [...witnesses] };
+}
+
+const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] };
+
+/**
+ * Returns the nodes that bypass the stage gate: repairs, reverts to a node's last applied content, upgrade rollbacks,
+ * and new nodes that get what their stage already runs.
+ */
+function exemptions(
+  { unit, cells }: UnitSituation,
+  due: readonly DueTarget[],
+  isOwn: (target: UnitTarget) => boolean,
+): ReadonlySet<string> {
+  const cohorts = new Map(unit.targets.map(({ node, cohort }) => [node, cohort]));
+  const running = new Set(
+    unit.targets
+      .filter((target, index) => isOwn(target) && cells[index]?.state === "applied")
+      .map(({ cohort }) => cohort),
+  );
+  const isExempt = ({ because, candidate }: DueTarget): boolean =>
+    unit.repeats
+      ? because === "heal" || (because === "joined" && running.has(cohorts.get(candidate.node)))
+      : because === "leaving";
+  return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
+}
+
+function joined([first, ...later]: readonly Start[]): Start | undefined {
+  if (first === undefined) return undefined;
+  return {
+    ...first,
+    waves: [first, ...later].flatMap(({ waves }) => waves),
+    targets: [first, ...later].flatMap(({ targets }) => targets),
+  };
+}
+
+function waitingAt(stages: readonly UnitStage[], situation: UnitSituation): NextUnitAction | undefined {
+  const stage = firstClosedStage(stages);
+  if (stage === undefined) return undefined;
+  // Report an operator's pause in preference to the closed gate.
+  if (situation.held !== null) return planNextRound(situation);
+  return { kind: "waiting", on: [`stage ${stage.name}`], nodes: stages.flatMap(({ nodes }) => nodes), stage };
+}
+
+export function firstClosedStage(stages: readonly UnitStage[]): UnitStage | undefined {
+  return stages.find(({ state }) => state !== "open" && state !== "skipped");
+}

@@ -1,0 +1,169 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { plural } from "../../kit/text.ts";
+import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
+import {
+  boardBlock,
+  describeNodesBehind,
+  fillNodePlaceholder,
+  pendingReasonLabel,
+  stripReasonPrefix,
+} from "../board/board-view.ts";
+import { STATUS_LABELS } from "../board/status-labels.ts";
+import { groupNodeMessages, type NodeGroupMessage } from "../text/node-groups.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import type { PageView } from "./page-view.ts";
+import { formatCount } from "./words.ts";
+
+/** One item on the board page's to-do list. It may cover several nodes and units. */
+export interface TodoItem {
+  /** The affected node or unit, such as `web-03` or `role:edge`. */
+  readonly subject: string;
+  /** A short description of the problem, such as `changed on the node`. */
+  readonly what: string;
+  /** The units that are blocked by this problem. It is empty if the subject is the unit. */
+  readonly units: readonly string[];
+  /** When the problem began (RFC 3339), or null if that is unknown. */
+  readonly since: string | null;
+  readonly why: readonly string[];
+  /** The suggested command, or an empty string if there is none. */
+  readonly hint: string;
+}
+
+/** The symbol for a pending node: waiting for its turn, needing an operator, or unreachable. */
+export type PendingSymbol = "waits" | "you" | "silent";
+
+const BY_THE_NEXT_RUN = "rollcall reconcile";
+const SILENT = new Set(["unreachable", "stale", "never-reported", "down"]);
+/** The pending reasons that do not indicate a problem with the node. */
+const WAITS = new Set([
+  ...["due", "waiting", "paused", "canceled", "leaving"],
+  ...["unfinished", "unread", "secret-changed", "other-digest"],
+]);
+
+export function pendingSymbolOf({ reason, hint }: Pick<PendingNode, "reason" | "hint">): PendingSymbol {
+  if (hint === BY_THE_NEXT_RUN || WAITS.has(reason)) return "waits";
+  return SILENT.has(reason) ? "silent" : "you";
+}
+
+/** Builds the to-do list, with units before unreachable nodes. Items that need the same command are merged. */
+export function todoItemsOf({ board, silent }: Pick<PageView, "board" | "silent">): readonly TodoItem[] {
+  const units = board.units.filter(({ enforced }) => enforced).flatMap(causesOfUnit);
+  const byCommand = groupBy(units, (cause) => (cause.hint === "" ? cause : cause.hint));
+  return [...[...byCommand.values()].map(merged), ...silence(silent), ...damage(board)];
+}
+
+/** Removes the error messages that the list of causes already shows, so that the page gives each of them once. */
+export function stripRepeatedErrors(text: string, causes: readonly TodoItem[]): string {
+  for (const { why } of causes)
+    for (const line of why) if (text.endsWith(` ${line}`)) return text.slice(0, -line.length).replace(/:? $/, "");
+  return text;
+}
+
+/** Returns the units that the next run will advance. */
+export function unitsDueNextRun({ units }: Board): readonly BoardUnit[] {
+  return units.filter(({ enforced, next }) => enforced && next.hint === BY_THE_NEXT_RUN);
+}
+
+function causesOfUnit(unit: BoardUnit): readonly TodoItem[] {
+  const stuck = unit.pending.filter((one) => pendingSymbolOf(one) === "you");
+  const words = stuck.map(({ node, reason, since, detail, hint }) => ({
+    node,
+    kind: reason,
+    since,
+    hint: nameless(hint, node),
+    what: stripReasonPrefix(reason, detail),
+  }));
+  const groups = groupNodeMessages(words);
+  const causes = groups.flatMap(({ nodes, kind, since, what, hint }): readonly TodoItem[] =>
+    hint === ""
+      ? []
+      : [
+          {
+            ...about(nodes, what),
+            what: pendingReasonLabel(kind),
+            units: [unit.unit],
+            since,
+            hint: fillNodePlaceholder(hint, nodes, unit.unit),
+          },
+        ],
+  );
+  const held = groups.filter(({ hint }) => hint === "");
+  const isTold = unit.next.hint === "" ? held.length === 0 : causes.some(({ hint }) => hint === unit.next.hint);
+  const isOther = unit.standing === "silent" || unit.next.hint === BY_THE_NEXT_RUN;
+  return isTold || isOther ? causes : [wholeUnit(unit, held), ...causes];
+}
+
+/** Builds the to-do item for a problem that blocks a whole unit, such as a failure, a pause or a missing secret. */
+function wholeUnit(unit: BoardUnit, held: readonly NodeGroupMessage[]): TodoItem {
+  const { standing, next, pending } = unit;
+  const stopped = pending.filter(({ reason }) => reason === standing);
+  const moments = (held.length > 0 ? held : stopped).flatMap(({ since }) => since ?? []);
+  const isFailed = standing === "failed" && held.length > 0;
+  const reasons = isFailed ? held.slice(0, MAX_REASONS).map(({ what }) => what) : [next.detail];
+  const others = pending.length - held.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  return {
+    subject: unit.unit,
+    what: isFailed ? boardBlock(unit, true).standing : STATUS_LABELS[standing],
+    units: [],
+    since: moments.sort()[0] ?? null,
+    why: [...new Set(reasons), others === 0 ? "" : `${plural(others, isFailed ? "more node" : "node")} pending`].filter(
+      (one) => one !== "",
+    ),
+    hint: next.hint,
+  };
+}
+
+const MAX_REASONS = 3;
+
+function merged(causes: readonly TodoItem[]): TodoItem {
+  const [first] = causes as readonly [TodoItem, ...TodoItem[]];
+  const all = <Item>(of: (cause: TodoItem) => readonly Item[]): readonly Item[] => [...new Set(causes.flatMap(of))];
+  return {
+    ...first,
+    what: all(({ what }) => [what]).join(", "),
+    units: all(({ units }) => units),
+    why: all(({ why }) => why),
+  };
+}
+
+/** Builds the to-do items for unreachable nodes, listing each node once however many units it blocks. */
+function silence(unreachable: PageView["silent"]): readonly TodoItem[] {
+  const words = unreachable.map(({ node, reason, since, detail, hint, behind }) => {
+    const through = behind.length === 0 ? [] : [`cuts off ${describeNodesBehind(behind)}`];
+    return { node, kind: reason, since, what: [detail, ...through].join("; "), hint: nameless(hint, node) };
+  });
+  return groupNodeMessages(words).map(({ nodes, since, what, hint }) => ({
+    ...about(nodes, what),
+    what: what === "" ? "not checked lately" : nodes.length === 1 ? "does not answer" : "do not answer",
+    units: [],
+    since,
+    // For a large group the command names only one node, which is enough to diagnose them all.
+    hint: fillNodePlaceholder(hint, nodes.length <= MAX_NAMED ? nodes : nodes.slice(0, 1), ""),
+  }));
+}
+
+/** Names a few nodes in the subject, or gives their count if there are many. */
+function about(nodes: readonly string[], detail: string): Pick<TodoItem, "subject" | "why"> {
+  const why = detail === "" ? [] : [detail];
+  if (nodes.length <= FEW) return { subject: formatNodeNames(nodes), why };
+  return { subject: `${formatCount(nodes.length)} nodes`, why: [...why, formatNodeNames(nodes)] };
+}
+
+const FEW = 3;
+
+/** Replaces the node's name in a hint with `NODE`, so that hints for different nodes can be grouped. */
+function nameless(hint: string, node: string): string {
+  return hint
+    .split(" ")
+    .map((word) => (word === node ? "NODE" : word))
+    .join(" ");
+}
+
+const MAX_NAMED = 8;
+
+function damage({ damaged }: Board): readonly TodoItem[] {
+  if (damaged.length === 0) return [];
+  const why = damaged.slice(0, MAX_REASONS).map(({ path, message }) => `${path}: ${message}`);
+  const what = `${plural(damaged.length, "file")} cannot be read and ${damaged.length === 1 ? "is" : "are"} ignored`;
+  return [{ subject: "the observed state", what, units: [], since: null, why, hint: "" }];
+}

@@ -1,5 +1,0 @@
-/** Formats a timestamp as `2026-11-29 06:00 UTC`. Invalid input is returned unchanged. */
-export function shownMoment(at: string): string {
-  const time = Date.parse(at);
-  return Number.isNaN(time) ? at : `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`;
-}

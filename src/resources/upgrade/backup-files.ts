@@ -1,0 +1,57 @@
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
+import type { Artifact, UpgradeOperation } from "../../model/upgrade-operation.ts";
+import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
+import type { UpgradeSpec } from "./upgrade-spec.ts";
+
+/** Returns the name of an upgrade's backup directory on the node. */
+export function upgradeBackupName({ parcel, direction }: UpgradeSpec): string {
+  return `${parcel}/${direction}`;
+}
+
+/** Returns the path of the flag file that exists until the new version has passed its health check. */
+export function healthPendingPath(upgrade: UpgradeSpec): string {
+  return `${STATE_DIRECTORY}/upgrade-backup/${upgradeBackupName(upgrade)}/${HEALTH_UNCONFIRMED_FILE}`;
+}
+
+/** Returns the paths of all config files of the service, whether or not the upgrade changes them. */
+export function configPaths({ configs, kept }: Pick<UpgradeSpec, "configs" | "kept">): readonly string[] {
+  return [...new Set([...configs.map(({ path }) => path), ...kept])];
+}
+
+/** Returns the artifacts that identify the binary or image that the node should have. */
+export function expectedArtifacts({ artifacts, baseArtifacts }: UpgradeSpec): readonly Artifact[] {
+  return baseArtifacts ?? artifacts;
+}
+
+export function backupOperation(upgrade: UpgradeSpec, paths: readonly string[]): UpgradeOperation {
+  const { application, sync } = upgrade.health;
+  const hasBaseline = upgrade.direction === "forward" && (application ?? sync) !== null;
+  return {
+    do: "keep-backup",
+    backup: upgradeBackupName(upgrade),
+    paths,
+    profile: upgrade.profile,
+    keep: upgrade.keepBackups,
+    ...(hasBaseline && { baseline: { application, sync } }),
+  };
+}
+
+/** Returns the operation that stages a backup for `rollout rollback`, which may run long after the upgrade. */
+export function restoreOperation(upgrade: UpgradeSpec, paths: readonly string[]): UpgradeOperation {
+  const { parcel, program, configs, overwritesEdits } = upgrade;
+  const unedited = paths.map((path) => ({
+    path,
+    installed:
+      path === program
+        ? expectedArtifacts(upgrade)
+        : configs.flatMap((one) => (one.path === path ? { sha256: one.content.sha256 } : [])),
+  }));
+  return {
+    do: "stage-backup",
+    backup: `${parcel}/forward`,
+    paths,
+    optional: configs.filter(({ inheritedFrom }) => inheritedFrom !== undefined).map(({ path }) => path),
+    unedited,
+    ...(overwritesEdits === true ? { overwritesEdits } : {}),
+  };
+}
