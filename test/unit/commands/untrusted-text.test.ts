@@ -24,7 +24,7 @@ const NOTHING = observedFiles({});
 const fleet = readFleet(textFiles({ "roster/fleet.yaml": FLEET })).value;
 const SCOPE = new Map([["node.name", "a"]]);
 
-/** All that people, or who writes in their place, can hand to a controller; each takes any text. */
+/** Every parser that receives untrusted text on the controller. Each must handle any input. */
 const READERS: Readonly<Record<string, (text: string) => unknown>> = {
   "a role": (text) =>
     loadDesired(
@@ -55,7 +55,7 @@ function step(text: string, shell: AnalysedStep["shell"]): void {
   referencesOf({ text, field: "apply", shell });
 }
 
-/** What such texts are made of: alike in long rows, or nested deep. */
+/** Fragments that make pathological input when they are repeated or nested. */
 const PIECES = [
   "  - { type: file, path: /srv/NUMBER, content: x }\n",
   "  - { type: file, path: /srv/same, content: x }\n",
@@ -88,21 +88,24 @@ const PIECES = [
   ...["eval ", "sudo ", "sh -c ", "$a", "${a:-", "a() { ", "case a in ", "if ", "echo ", "| grep -E (a+)+b;", "[a]\n"],
 ];
 
-it.each(["/srv/NUMBER", "/srv/same"])("250 KB of alike resources are read in linear time: %s", (path) => {
-  expectLinearGrowth(5000, (length) => {
-    const lines = Array.from(
-      { length },
-      (_, index) => `  - { type: file, path: ${path.replace("NUMBER", String(index))}, content: x }\n`,
-    );
-    return () => READERS["a role"]?.(role("host", "", `\n${lines.join("")}`));
-  });
-});
+it.each(["/srv/NUMBER", "/srv/same"])(
+  "a role with 250 kB of similar resources loads in linear time (path %s)",
+  (path) => {
+    expectLinearGrowth(5000, (length) => {
+      const lines = Array.from(
+        { length },
+        (_, index) => `  - { type: file, path: ${path.replace("NUMBER", String(index))}, content: x }\n`,
+      );
+      return () => READERS["a role"]?.(role("host", "", `\n${lines.join("")}`));
+    });
+  },
+);
 
-/** Longer at night (CONTRIBUTING.md), when the texts are new ones. */
+/** The nightly run (see CONTRIBUTING.md) uses new inputs and gets more time. */
 const milliseconds = process.env.ROLLCALL_PROPERTY_RUNS === undefined ? 100 : 3000;
 const FOR_A_WHILE = { numRuns: 100_000, interruptAfterTimeLimit: milliseconds, markInterruptAsFailure: false };
 
-describe("a long row of anything is read in linear time", () => {
+describe("parsers of untrusted text take linear time on long repetitive input", () => {
   const readInTime = (read: (text: string) => unknown, before: string, piece: string, after: string): void => {
     expectLinearGrowth(50_000, (length) => {
       const text = before + piece.repeat(Math.ceil(length / piece.length)) + after;
@@ -110,7 +113,7 @@ describe("a long row of anything is read in linear time", () => {
     });
   };
 
-  // What once took minutes.
+  // These inputs once took minutes.
   it.each([
     ["a step", "", ">a ", ""],
     ["a step", "", 'echo \\"', ""],
@@ -122,10 +125,12 @@ describe("a long row of anything is read in linear time", () => {
     ["a title", "", "synced ", ""],
     ["a node's survey", "needs ,", " ", "a"],
     ["a node's name of an environment file", "", "*", ""],
-  ])("as %s: %s%s…%s", (what, before, piece, after) => readInTime(READERS[what] ?? expect.fail, before, piece, after));
+  ])("for %s of the form %s%s…%s", (what, before, piece, after) =>
+    readInTime(READERS[what] ?? expect.fail, before, piece, after),
+  );
 
   const some = (maxLength: number) => fc.array(fc.constantFrom(...PIECES), { maxLength }).map((all) => all.join(""));
-  it.each(Object.entries(READERS))("as %s", (_what, read) => {
+  it.each(Object.entries(READERS))("for %s", (_what, read) => {
     fc.assert(
       fc.property(some(3), fc.constantFrom(...PIECES), some(2), some(2), (before, piece, more, after) =>
         readInTime(read, before, piece + more, after),
@@ -135,9 +140,9 @@ describe("a long row of anything is read in linear time", () => {
   });
 });
 
-describe("any mixture is read without an exception", () => {
+describe("parsers of untrusted text do not throw on random input", () => {
   const piece = fc.oneof(fc.constantFrom(...PIECES), fc.string({ unit: "binary", maxLength: 20 }));
-  it.each(Object.entries(READERS))("as %s", (_what, read) => {
+  it.each(Object.entries(READERS))("for %s", (_what, read) => {
     // A failure prints its seed and path.
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => void read(pieces.join(""))),

@@ -49,7 +49,7 @@ describe("stored formats", () => {
   it.each([
     ["file", 1],
     ["link", 2],
-  ])("an owned %s is written in format %i", (type, format) => {
+  ])("a managed resource of type %s is written in format %i", (type, format) => {
     expect(formatNeededBy("owned", { role: "web", type, id: "/a", removal: null, on_release: "keep" })).toBe(format);
   });
 });

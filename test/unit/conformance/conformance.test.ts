@@ -9,20 +9,20 @@ const rows = readRows();
 const departures = readDepartures();
 const named = namedRows();
 
-describe("the rows of the source documents", () => {
-  it("each have a test that names them", () => {
+describe("the requirements in the conformance tables", () => {
+  it("are each named by at least one test", () => {
     const proved = new Set(named.map(({ id }) => id));
     const missing = rows.filter(({ id }) => !proved.has(id));
     expect(missing.map(({ id, requirement }) => `${id}: ${requirement}`)).toEqual([]);
   });
 
-  it("are there when a test names them, and are named at a test", () => {
+  it("include every id that a test names, and each mention is next to a test", () => {
     const known = new Set(rows.map(({ id }) => id));
     const wrong = named.filter(({ id, atTest }) => !known.has(id) || !atTest);
     expect(wrong.map(({ id, file, line }) => `${file}:${line}: ${id}`)).toEqual([]);
   });
 
-  it("exist when a departure lists them, and are listed once", () => {
+  it("include every id in departures.yaml, which lists none twice", () => {
     const unlisted = new Set(rows.map(({ id }) => id));
     expect(departures.filter(({ id }) => !unlisted.delete(id))).toEqual([]);
   });
@@ -33,7 +33,7 @@ describe("the rows of the source documents", () => {
   });
 });
 
-it("a row is named by a title, or by a comment right above a test, a case or an assertion", () => {
+it("a requirement id counts only in a title, or in a comment directly above a test, case or assertion", () => {
   const row = ["host-state", "4.verb-run"].join("/");
   const atTest = (text: string) => rowsNamedIn("a.test.ts", text).map((one) => one.atTest);
   expect(atTest(`it("runs what has not run (${row})", () => {`)).toEqual([true]);

@@ -25,7 +25,7 @@ function convert(text: string | undefined, manifest = MANIFEST) {
   );
 }
 
-it("converts a manifest and its Go template to a valid draft", () => {
+it("convertManifest turns an upgrade manifest and its Go template into a valid draft parcel", () => {
   const { writes } = convert("{{/* note */ -}}\nmax = {{ .max_peers }}\nmin =  {{- .peers}}\n");
   const { state, diagnostics } = loadDesired(overlayWrites(textFiles(deskWith().files), writes));
   expect(diagnostics.map(({ code }) => code)).toEqual(["unregistered"]);
@@ -33,7 +33,7 @@ it("converts a manifest and its Go template to a valid draft", () => {
   expect(writes[1].text).toBe("max = {{ vars.max_peers }}\nmin ={{ vars.peers }}\n");
 });
 
-it("reports what it cannot convert at its place in the original files", () => {
+it("convertManifest reports unconvertible input at its position in the original files", () => {
   expect(convert("a\nb {{ if .x }}").diagnostics).toMatchObject([{ file: "config.tmpl", line: 2, column: 3 }]);
   expect(convert(undefined).diagnostics).toMatchObject([{ code: "missing-template", line: 9 }]);
   expect(convert("", MANIFEST.replace("aaa", "...")).diagnostics).toMatchObject([{ file: "hotfix.yaml", line: 7 }]);

@@ -3,7 +3,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { FileContent } from "../../../src/model/file-content.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
 
-/** Nodes, a role for every fifty of them, and a shipped file a role. */
+/** Returns a fleet with one role for every fifty nodes, and one source file per role. */
 function fleetOf(nodes: number) {
   const files: Record<string, string> = { "roster/fleet.yaml": FLEET, "host-roles/host.yaml": role("host") };
   for (let index = 0; index < nodes; index++) {
@@ -16,9 +16,9 @@ function fleetOf(nodes: number) {
   return textFiles(files);
 }
 
-// Counts, never time: what a machine does not change (DESIGN §8). The figures in seconds are in the report of a bench.
-describe("the cost of loading", () => {
-  it("reads every YAML file once, and a shipped file as often in a large fleet as in a small one", () => {
+// These tests count operations instead of measuring time, so that results do not depend on the machine.
+describe("loading the desired state", () => {
+  it("reads each YAML file once, and source files no more often in a large fleet than in a small one", () => {
     const often = (nodes: number) => {
       const files = fleetOf(nodes);
       expect(loadDesired(files).diagnostics).toEqual([]);
@@ -30,7 +30,7 @@ describe("the cost of loading", () => {
     expect(often(500)).toBe(often(50));
   });
 
-  it("compares what many roles declare alike once a role, not once a pair", () => {
+  it("compares a file that many roles declare in linear, not quadratic, time", () => {
     const digests = (roles: number) => {
       const files: Record<string, string> = { "roster/fleet.yaml": FLEET };
       for (let index = 0; index < roles; index++) {

@@ -62,7 +62,7 @@ const wrongMoments = fc.constantFrom(
   "1e3",
 );
 
-/** A good item with one place changed to anything at all, or taken out. */
+/** Generates a valid item with one field removed or set to an arbitrary value. */
 const changed = fc
   .tuple(good, fc.constantFrom(...PLACES), fc.oneof(json, wrongMoments, fc.constant(undefined)))
   .map(([item, place, value]) => withChange(structuredClone(item), place, value));
@@ -77,9 +77,9 @@ function withChange(item: object, place: readonly string[], value: unknown): unk
   return item;
 }
 
-describe("the source's drift-item.v1.json and ours", () => {
+describe("the published drift-item.v1.json and rollcall's own drift item schema", () => {
   // host-state/8.schema-versioned
-  it("is what it was: whatever goes beyond it is another version", () => {
+  it("the published file is unchanged, since a change needs a new version", () => {
     const text = readFileSync("schemas/drift-item.v1.json", "utf8");
     expect(JSON.parse(text).$id).toBe("https://gyrum.ai/schemas/drift-item.v1.json");
     expect(
@@ -89,7 +89,7 @@ describe("the source's drift-item.v1.json and ours", () => {
     ).toBe("3d67c6f0992eee55a716f8ba3646165595ab60bdf3e0dffe6622fbf3004a80c0");
   });
 
-  it("accept the same items", () => {
+  it("both accept generated valid items", () => {
     fc.assert(
       fc.property(good, (item) => {
         expect([source(item), driftItemSchema.safeParse(item).success]).toEqual([true, true]);
@@ -98,7 +98,7 @@ describe("the source's drift-item.v1.json and ours", () => {
   });
 
   // host-state/4.required-fields, host-state/4.verbs-closed
-  it("give the same verdict on items with one thing wrong", () => {
+  it("agree on items with one field changed or removed", () => {
     let refused = 0;
     fc.assert(
       fc.property(changed, (item) => {
@@ -108,11 +108,11 @@ describe("the source's drift-item.v1.json and ours", () => {
       }),
       { numRuns: 2000 },
     );
-    // Otherwise the generator makes nothing wrong, and the comparison says nothing.
+    // The comparison is meaningless unless the generator produces enough invalid items.
     expect(refused).toBeGreaterThan(500);
   });
 
-  it("give the same verdict on what is no item at all", () => {
+  it("agree on arbitrary JSON values", () => {
     fc.assert(
       fc.property(json, (value) => {
         expect(driftItemSchema.safeParse(value).success).toBe(source(value));

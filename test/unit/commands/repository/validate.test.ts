@@ -12,8 +12,8 @@ import { FLEET, node } from "../../../support/desired/text-files.ts";
 const validate = (root: string) =>
   runValidate({ repository: gitRepository(root), signatures: parcelVerifier }, { base: null });
 
-describe("validate", () => {
-  it("finds nothing wrong with the example fleet of this repository", async () => {
+describe("the validate command", () => {
+  it("accepts the sample fleet", async () => {
     const copy = mkdtempSync(join(tmpdir(), "rollcall-example-"));
     for (const directory of ["roster", "host-roles"])
       cpSync(`test/fixtures/sample-fleet/${directory}`, join(copy, directory), { recursive: true });
@@ -23,7 +23,7 @@ describe("validate", () => {
     expect(text(PLAIN)).toMatch(/^valid/);
   });
 
-  it("says everything that is wrong at once, in the order of the files, and exits 1", async () => {
+  it("reports all problems at once, sorted by file, and exits 1", async () => {
     const { root, write } = gitFleet();
     write({
       "roster/fleet.yaml": FLEET,
@@ -50,7 +50,7 @@ describe("validate", () => {
     ]);
   });
 
-  it("is content with warnings", async () => {
+  it("exits 0 when there are only warnings", async () => {
     const { root, write } = gitFleet();
     write({ "roster/fleet.yaml": FLEET.replaceAll("\n", "\r\n") });
     const { exitCode, document, text } = await validate(root);
@@ -58,7 +58,7 @@ describe("validate", () => {
     expect(text(PLAIN)).toContain("valid, with 1 warning");
   });
 
-  it("says what a folder without a fleet lacks", async () => {
+  it("reports missing-file in a directory without a fleet", async () => {
     const { root } = gitFleet();
     expect(await validate(root)).toMatchObject({
       exitCode: 1,
@@ -66,7 +66,7 @@ describe("validate", () => {
     });
   });
 
-  it("does not read what a link in a pull request points to on the runner", async () => {
+  it("refuses a symlinked source file instead of reading its target", async () => {
     const { root, write } = gitFleet();
     write({
       "roster/fleet.yaml": FLEET,
@@ -80,7 +80,7 @@ describe("validate", () => {
     expect(diagnostics.map(({ code }) => code)).toEqual(["source-missing", "refused-file"]);
   });
 
-  it("refuses what git stores in another form than its author sees", async () => {
+  it("rejects source files that are LFS pointers, filtered by git or inside a submodule", async () => {
     const { root, write, git } = gitFleet();
     const source = (name: string) => `  - { type: file, path: /etc/${name}, source: ${name} }\n`;
     write({

@@ -9,10 +9,10 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
 const at = (digit: string) => `acme/rollcall@${digit.repeat(40)}`;
 
-/** The files of .github/workflows, as `workflows --write` leaves them. */
+/** Simulates .github/workflows as `workflows --write` leaves it. */
 class Directory {
   readonly files = new Map<string, string>();
-  /** More of fleet.yaml. */
+  /** Extra lines for fleet.yaml. */
   more = "";
 
   async write(version: string, action: string, ...secrets: string[]) {
@@ -35,7 +35,7 @@ class Directory {
   }
 }
 
-it("writes four files, and an upgrade keeps what people changed in them", async () => {
+it("workflows --write creates four files, and keeps the user's edits when upgrading them", async () => {
   const directory = new Directory();
   expect(await directory.write("1.0.0", at("1"), "A_TOKEN")).toMatchObject({ exitCode: 0 });
   expect([...directory.files.keys()]).toEqual(["pull-request.yml", "reconcile.yml", "audit.yml", "comment.yml"]);
@@ -58,7 +58,7 @@ it("writes four files, and an upgrade keeps what people changed in them", async 
   }
 });
 
-it("a signer takes the place of the key, also in files that people changed", async () => {
+it("workflows --write replaces the SSH key with ssh_signer, even in edited files", async () => {
   const directory = new Directory();
   await directory.write("1.0.0", at("1"));
   directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
@@ -78,7 +78,7 @@ it("a signer takes the place of the key, also in files that people changed", asy
   for (const text of directory.files.values()) expect(text).not.toMatch(/signer/);
 });
 
-it("jobs for large waves come and go with shard_size, also in a file that people changed", async () => {
+it("workflows --write adds and removes the shard jobs with shard_size, even in an edited file", async () => {
   const directory = new Directory();
   await directory.write("1.0.0", at("1"));
   directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
@@ -93,10 +93,10 @@ it("jobs for large waves come and go with shard_size, also in a file that people
   expect(directory.files.get("reconcile.yml")).not.toContain("shard");
 });
 
-it("shows what is new where people changed an older text, and writes nothing where both changed a line", async () => {
+it("workflows --write prints a diff for an edited older template, and writes nothing on a conflict", async () => {
   const directory = new Directory();
   await directory.write("1.0.0", at("1"));
-  // As if that version had written another digest, that is another text.
+  // A different digest simulates a file that was generated from another template.
   const [, digest = ""] = /\((\w{16})\)/.exec(directory.files.get("audit.yml") ?? "") ?? [];
   directory.change("audit.yml", digest, "0".repeat(16));
   directory.change("audit.yml", "timeout-minutes: 60", "timeout-minutes: 90");
@@ -113,7 +113,7 @@ it("shows what is new where people changed an older text, and writes nothing whe
   expect(directory.files).toEqual(before);
 });
 
-it("upgrades an edited reconcile.yml with shards that 0.2.0 wrote", async () => {
+it("workflows --write upgrades an edited reconcile.yml with shards from release 0.2.0", async () => {
   const directory = new Directory();
   directory.more = "shard_size: 1\n";
   directory.files.set(

@@ -10,7 +10,7 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 const NODES = ["n1", "n2", "n3"];
 const MORNING = Date.parse("2026-11-30T09:00:00Z");
 
-/** A role with one file on three nodes, at work from Monday to Friday; it is Monday morning, too early. */
+/** Returns three nodes with a one-file role, and `rollout.hours` set to weekday office hours. */
 function deskAt(nowMs: number, more: object = {}) {
   const desk = new FleetDesk(NODES, {
     "roster/fleet.yaml": `version: 2\ngeneration: 1\nrollout: { hours: "Mon-Fri 09:00-17:00 UTC" }\n`,
@@ -31,7 +31,7 @@ const role = (content: string, more: object = {}) =>
     resources: [{ type: "file", path: "/etc/x", content }],
   });
 
-it("a scheduled run waits for rollout.hours and says so; a merge does not", async () => {
+it("a scheduled run waits for rollout.hours and reports when it continues, but a merge run does not wait", async () => {
   const desk = deskAt(MORNING - 1_800_000);
   for (const node of desk.nodes.values()) node.journal = [];
   const early = await desk.reconcile(true);
@@ -50,7 +50,7 @@ it("a scheduled run waits for rollout.hours and says so; a merge does not", asyn
   expect(await merged.reconcile()).toMatchObject({ exit: 0, text: expect.stringContaining("3 of 3") });
 });
 
-it("a role that is safe, or has hours of its own, does not wait for the fleet's", async () => {
+it("a role with risk: safe or its own hours ignores the fleet's rollout.hours", async () => {
   const planned = async (more: object) => JSON.stringify((await deskAt(MORNING, more).plan()).document);
   expect(await planned({})).toContain("scheduled runs continue only Mon-Fri");
   expect(await planned({ risk: "safe" })).not.toContain("scheduled runs");
@@ -61,7 +61,7 @@ it("a role that is safe, or has hours of its own, does not wait for the fleet's"
     });
 });
 
-it("reboots a node in its wave where its system asks for that after a change of a role", async () => {
+it("a role with reboot: if-needed reboots only the nodes that require it", async () => {
   const desk = deskAt(MORNING, { reboot: "if-needed" });
   const n2 = desk.nodes.get("n2");
   if (n2 !== undefined) n2.rebootRequired = true;
@@ -71,7 +71,7 @@ it("reboots a node in its wave where its system asks for that after a change of 
 
 const bootsOf = ({ nodes }: FleetDesk) => [...nodes.values()].map(({ boots }) => boots);
 
-it("reboots no node that is adopted as it stands, and takes up a reboot that a lost run left", async () => {
+it("reboot: if-needed skips a node that needed no change, and completes an interrupted run's reboot", async () => {
   const desk = deskAt(MORNING, { reboot: "if-needed" });
   expect((await desk.plan()).text).toContain("nodes reboot where their system asks for it after the change");
   for (const node of desk.nodes.values()) node.rebootRequired = true;
@@ -86,7 +86,7 @@ it("reboots no node that is adopted as it stands, and takes up a reboot that a l
   expect(bootsOf(desk)).toEqual([1, 2, 2]);
 });
 
-it("a role that may reboot takes a quarter of a class at a time, as one that restarts services", () => {
+it("a role that may reboot changes at most a quarter of a node class at a time", () => {
   const names = Array.from({ length: 8 }, (_, index) => `n${index}`);
   const files = {
     "roster/fleet.yaml": "version: 2\ngeneration: 1\n",

@@ -5,7 +5,7 @@ import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-d
 
 const NAMES = ["n1", "n2"];
 
-/** Applied everywhere, then changed so that n2 cannot follow. */
+/** Returns a fleet that applied version 1 everywhere, and version 2 while n2 was unreachable. */
 async function history(): Promise<FleetDesk> {
   const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
   await fleet.reconcile();
@@ -15,7 +15,7 @@ async function history(): Promise<FleetDesk> {
   return fleet;
 }
 
-it("tells what happened, newest first, of all, of a unit and of a node", async () => {
+it("log lists events newest first, for the whole fleet, one unit or one node", async () => {
   const fleet = await history();
   const all = (await fleet.log(null)).document.entries as { at: string; node: string | null; what: string }[];
   expect(all.map(({ at }) => at)).toEqual(
@@ -29,7 +29,7 @@ it("tells what happened, newest first, of all, of a unit and of a node", async (
   expect(new Set(ofNode.map(({ node }) => node))).toEqual(new Set(["n2"]));
   expect((await fleet.log("role:web", 2)).document).toMatchObject({ entries: [{}, {}], more: all.length - 2 });
   expect(await fleet.log("n9")).toMatchObject({ exit: 2, document: { error: { code: "unknown-node" } } });
-  // Under another name it has the same past.
+  // A renamed node keeps its history.
   const renamed = { name: "web", aliases: ["n2"], class: "server", address: "n2.example.org", roles: ["web"] };
   fleet.merge({ "roster/nodes/n2.yaml": JSON.stringify(renamed) });
   fleet.files = Object.fromEntries(
@@ -38,7 +38,7 @@ it("tells what happened, newest first, of all, of a unit and of a node", async (
   for (const name of ["web", "n2"]) expect((await fleet.log(name)).document.entries).toEqual(ofNode);
 });
 
-it("a node says what it has, since when, from which commit and by whom", async () => {
+it("node show reports each unit's state, and the commit and author that last applied it", async () => {
   const fleet = await history();
   const one = await fleet.node("n1");
   expect(one.document).toMatchObject({
@@ -55,7 +55,7 @@ it("a node says what it has, since when, from which commit and by whom", async (
   expect(await fleet.node("n")).toMatchObject({ exit: 2, document: { error: { code: "unknown-node" } } });
 });
 
-it("tells what was found changed by hand, once, and what was known of it then", async () => {
+it("log records a manual change on a node once, and past boards show it as drift", async () => {
   const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
   await fleet.reconcile();
   const [applied, visited] = [fleet.refs.observed, new Date(fleet.nowMs - 60_000).toISOString()];
@@ -78,7 +78,7 @@ it("tells what was found changed by hand, once, and what was known of it then", 
     (await fleet.past(observed, null)).document.units,
     (await fleet.past(observed, "n1")).document,
   ];
-  // Audits that found nothing new are not kept, so that the visit is the last that is known.
+  // Audits that find nothing new are not stored, so the last known read is the one that applied the role.
   expect(await then(applied)).toMatchObject([[{ applied: NAMES, oldest_read: visited }], { contact: "not-kept" }]);
   expect(await then(changed)).toMatchObject([
     [{ applied: ["n2"], pending: [{ node: "n1", reason: "proof-lost" }] }],
@@ -87,7 +87,7 @@ it("tells what was found changed by hand, once, and what was known of it then", 
   expect(await then(fleet.refs.observed)).toMatchObject([[{ applied: NAMES, oldest_read: visited }], { items: [] }]);
 });
 
-it("does not say of a unit that left a node that it was applied there", async () => {
+it("log reports a role that was removed from a node as released, not applied", async () => {
   const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
   await fleet.reconcile();
   const file = JSON.parse(fleet.files["roster/nodes/n2.yaml"] ?? "");

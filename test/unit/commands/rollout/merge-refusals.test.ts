@@ -26,7 +26,7 @@ const OPTIONS: ReconcileOptions = {
   actor: "o",
 };
 
-/** `repository`: what differs from a clean checkout of main. */
+/** `repository` overrides parts of a clean checkout of main. */
 function reconcile(world: World, repository: Partial<Repository> = {}, options: Partial<ReconcileOptions> = {}) {
   return world.ask((ports) =>
     runReconcile(
@@ -104,7 +104,7 @@ describe.each([
   ["apply", apply],
 ] as const)("%s", (_verb, run) => {
   // fleet-state/2.closed-generation
-  it.each(REFUSED)("refuses with 2, before a node is touched: %s", async (code, hint, change) => {
+  it.each(REFUSED)("exits 2 with %s before it contacts a node", async (code, hint, change) => {
     const world = await merged();
     const repository = change(world);
     const { observed } = world.refs;
@@ -115,7 +115,7 @@ describe.each([
   });
 });
 
-it("apply refuses a folder without git history, whatever is allowed", async () => {
+it("apply refuses a directory without git history, even with --allow-unmerged", async () => {
   const world = await merged();
   const standing = async () => ({ ...MERGED, git: false });
   const result = await apply(world, { status: standing }, { allowUnmerged: true, reason: "now" });
@@ -124,7 +124,7 @@ it("apply refuses a folder without git history, whatever is allowed", async () =
 
 describe("reconcile", () => {
   // fleet-state/2.reread-under-lock
-  it("carries out main as it is once the run has the lock", async () => {
+  it("applies a commit that reached main before the lock was acquired", async () => {
     const world = await merged();
     const before = checkoutOf(world.history);
     editRole(world, "a", "good");
@@ -136,7 +136,7 @@ describe("reconcile", () => {
     expect(world.text("n1", "a")).toBe(world.declared.roles.a?.text);
   });
 
-  it("refuses what is not valid, has no main, or is locked, unless the lock is taken over with a reason", async () => {
+  it("refuses an invalid fleet, a missing main and a held lock, which only a reasoned takeover overrides", async () => {
     const world = await merged();
     const invalid = textFiles({ "roster/fleet.yaml": "version: 2\n" });
     expect((await reconcile(world, { at: async () => invalid }))?.exitCode).toBe(2);
@@ -151,7 +151,7 @@ describe("reconcile", () => {
     expect(taken?.text(PLAIN)).toMatch(/^LOCK TAKEN OVER: taken from rival: it is dead\n/);
   });
 
-  it("refuses a copied repository before the lock and any node", async () => {
+  it("refuses a copy of another fleet's repository before it takes the lock or contacts a node", async () => {
     const world = await merged();
     const texts = textsOf(world.declared);
     texts["roster/fleet.yaml"] += "fleet: { id: 0123456789abcdef, home: acme/fleet }\n";
@@ -165,7 +165,7 @@ describe("reconcile", () => {
     expect((await from("acme/fleet"))?.exitCode).toBe(0);
   });
 
-  it("carries out what main is once the lock is held, and leaves a board; local commits wait for a push", async () => {
+  it("applies the newest main, writes board.md, and suggests git push for unpushed commits", async () => {
     const world = await merged();
     editRole(world, "a", "good");
     const before = checkoutOf(world.history.slice(0, -1));

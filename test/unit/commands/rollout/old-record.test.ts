@@ -4,13 +4,14 @@ import { settled } from "../../../invariants/laws/search.ts";
 import { fleetOf } from "../../../invariants/laws/world/declared.ts";
 import { editRole, revertRole } from "../../../invariants/laws/world/merges.ts";
 
-// An old record is signed as well as a new one: whoever may push can put it back (SECURITY.md, the fourth promise).
-it("an old record that was put back is found out by the next audit, and a run mends what it hid", async () => {
+// Old observed state has a valid signature too, so anyone who may push can restore it. SECURITY.md describes this
+// limit.
+it("after old observed state is restored, audit detects the false status and apply repairs the nodes", async () => {
   const world = await settled(fleetOf("n1 n2 | a"));
   const old = world.refs.observed;
   editRole(world, "a", "good");
   await world.reconcile();
-  // Main asks for what the old record calls applied, and the nodes have the version in between.
+  // Main now declares what the old observed state calls applied, but the nodes have the version in between.
   revertRole(world, "a");
   world.refs.observed = old;
   await world.audit();

@@ -6,7 +6,7 @@ const KEYS = ["IB9Mlm5YezB3GTahABTRNR199Dsh5qgFgkgNQJft4YXP", "IAiPm+7f9/+Bk6A+8
 const keyOf = (node: string, key = KEYS[0]) => `${node}.example.org ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA${key}\n`;
 const fleet = (generation: number) => ({ "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n` });
 
-it("a merged host key that replaces another one is that of another machine: the plan says so, and the run looks", async () => {
+it("replacing a node's host key makes plan treat it as a new machine, and reconcile configures it", async () => {
   const desk = new FleetDesk(["n1", "n2"], {
     ...fleet(1),
     ...Object.fromEntries(
@@ -24,7 +24,7 @@ it("a merged host key that replaces another one is that of another machine: the 
   desk.earlier = desk.files;
   desk.merge({ ...fleet(2), "roster/known_hosts": keyOf("n1") + keyOf("n2", KEYS[1]) });
   expect((await desk.plan()).text).toMatch(/unknown +write +file:\/etc\/x/);
-  // A run that ends before it has looked leaves that to the next one.
+  // If a run ends before it has checked the node, the next run must do so.
   desk.isInterrupted = true;
   await desk.reconcile();
   desk.isInterrupted = false;

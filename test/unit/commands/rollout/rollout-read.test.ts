@@ -10,15 +10,15 @@ import type { RolloutEventBody } from "../../../../src/model/observed/rollout-ev
 import { begin, created, fail, succeed, wave } from "../../../support/plan/rollout/rollout-log.ts";
 import { CURRENT, documentOf, doorsTo, errorOf, GATE, OLD, ROUND, recordOf, text } from "./rollout-record.ts";
 
-describe("reading rollouts", () => {
-  it("get is the folded state as the schema says", async () => {
+describe("the read-only rollout commands", () => {
+  it("rollout get returns the current state in the documented schema", async () => {
     const { exitCode, document } = await runRolloutGet(doorsTo(recordOf([CURRENT, GATE])), "role:edge");
     expect(exitCode).toBe(0);
     expect(rolloutDocumentSchema.parse(document)).toEqual(document);
     expect(document).toMatchObject({ state: "failed", current: true, wave: 1, reason: { code: "failed" } });
   });
 
-  it("status says how it stands, why, and what to type", async () => {
+  it("rollout status prints the state, the reason, the waves and the next commands", async () => {
     const result = await runRolloutStatus(doorsTo(recordOf([CURRENT, GATE])), `role:edge@${CURRENT.slice(0, 6)}`);
     expect(result.exitCode).toBe(1);
     expect(text(result)).toBe(
@@ -40,13 +40,13 @@ describe("reading rollouts", () => {
     );
   });
 
-  it("status has the plan's word: who failed and left the fleet is no failure any more", async () => {
+  it("rollout status ignores the failure of a node that has left the fleet", async () => {
     const refs = recordOf([CURRENT, [ROUND, wave(1), begin("b"), fail("b")]]);
     const result = await runRolloutStatus(doorsTo(refs), "role:edge");
     expect([result.exitCode, documentOf(result).status]).toMatchObject([0, { standing: "due" }]);
   });
 
-  it("status has only the log where main cannot be read", async () => {
+  it("rollout status falls back to the event log when main cannot be read", async () => {
     const result = await runRolloutStatus(doorsTo(recordOf([CURRENT, GATE]), [], false), "role:edge");
     expect([result.exitCode, documentOf(result).status]).toMatchObject([
       1,
@@ -54,7 +54,7 @@ describe("reading rollouts", () => {
     ]);
   });
 
-  it("nodes is a line for each, and text of nodes is made harmless", async () => {
+  it("rollout nodes prints one line per node, and escapes control characters from nodes", async () => {
     const evil: RolloutEventBody = { event: "node-failed", node: "a", outcome: "failed", message: "\u001b[2Jgone" };
     const refs = recordOf([CURRENT, [ROUND, wave(1), begin("a"), evil]]);
     const result = await runRolloutNodes(doorsTo(refs), "role:edge");
@@ -65,7 +65,7 @@ describe("reading rollouts", () => {
     expect((documentOf(result).nodes as unknown[]).length).toBe(4);
   });
 
-  it("list has what main asks for first, what has not ended next, and history only with --all", async () => {
+  it("rollout list shows main's version, then unfinished rollouts, and finished ones only with --all", async () => {
     const done: RolloutEventBody[] = [wave(1), ...["a"].flatMap((node) => [begin(node), succeed(node)])];
     const small = (digest: string) => created([["a"]], { digest });
     const ended = small("9".repeat(64));
@@ -82,7 +82,7 @@ describe("reading rollouts", () => {
     expect(await ids(false)).toEqual(shown);
     expect(await ids(true)).toEqual([...shown, "role:edge@999999999999"]);
     const lines = text(await runRolloutList(doorsTo(refs), { all: false })).split("\n");
-    // The log says that it is over, and no marker proves it.
+    // The log says that the rollout completed, but no marker confirms it.
     expect(lines[0]).toContain("due      1/1 applied  round 1");
     expect(lines[1]).toContain(
       "running  0/1 applied  wave 1 of 1, round 1  2026-11-30 10:00 UTC · not the version on main",
@@ -90,7 +90,7 @@ describe("reading rollouts", () => {
     expect(lines[2]).toBe("1 older rollout not shown; use --all");
   });
 
-  it("says when there is none yet, 1, and when the unit is not there, 2", async () => {
+  it("rollout get exits 1 before the first rollout, and rollout nodes exits 2 for an unknown unit", async () => {
     const status = await runRolloutStatus(doorsTo(recordOf()), "role:edge");
     expect([status.exitCode, text(status)]).toEqual([
       0,
@@ -103,7 +103,7 @@ describe("reading rollouts", () => {
     expect(text(await runRolloutList(doorsTo(recordOf()), { all: true }))).toContain("no rollout yet");
   });
 
-  it("writes nothing", async () => {
+  it("never write to the observed state", async () => {
     const refs = recordOf([CURRENT, GATE]);
     const before = { ...refs };
     const ports = doorsTo(refs);
@@ -113,7 +113,7 @@ describe("reading rollouts", () => {
     expect(refs.observed).toBe(before.observed);
   });
 
-  it("says that a log is damaged", async () => {
+  it("rollout status reports a damaged event log", async () => {
     const refs = recordOf([CURRENT, GATE]);
     const files = new Map(refs.observed.files).set(`rollouts/role/edge/${CURRENT.slice(0, 12)}/z.jsonl`, "not json\n");
     refs.observed = { ...refs.observed, files };

@@ -25,14 +25,14 @@ export const OLD = "0123456789ab".padEnd(64, "c");
 const clock = { now: () => new Date("2026-11-30T12:00:00Z") };
 
 const ASKED = askedOfA();
-/** Of its nodes only `a` is still in the fleet. */
+/** Of this round's nodes, only `a` is still in the fleet. */
 export const ROUND = created([["a"], ["b"], ["c", "d"]], {
   digest: CURRENT,
   targets: ["a", "b", "c", "d"].map((node) => ({ node, action: "converge", digest: ASKED })),
 });
 export const GATE: readonly RolloutEventBody[] = [ROUND, wave(1), begin("a"), fail("a")];
 
-/** What main asks of its only node. */
+/** Returns the role's digest for the only node on main. */
 function askedOfA(): string {
   const { state } = loadDesired(FILES);
   const [node, role] = [state?.nodes[0], state?.roles.get("edge")];
@@ -40,7 +40,7 @@ function askedOfA(): string {
   return roleNodeDigest(role, node);
 }
 
-/** A record that holds these logs, each by its digest. */
+/** Returns observed state with these event logs, each keyed by its digest. */
 export function recordOf(...logs: readonly (readonly [string, readonly RolloutEventBody[]])[]): MemoryRefs {
   const refs = new MemoryRefs();
   for (const [digest, bodies] of logs) {

@@ -20,8 +20,8 @@ import {
   word,
 } from "./rollout-record.ts";
 
-describe("rollout signals", () => {
-  it("are one event, after all others, and nothing else", async () => {
+describe("an operator's signal to a rollout", () => {
+  it("appends exactly one event to the log, in one commit", async () => {
     const refs = recordOf([CURRENT, GATE]);
     const result = await runRolloutSignal(doorsTo(refs), word("retry", { reason: "looked at it" }));
     expect(result.exitCode).toBe(0);
@@ -50,7 +50,7 @@ describe("rollout signals", () => {
   it.each([
     ["pause", "resume"],
     ["cancel", "start"],
-  ] as const)("%s holds the version on main, which has no log yet, until %s", async (stop, go) => {
+  ] as const)("%s blocks a version that has not started yet, until %s", async (stop, go) => {
     const over = [{ ...ROUND, digest: OLD }, ...["a", "b", "c", "d"].map(succeed)];
     const refs = recordOf([OLD, over]);
     expect(text(await runRolloutSignal(doorsTo(refs), word(stop)))).toContain(`no further wave starts until ${go}`);
@@ -61,7 +61,7 @@ describe("rollout signals", () => {
     expect(await status()).toMatchObject({ standing: "due", hint: "rollcall reconcile" });
   });
 
-  it("take a hold back in the log that has it, though a newer version has begun", async () => {
+  it("resume is recorded in the paused version's log, even if a newer version has started", async () => {
     const held: RolloutEventBody[] = [{ ...ROUND, digest: OLD }, signal("pause"), { event: "superseded", by: "x" }];
     const refs = recordOf([OLD, held], [CURRENT, [ROUND, wave(1)]]);
     expect((await runRolloutStatus(doorsTo(refs), "role:edge")).exitCode).toBe(1);
@@ -69,7 +69,7 @@ describe("rollout signals", () => {
     expect((await runRolloutStatus(doorsTo(refs), "role:edge")).exitCode).toBe(0);
   });
 
-  it("take a new place when somebody else wrote meanwhile", async () => {
+  it("gets the next free sequence number after a concurrent write", async () => {
     const refs = recordOf([CURRENT, [ROUND, wave(1)]]);
     const path = `rollouts/role/edge/${CURRENT.slice(0, 12)}/run-3.jsonl`;
     const own = (bodies: readonly NewRolloutEvent[]) =>
@@ -87,7 +87,7 @@ describe("rollout signals", () => {
     ]);
   });
 
-  it("are held against the newest state, not the one that was read first", async () => {
+  it("is validated again after a concurrent write, so a duplicate pause is refused", async () => {
     const refs = recordOf([CURRENT, [ROUND, wave(1)]]);
     const writes = appendEvents(snapshotOf(refs), "role:edge", CURRENT, "run-3", [unplaced(signal("pause"))]);
     const result = await runRolloutSignal(doorsTo(refs, [{ on: "record", fault: "race", writes }]), word("pause"));
@@ -107,7 +107,7 @@ describe("rollout signals", () => {
     ["accepting without a reason", word("resume", { acceptAlreadyTrue: true }), 64, "reason-missing"],
     ["an empty reason", word("pause", { reason: " " }), 64, "reason-missing"],
     ["nodes where none belong", word("resume", { nodes: ["a"] }), 64, "usage"],
-  ])("refuse %s, and write nothing", async (_what, wanted, exitCode, code) => {
+  ])("is refused and writes nothing: %s", async (_what, wanted, exitCode, code) => {
     const refs = recordOf([CURRENT, GATE]);
     const before = refs.observed;
     const result = await runRolloutSignal(doorsTo(refs), wanted);
@@ -115,7 +115,7 @@ describe("rollout signals", () => {
     expect(refs.observed).toBe(before);
   });
 
-  it("say what was probably meant", async () => {
+  it("suggests the closest name for an unknown unit", async () => {
     const hint = async (unit: string) =>
       errorOf(await runRolloutSignal(doorsTo(recordOf()), word("pause", { unit }))).hint;
     expect(await hint("role:egde")).toBe("did you mean role:edge?");
@@ -123,7 +123,7 @@ describe("rollout signals", () => {
     expect(await hint("role:nothing-like-it")).toBe("units here: role:edge");
   });
 
-  it("go to the rollout that main asks for; where it has none, to the one that has not ended", async () => {
+  it("targets the version on main, or the unfinished rollout if that version has none", async () => {
     const refs = recordOf([OLD, [{ ...ROUND, digest: OLD }, wave(1)]]);
     const result = await runRolloutSignal(doorsTo(refs), word("pause"));
     expect(documentOf(result)).toMatchObject({ id: "role:edge@0123456789ab", state: "paused", current: false });
@@ -134,12 +134,12 @@ describe("rollout signals", () => {
     expect(documentOf(await runRolloutSignal(doorsTo(over), word("pause"))).id).toBe("role:edge@d9a5d5c68dc7");
   });
 
-  it("reach a rollout even when nobody can say what main asks for", async () => {
+  it("is recorded even when main cannot be read", async () => {
     const result = await runRolloutSignal(doorsTo(recordOf([CURRENT, [ROUND, wave(1)]]), [], false), word("pause"));
     expect([result.exitCode, documentOf(result).current]).toEqual([0, null]);
   });
 
-  it("answer 1 with the remote's reason when nothing can be written", async () => {
+  it("exits 1 with the remote's message when the push is refused", async () => {
     const refs = recordOf([CURRENT, GATE]);
     const faults: StoreFault[] = [{ on: "record", fault: "refused", message: "protected" }];
     const result = await runRolloutSignal(doorsTo(refs, faults), word("retry"));
@@ -153,7 +153,7 @@ describe("rollout start", () => {
     { event: "signal", signal: "cancel", nodes: [], reason: null, accept_already_true: false },
   ];
 
-  it("begins a canceled one again, once", async () => {
+  it("restarts a canceled rollout, and records nothing when repeated", async () => {
     const refs = recordOf([CURRENT, canceled]);
     expect((await runRolloutStatus(doorsTo(refs), "role:edge")).exitCode).toBe(1);
     expect(documentOf(await runRolloutSignal(doorsTo(refs), word("start")))).toMatchObject({ recorded: true });
@@ -164,20 +164,20 @@ describe("rollout start", () => {
     expect(status).toMatchObject({ standing: "due", hint: "rollcall reconcile" });
   });
 
-  it("is for no paused one, which is resumed", async () => {
+  it("refuses a paused rollout and suggests resume", async () => {
     const refs = recordOf([CURRENT, GATE]);
     await runRolloutSignal(doorsTo(refs), word("pause"));
     const result = await runRolloutSignal(doorsTo(refs), word("start"));
     expect([result.exitCode, errorOf(result).hint]).toEqual([2, "rollcall rollout resume role:edge"]);
   });
 
-  it("has nothing to ask where the next run begins by itself", async () => {
+  it("records nothing when the next run would start the rollout anyway", async () => {
     const refs = recordOf();
     const result = await runRolloutSignal(doorsTo(refs), word("start"));
     expect([result.exitCode, documentOf(result).recorded, refs.observed.commits]).toEqual([0, false, []]);
   });
 
-  it("is refused for what main no longer asks for", async () => {
+  it("refuses a version that is no longer on main", async () => {
     const old = GATE.map((event): RolloutEventBody => (event.event === "created" ? { ...event, digest: OLD } : event));
     const result = await runRolloutSignal(doorsTo(recordOf([OLD, old])), word("start"));
     expect([result.exitCode, errorOf(result)]).toMatchObject([2, { code: "not-current", hint: /revert role:edge/ }]);

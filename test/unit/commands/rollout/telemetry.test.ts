@@ -7,13 +7,13 @@ const WEBHOOK = "notify: { url: { secret_ref: env:HOOK_URL }, on: [started, paus
 
 const FULL = { code: "write-failed", detail: "No space left on device", done: false } as const;
 
-/** Of generation `generation`, with a webhook. */
+/** Returns the files of a fleet with a webhook at this generation. */
 function files(generation: number, text: string) {
   const fleet = `version: 2\ngeneration: ${generation}\nsecrets: { env: [HOOK_URL] }\n${WEBHOOK}`;
   return { ...fleetFiles(NAMES, generation, text), "roster/fleet.yaml": fleet };
 }
 
-/** Applied everywhere, then a version that the canary refuses. */
+/** Returns a fleet that applied one version everywhere, and whose next version failed on the canary. */
 async function history(): Promise<FleetDesk> {
   const fleet = new FleetDesk(NAMES, files(1, "one\n"));
   fleet.secrets = { "env:HOOK_URL": "https://hook.example.org/x" };
@@ -26,7 +26,7 @@ async function history(): Promise<FleetDesk> {
 
 const short = ({ type }: { type: string }) => type.replace("rollcall.", "");
 
-it("tells a webhook once a rollout, whatever the number of nodes, and after each audit", async () => {
+it("the webhook is notified per rollout rather than per node, and after each audit", async () => {
   const fleet = await history();
   // upgrade-rollout/22.told-started, upgrade-rollout/22.told-completed, upgrade-rollout/22.told-failed, upgrade-rollout/22.told-paused
   expect(fleet.told.map(short)).toEqual(["rollout.started", "rollout.completed", "rollout.started", "rollout.failed"]);
@@ -43,7 +43,7 @@ it("tells a webhook once a rollout, whatever the number of nodes, and after each
   for (const event of fleet.told) expect(cloudEventSchema.safeParse(event).error).toBeUndefined();
 });
 
-it("says that a webhook was not told, and goes on", async () => {
+it("reconcile warns and still succeeds when the webhook's URL secret is missing", async () => {
   const fleet = new FleetDesk(NAMES, files(1, "one\n"));
   const { exit, text, document } = await fleet.reconcile();
   expect([exit, document.notify_failed]).toEqual([0, "this run does not have env:HOOK_URL"]);
@@ -52,7 +52,7 @@ it("says that a webhook was not told, and goes on", async () => {
 
 // upgrade-rollout/22.event-started, upgrade-rollout/22.event-progress, upgrade-rollout/22.event-completed
 // upgrade-rollout/22.event-node-started, upgrade-rollout/22.event-node-completed
-it("tells the whole history as CloudEvents, and each has its own id", async () => {
+it("log --events prints a unit's history as CloudEvents with unique ids", async () => {
   const fleet = await history();
   const { text } = await fleet.events("role:web");
   const events = text
@@ -70,7 +70,7 @@ it("tells the whole history as CloudEvents, and each has its own id", async () =
 // upgrade-rollout/22.metric-total, upgrade-rollout/22.metric-duration, upgrade-rollout/22.metric-nodes
 // upgrade-rollout/22.metric-node-duration, upgrade-rollout/22.metric-active, upgrade-rollout/22.metric-progress
 // upgrade-rollout/22.metric-phase
-it("prints metrics that `promtool check metrics` accepts, and keeps them on the record", async () => {
+it("metrics prints the expected Prometheus text, which is also stored in the observed state", async () => {
   const fleet = await history();
   const { text } = await fleet.metrics();
   await expect(text).toMatchFileSnapshot("../../../golden/metrics.prom");

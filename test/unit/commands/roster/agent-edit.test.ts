@@ -7,7 +7,7 @@ import { node, textFiles } from "../../../support/desired/text-files.ts";
 const AGENT = "agents: [{ name: x, launch: { command: sh } }]\n";
 const fleetText = (generation: string) => `version: 2\nfleet: { id: 7c1f0a3b5d7e9f10 }\ngeneration: ${generation}\n`;
 
-/** What a verb writes, by path; and its answer. */
+/** Runs an agent command, and returns its exit code and the files that it wrote. */
 async function edited(verb: "add" | "set" | "remove", agent: string, words: readonly string[], generation: number) {
   const files = textFiles({ "roster/fleet.yaml": fleetText("7"), "roster/nodes/a.yaml": node("a", AGENT) });
   const written: Record<string, string> = {};
@@ -22,7 +22,7 @@ async function edited(verb: "add" | "set" | "remove", agent: string, words: read
   return { exitCode, written };
 }
 
-describe("an agent", () => {
+describe("editing an agent with node agent", () => {
   it.each([
     // fleet-state/1.write-membership
     ["add", "b", ["launch.command=sh"], "name: b"],
@@ -34,18 +34,21 @@ describe("an agent", () => {
     // fleet-state/1.write-enabled
     ["set", "x", ["enabled=false"], "enabled: false"],
     ["set", "x", ["desired_state=stopped"], "desired_state: stopped"],
-  ] as const)("is changed by %s %s %j with the generation alone", async (verb, agent, words, text) => {
-    // fleet-state/2.generation-once
-    expect(await edited(verb, agent, words, 7)).toEqual({
-      exitCode: 0,
-      written: { "roster/fleet.yaml": fleetText("8"), "roster/nodes/a.yaml": expect.stringContaining(text) },
-    });
-    expect(await edited(verb, agent, words, 6)).toEqual({ exitCode: 2, written: {} });
-  });
+  ] as const)(
+    "%s %s %j increments the generation once, and is refused with a stale one",
+    async (verb, agent, words, text) => {
+      // fleet-state/2.generation-once
+      expect(await edited(verb, agent, words, 7)).toEqual({
+        exitCode: 0,
+        written: { "roster/fleet.yaml": fleetText("8"), "roster/nodes/a.yaml": expect.stringContaining(text) },
+      });
+      expect(await edited(verb, agent, words, 6)).toEqual({ exitCode: 2, written: {} });
+    },
+  );
 });
 
 // fleet-state/2.generation-positive
-it.each(["0", "-1", "1.5", "x"])("a generation cannot be %s", (generation) => {
+it.each(["0", "-1", "1.5", "x"])("fleet.yaml rejects the generation %s", (generation) => {
   const { state, diagnostics } = loadDesired(textFiles({ "roster/fleet.yaml": fleetText(generation) }));
   expect([state, diagnostics]).toMatchObject([null, [{ file: "roster/fleet.yaml", line: 3, column: 13 }]]);
 });

@@ -11,7 +11,7 @@ import { textFiles } from "../../../support/desired/text-files.ts";
 import { emptyDirectory } from "../../../support/git-remote/bare-remote.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 
-it("the commit that it prints takes the new machine, and never the user-data with its private key", () => {
+it("the git command that bootstrap prints commits the new node, but not the user-data with its private key", () => {
   const directory = emptyDirectory();
   gitIn(directory, "init", "--quiet");
   gitIn(directory, "config", "user.name", "Test");
@@ -29,7 +29,7 @@ it("the commit that it prints takes the new machine, and never the user-data wit
   ]);
 });
 
-it("a machine that runs already is refused until it boots anew, and that is said", async () => {
+it("bootstrap warns when it replaces a node's existing host key", async () => {
   const files = {
     "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
     "roster/nodes/a.yaml": "name: a\nclass: x\naddress: a.example.org\n",

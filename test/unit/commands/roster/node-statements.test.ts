@@ -4,7 +4,7 @@ import { runUnitStatement } from "../../../../src/commands/roster/node-statement
 const untouched = () => Promise.reject(new Error("nothing is read or written"));
 
 // rollout-model/6.decline-reason
-it("a decline without a reason is refused before anything is read", async () => {
+it("node decline without a reason exits 64 before it reads anything", async () => {
   const ports = { editor: { exclusively: untouched }, repository: { main: untouched, at: untouched } };
   const word = { name: "n1", unit: "role:web", by: "octocat", at: "2026-11-06", generation: null, remove: false };
   for (const reason of [undefined, "", " "]) {

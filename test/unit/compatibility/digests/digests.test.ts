@@ -27,7 +27,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-it("finds nothing to do on a fleet that c8a4ab4a applied", () => {
+it("plan finds nothing to do on a fleet that an earlier release (c8a4ab4a) applied", () => {
   const { markers } = JSON.parse(git("show", "observed:nodes/67/n1/state.json"));
   expect(markers).toHaveLength(7);
   expect(rollcall("plan")).toMatchObject({ units: [] });
@@ -36,7 +36,7 @@ it("finds nothing to do on a fleet that c8a4ab4a applied", () => {
   expect(shown.sort()).toEqual(expected.sort());
 });
 
-it("hashes a later key only when it differs from its default", () => {
+it("a newly added resource key enters the digest only when it differs from its default", () => {
   const schema = z
     .strictObject({
       mode: z.string().default("0644"),

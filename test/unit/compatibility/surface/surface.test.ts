@@ -30,7 +30,7 @@ it("every command, flag, key, JSON field, action input and variable of a release
   expect(released.filter((line) => !current.has(line))).toEqual([]);
 });
 
-it("every command of the last release has its JSON fields pinned", () => {
+it("every command of the last release is covered by the JSON compatibility test", () => {
   const released = readFileSync(new URL("../../../compatibility/surface/released.txt", import.meta.url), "utf8").split(
     "\n",
   );

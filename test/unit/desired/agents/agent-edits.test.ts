@@ -13,7 +13,7 @@ const LINES = `${NODE}agents:
 down: { reason: x }
 `;
 
-/** The agents' part of the file after the edit, or the code of what refuses it. */
+/** Returns the node's file after the edit, or the error code if the edit is refused. */
 function edited(before: string, verb: AgentEditKind, agent: string, words: readonly string[] = []): string {
   const changes = parseAgentChanges(words);
   if ("code" in changes) return changes.code;
@@ -22,7 +22,7 @@ function edited(before: string, verb: AgentEditKind, agent: string, words: reado
 }
 
 describe("node agent", () => {
-  it("add writes one line, in the place where people expect it, then joins the list that is there", () => {
+  it("add creates the agents list, or appends one line to the existing list", () => {
     const words = ["launch.command=x --y", "enabled=false", "secret.TOKEN=env:T"];
     const one = '{ name: b, launch: { command: "x --y" }, enabled: false, env: { TOKEN: { secret_ref: "env:T" } } }';
     expect(edited(NODE, "add", "b", words)).toBe(`${NODE}agents: [${one}]\n`);
@@ -38,16 +38,16 @@ describe("node agent", () => {
     ["critic", ["env.LOG="], "env: { LOG: info }, ", ""],
     ["critic", ["secret.LOG=env:LOG"], "LOG: info", 'LOG: { secret_ref: "env:LOG" }'],
     ["critic", ["env.LOG=info"], "", ""],
-  ])("set %s %j changes nothing else", (agent, words, from, to) => {
+  ])("set %s %j changes only that value in the node's file", (agent, words, from, to) => {
     expect(edited(LINES, "set", agent, words)).toBe(LINES.replace(from, to));
   });
 
-  it("remove takes its lines, and the key with the last one", () => {
+  it("remove deletes the agent's lines, and the agents key with the last agent", () => {
     expect(edited(LINES, "remove", "critic")).toBe(LINES.replace(/ {2}- \{ name: critic.*\n/, ""));
     expect(edited(edited(LINES, "remove", "critic"), "remove", "scribe")).toBe(`${NODE}down: { reason: x }\n`);
   });
 
-  it("refuses what there is or is not, and fields that it does not know", () => {
+  it("rejects a duplicate agent, an unknown agent and an unknown field", () => {
     expect(edited(LINES, "add", "scribe", ["launch.command=sh"])).toBe("agent-exists");
     expect(edited(LINES, "set", "scrib", ["model=x"])).toBe("unknown-agent");
     expect(edited(LINES, "set", "scribe", ["colour=red"])).toBe("invalid-change");

@@ -26,18 +26,18 @@ function changes(words: readonly string[]) {
   return parsed;
 }
 
-/** The node's new text, or the codes of what refuses it. */
+/** Returns the node's new text, or the error codes if the edit is refused. */
 function edited(text: string, words: readonly string[]): string | readonly string[] {
   const wish = setNode("a", changes(words))(textFiles({ "roster/nodes/a.yaml": text }));
   return "writes" in wish ? String(wish.writes[0]?.text ?? "") : wish.diagnostics.map(({ code }) => code);
 }
 
-describe("node set", () => {
+describe("editing a node's YAML with node set", () => {
   it.each(cases)("$name", ({ words, before, after, refused }) => {
     expect(edited(before, words)).toEqual(refused === undefined ? after : [refused]);
   });
 
-  it("leaves every line alone that it does not speak of, whatever the file looks like", () => {
+  it("leaves all other lines and comments unchanged, however the file is formatted", () => {
     const comment = fc.constantFrom("", " # note", "   # ä: [x, {y}] 'z'");
     const line = fc.constantFrom("", "# a comment", "   # indented", "#", "\t# after a tab");
     const key = fc.constantFrom("class", "address", "user", "jump", "os", "machine_id");
@@ -72,13 +72,13 @@ describe("node set", () => {
     ["labels=x", "labels.<key>"],
     ["roles.x=y", "Fields are"],
     ["claims=[]", "Fields are"],
-  ])("does not know %s", (word, hint) => {
+  ])("rejects the invalid change %s with a hint", (word, hint) => {
     expect(parseNodeChanges([word])).toMatchObject({ code: "invalid-change", hint: expect.stringContaining(hint) });
   });
 });
 
 describe("node add", () => {
-  it("writes a file that a person would write", () => {
+  it("writes tidy YAML with the keys in the conventional order", () => {
     const words = [
       "address=203.0.113.9",
       "class=headless-server",
@@ -102,7 +102,7 @@ describe("node add", () => {
     );
   });
 
-  it("keeps every value that the schema takes", () => {
+  it("writes arbitrary label and variable values so that they load unchanged", () => {
     fc.assert(
       fc.property(fc.string({ minLength: 1, unit: "grapheme" }), fc.string({ minLength: 1 }), (label, value) => {
         const text = newNodeText("a", changes(["class=server", "address=a", `labels.x=${label}`, `vars.v=${value}`]));

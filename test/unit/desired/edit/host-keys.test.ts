@@ -20,7 +20,7 @@ function hostsAfter(edit: (files: DesiredFiles) => EditRequest) {
   return wish.writes.find(({ path }) => path === "roster/known_hosts")?.text ?? HOSTS;
 }
 
-it("the host key of a node goes where the node goes, and with it", () => {
+it("a node's known_hosts entry follows its address and port, and is removed with the node", () => {
   expect(hostsAfter(removeNode("a"))).toBe(HOSTS.replace(`a.example.org ${KEY}\n`, ""));
   expect(hostsAfter(removeNode("b"))).toBe(HOSTS.replace("B.example.org,old", "old"));
   expect(hostsAfter(renameNode("a", "web"))).toBe(HOSTS);

@@ -9,13 +9,13 @@ const given = {
 };
 const logins = (user: string, become: "sudo" | "none") => parse(renderCloudInitUserData({ ...given, user, become }));
 
-it("the login is made as the roster wants it: with sudo, without, or root itself", () => {
+it("cloud-init user-data creates the login as declared: with sudo, without sudo, or as root", () => {
   expect(logins("deploy", "sudo").users).toEqual([
     "default",
     expect.objectContaining({ name: "deploy", sudo: expect.any(String) }),
   ]);
   expect(logins("deploy", "none").users[1]).not.toHaveProperty("sudo");
-  // An account that exists keeps its password and shell; cloud-init closes root's login unless told otherwise.
+  // An existing account keeps its password and shell. cloud-init disables root's login by default.
   expect(logins("root", "none")).toMatchObject({
     users: ["default", { name: "root", ssh_authorized_keys: given.opens }],
     disable_root: false,
