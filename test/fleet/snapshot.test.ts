@@ -19,7 +19,7 @@ async function changesOf(command: string): Promise<string[]> {
   return compareSnapshots(before, await snapshot(node));
 }
 
-test("logging in and looking around leaves no trace, for any account", async () => {
+test("node snapshots show no change after any account logs in and only reads", async () => {
   const before = await snapshot(node);
   for (const user of ["root", "ops", "deploy", "fishy", "noisy"]) {
     const look = "sudo -n sh -c 'cat /etc/shadow; ls -lR /etc; systemctl status; dpkg-query -W; apt-cache policy bash'";
@@ -30,12 +30,12 @@ test("logging in and looking around leaves no trace, for any account", async () 
   expect(compareSnapshots(before, await snapshot(node))).toEqual([]);
 });
 
-test("opening for writing what the image has is no change, though overlayfs copies it up", async () => {
+test("node snapshots ignore an overlayfs copy-up caused by opening a file for writing", async () => {
   expect(await changesOf("exec 3>>/etc/debian_version; flock 3; exec 4>>/usr/share/doc/bash/copyright")).toEqual([]);
   expect(await changesOf("exec 3>>/etc/issue; exec 4>>/usr/share/doc/dash/copyright")).toEqual([]);
 });
 
-test("sees one byte, even with the old size and time", async () => {
+test("node snapshots detect a one-byte change even when size and mtime are unchanged", async () => {
   const [line, ...rest] = await changesOf(
     "touch -r /etc/issue.net /run/t; printf X | dd of=/etc/issue.net conv=notrunc status=none; touch -r /run/t /etc/issue.net",
   );
@@ -43,7 +43,7 @@ test("sees one byte, even with the old size and time", async () => {
   expect(rest).toEqual([]);
 });
 
-test("sees a mode, an owner, a link, a new and a removed path, and a touch that was taken back", async () => {
+test("node snapshots detect changed modes, owners and links, added and removed paths, and a reverted chmod", async () => {
   expect(await changesOf("chmod 600 /etc/motd; chown ops: /etc/motd")).toEqual([
     expect.stringMatching(/^changed \/etc\/motd: mode 0644 → 0600, uid 0 → 1000, gid 0 → 1000$/),
   ]);
@@ -63,11 +63,11 @@ test("sees a mode, an owner, a link, a new and a removed path, and a touch that 
   ]);
 });
 
-test("does not look at what lives in memory or in logs", async () => {
+test("node snapshots ignore /run, /dev/shm and logs", async () => {
   expect(await changesOf("touch /run/x /dev/shm/x /var/log/x; logger hello")).toEqual([]);
 });
 
-test("reads what a package installed, and not the files of the image", async () => {
+test("node snapshots include newly installed files, but not those of the base image", async () => {
   await node.exec("apt-get -yq install demo-tool demo-conf");
   const taken = await snapshot(node);
   expect(taken.has("/etc/demo-conf.conf")).toBe(true);

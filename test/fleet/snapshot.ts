@@ -6,13 +6,13 @@ import type { FleetNode } from "./fleet-node.ts";
 export type EntryType = "file" | "directory" | "link" | "fifo" | "socket" | "device" | "removed";
 
 export interface FileState {
-  /** "removed": the image has it and the node has not. */
+  /** The type is "removed" when the image has the path and the node has deleted it. */
   readonly type: EntryType;
   /** Permission bits, such as 0o644. */
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
-  /** 0 for a directory, whose size says nothing. */
+  /** This is 0 for a directory, whose size is meaningless. */
   readonly size: bigint;
   readonly mtimeNs: bigint;
   readonly ctimeNs: bigint;
@@ -21,13 +21,13 @@ export interface FileState {
 }
 
 export interface SnapshotEntry extends FileState {
-  /** The same path as the image has it. */
+  /** The state of the same path in the image. */
   readonly image?: FileState;
 }
 
 /**
- * Every path that a node has written to since it was made: the upper layer of its disk, so nothing of what it only
- * has from the image. /proc, /sys, /dev, /run, logs and login records are left out, /tmp is not.
+ * Every path that a node has written since it was created, which is the upper layer of its overlay disk. /proc, /sys,
+ * /dev, /run, logs and login records are excluded, but /tmp is not.
  */
 export type Snapshot = ReadonlyMap<string, SnapshotEntry>;
 
@@ -48,7 +48,7 @@ export async function snapshot(node: FleetNode): Promise<Snapshot> {
         const path = `${directory}/${name}`;
         if (LEFT_OUT.has(path)) return;
         const state = await fileState(upper, path);
-        if (state === undefined) return; // gone since the directory was read
+        if (state === undefined) return; // It was deleted after the directory was read.
         const before = await imageState(image, path);
         entries.set(display(path), before === undefined ? state : { ...state, image: before });
         if (state.type === "directory") await walk(path);
@@ -97,7 +97,7 @@ function entryType(stats: BigIntStats): EntryType {
   if (stats.isSymbolicLink()) return "link";
   if (stats.isFIFO()) return "fifo";
   if (stats.isSocket()) return "socket";
-  return stats.isCharacterDevice() && stats.rdev === 0n ? "removed" : "device"; // overlayfs's whiteout
+  return stats.isCharacterDevice() && stats.rdev === 0n ? "removed" : "device"; // overlayfs marks a deletion with device 0.
 }
 
 async function sha256(file: Buffer): Promise<string> {
@@ -106,7 +106,7 @@ async function sha256(file: Buffer): Promise<string> {
   return hash.digest("hex");
 }
 
-/** What differs, one line for each path, sorted; empty when nothing was written in between. */
+/** Returns one sorted line for each path that differs. */
 export function compareSnapshots(before: Snapshot, after: Snapshot): string[] {
   const lines: string[] = [];
   for (const path of [...new Set([...before.keys(), ...after.keys()])].sort()) {
@@ -116,8 +116,8 @@ export function compareSnapshots(before: Snapshot, after: Snapshot): string[] {
     else if (then === undefined || then.type === "removed") {
       if (now.type !== "removed") lines.push(`added ${path}: ${now.type} ${octal(now.mode)} ${now.uid}:${now.gid}`);
     } else {
-      // Opening a file of the image for writing copies it and its directories up: that renews their ctime, and is no
-      // change. So ctime says nothing when the path was the image's before, nor ever for a directory of the image.
+      // Opening an image file for writing copies it and its directories up, which updates their ctime without a real
+      // change. So ctime is ignored for a path that was just copied up, and always for a directory of the image.
       const copied = !before.has(path) || (now.type === "directory" && now.image !== undefined);
       const changes = differences(then, now).filter((change) => !(copied && change.startsWith("ctime ")));
       if (changes.length > 0) lines.push(`changed ${path}: ${changes.join(", ")}`);

@@ -10,7 +10,10 @@ import type { ChangeResult, Observation, Transport } from "../../src/ports/trans
 import type { Fleet } from "./fleet.ts";
 import type { FleetNode } from "./fleet-node.ts";
 
-/** A transport as a controller would open it, with the fleet's key; other known hosts or a faster keepalive where asked. */
+/**
+ * Opens a transport with the fleet's key as a controller would, optionally with other known hosts or a faster
+ * keepalive.
+ */
 export function openTransport(
   fleet: Fleet,
   options: { readonly knownHosts?: string; readonly keepaliveIntervalMs?: number } = {},
@@ -33,7 +36,7 @@ function writeKnownHosts(text: string): string {
   return file;
 }
 
-/** For `afterAll`. */
+/** Removes the temporary known_hosts files. Call it from `afterAll`. */
 export function removeKnownHosts(): void {
   for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true });
 }
@@ -55,7 +58,7 @@ export function targetOf(node: FleetNode, parts: Partial<NodeTarget> = {}): Node
   };
 }
 
-/** A step that runs a line of shell, of role `role`. */
+/** Builds a step of the given role that runs one line of shell. */
 export function commandStep(run: string, role = "role"): Step {
   return { role, resource: `command:${run}`, needs: [role], operations: [{ do: "run-command", run, creates: null }] };
 }
@@ -80,7 +83,7 @@ export function factsIn(result: Observation | ChangeResult): NodeFacts {
   return result.facts;
 }
 
-/** Observes, then changes: what one run does to one node. */
+/** Observes the node and then changes it, as one run does. */
 export async function runOn(
   transport: Transport,
   target: NodeTarget,
@@ -90,15 +93,15 @@ export async function runOn(
   return transport.change(target, requestFor(runId, await factsOf(transport, target), steps), () => {});
 }
 
-/** States of the steps of a change that went through. */
+/** Returns the step states of a change, and throws if it did not run. */
 export function statesOf(result: ChangeResult): readonly string[] {
   if (result.kind !== "changed") throw new Error(`not changed: ${JSON.stringify(result)}`);
   return result.steps.map(({ state }) => state);
 }
 
 /**
- * A step that tells when it has begun and goes on when it is let, by named pipes on the node, and leaves `line` in
- * /root/out.
+ * Builds a step that signals its start, waits to be released, and then appends `line` to /root/out. It uses FIFOs on
+ * the node.
  */
 export async function holdStep(
   node: FleetNode,
@@ -117,15 +120,15 @@ export async function holdStep(
   };
 }
 
-/** What the steps have written, as lines; cleared for the next test. */
+/** Returns the lines that the steps have written, and clears them for the next test. */
 export async function takeOutput(node: FleetNode): Promise<readonly string[]> {
   const { stdout } = await node.exec("cat /root/out 2>/dev/null; rm -f /root/out");
   return stdout.split("\n").slice(0, -1);
 }
 
-/** Waits until the guards of the node have gone back, or have seen that nobody needs them any more. */
+/** Waits until the node's rollback guards have rolled back or found that they are no longer needed. */
 export async function untilUnguarded(node: FleetNode): Promise<void> {
-  // Asking systemd again and again is work for two.
+  // This reads the cgroups, because polling systemctl is expensive.
   const isGuarded = 'set -- /sys/fs/cgroup/system.slice/rollcall-undo-*; [ -e "$1" ]';
   const { code } = await node.exec(`timeout 30 sh -c 'while ${isGuarded}; do sleep 0.2; done'`);
   if (code !== 0) throw new Error("a guard is still at work after 30 s");

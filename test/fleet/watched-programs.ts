@@ -1,6 +1,9 @@
 import type { FleetNode } from "./fleet-node.ts";
 
-/** A part of a secret without signs, as it is and encoded: in base64 from each of three places, and in hexadecimal. */
+/**
+ * Returns search strings for an alphanumeric part of a secret: plain, in base64 at each of three offsets, and in
+ * hexadecimal.
+ */
 export function marksOf(part: string): readonly string[] {
   const inBase64 = [0, 1, 2].map((at) => Buffer.from(part.slice(at, at + 9)).toString("base64"));
   return [part, ...inBase64, Buffer.from(part).toString("hex")];
@@ -9,10 +12,13 @@ export function marksOf(part: string): readonly string[] {
 const PROGRAMS =
   "base64 cat chmod chown cp cut date df dpkg-query find flock getent id ln ls lsattr mkdir mv readlink rm rmdir sha256sum sleep stat sync systemctl tail timeout touch tr uname";
 
-/** Where a file might lie that is not yet, or no longer, as it is declared. */
+/** The directories in which a temporary or outdated copy of a file could appear. */
 const PLACES = "/etc /srv /var/lib/rollcall /var/lib/rollcall-payload /tmp /var/tmp /dev/shm";
 
-/** Before each program: what it is given, what its caller was started with, and what any user of the node could read by now. */
+/**
+ * A wrapper that logs each program's arguments and environment, those of its caller, and any secret that an
+ * unprivileged user can read at that moment.
+ */
 const WATCH = `#!/bin/sh
 name=\${0##*/}
 { printf '%s\\n' "$name $*"; export -p; /usr/bin/cat /proc/$PPID/cmdline /proc/$PPID/environ; } >>/run/watched/given
@@ -22,7 +28,10 @@ name=\${0##*/}
 exec "/usr/bin/$name" "$@"
 `;
 
-/** Looks for `marks` before each program that a script of root's starts on the node, so that no moment is missed in which they can be seen. */
+/**
+ * Searches for `marks` before each program that root's scripts start on the node, so that even a brief exposure is
+ * caught.
+ */
 export async function watchPrograms(node: FleetNode, marks: readonly string[]): Promise<void> {
   await node.exec("cat >/run/marks; rm -rf /run/watched; install -d -m 700 /run/watched", {
     stdin: `${marks.join("\n")}\n`,
@@ -31,7 +40,7 @@ export async function watchPrograms(node: FleetNode, marks: readonly string[]): 
   await node.exec(`for program in ${PROGRAMS}; do ln -s watched /usr/local/sbin/$program; done`);
 }
 
-/** What was seen of the marks since, by kind of place; and how many programs were watched. */
+/** Stops watching. Returns where the marks were seen and how many programs were watched. */
 export async function seenByPrograms(node: FleetNode): Promise<{ readonly seen: string; readonly programs: number }> {
   const { stdout } = await node.exec(`find /usr/local/sbin -lname watched -delete
 cd /run/watched; /usr/bin/grep -aoF -f /run/marks given; cat readable temporary; echo; grep -ac '^export PWD\\|^export PATH' given`);

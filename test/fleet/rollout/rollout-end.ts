@@ -5,17 +5,19 @@ import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Snapshot } from "../snapshot.ts";
 import type { RolloutFleet } from "./rollout-fleet.ts";
 
-/** How a fleet and its record look to who does not know how they came about: without times and the names of runs. */
+/**
+ * The final state of the nodes and of observed state, without the times and run ids that depend on how it was reached.
+ */
 export interface End {
   /** By node, then by path. */
   readonly nodes: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly record: object;
 }
 
-/** What each run leaves under a name, or with a number, of its own. */
+/** The paths whose names or contents differ for each run. */
 const OF_RUNS = /^\/var\/lib\/rollcall\/(fence$|last$|written$|runs\/)/;
 
-/** Looks at the whole: every path that a node has written, markers, the newest rollout, the lock. */
+/** Captures every path that the nodes have written, the markers, the newest rollout and the lock. */
 export class RolloutEnd {
   readonly #world: RolloutFleet;
 

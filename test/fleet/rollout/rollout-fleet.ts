@@ -5,13 +5,16 @@ import type { FleetNode } from "../fleet-node.ts";
 import { type Snapshot, snapshot } from "../snapshot.ts";
 import { WatchedRemote } from "../watched-remote.ts";
 
-/** Two of the majority class, and one each of two others: a canary, a second look, then two at once. */
+/**
+ * Two nodes of the majority class and one each of two others. They give a canary, a second single node, and then two at
+ * once.
+ */
 const CLASSES = { n1: "server", n2: "server", n3: "desktop", n4: "box" } as const;
 export type Name = keyof typeof CLASSES;
-/** The waves that these must give. */
+/** The waves expected for these classes. */
 export const WAVES: readonly (readonly Name[])[] = [["n1"], ["n3"], ["n2", "n4"]];
 
-/** Counts each time that it is run; where a test holds it, it tells that it has begun and goes on when it is let. */
+/** Logs each invocation. If the test has created /run/held, it signals that it has started and waits to be released. */
 const WORK = `#!/bin/sh
 echo "$1" >>/root/counts
 if [ -p /run/held ]; then
@@ -21,7 +24,7 @@ fi
 : >"/var/lib/app-$1"
 `;
 
-/** Four light nodes, their repository and its remote; each change is merged as a version of its own. */
+/** Four light nodes with their repository and its remote. Each change is merged as a new role version. */
 export class RolloutFleet {
   readonly fleet: Fleet;
   readonly repository: FleetRepository;
@@ -46,7 +49,7 @@ export class RolloutFleet {
     return node;
   }
 
-  /** The role as it is to be; `more` are resources after those that every version has. */
+  /** Merges a new version of the role. `more` is appended to the resources that every version has. */
   merge(content: string, more: readonly object[] = []): void {
     this.#version++;
     const resources = [
@@ -69,12 +72,12 @@ export class RolloutFleet {
     return this.repository.rollcall(...words);
   }
 
-  /** A controller that can be killed, also by the remote. */
+  /** Starts a controller that the test or the remote's hook can kill. */
   start(...words: string[]): Running {
     return this.repository.start(this.remote.pidFile, ...words);
   }
 
-  /** On all nodes. */
+  /** Runs a command on all nodes. */
   async exec(command: string): Promise<readonly string[]> {
     return Promise.all(this.fleet.nodes.map(async (node) => (await node.exec(command)).stdout));
   }
@@ -91,12 +94,12 @@ export class RolloutFleet {
   }
 }
 
-/** The step of the role that is not to be done twice, as a resource: it counts in /root/counts. */
+/** A command resource that must not run twice. It logs each run in /root/counts. */
 export function work(name: string): object {
   return { type: "command", run: `/usr/local/sbin/work ${name}`, creates: `/var/lib/app-${name}` };
 }
 
-/** Lets a step of {@link work} wait on a node. */
+/** Makes a {@link work} step block on this node until it is released. */
 export async function holdWork(
   node: FleetNode,
 ): Promise<{ readonly begun: () => Promise<void>; readonly letGo: () => Promise<void> }> {
@@ -107,13 +110,13 @@ export async function holdWork(
   };
 }
 
-/** Ends the controller as a power cut would. */
+/** Kills the controller without letting it clean up. */
 export async function killed(run: Running): Promise<void> {
   run.process.kill("SIGKILL");
   await run.ended;
 }
 
-/** Waits until no run is at work on the node. */
+/** Waits until no run holds the node's lock. */
 export async function untilIdle(node: FleetNode): Promise<void> {
   await node.exec("flock /var/lib/rollcall/lock true");
 }

@@ -5,9 +5,8 @@ import { type End, RolloutEnd } from "./rollout-end.ts";
 import { holdWork, killed, type Name, RolloutFleet, untilIdle, WAVES, work } from "./rollout-fleet.ts";
 
 /**
- * A rollout of three waves: undisturbed; then one whose controller is killed, or whose link to a node is cut, and which is run again: the end is that
- * of one that nobody disturbed, and what is not to be done twice is done once. The fleet goes from one of two states to the
- * other and back, each time as a version of its own.
+ * A three-wave rollout is interrupted by killing the controller or cutting a connection, and then run again. It must
+ * end in the same state as an uninterrupted one. The fleet alternates between two states, each time as a new version.
  */
 let world: RolloutFleet;
 let end: RolloutEnd;
@@ -28,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => world?.stop());
 
-/** Merges the other of the two states; what was counted and made by hand of it is forgotten on the nodes. */
+/** Merges the other of the two states, and resets the work counters on the nodes. */
 async function change(): Promise<void> {
   side = side === "a" ? "b" : "a";
   await world.exec("rm -f /var/lib/app-*; : >/root/counts");
@@ -39,7 +38,7 @@ async function change(): Promise<void> {
   ]);
 }
 
-/** Another reconcile goes through: the lock of the dead one is taken over and said, and the end is as it should be. */
+/** Runs reconcile again, and expects the same final state as an uninterrupted rollout. */
 async function again(run: Running = world.start("reconcile", "--json")) {
   const { code, stdout, stderr } = await run.ended;
   expect([code, stderr]).toEqual([0, expect.any(String)]);
@@ -49,8 +48,8 @@ async function again(run: Running = world.start("reconcile", "--json")) {
   return document;
 }
 
-describe("undisturbed", () => {
-  test("a canary, one of another class, then the others; no node is visited before its wave", async () => {
+describe("an uninterrupted rollout on real nodes", () => {
+  test("updates the canary, then a node of another class, then the rest, strictly in wave order", async () => {
     await change();
     const { code, stderr } = await world.rollcall("reconcile");
     const said = stderr.split("\n").flatMap((line: string) => /wave \d of 3|n\d converged/.exec(line)?.[0] ?? []);
@@ -64,7 +63,7 @@ describe("undisturbed", () => {
   });
 
   // host-state/5.schedule-safe, rollout-model/5.twice
-  test("nothing due is 0, and touches neither nodes nor the record", async () => {
+  test("leaves a second reconcile nothing to do: it exits 0 and changes no node or observed state", async () => {
     const [before, refs] = [await world.snapshots(), world.remote.refs()];
     expect((await world.rollcall("reconcile")).code).toBe(0);
     const after = await world.snapshots();
@@ -74,9 +73,9 @@ describe("undisturbed", () => {
   });
 });
 
-describe("the controller is killed", () => {
-  // Every other moment beside the record: stories/interrupted.test.ts.
-  test("between the last change and its record", async () => {
+describe("the next reconcile completes a rollout whose controller was killed", () => {
+  // stories/interrupted.test.ts covers the other moments around writes of observed state.
+  test("after the last node changed but before observed state was pushed", async () => {
     await change();
     world.remote.killAt("before", "^refs/heads/observed .*generation [0-9]+ ends");
     const { code, stdout } = await world.start("reconcile").ended;
@@ -84,7 +83,7 @@ describe("the controller is killed", () => {
     expect(await again()).toMatchObject({ took_over: expect.stringContaining("whose process no longer exists") });
   });
 
-  test("in the middle of the canary's steps; what is left at work there is fenced off", async () => {
+  test("during the canary's steps, and stops the orphaned run on that node", async () => {
     const canary = world.node(CANARY);
     await change();
     const held = await holdWork(canary);
@@ -96,14 +95,14 @@ describe("the controller is killed", () => {
     await canary.exec(`until [ "$(cat /var/lib/rollcall/fence)" != '${fence}' ]; do sleep 0.02; done`);
     await held.letGo();
     const { run_id } = await again(second);
-    // The step that it was at is its last one: the rest is the work of the second run.
+    // The orphaned run stops after its current step, and the second run does the rest.
     const outcome = await canary.exec(`cat /var/lib/rollcall/runs/${run_id}/outcome`);
     expect(outcome.stdout).toMatch(/^run \d+ .*\nend 0 done.*\nend 1 done/s);
   });
 });
 
-describe("the link to a node is lost", () => {
-  test("in the middle of the canary's steps: the next run brings it to the same end", async () => {
+describe("the next reconcile completes a rollout that lost its connection to a node", () => {
+  test("during the canary's steps", async () => {
     const canary = world.node(CANARY);
     await change();
     const held = await holdWork(canary);
@@ -116,7 +115,7 @@ describe("the link to a node is lost", () => {
     expect(await again()).toMatchObject({ took_over: null });
   });
 
-  test("when its wave has begun: the next run brings it to the same end", async () => {
+  test("just after that node's wave started", async () => {
     await change();
     const pushed = world.remote.holdAt("^refs/heads/observed .*wave 3 starts");
     const run = world.start("reconcile");

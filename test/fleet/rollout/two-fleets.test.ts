@@ -4,7 +4,10 @@ import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
-/** One writable authority (DESIGN §3.7): two repositories with the same machine in their rosters, and a copy of one of them. */
+/**
+ * Only one fleet may manage a node. These tests use two repositories that list the same machine, and a copy of one of
+ * them.
+ */
 const [OURS, THEIRS] = ["a".repeat(32), "b".repeat(32)];
 const role = (path: string) =>
   `role: motd\nversion: 1\ndescription: Test.\non_release: remove\nresources:\n  - { type: file, path: ${path}, content: "x\\n" }\n`;
@@ -37,8 +40,8 @@ function declare(repository: FleetRepository, id: string, path: string, home = "
 
 const files = async () => (await node.exec("ls -d /etc/ours* /etc/theirs* 2>/dev/null")).stdout.trim().split("\n");
 
-describe("a node obeys one fleet", () => {
-  test("the first that acts on it; another one is refused in every verb, and changes nothing", async () => {
+describe("a node listed in two fleet repositories", () => {
+  test("belongs to the first that applies, and refuses check, apply and reconcile from the other", async () => {
     expect(await ours.rollcall("apply")).toMatchObject({ code: 0 });
     const state = await node.exec("cat /var/lib/rollcall/fence /var/lib/rollcall/owned");
     expect(state.stdout).toContain(OURS);
@@ -52,7 +55,7 @@ describe("a node obeys one fleet", () => {
     expect(await node.exec("cat /var/lib/rollcall/fence /var/lib/rollcall/owned")).toEqual(state);
   });
 
-  test("until a reviewed line takes it over, with what stands there", async () => {
+  test("moves to the other fleet once node adopt is merged, and keeps its existing files", async () => {
     const adopt = await theirs.rollcall("node", "adopt", node.name, "--reason", "moved here");
     expect(adopt).toMatchObject({ code: 0 });
     expect((await theirs.rollcall("plan")).stdout).toMatch(/Taken over from another fleet.*"moved here"/);
@@ -69,7 +72,7 @@ describe("a node obeys one fleet", () => {
   });
 });
 
-test("a copied repository contacts nobody until it is a fleet of its own", async () => {
+test("a copied repository contacts no node until fleet identity --new gives it its own id", async () => {
   declare(theirs, THEIRS, "/etc/theirs2", "acme/fleet");
   theirs.git("remote", "add", "origin", "git@github.com:Acme/fleet.git");
   expect(await theirs.rollcall("check")).toMatchObject({ code: 1 });

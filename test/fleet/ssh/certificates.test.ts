@@ -7,7 +7,7 @@ import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
-// Promise 5: the key to the fleet can live for an hour.
+// These tests cover short-lived SSH certificates, with which access to the fleet can expire after an hour.
 
 let fleet: Fleet;
 let node: FleetNode;
@@ -15,7 +15,7 @@ let authority: Authority;
 let repository: FleetRepository;
 const others: FleetRepository[] = [];
 
-/** The same fleet, by another key. */
+/** Clones the fleet repository with other SSH credentials. */
 function clone(environment: Readonly<Record<string, string>>): FleetRepository {
   const other = new FleetRepository(fleet, { ROLLCALL_SSH_KEY_FILE: "", ...environment });
   other.git("pull", "-q", repository.directory, "main");
@@ -23,7 +23,7 @@ function clone(environment: Readonly<Record<string, string>>): FleetRepository {
   return other;
 }
 
-/** The resources of docs/certificates.md, as people copy them. */
+/** Builds the base role from the resources in docs/certificates.md, as users would copy them. */
 function baseRole(version: number, revoked: readonly string[] = []): string {
   const page = readFileSync("docs/certificates.md", "utf8");
   const [, resources = ""] = /```yaml\n( {2}- type: file[\s\S]*?)```/.exec(page) ?? [];
@@ -51,7 +51,7 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-test("a job logs in with a key of its own, which the authority signs for it", async () => {
+test("a CI job logs in with its own key, which the SSH certificate authority signs on request", async () => {
   for (const path of ["/1.0/ssh/sign", "/v1/ssh/sign/fleet"] as const) {
     expect(await clone(authority.environment(path)).rollcall("check")).toMatchObject({ code: 0 });
   }
@@ -59,7 +59,7 @@ test("a job logs in with a key of its own, which the authority signs for it", as
   expect(stdout).toContain("ID repo:acme/fleet:environment:rollcall");
 });
 
-test("a stolen key opens nothing after its hour, and at once when it is revoked", async () => {
+test("an SSH certificate is rejected once it has expired or its key is revoked", async () => {
   const key = authority.file("stolen");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", key]);
   const thief = clone({ ROLLCALL_SSH_KEY_FILE: key });
@@ -82,7 +82,7 @@ test("a stolen key opens nothing after its hour, and at once when it is revoked"
   expect(await clone(authority.environment("/1.0/ssh/sign")).rollcall("check")).toMatchObject({ code: 0 });
 });
 
-test("key rotate brings another authority and takes the old key, and bootstrap hands it to new machines", async () => {
+test("key rotate replaces the old key with a certificate authority, which bootstrap gives to new machines", async () => {
   const keys = "/home/ops/.ssh/authorized_keys";
   await node.exec(`mkdir -p ~ops/.ssh; mv /etc/ssh/fleet_authorized_keys ${keys}; chown -R ops: ~ops/.ssh`);
   const other = new Authority();
@@ -101,7 +101,7 @@ test("key rotate brings another authority and takes the old key, and bootstrap h
   expect(parse(stdout).users[1].ssh_authorized_keys).toEqual([line]);
 });
 
-test("one line of known_hosts stands for all machines whose keys the authority signed", async () => {
+test("a @cert-authority line accepts a signed host key, unless it names another host or is revoked", async () => {
   const hostKey = authority.file("host.pub");
   writeFileSync(hostKey, readFileSync(`${node.root}/etc/ssh/ssh_host_ed25519_key.pub`));
   const signed = (name: string) => authority.sign(hostKey, "-h", "-n", name, "-V", "-5m:+1h");

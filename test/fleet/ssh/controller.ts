@@ -2,7 +2,10 @@ import { sshTransport } from "../../../src/adapters/ssh/transport.ts";
 import type { NodeTarget } from "../../../src/model/node/node.ts";
 import type { ChangeRequest } from "../../../src/model/node/node-operation.ts";
 
-/** One change from a process of its own, so that a test can kill the controller. Its order comes as JSON in argv. */
+/**
+ * Describes one change to run in a separate process, so that a test can kill the controller. It is passed as JSON in
+ * argv.
+ */
 export interface ControllerOrder {
   readonly knownHostsFile: string;
   readonly keyFile: string;

@@ -8,8 +8,8 @@ import { applyFleet, fleetWorks } from "../loop-run.ts";
 import { openTransport } from "../ssh-trial.ts";
 
 /**
- * A run that is killed between any two actions: the next apply converges, and no restart is lost. The service writes down
- * what it was started with, so that a node whose files are as declared and whose service still runs with the old ones shows.
+ * After a run is killed between any two operations, the next apply must converge without losing a restart. The service
+ * logs the configuration that it started with, which reveals a missed restart.
  */
 let fleet: Fleet;
 let node: FleetNode;
@@ -53,7 +53,9 @@ resources:
   });
 }
 
-/** Lets the first `count` effects through and then is gone, like a controller that is killed and a node that loses power. */
+/**
+ * Lets the first `count` operations through and then fails, as if the controller were killed and the node lost power.
+ */
 function cutAfter(count: number): { transport: Transport; operations: () => number } {
   let seen = 0;
   const cut: Transport = {
@@ -82,7 +84,7 @@ function firstOperations(request: ChangeRequest, count: number): Step[] {
   });
 }
 
-/** Nothing differs after an apply, the service runs with all that is new, and owes no restart. */
+/** Expects an apply to converge, with the service running the new configuration and no restart pending. */
 async function expectRunning(version: number): Promise<void> {
   const { outcomes, reports } = await applyFleet(works(version), transport);
   expect({ version, outcomes }).toMatchObject({ outcomes: [{ outcome: "converged" }] });
@@ -91,8 +93,8 @@ async function expectRunning(version: number): Promise<void> {
   expect(stdout).toBe(`unit${version} env${version}\nconf ${version}\n`);
 }
 
-describe("killed between two actions", () => {
-  test("at every boundary of a change of package, files, unit file and service", { timeout: 600_000 }, async () => {
+describe("an apply interrupted between any two operations", () => {
+  test("is completed by the next apply without losing the service restart", { timeout: 600_000 }, async () => {
     await expectRunning(1);
     let version = 1;
     let boundaries = 1;

@@ -41,19 +41,22 @@ test.each([
   ["dash", 17_000_001, {}],
   ["bash", 3_000_000, { user: "noisy" }],
   ["dash", 262_145, { transport: "openssh", user: "fishy" }],
-])("with %s as sh, %i bytes arrive intact and leave no upload behind (%j)", async (shell, bytes, settings) => {
-  await node.exec(`ln -sf ${shell} /bin/sh`);
-  const checksum = commitFile(bytes, settings);
-  const run = await repository.rollcall("reconcile");
-  expect(run.code, run.stdout + run.stderr).toBe(0);
-  expect(await onNode("sha256sum </srv/big")).toContain(checksum);
-  expect(await onNode("ls /var/lib/rollcall")).not.toContain("uploads");
-});
+])(
+  "with %s as sh, a file of %i bytes arrives intact and leaves no temporary upload (%j)",
+  async (shell, bytes, settings) => {
+    await node.exec(`ln -sf ${shell} /bin/sh`);
+    const checksum = commitFile(bytes, settings);
+    const run = await repository.rollcall("reconcile");
+    expect(run.code, run.stdout + run.stderr).toBe(0);
+    expect(await onNode("sha256sum </srv/big")).toContain(checksum);
+    expect(await onNode("ls /var/lib/rollcall")).not.toContain("uploads");
+  },
+);
 
 test.each([
   ["an upload", 3_000_000, "true"],
   ["the run's own files", 10, "cat /dev/zero >/var/lib/rollcall/filler"],
-])("a state directory without room for %s is reported as disk-full", async (_what, bytes, fill) => {
+])("a node whose state directory has no room for %s is reported as disk-full", async (_what, bytes, fill) => {
   const before = await onNode("sha256sum </srv/big");
   await node.exec(`mount -t tmpfs -o size=1m,mode=700 none /var/lib/rollcall && ${fill}`);
   const checksum = commitFile(bytes);

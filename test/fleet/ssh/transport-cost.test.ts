@@ -7,7 +7,7 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { commandStep, factsOf, openTransport, requestFor, runOn, targetOf } from "../ssh-trial.ts";
 
-/** Light: on a machine where nothing else starts processes they can be counted. */
+/** The node is light, because processes can be counted only where nothing else starts any. */
 let fleet: Fleet;
 let node: FleetNode;
 let transport: Transport;
@@ -16,7 +16,7 @@ beforeAll(async () => {
   fleet = await startFleet({ id: "transport-cost", nodes: 1, light: true });
   [node] = fleet.nodes as [FleetNode];
   transport = await openTransport(fleet);
-  // A run has been here, the connection stands: what is counted is one round trip and nothing else.
+  // A first run opens the connection, so later counts cover exactly one round trip.
   await runOn(transport, targetOf(node), "run-0", [commandStep("true")]);
 });
 afterAll(async () => {
@@ -35,7 +35,7 @@ function queries(count: number): NodeQueries {
   };
 }
 
-/** Processes that the node starts while `work` goes on, by its kernel's counter of process ids. */
+/** Counts the processes that the node starts during `work`, using the kernel's PID counter. */
 async function processesOf(work: () => Promise<unknown>): Promise<number> {
   const counter = async (): Promise<number> => {
     const { stdout } = await node.exec("read -r _ _ _ _ last </proc/loadavg; echo $last");
@@ -47,7 +47,7 @@ async function processesOf(work: () => Promise<unknown>): Promise<number> {
   return (await counter()) - before + empty;
 }
 
-test("a question costs as much for 200 resources as for one, and one round trip", async () => {
+test("querying 200 resources takes one SSH round trip and as many processes as querying one", async () => {
   const exec = vi.spyOn(ssh2.Client.prototype, "exec");
   const target = targetOf(node);
   const costs: number[] = [];
@@ -60,14 +60,14 @@ test("a question costs as much for 200 resources as for one, and one round trip"
   expect(costs[1]).toBe(costs[0]);
 });
 
-test("what is asked of every node costs one process beside the session's shell", async () => {
+test("reading a node's basic facts starts only one process besides the session's shell", async () => {
   const target = targetOf(node, { user: "root", become: "none" });
   await factsOf(transport, target);
-  // The account's login shell, which becomes /bin/sh; then cat.
+  // The two processes are the login shell, which execs /bin/sh, and cat.
   expect(await processesOf(() => factsOf(transport, target))).toBe(2);
 });
 
-test("a change costs the same round trip and a fixed number of processes, and four more for each command", async () => {
+test("a change takes one SSH round trip, a fixed number of processes and four more per command", async () => {
   const exec = vi.spyOn(ssh2.Client.prototype, "exec");
   const target = targetOf(node);
   const change = async (steps: number, asked: number): Promise<number> => {
@@ -88,13 +88,12 @@ test("a change costs the same round trip and a fixed number of processes, and fo
   expect(await change(1, 200)).toBe(one);
   const perStep = (await change(2, 1)) - one;
   expect(await change(21, 1)).toBe(one + 20 * perStep);
-  // The step's own shell, timeout, the shell of its text, and what reads that from its descriptor.
+  // They are the step's subshell, timeout, the shell that runs the command, and the reader of its descriptor.
   expect(perStep).toBe(4);
   expect(exec).toHaveBeenCalledTimes(8);
 });
 
-// DESIGN §1
-test("a way back costs no more than ten processes, and leaves nothing", async () => {
+test("preparing and discarding a rollback takes at most ten processes and leaves no files", async () => {
   const target = targetOf(node);
   const path = "/etc/hostname";
   const rollback: UnitRollback = {

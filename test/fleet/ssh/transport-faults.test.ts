@@ -39,8 +39,8 @@ afterEach(async () => {
   await node.exec("rm -rf /root/out");
 });
 
-describe("a stream that is cut", () => {
-  test("runs nothing, wherever it is cut", async () => {
+describe("a change script truncated in transit", () => {
+  test("runs no step on the node, wherever it is cut", async () => {
     const facts = await factsOf(transport, targetOf(node));
     const request = requestFor("run-cut", facts, [commandStep("echo ran >>/root/out")]);
     const script = changeScript(request, { boundary: randomBytes(16).toString("hex") });
@@ -57,8 +57,8 @@ describe("a stream that is cut", () => {
   });
 });
 
-describe("a link", () => {
-  test("lost in the middle of a change: unknown, never success; the node goes on, the next run knows", async () => {
+describe("the SSH transport", () => {
+  test("reports unknown when the connection drops mid-change, and the next run sees that the node finished", async () => {
     const target = targetOf(node);
     const held = await holdStep(node, "held");
     const result = runOn(transport, target, "run-lost", [held.step, commandStep("echo last >>/root/out")]);
@@ -76,7 +76,7 @@ describe("a link", () => {
     expect(await takeOutput(node)).toEqual(["held", "last"]);
   });
 
-  test("that goes silent in the middle of a change: unknown", async () => {
+  test("reports unknown when the network stops responding mid-change", async () => {
     const target = targetOf(node);
     const held = await holdStep(node, "held");
     const result = runOn(transport, target, "run-silent", [held.step]);
@@ -90,7 +90,7 @@ describe("a link", () => {
     expect(await takeOutput(node)).toEqual(["held"]);
   });
 
-  test("that is there no more: unreachable, also where a connection was open", async () => {
+  test("reports unreachable for a closed port or a dead network, even with an open connection", async () => {
     const own = await openTransport(fleet);
     const target = targetOf(node, { connectTimeoutMs: 1000 });
     await factsOf(own, target);
@@ -106,7 +106,7 @@ describe("a link", () => {
     await Promise.all([own.close(), fresh.close()]);
   });
 
-  test("to a node that is frozen: timed out, and in which phase", async () => {
+  test("reports timed-out with the handshake phase when the node is frozen", async () => {
     const target = targetOf(node, { connectTimeoutMs: 1000 });
     const fresh = await openTransport(fleet);
     await node.freeze();
@@ -117,11 +117,11 @@ describe("a link", () => {
     await fresh.close();
   });
 
-  test("to a node that freezes over a question: timed out", async () => {
+  test("reports timed-out when the node freezes during a query", async () => {
     const own = await openTransport(fleet);
     const target = targetOf(node, { stepTimeoutMs: 1000, connectTimeoutMs: 2000 });
     await factsOf(own, target);
-    // The login shell gives way only after it has been let, so that the question is on its way when the node freezes.
+    // The login shell blocks on a FIFO, so the query is in flight when the node freezes.
     await node.exec(
       "mkfifo /tmp/asked; chmod 666 /tmp/asked; echo 'echo x >/tmp/asked; read -r _ </tmp/never' >/tmp/rc; mkfifo /tmp/never; chmod 666 /tmp/never; cp /home/ops/.bashrc /tmp/keep; cat /tmp/rc /tmp/keep >/home/ops/.bashrc",
     );
@@ -135,8 +135,8 @@ describe("a link", () => {
   });
 });
 
-describe("a node", () => {
-  test("that loses power in the middle leaves a record of the step that was cut off", async () => {
+describe("a node that fails during a change", () => {
+  test("reports after a power cut which step was interrupted", async () => {
     const target = targetOf(node);
     const held = await holdStep(node, "held");
     const steps = [commandStep("echo first >>/root/out; sync"), held.step, commandStep("echo last >>/root/out")];
@@ -154,7 +154,7 @@ describe("a node", () => {
     expect(await takeOutput(node)).toEqual(["first", "after"]);
   });
 
-  test("whose disk is full before the run: named, nothing done", async () => {
+  test("runs no step and reports disk-full when its disk is already full", async () => {
     await node.exec(
       "mkdir -p /run/keep; mount -t tmpfs -o size=16k,mode=0700 none /var/lib/rollcall; cat /dev/zero >/var/lib/rollcall/fill",
     );
@@ -167,7 +167,7 @@ describe("a node", () => {
     expect(await takeOutput(node)).toEqual([]);
   });
 
-  test("whose disk fills up during the run still tells what became of each step", async () => {
+  test("still reports each step's result when its disk fills up midway", async () => {
     await node.exec("mount -t tmpfs -o size=64k,mode=0700 none /var/lib/rollcall");
     const steps = [
       commandStep("cat /dev/zero >/var/lib/rollcall/fill; true", "a"),

@@ -6,7 +6,7 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { openTransport, removeKnownHosts, targetOf } from "../ssh-trial.ts";
 
-/** Light nodes: more than a bastion's MaxStartups (10) behind it. */
+/** More nodes sit behind the bastion than its MaxStartups limit of 10. */
 const NODES = 11;
 
 let fleet: Fleet;
@@ -20,7 +20,7 @@ beforeAll(async () => {
   const [first, ...rest] = fleet.nodes as [FleetNode, ...FleetNode[]];
   bastion = first;
   behind = rest;
-  // The address that a node has on its own network, which only the bastion can reach.
+  // Only the bastion can reach a node's address on the internal network.
   const addresses = rest.map(async (node) => [node.name, (await node.exec("hostname -I")).stdout.trim()] as const);
   inside = new Map(await Promise.all(addresses));
   const lines = [[bastion, bastion.address] as const, ...rest.map((node) => [node, inside.get(node.name)] as const)];
@@ -40,16 +40,16 @@ async function withTransport<Result>(work: (transport: Transport) => Promise<Res
   }
 }
 
-/** Logins that the bastion's sshd holds at this moment: one process each in the session of the user. */
+/** Counts the open logins on a node by their sshd session processes. */
 async function loginsAt(node: FleetNode): Promise<number> {
   return Number((await node.exec("pgrep -c -f '^sshd: ops(@|$)' || true")).stdout);
 }
 
-describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
+describe.each(NODE_TRANSPORTS)("connecting through a bastion with the %s transport", (transport) => {
   const targetBehind = (node: FleetNode, parts: Partial<NodeTarget> = {}): NodeTarget =>
     targetOf(node, { address: inside.get(node.name) ?? "", transport, jump: targetOf(bastion), ...parts });
 
-  test("all nodes at once, over one connection of the bastion, again over the connections that stand", async () => {
+  test("reaches all nodes at once over one bastion login, and reuses the connections", async () => {
     await withTransport(async (transport) => {
       for (let round = 0; round < 2; round++) {
         const results = await Promise.all(behind.map((node) => transport.observe(targetBehind(node), NO_QUERIES)));
@@ -62,7 +62,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
     expect(await loginsAt(bastion)).toBe(0);
   });
 
-  test("its own host key is pinned, and so is the node's", async () => {
+  test("verifies the host keys of both the bastion and the node", async () => {
     const node = behind[0] as FleetNode;
     const without = (address: string): string =>
       knownHosts
@@ -80,7 +80,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
     });
   });
 
-  test("a node that is not there is unreachable, and takes no other with it", async () => {
+  test("reports a dead node as unreachable without affecting the others", async () => {
     const [gone, other] = behind as [FleetNode, FleetNode];
     await gone.kill();
     await withTransport(async (transport) => {
@@ -96,7 +96,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
     await gone.start();
   });
 
-  test("a bastion that forwards nothing says so", async () => {
+  test("names AllowTcpForwarding when the bastion refuses to forward", async () => {
     await bastion.exec("echo AllowTcpForwarding no >/etc/ssh/sshd_config.d/00-no.conf; kill -HUP 1");
     const node = behind[0] as FleetNode;
     const result = await withTransport((transport) => transport.observe(targetBehind(node), NO_QUERIES));
@@ -104,7 +104,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
     expect(result).toMatchObject({ outcome: "unreachable", message: expect.stringContaining("AllowTcpForwarding") });
   });
 
-  test("a bastion that goes away in the middle leaves its nodes' answers unknown", async () => {
+  test("reports unknown when the bastion connection drops during a query", async () => {
     const node = behind[0] as FleetNode;
     await node.exec(
       "mkfifo -m 666 /tmp/asked; sed -i '1i echo x >/tmp/asked; read -r _ </tmp/never' /home/ops/.bashrc; mkfifo -m 666 /tmp/never",
@@ -120,9 +120,9 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
   });
 });
 
-describe("many logins at one address", () => {
-  test("of which sshd would drop some all get in", async () => {
-    // Thirty accounts' worth of connections to one sshd: users differ, so that none is shared.
+describe("30 simultaneous SSH logins to one address", () => {
+  test("all succeed, although they exceed sshd's MaxStartups", async () => {
+    // Each login uses a different user, so no connection is shared.
     const users = Array.from({ length: 30 }, (_, index) => `u${index}`);
     await bastion.exec(users.map((user) => `useradd -m ${user}`).join("; "));
     await withTransport(async (transport) => {

@@ -49,8 +49,8 @@ function startController(order: Omit<ControllerOrder, "knownHostsFile" | "keyFil
   );
 }
 
-describe("a killed controller", () => {
-  test("leaves a node that finishes; the next run reads what happened and repeats nothing", async () => {
+describe("when the controller is killed during a change", () => {
+  test("the node finishes the steps, and the next run sees the results and repeats nothing", async () => {
     const target = targetOf(node);
     const held = await holdStep(node, "held");
     const steps = [commandStep("echo first >>/root/out"), held.step, commandStep("echo last >>/root/out")];
@@ -68,7 +68,7 @@ describe("a killed controller", () => {
     const after = await factsOf(transport, target);
     expect(after).toMatchObject({ busy: false, lastRun: { runId: "run-killed", ended: true } });
     expect(after.lastRun?.steps.map(({ state }) => state)).toEqual(["done", "done", "done"]);
-    // What was decided while it was at work is not done.
+    // A change that was planned from facts read during the earlier run is refused as stale.
     const late = await transport.change(
       target,
       requestFor("run-late", during, [commandStep("echo late >>/root/out")]),
@@ -78,7 +78,7 @@ describe("a killed controller", () => {
     expect(await takeOutput(node)).toEqual(["first", "held", "last"]);
   });
 
-  test("whose node is claimed by a newer run: the orphan stops before its next step", async () => {
+  test("the orphaned run stops before its next step once a newer run claims the node", async () => {
     const target = targetOf(node);
     const held = await holdStep(node, "held");
     const before = await factsOf(transport, target);
@@ -101,8 +101,8 @@ describe("a killed controller", () => {
   });
 });
 
-describe("two controllers at once", () => {
-  test("one goes on, the other hears that its steps are stale or that it was fenced; each line once", async () => {
+describe("two controllers changing one node at once", () => {
+  test("only one runs its steps, and the other is refused as stale", async () => {
     const target = targetOf(node);
     const other = await openTransport(fleet);
     try {
@@ -118,7 +118,7 @@ describe("two controllers at once", () => {
     }
   });
 
-  test("the one that is overtaken in the middle says who took over", async () => {
+  test("the one that is overtaken midway stops and names the run that took over", async () => {
     const target = targetOf(node);
     const other = await openTransport(fleet);
     try {

@@ -37,8 +37,8 @@ afterAll(async () => {
 });
 afterEach(() => node.exec("rm -rf /root/out"));
 
-describe.each(NODE_TRANSPORTS)("over %s", (way) => {
-  describe("accounts", () => {
+describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
+  describe("login", () => {
     const targetAs = (parts: Partial<NodeTarget> = {}) => targetOf(node, { transport: way, ...parts });
 
     test.each([
@@ -47,7 +47,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       ["root", "sudo"],
       ["fishy", "sudo"],
       ["noisy", "sudo"],
-    ] as const)("%s, become: %s", async (user, become) => {
+    ] as const)("runs steps as root with a clean environment for user %s with become: %s", async (user, become) => {
       const target = targetAs({ user, become });
       const facts = await factsOf(transport, target);
       const machineId = createHash("sha256")
@@ -59,7 +59,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(await takeOutput(node)).toEqual(["0 C / 0022"]);
     });
 
-    test("a German account answers as any other", async () => {
+    test("gets English error messages from an account with a German locale", async () => {
       await node.exec("echo 'LC_ALL=de_DE.UTF-8' >>/etc/environment");
       const fresh = await openTransport(fleet);
       try {
@@ -73,7 +73,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       }
     });
 
-    test("sudo that wants a password is refused as such, and nothing runs", async () => {
+    test("reports sudo-refused and runs nothing when sudo wants a password", async () => {
       const target = targetAs({ user: "asks" });
       const refused = { kind: "failure", outcome: "sudo-refused", message: expect.stringContaining("NOPASSWD") };
       expect(await transport.observe(target, NO_QUERIES)).toEqual(refused);
@@ -98,14 +98,14 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
         "auth-failed",
         /rejected every SSH key/,
       ],
-    ])("%s is no sudo trouble", async (_what, user, usermod, outcome, message) => {
+    ])("does not blame sudo for %s", async (_what, user, usermod, outcome, message) => {
       await node.exec(`useradd -m ${user}; ${usermod} ${user}`);
       const result = await transport.observe(targetAs({ user }), NO_QUERIES);
       await node.exec(`userdel -r ${user}`);
       expect(result).toEqual({ kind: "failure", outcome, message: expect.stringMatching(message) });
     });
 
-    test("a login that no key opens", async () => {
+    test("reports auth-failed when no key is accepted", async () => {
       const result = await transport.observe(targetAs({ user: "nobody-here" }), NO_QUERIES);
       expect(result).toMatchObject({
         outcome: "auth-failed",
@@ -114,7 +114,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     });
   });
 
-  describe("host keys", () => {
+  describe("host key checking", () => {
     const observeWith = async (knownHosts: string) => {
       const own = await openTransport(fleet, { knownHosts });
       try {
@@ -127,14 +127,14 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       execFileSync("ssh-keygen", ["-lf", "-"], { input: line, encoding: "utf8" }).split(" ")[1] as string;
     const other = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDJVuyQ5VxJbz0HAjoXZmDlmuPpVrqODmYpkOS8Q2Vog";
 
-    test("unknown: refused, its fingerprint named, nothing learned", async () => {
+    test("refuses an unknown key and shows its fingerprint", async () => {
       const shown = fingerprintOf(`${node.hostKey.type} ${node.hostKey.base64}`);
       const expected = { outcome: "host-key-unknown", message: expect.stringContaining(shown) };
       expect(await observeWith("")).toMatchObject(expected);
       expect(await observeWith(`elsewhere ${node.hostKey.type} ${node.hostKey.base64}\n`)).toMatchObject(expected);
     });
 
-    test("changed: refused, both fingerprints named", async () => {
+    test("refuses a changed key and shows both fingerprints", async () => {
       const result = await observeWith(`${node.address} ${other}\n`);
       expect(result).toMatchObject({ outcome: "host-key-changed" });
       const { message } = result as { message: string };
@@ -142,13 +142,13 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(message).toContain(fingerprintOf(other));
     });
 
-    test("of another type than the one it shows now: changed as well", async () => {
+    test("treats a known key of another type as a changed key", async () => {
       const ecdsa =
         "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBLzYxRlxbLLQ8oSPnpvVS2RYjGh8k1qlcdCVJvoVQTDP5xuYLTn/SHZ9vYPqeTlMBzPQFcbj4cKMe5FHmPCeJ24=";
       expect(await observeWith(`${node.address} ${ecdsa}\n`)).toMatchObject({ outcome: "host-key-changed" });
     });
 
-    test("one of several: asked for the known one", async () => {
+    test("negotiates the known key when the node has several", async () => {
       await node.exec("ssh-keygen -q -t ecdsa -N '' -f /etc/ssh/ssh_host_ecdsa_key");
       await node.exec(
         "echo HostKey /etc/ssh/ssh_host_ecdsa_key >>/etc/ssh/sshd_config.d/fleet.conf; systemctl restart ssh",
@@ -157,7 +157,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(await observeWith(`${node.address} ${key}\n`)).toMatchObject({ kind: "observed" });
     });
 
-    test("revoked, and known only by an authority", async () => {
+    test("refuses a revoked key, and a plain key listed only as @cert-authority", async () => {
       const line = `${node.address} ${node.hostKey.type} ${node.hostKey.base64}`;
       const revoked = { outcome: "host-key-changed", message: expect.stringContaining("revokes") };
       expect(await observeWith(`@revoked ${line}\n${line}\n`)).toMatchObject(revoked);
@@ -165,7 +165,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(await observeWith(`@cert-authority ${line}\n`)).toMatchObject(authority);
     });
 
-    test("hashed by ssh-keygen -H", async () => {
+    test("accepts a known_hosts file hashed by ssh-keygen -H", async () => {
       const directory = mkdtempSync(join(tmpdir(), "rollcall-hashed-"));
       copyFileSync(fleet.knownHostsFile, `${directory}/known_hosts`);
       execFileSync("ssh-keygen", ["-q", "-H", "-f", `${directory}/known_hosts`], { stdio: "ignore" });
@@ -177,8 +177,8 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
   });
 });
 
-describe("steps", () => {
-  test("a child that reads stdin eats nothing: it sees the end, and what stands after it runs", async () => {
+describe("steps run over SSH", () => {
+  test("a step that reads stdin gets EOF and does not consume later steps", async () => {
     const steps = [
       commandStep("cat >>/root/out; wc -c >>/root/out"),
       commandStep("ssh -o BatchMode=yes localhost true; head -n 1 >>/root/out; echo second >>/root/out"),
@@ -188,7 +188,7 @@ describe("steps", () => {
     expect(await takeOutput(node)).toEqual(["0", "second", "third"]);
   });
 
-  test("exit 255, a signal, a time-out: a step's own failure, never a lost link", async () => {
+  test("exit 255, a signal or a timeout fails the step and is not mistaken for a lost connection", async () => {
     const steps = [
       commandStep("exit 255", "a"),
       commandStep("kill -9 $$", "b"),
@@ -210,7 +210,7 @@ describe("steps", () => {
     expect(await takeOutput(node)).toEqual(["reached"]);
   });
 
-  test("are told of as they begin", async () => {
+  test("each is reported to the progress callback as it starts", async () => {
     const heard: number[] = [];
     const facts = await factsOf(transport, targetOf(node));
     const steps = [commandStep("true"), commandStep("true"), commandStep("true")];
@@ -218,7 +218,7 @@ describe("steps", () => {
     expect(heard).toEqual([0, 1, 2]);
   });
 
-  test("a daemon that a step starts holds up nobody", async () => {
+  test("a daemon started by a step keeps running and does not block the run", async () => {
     const steps = [commandStep("sleep 300 & echo $! >/root/daemon"), commandStep("setsid sleep 300 & true")];
     expect(statesOf(await runOn(transport, targetOf(node), "run-daemon", steps))).toEqual(["done", "done"]);
     expect((await node.exec("kill -0 $(cat /root/daemon)")).code, "the daemon outlives its step").toBe(0);
@@ -242,7 +242,7 @@ describe("steps", () => {
     await node.exec("rm /root/big");
   });
 
-  test("what the node lacks is named", async () => {
+  test("none run when the node lacks a required tool, and the error names it", async () => {
     await node.exec("mv /usr/bin/tail /usr/bin/tail.away");
     const result = await runOn(transport, targetOf(node), "run-poor", [commandStep("echo ran >>/root/out")]);
     await node.exec("mv /usr/bin/tail.away /usr/bin/tail");
