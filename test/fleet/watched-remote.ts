@@ -5,12 +5,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { FleetRepository } from "./command-line.ts";
 
-/** When a push is met: nothing of it has landed, or all of it has and nobody was told. */
+/**
+ * The moment at which a push is intercepted: before any of it lands, or after it has landed but before the client
+ * knows.
+ */
 export type Moment = "before" | "after";
 
 /**
- * Called with what a push brings, a line a ref, sorted: its name and the message of its commit. The first push that fits the
- * pattern in the file `kill-before` or `kill-after` ends the controller; one that fits `hold-after` waits to be let go.
+ * A git hook that lists the pushed refs with their commit messages, sorted. The first push that matches the pattern in
+ * `kill-before` or `kill-after` kills the controller. One that matches `hold-after` blocks until it is released.
  */
 const HOOK = (moment: Moment) => `#!/bin/sh
 [ -e kill-${moment} ] || [ -e hold-${moment} ] || exit 0
@@ -30,7 +33,7 @@ fi
 exit 0
 `;
 
-/** The remote of a fleet repository, which can end the controller at a push of the test's choice. */
+/** The remote of a fleet repository, which can kill the controller at a chosen push. */
 export class WatchedRemote {
   readonly directory = mkdtempSync(join(tmpdir(), "rollcall-remote-"));
   readonly #repository: FleetRepository;
@@ -48,28 +51,28 @@ export class WatchedRemote {
     repository.git("remote", "add", "origin", this.directory);
   }
 
-  /** Where a controller's id is looked for. */
+  /** The file from which the hook reads the controller's PID. */
   get pidFile(): string {
     return join(this.directory, "controller");
   }
 
-  /** Merged: main moves on, here and there. */
+  /** Commits to main and pushes it, as a merge would. */
   merge(): void {
     this.#repository.commit();
     this.#repository.git("push", "-q", "origin", "main");
   }
 
-  /** The next push whose first line fits ends the controller. */
+  /** Kills the controller at the next push whose first line matches. */
   killAt(moment: Moment, push: string): void {
     writeFileSync(join(this.directory, `kill-${moment}`), `${push}\n`);
   }
 
-  /** No push ends the controller any more. */
+  /** Cancels any pending kill. */
   spare(): void {
     for (const moment of ["before", "after"]) rmSync(join(this.directory, `kill-${moment}`), { force: true });
   }
 
-  /** The next push whose first line fits lands, and is answered only when it is let go. */
+  /** Lets the next matching push land, but delays the response until it is released. */
   holdAt(push: string): { readonly met: () => Promise<void>; readonly letGo: () => Promise<void> } {
     writeFileSync(join(this.directory, "hold-after"), `${push}\n`);
     const pipe = (name: string) => join(this.directory, name);
@@ -79,13 +82,13 @@ export class WatchedRemote {
     };
   }
 
-  /** By ref. */
+  /** Returns the commit id of each ref. */
   refs(): Readonly<Record<string, string>> {
     const lines = this.#git("for-each-ref", "--format=%(refname) %(objectname)").trim().split("\n");
     return Object.fromEntries(lines.map((line) => line.split(" ") as [string, string]));
   }
 
-  /** Of the commit that a ref points to. */
+  /** Returns the message of the commit that a ref points to. */
   message(ref: string): string {
     return this.#git("log", "-1", "--format=%B", ref);
   }

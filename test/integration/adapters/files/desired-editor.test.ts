@@ -35,11 +35,11 @@ function fleet() {
 
 const bumping = (root: string, editor = desiredEditor(root)) => ({ editor, repository: gitRepository(root) });
 
-/** Names that an edit leaves behind while it is at work, and must not after it. */
+/** Finds the temporary files of an edit, which must be gone once it has finished. */
 const leftovers = (names: readonly string[]) => names.filter((name) => /rollcall-(staged|edit)/.test(name));
 
-describe("an edit in a working tree", () => {
-  it("adds, sets and removes a node, each with its bump", async () => {
+describe("editing fleet files in a working tree", () => {
+  it("node add, set and remove each increment the generation", async () => {
     const { root, read, everything } = fleet();
     const editor = desiredEditor(root);
     const added = await runNodeAdd(editor, {
@@ -62,13 +62,13 @@ describe("an edit in a working tree", () => {
     expect(await runGenerationBump(bumping(root, editor), { generation: 45, above: null })).toMatchObject({
       exitCode: 0,
     });
-    // The identity comes with the first edit, and stays.
+    // The first edit adds the fleet id, and later edits keep it.
     const identity = /^# fleet\nversion: 2\nfleet: \{ id: "?[0-9a-f]{32}"? \}\ngeneration: 46\n$/;
     expect(read("roster/fleet.yaml")).toMatch(identity);
     expect(leftovers(everything())).toEqual([]);
   });
 
-  it("a bump after a change by hand raises all numbers that main asks for, each once", async () => {
+  it("generation bump increments the generation and a hand-edited role's version only once", async () => {
     const { root, read, write, commit } = fleet();
     commit({ "host-roles/r.yaml": role("r", "# kept\n"), "host-roles/s.yaml": role("s", "") });
     write({ "host-roles/r.yaml": role("r", "# kept\nrequires: [s]\n") });
@@ -86,7 +86,7 @@ describe("an edit in a working tree", () => {
     });
   });
 
-  it("does not touch a file when nothing changes or the number is stale", async () => {
+  it("no file is touched when nothing changes or the expected generation is stale", async () => {
     const { root, git } = fleet();
     const before = statSync(join(root, "roster/fleet.yaml")).mtimeMs;
     const same = await runNodeSet(desiredEditor(root), { name: "a", words: ["class=server"], generation: 42 });
@@ -100,7 +100,7 @@ describe("an edit in a working tree", () => {
     expect(git("status", "--porcelain")).toBe("");
   });
 
-  it("keeps permissions, and writes what a link leads to, not the link", async () => {
+  it("file permissions are kept, and a symlink's target is written instead of the link", async () => {
     const { root, read } = fleet();
     const path = join(root, "roster/nodes/a.yaml");
     chmodSync(path, 0o600);
@@ -113,7 +113,7 @@ describe("an edit in a working tree", () => {
     expect(read("roster/real.txt")).toContain("generation: 43");
   });
 
-  it("that fails on its way takes the way back", async () => {
+  it("an edit that fails midway restores all files", async () => {
     const { root, read, everything } = fleet();
     let operations = 0;
     const editor = desiredEditor(root, {
@@ -132,7 +132,7 @@ describe("an edit in a working tree", () => {
     });
   });
 
-  it("works in a folder without git", async () => {
+  it("generation bump works in a directory without git", async () => {
     const root = temporaryDirectory();
     expect(await runGenerationBump(bumping(root), { generation: null, above: null })).toMatchObject({
       exitCode: 1,
@@ -147,8 +147,8 @@ describe("an edit in a working tree", () => {
   });
 });
 
-describe("many writers with one number", () => {
-  it("one wins, and the others fail before anything is written", async () => {
+describe("concurrent node set calls with the same expected generation", () => {
+  it("exactly one succeeds, and the others exit 2 without writing", async () => {
     const { root, read, everything } = fleet();
     const answers = await Promise.all(
       Array.from({ length: 10 }, (_, index) =>
@@ -164,7 +164,7 @@ describe("many writers with one number", () => {
   });
 });
 
-describe("processes of their own", () => {
+describe("node set in separate processes", () => {
   const script = typescriptArguments(new URL("editor-child.ts", import.meta.url));
   const child = (...words: string[]) =>
     new Promise<number | string>((resolve) => {
@@ -174,7 +174,7 @@ describe("processes of their own", () => {
     });
 
   // fleet-state/2.generation-concurrent
-  it("with one number: one wins", async () => {
+  it("exactly one of three with the same expected generation succeeds", async () => {
     const { root, read } = fleet();
     const codes = await Promise.all(
       Array.from({ length: 3 }, (_, index) => child(root, "42", `vars.writer=w${index}`)),
@@ -184,7 +184,7 @@ describe("processes of their own", () => {
   }, 60_000);
 
   it.each([0, 1])(
-    "killed before effect %i: never the edit without its bump, and the next edit goes through",
+    "a kill before write %i never leaves the edit without its generation bump, and a retry works",
     async (at) => {
       const { root, read, everything, git } = fleet();
       expect(await child(root, "42", "class=desktop", String(at))).toBe("SIGKILL");
@@ -201,7 +201,7 @@ describe("processes of their own", () => {
     60_000,
   );
 
-  it("that are gone are taken over from, by one of many", async () => {
+  it("exactly one of several takes over the edit lock of a killed process", async () => {
     const { root, read } = fleet();
     await child(root, "42", "class=desktop", "0");
     const answers = await Promise.all(
@@ -214,13 +214,13 @@ describe("processes of their own", () => {
   }, 60_000);
 });
 
-describe("a lock", () => {
+describe("the working tree's edit lock", () => {
   const place = (root: string) => join(root, ".git/rollcall-edit.lock");
   const hold = (root: string, holder: object) => writeFileSync(place(root), JSON.stringify(holder));
   const bump = (root: string) =>
     runGenerationBump(bumping(root, desiredEditor(root, { patience: 30 })), { generation: null, above: null });
 
-  it("of a process that runs is respected", async () => {
+  it("blocks an edit while its process is running", async () => {
     const { root } = fleet();
     hold(root, { pid: process.pid, host: hostname(), began: null, token: "x" });
     expect(await bump(root)).toMatchObject({
@@ -235,13 +235,13 @@ describe("a lock", () => {
     });
   });
 
-  it("of another machine is respected, since nothing is known of it", async () => {
+  it("blocks an edit when it is held from another machine", async () => {
     const { root } = fleet();
     hold(root, { pid: 1, host: "elsewhere.example.org", began: null, token: "x" });
     expect(await bump(root)).toMatchObject({ exitCode: 2, document: { error: { code: "busy" } } });
   });
 
-  it.runIf(existsSync("/proc/self/stat"))("of a number that now belongs to another process is not", async () => {
+  it.runIf(existsSync("/proc/self/stat"))("is taken over when its PID now belongs to another process", async () => {
     const { root } = fleet();
     hold(root, { pid: process.pid, host: hostname(), began: "another boot/1", token: "x" });
     expect(await bump(root)).toMatchObject({ exitCode: 0 });

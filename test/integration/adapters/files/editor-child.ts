@@ -1,7 +1,8 @@
 import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
 import { runNodeSet } from "../../../../src/commands/roster/node-edit.ts";
 
-// A process of its own for desired-editor.test.ts: one `node set`, killed before its n-th effect when n is given.
+// Runs one `node set` in a separate process for desired-editor.test.ts. If n is given, it kills itself before operation
+// n.
 const [root = "", generation = "", word = "", killAt = ""] = process.argv.slice(2);
 let operations = 0;
 const editor = desiredEditor(root, {

@@ -7,7 +7,7 @@ import { gitIn } from "../../../support/git-remote/git-in.ts";
 
 const PERSON = ["-c", "user.name=t", "-c", "user.email=t@example.org"];
 
-it("edits a branch of the remote as one commit on top, and never over somebody else's", async () => {
+it("branchEditor pushes one commit on top of a remote branch, and fails if the branch has moved", async () => {
   const remote = bareRemote();
   const directory = join(emptyDirectory(), "clone");
   gitIn(remote.path, "symbolic-ref", "HEAD", "refs/heads/main");

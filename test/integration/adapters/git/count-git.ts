@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 
-/** The git commands that some work starts, as git's own trace has them. */
+/** Returns the git commands that `work` starts, according to git's trace. */
 export async function countGit(work: () => Promise<void>): Promise<string[]> {
   const trace = join(temporaryDirectory(), "trace");
   process.env.GIT_TRACE = trace;

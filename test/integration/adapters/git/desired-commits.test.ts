@@ -9,7 +9,7 @@ import { FLEET, node } from "../../../support/desired/text-files.ts";
 const text = (files: DesiredFiles | undefined, path: string) =>
   Buffer.from(files?.read(path)?.bytes() ?? []).toString();
 
-it("desired files are read and checked once where the working tree and several commits have the same", async () => {
+it("a fleet file that is identical in the working tree and several commits is validated only once", async () => {
   const fleet = gitFleet();
   const path = (name: string) => `roster/nodes/${name}.yaml`;
   const names = ["a", "b", "c"];
@@ -35,7 +35,7 @@ it("desired files are read and checked once where the working tree and several c
   expect(checks).toHaveBeenCalledTimes(4);
 });
 
-it("what was read stays as it was while the working tree goes on changing", async () => {
+it("a commit's fleet files are unaffected by later edits to the working tree", async () => {
   const fleet = gitFleet();
   fleet.commit({ "roster/fleet.yaml": "a", "roster/known_hosts": "b" });
   const repository = gitRepository(fleet.root);

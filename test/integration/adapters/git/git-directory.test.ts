@@ -4,12 +4,12 @@ import { expect, it } from "vitest";
 import { gitDirectoryOf } from "../../../../src/adapters/git/git-directory.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 
-it("git's own folder is found as git finds it", () => {
+it("gitDirectoryOf agrees with git rev-parse in subdirectories and linked worktrees", () => {
   const { root, git, commit } = gitFleet();
   commit({ "fleet/roster/a": "1" });
   const linked = temporaryDirectory();
   git("worktree", "add", "--quiet", "--detach", linked);
-  // It is no repository.
+  // An empty .git directory is not a repository.
   mkdirSync(join(root, "fleet/.git"));
   for (const directory of [root, join(root, "fleet"), linked, join(linked, "fleet")])
     expect(gitDirectoryOf(directory)).toBe(git("-C", directory, "rev-parse", "--absolute-git-dir").trim());

@@ -8,7 +8,7 @@ import { gitIn } from "../../../support/git-remote/git-in.ts";
 const directory = mkdtempSync(join(tmpdir(), "rollcall-objects-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-it("what does not fit into memory is read with its neighbours, by one process", async () => {
+it("readBlobs loads a blob beyond its memory limit in one batch with the neighbouring blobs", async () => {
   gitIn(directory, "init", "--quiet");
   const texts = Array.from({ length: 40 }, (_, index) => `${index}\n`.repeat(100));
   const ids = texts.map((text) => {
@@ -17,7 +17,7 @@ it("what does not fit into memory is read with its neighbours, by one process", 
   });
   const read = await readBlobs(directory, ids, 1000);
   const first = Buffer.from(read.get(ids[20] ?? "")?.bytes() ?? []).toString();
-  // What has been read with it is there whatever becomes of the repository.
+  // The blobs of that batch stay available after the repository is gone.
   rmSync(join(directory, ".git/objects"), { recursive: true });
   expect([first, ...ids.map((id) => Buffer.from(read.get(id)?.bytes() ?? []).toString())]).toEqual([
     texts[20],

@@ -10,7 +10,7 @@ it.each([
   ["git@github.com: Permission denied (publickey).", "remote-unauthorized", "deploy key"],
   ["ERROR: The key you are authenticating with has been marked as read only.", "remote-unauthorized", "write access"],
   ["ERROR: Repository not found.", "remote-missing", "check the address"],
-])("reports %s as it is, with the code %s", (message, code, hint) => {
+])("the git remote error %s is passed on verbatim with the code %s", (message, code, hint) => {
   const refusal = classifyGitFailure({
     code: 128,
     out: Buffer.alloc(0),

@@ -11,8 +11,8 @@ const text = (files: DesiredFiles | undefined, path: string) => {
   return bytes === undefined ? undefined : Buffer.from(bytes).toString("latin1");
 };
 
-describe("desired files", () => {
-  it("are the same in the working tree and in the commit made from it", async () => {
+describe("reading fleet files from git", () => {
+  it("gives the same paths and bytes for the working tree and the commit made from it", async () => {
     const fleet = gitFleet();
     const bytes = Uint8Array.from({ length: 256 }, (_, index) => index);
     fleet.commit({
@@ -38,7 +38,7 @@ describe("desired files", () => {
     expect(commit?.read("README.md")).toBeUndefined();
   });
 
-  it("of a folder inside a repository are named from that folder", async () => {
+  it("uses paths relative to the fleet directory when it is not the repository root", async () => {
     const fleet = gitFleet("fleets/one");
     fleet.commit({ "roster/fleet.yaml": "a" });
     fleet.write({ "roster/nodes/a.yaml": "new" });
@@ -47,7 +47,7 @@ describe("desired files", () => {
     expect((await repository.status()).dirty).toEqual(["roster/nodes/a.yaml"]);
   });
 
-  it("follow links that stay inside, and refuse all others", async () => {
+  it("follows symlinks to other fleet files, and refuses all other symlinks", async () => {
     const fleet = gitFleet();
     fleet.write({ "host-roles/a/files/real": "x", "host-roles/b/files/y": "y", secret: "s" });
     const link = (target: string, path: string) => symlinkSync(target, join(fleet.root, path));
@@ -74,7 +74,7 @@ describe("desired files", () => {
     }
   });
 
-  it("have no submodules among them", async () => {
+  it("refuses a submodule", async () => {
     const fleet = gitFleet();
     const commit = fleet.commit({ "roster/fleet.yaml": "a" });
     fleet.git("update-index", "--add", "--cacheinfo", `160000,${commit},host-roles/a`);
@@ -83,7 +83,7 @@ describe("desired files", () => {
     expect(files?.refused).toEqual([{ path: "host-roles/a", reason: "is a submodule" }]);
   });
 
-  it("are none where there are none", async () => {
+  it("returns nothing for an empty directory, an empty commit or an invalid ref", async () => {
     const empty = temporaryDirectory();
     expect((await gitRepository(empty).workingTree()).paths).toEqual([]);
     expect(await gitRepository(empty).at("HEAD")).toBeUndefined();
@@ -95,7 +95,7 @@ describe("desired files", () => {
       expect(await gitRepository(fleet.root).at(name)).toBeUndefined();
   });
 
-  it("of a commit cost one process, however many there are, and one for the ignored files of the working tree", async () => {
+  it("starts one git process for a commit of any size, and one for the working tree", async () => {
     const fleet = gitFleet();
     const many = Object.fromEntries(
       Array.from({ length: 300 }, (_, index) => [`roster/nodes/n${index}.yaml`, `name: n${index}\n`]),
@@ -110,7 +110,7 @@ describe("desired files", () => {
     expect(await countGit(async () => void (await repository.workingTree()))).toEqual(["ls-files"]);
   });
 
-  it("above four mebibytes are read when somebody asks", async () => {
+  it("loads a file above 4 MiB on demand", async () => {
     const fleet = gitFleet();
     const large = new Uint8Array(5_000_000).map((_, index) => index % 251);
     fleet.commit({ "host-roles/a/files/large": large });
@@ -121,8 +121,8 @@ describe("desired files", () => {
   });
 });
 
-describe("standing", () => {
-  it("outside git", async () => {
+describe("gitRepository.status", () => {
+  it("reports git: false outside a repository", async () => {
     const repositoryStatus = await gitRepository(temporaryDirectory()).status();
     expect(repositoryStatus).toEqual({
       git: false,
@@ -135,7 +135,7 @@ describe("standing", () => {
     });
   });
 
-  it("before the first commit, after it, and on a branch", async () => {
+  it("reports head, dirty files and merged before the first commit, after it and on a branch", async () => {
     const fleet = gitFleet();
     const repository = gitRepository(fleet.root);
     fleet.write({ "roster/fleet.yaml": "a", "elsewhere.txt": "b" });
@@ -166,7 +166,7 @@ describe("standing", () => {
     expect(await repository.status()).toMatchObject({ head: first, merged: true });
   });
 
-  it("sees changed, deleted, renamed and untracked files with odd names", async () => {
+  it("lists changed, deleted, renamed and untracked fleet files, including unusual names", async () => {
     const fleet = gitFleet();
     fleet.commit({ "roster/a": "1", "roster/b": "2", "roster/c c": "3", "parcels/p": "4", "README.md": "5" });
     fleet.git("mv", "roster/a", "roster/ä");
@@ -176,7 +176,7 @@ describe("standing", () => {
     expect((await gitRepository(fleet.root).status()).dirty).toEqual(dirty);
   });
 
-  it("is the same in a linked work tree", async () => {
+  it("works in a linked worktree", async () => {
     const fleet = gitFleet();
     const head = fleet.commit({ "roster/a": "1" });
     const linked = temporaryDirectory();
@@ -185,7 +185,7 @@ describe("standing", () => {
     expect(await gitRepository(linked).status()).toMatchObject({ head, merged: true, dirty: ["roster/a"] });
   });
 
-  it("skips ignored files, but sees those that git was told to assume unchanged", async () => {
+  it("skips ignored files, but lists changed files marked assume-unchanged or skip-worktree", async () => {
     const fleet = gitFleet();
     fleet.commit({ "roster/a": "1", "roster/b": "2", ".gitignore": "*.conf\n" });
     fleet.git("update-index", "--assume-unchanged", "roster/a");
@@ -196,7 +196,7 @@ describe("standing", () => {
     expect((await gitRepository(fleet.root).status()).dirty).toEqual(dirty);
   });
 
-  it("is behind once the main branch has changed the fleet, and not for anything else", async () => {
+  it("reports behind only when main has newer changes to fleet files", async () => {
     const fleet = gitFleet();
     const first = fleet.commit({ "roster/a": "1" });
     fleet.commit({ "README.md": "2" });
@@ -208,7 +208,7 @@ describe("standing", () => {
     expect(await gitRepository(fleet.root).status()).toMatchObject({ merged: true, behind: first });
   });
 
-  it("with a remote counts as merged only what the remote has", async () => {
+  it("counts a commit as merged only if the remote's main has it", async () => {
     const upstream = gitFleet();
     upstream.commit({ "roster/fleet.yaml": "a" });
     const fleet = gitFleet();
@@ -221,7 +221,7 @@ describe("standing", () => {
     expect(await gitRepository(fleet.root).status()).toMatchObject({ mainBranch: "origin/main", merged: true });
   });
 
-  it("is unpushed where a push of the main branch is all that is missing", async () => {
+  it("reports unpushed only when the local main is strictly ahead of the remote", async () => {
     const upstream = gitFleet();
     upstream.commit({ "roster/fleet.yaml": "a" });
     const fleet = gitFleet();
@@ -240,7 +240,7 @@ describe("standing", () => {
     expect(await unpushed()).toBe(false);
   });
 
-  it("follows the remote's own name for its default branch", async () => {
+  it("uses the remote's default branch even if it is not named main", async () => {
     const upstream = gitFleet();
     upstream.commit({ "roster/fleet.yaml": "a" });
     upstream.git("branch", "--move", "trunk");
@@ -249,7 +249,7 @@ describe("standing", () => {
     expect(await gitRepository(clone).status()).toMatchObject({ mainBranch: "origin/trunk", merged: true });
   });
 
-  it("reaches the remote as the caller's variables say, which editors, desktops and runners set", async () => {
+  it("main() reaches the remote with the caller's GIT_CONFIG variables", async () => {
     const [fleet, upstream] = [gitFleet(), gitFleet()];
     const commit = upstream.commit({ "roster/fleet.yaml": "version: 2\n" });
     fleet.git("remote", "add", "origin", "short:");
@@ -261,7 +261,7 @@ describe("standing", () => {
     expect(await gitRepository(fleet.root).main()).toEqual({ branch: "origin/main", commit });
   });
 
-  it("is not led astray by the variables of a hook", async () => {
+  it("ignores GIT_DIR and GIT_INDEX_FILE inherited from a git hook", async () => {
     const fleet = gitFleet();
     const other = gitFleet();
     const head = fleet.commit({ "roster/fleet.yaml": "a" });

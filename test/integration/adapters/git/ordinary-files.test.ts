@@ -14,27 +14,30 @@ it.each([
   ["false", ""],
   ["false", "* text=auto"],
   ["false", "*.bat eol=crlf\nold text"],
-])("reads what git then commits, with autocrlf=%s and the attributes %j", async (autocrlf, attributes) => {
-  const fleet = gitFleet();
-  fleet.commit({ "roster/old": "a\r\n", "roster/tracked.log": "1" });
-  fleet.git("config", "core.autocrlf", autocrlf);
-  fleet.git("config", "core.safecrlf", "false");
-  fleet.write({
-    ".gitattributes": attributes,
-    ".gitignore": "*.log",
-    "roster/new.log": "1",
-    "roster/old": "ab\r\n",
-    "roster/a b.bat": "a\r\nb\n",
-    "roster/binary": "\0\r\n",
-    "roster/large": "line\r\n".repeat(300_000),
-  });
-  const digests = (files) => files.paths.map((path) => [path, files.read(path).sha256]);
-  const before = digests(await gitRepository(fleet.root).workingTree());
-  fleet.commit();
-  expect(before).toEqual(digests(await gitRepository(fleet.root).at("HEAD")));
-});
+])(
+  "working tree files are read as git would commit them, with autocrlf=%s and the attributes %j",
+  async (autocrlf, attributes) => {
+    const fleet = gitFleet();
+    fleet.commit({ "roster/old": "a\r\n", "roster/tracked.log": "1" });
+    fleet.git("config", "core.autocrlf", autocrlf);
+    fleet.git("config", "core.safecrlf", "false");
+    fleet.write({
+      ".gitattributes": attributes,
+      ".gitignore": "*.log",
+      "roster/new.log": "1",
+      "roster/old": "ab\r\n",
+      "roster/a b.bat": "a\r\nb\n",
+      "roster/binary": "\0\r\n",
+      "roster/large": "line\r\n".repeat(300_000),
+    });
+    const digests = (files) => files.paths.map((path) => [path, files.read(path).sha256]);
+    const before = digests(await gitRepository(fleet.root).workingTree());
+    fleet.commit();
+    expect(before).toEqual(digests(await gitRepository(fleet.root).at("HEAD")));
+  },
+);
 
-it("reads, reports and edits .yml files under their own names", async () => {
+it("fleet files with a .yml extension are loaded, edited and reported under that name", async () => {
   const fleet = gitFleet();
   fleet.commit({ "roster/fleet.yml": FLEET, "roster/nodes/a.yml": "name: a\nclass: b\naddress: c\n" });
   expect(loadDesired(await gitRepository(fleet.root).at("HEAD")).state?.nodes).toMatchObject([{ name: "a" }]);
@@ -47,7 +50,7 @@ it("reads, reports and edits .yml files under their own names", async () => {
   ]);
 });
 
-it("accepts YAML that has one meaning", () => {
+it("fleet files may use YAML anchors, merge keys, unquoted octal modes and yes/False", () => {
   const { state, diagnostics } = loadDesired(
     textFiles({
       "roster/fleet.yaml": FLEET,
@@ -71,7 +74,7 @@ it.each([
   ["roster/known_hosts", "a\0b\0", /UTF-16/],
   ["parcels/p1/parcel.yml", "id: p1\n", /parcels\/p1\/parcel.yaml/],
   ["roster/nodes/a.yaml", "name: a\nclass:\u00a0b\naddress: c\n", /U\+00A0/],
-])("names the near miss in %s", (path, text, expected) => {
+])("the loader explains a common mistake in %s", (path, text, expected) => {
   const [first] = loadDesired(textFiles({ "roster/fleet.yaml": FLEET, [path]: text })).diagnostics;
   expect(`${first?.line} ${first?.message} ${first?.hint}`).toMatch(expected);
 });

@@ -41,11 +41,11 @@ it.each([
   ["git@unlisted:acme/fleet.git", "unlisted/acme/fleet"],
   ["https://github-work/acme/fleet", "github-work/acme/fleet"],
   ["-V:acme/fleet", "-v/acme/fleet"],
-])("the remote %s is named %s", async (url, name) => {
+])("the git remote %s is normalized to the repository name %s", async (url, name) => {
   expect(await cloneOf(url).remote()).toBe(name);
 });
 
-it("keeps the name as written when the ssh command cannot resolve it", async () => {
+it("an SSH host alias in a git remote is kept when the ssh command cannot resolve it", async () => {
   expect(await cloneOf("git@github-work:acme/fleet.git", "false").remote()).toBe("github-work/acme/fleet");
 });
 
@@ -56,7 +56,7 @@ it.each([
   ["github-work/acme/fleet", "git@github-work:acme/fleet.git", undefined],
   ["acme/fleet", "git@github-work:octocat/fleet.git", "copied-fleet"],
   ["acme/fleet", "git@enterprise:acme/fleet.git", "copied-fleet"],
-])("the home %s with the remote %s is refused with %s", async (home, url, code) => {
+])("for fleet.home %s and the git remote %s, the copied-fleet check returns %s", async (home, url, code) => {
   const fleet = { identity: { id: "f", home } } as Fleet;
   expect((await refuseCopiedFleet(fleet, cloneOf(url)))?.code).toBe(code);
 });
@@ -65,6 +65,6 @@ it.each([
   ["git@github.com:acme/fleet.git", true],
   ["https://github.com/acme/fleet", false],
   ["/srv/git/fleet:old", false],
-])("the remote %s uses SSH: %s", async (url, usesSsh) => {
+])("origin() reports for the remote %s that usesSsh is %s", async (url, usesSsh) => {
   expect(await cloneOf(url).origin?.()).toMatchObject({ usesSsh });
 });

@@ -14,7 +14,7 @@ function settingsAdded(environment: (workspace: string) => NodeJS.ProcessEnv) {
   return { workspace, settings };
 }
 
-it("trusts the checkout around the fleet, after the settings that the caller gave", () => {
+it("trustWorkspace adds the enclosing checkout to safe.directory after the caller's git settings", () => {
   const { workspace, settings } = settingsAdded((GITHUB_WORKSPACE) => ({
     GITHUB_ACTIONS: "true",
     GITHUB_WORKSPACE,
@@ -27,7 +27,7 @@ it("trusts the checkout around the fleet, after the settings that the caller gav
   });
 });
 
-it("trusts nothing outside a workflow or outside its workspace", () => {
+it("trustWorkspace adds nothing outside GitHub Actions or outside the job's workspace", () => {
   expect(settingsAdded((GITHUB_WORKSPACE) => ({ GITHUB_WORKSPACE })).settings).toEqual({});
   expect(settingsAdded((path) => ({ GITHUB_ACTIONS: "true", GITHUB_WORKSPACE: `${path}/fle` })).settings).toEqual({});
 });

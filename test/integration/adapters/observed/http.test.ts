@@ -7,8 +7,8 @@ import { addLine, held, put, record, storeIn } from "./stores.ts";
 
 const withToken = (url: string) => url.replace("//", "//x-access-token:hunter2-secret@");
 
-describe("over HTTP", () => {
-  it("four that write from one base lose nothing", async () => {
+describe("storing observed state on an HTTP git remote", () => {
+  it("four concurrent writers lose no data", async () => {
     const remote = await httpRemote();
     await record(storeIn(fleetCheckout(remote)), put({ log: "begin\n" }));
     const stores = Array.from({ length: 4 }, () => storeIn(clone(remote)));
@@ -20,32 +20,35 @@ describe("over HTTP", () => {
   });
 
   it.each([
-    // On a kept connection curl itself asks a second time, so that the remote is asked for what it has done already.
+    // On a kept-alive connection, curl retries by itself, so the remote receives the same push twice.
     ["keep-alive", 2],
     ["close", 1],
-  ] as const)("a push whose answer was lost (%s) counts as what it is: done, once", async (connection, asked) => {
-    const remote = await httpRemote();
-    remote.connection = connection;
-    const store = storeIn(fleetCheckout(remote));
-    const lock = await held(store, "r1");
-    const cuts: string[] = [];
-    remote.intercept = ({ method, url }) => {
-      if (method !== "POST" || !url?.endsWith("git-receive-pack") || cuts.length > 0) return undefined;
-      cuts.push(url);
-      return "cut";
-    };
-    remote.requests.length = 0;
-    expect((await record(store, addLine("log", "once"), lock)).kind).toBe("recorded");
-    expect(cuts).toHaveLength(1);
-    expect(remote.requests.filter((request) => /^POST .*git-receive-pack$/.test(request))).toHaveLength(asked);
-    expect(remote.file("observed", "log")).toBe("once");
-    expect(remote.git("rev-list", "--count", "observed")).toBe("1");
-    expect((await record(store, addLine("log", "twice"), lock)).kind).toBe("recorded");
-    expect(remote.file("observed", "log")).toBe("once\ntwice");
-    expect(remote.git("rev-list", "--count", "observed")).toBe("2");
-  });
+  ] as const)(
+    "a push whose response was lost (connection: %s) succeeds and is stored once",
+    async (connection, asked) => {
+      const remote = await httpRemote();
+      remote.connection = connection;
+      const store = storeIn(fleetCheckout(remote));
+      const lock = await held(store, "r1");
+      const cuts: string[] = [];
+      remote.intercept = ({ method, url }) => {
+        if (method !== "POST" || !url?.endsWith("git-receive-pack") || cuts.length > 0) return undefined;
+        cuts.push(url);
+        return "cut";
+      };
+      remote.requests.length = 0;
+      expect((await record(store, addLine("log", "once"), lock)).kind).toBe("recorded");
+      expect(cuts).toHaveLength(1);
+      expect(remote.requests.filter((request) => /^POST .*git-receive-pack$/.test(request))).toHaveLength(asked);
+      expect(remote.file("observed", "log")).toBe("once");
+      expect(remote.git("rev-list", "--count", "observed")).toBe("1");
+      expect((await record(store, addLine("log", "twice"), lock)).kind).toBe("recorded");
+      expect(remote.file("observed", "log")).toBe("once\ntwice");
+      expect(remote.git("rev-list", "--count", "observed")).toBe("2");
+    },
+  );
 
-  it("a lock whose answer was lost is held, also when somebody else wrote before it was asked for", async () => {
+  it("the lock is acquired although its push response was lost and another ref moved meanwhile", async () => {
     const remote = await httpRemote();
     remote.connection = "close";
     const store = storeIn(fleetCheckout(remote));
@@ -62,7 +65,7 @@ describe("over HTTP", () => {
     expect([landed, await lock.confirm()]).toEqual([true, true]);
   });
 
-  it("a push that was lost with the remote is not said to have been for nothing", async () => {
+  it("a push cut off by an outage fails with a hint that it may have been accepted", async () => {
     const remote = await httpRemote();
     remote.connection = "close";
     const store = storeIn(fleetCheckout(remote));
@@ -76,7 +79,7 @@ describe("over HTTP", () => {
     const answer = await record(store, put({ a: "1" }));
     expect(answer).toMatchObject({ kind: "failed", code: "remote-unreachable" });
     expect(answer.kind === "failed" && answer.hint).toMatch(/may have accepted the push/);
-    // It had arrived.
+    // The push did arrive.
     expect(remote.file("observed", "a")).toBe("1");
     remote.intercept = () => undefined;
     expect((await record(store, put({ a: "1" }))).kind).toBe("unchanged");
@@ -87,7 +90,7 @@ describe("over HTTP", () => {
     [403, "remote-unauthorized"],
     [404, "remote-missing"],
     [502, "remote-unreachable"],
-  ])("an answer %i to a push is %s, and no credential is in it", async (status, code) => {
+  ])("HTTP %i on a push is reported as %s, without the credentials", async (status, code) => {
     const remote = await httpRemote();
     const directory = fleetCheckout(remote);
     gitIn(directory, "remote", "set-url", "origin", withToken(remote.url));
@@ -101,7 +104,7 @@ describe("over HTTP", () => {
   it.each([
     [401, "remote-unauthorized"],
     [503, "remote-unreachable"],
-  ])("an answer %i to a read is %s, for the main branch too", async (status, code) => {
+  ])("HTTP %i on a fetch of observed state or main is reported as %s", async (status, code) => {
     const remote = await httpRemote();
     const directory = fleetCheckout(remote);
     gitIn(directory, "remote", "set-url", "origin", withToken(remote.url));
@@ -114,7 +117,7 @@ describe("over HTTP", () => {
     await expect(gitRepository(directory).main()).rejects.toMatchObject({ code });
   });
 
-  it("a server that is gone cannot be reached", async () => {
+  it("a stopped server is reported as remote-unreachable", async () => {
     const remote = await httpRemote();
     const directory = fleetCheckout(remote);
     await remote.close();
@@ -124,7 +127,7 @@ describe("over HTTP", () => {
     });
   });
 
-  it("the header that the checkout is configured with is what opens the door", async () => {
+  it("the checkout's http.extraheader is used to authenticate", async () => {
     const remote = await httpRemote();
     const directory = fleetCheckout(remote);
     const basic = Buffer.from("x-access-token:hunter2-secret").toString("base64");
@@ -136,7 +139,7 @@ describe("over HTTP", () => {
     expect(await gitRepository(directory).main()).toMatchObject({ branch: "origin/main" });
   });
 
-  it("a read of what is known is one conversation", async () => {
+  it("reading unchanged state takes only two HTTP requests", async () => {
     const remote = await httpRemote();
     const store = storeIn(fleetCheckout(remote));
     await record(store, put({ a: "1" }));

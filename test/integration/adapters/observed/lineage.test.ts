@@ -16,7 +16,7 @@ function commit(directory: string, path: string, content: string): string {
   return gitIn(directory, "rev-parse", "HEAD");
 }
 
-it("main is fetched anew, and known locally without a remote", async () => {
+it("gitRepository.main fetches the remote's main, or uses the local one without a remote", async () => {
   const remote = bareRemote();
   const directory = fleetCheckout(remote);
   const other = clone(remote);
@@ -28,7 +28,7 @@ it("main is fetched anew, and known locally without a remote", async () => {
   expect(await gitRepository(alone).main()).toEqual({ branch: "main", commit: tip });
 });
 
-it("lineage names the newest change of desired files and what it came from", async () => {
+it("lineage returns the newest commit that changed fleet files, and its relation to an earlier commit", async () => {
   const directory = fleetCheckout(null);
   const first = gitIn(directory, "rev-parse", "HEAD~1");
   const second = gitIn(directory, "rev-parse", "HEAD");
@@ -47,7 +47,7 @@ it("lineage names the newest change of desired files and what it came from", asy
   expect(await repository.lineage(head, null)).toMatchObject({ descends: true, same: false });
 });
 
-it("a clone that was cut says so, but only of what it lacks", async () => {
+it("lineage reports shallow only when the clone lacks the commits that it needs", async () => {
   const remote = bareRemote();
   const directory = fleetCheckout(remote);
   const first = gitIn(directory, "rev-parse", "HEAD~1");
@@ -58,12 +58,12 @@ it("a clone that was cut says so, but only of what it lacks", async () => {
   expect(await shallow.lineage(head, head)).toMatchObject({ shallow: false, descends: true, same: true });
 });
 
-it("a clone in which only the record was cut is whole", async () => {
+it("lineage does not report shallow when only the observed branch was fetched shallowly", async () => {
   const remote = bareRemote();
   const directory = fleetCheckout(remote);
   for (const each of ["1", "2"]) await record(storeIn(directory), put({ a: each }));
   const other = clone(remote, "--single-branch");
-  // Somebody's own hand: rollcall does not cut where nothing is cut yet.
+  // The user makes the clone shallow here. rollcall never does that to a complete clone.
   gitIn(other, "fetch", "--quiet", "--depth=1", "origin", "observed");
   expect(gitIn(other, "rev-parse", "--is-shallow-repository")).toBe("true");
   const head = gitIn(other, "rev-parse", "HEAD");

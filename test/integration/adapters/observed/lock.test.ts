@@ -15,7 +15,7 @@ function lockIn(directory: string): LockRecord {
   return lockRecordSchema.parse(JSON.parse(gitIn(directory, "log", "-1", "--format=%B", "refs/heads/observed-lock")));
 }
 
-/** Two controllers with checkouts of their own, and one clock. */
+/** Creates two controllers with separate checkouts and a shared clock. */
 function twoControllers() {
   const remote = bareRemote();
   const directory = fleetCheckout(remote);
@@ -23,8 +23,8 @@ function twoControllers() {
   return { remote, directory, clock, one: storeIn(directory, clock), two: storeIn(clone(remote), clock) };
 }
 
-describe("the lock", () => {
-  it("is one controller's, and its epoch rises with every holder, over released ones too", async () => {
+describe("the run lock in git", () => {
+  it("has one holder at a time, and its epoch increases with each new holder", async () => {
     const { one, two, remote } = twoControllers();
     const first = await held(one, "r1");
     expect(first.epoch).toBe(1);
@@ -40,7 +40,7 @@ describe("the lock", () => {
     expect(lockIn(remote.path)).toMatchObject({ epoch: 2, run_id: "r2", holder: "octocat, r2" });
   });
 
-  it("goes free with the last signs of life of its run, by the same push", async () => {
+  it("is released in the same push as the run's last heartbeats", async () => {
     const { one, two, remote } = twoControllers();
     const lock = await held(one, "r1");
     const pushes = await countGit(async () => {
@@ -51,12 +51,12 @@ describe("the lock", () => {
     expect(lockIn(remote.path)).toMatchObject({ epoch: 1, run_id: "r1", holder: null });
     expect(await lock.confirm()).toBe(false);
     const next = await held(two, "r2");
-    // Whose lock it is meanwhile is nothing to them.
+    // Heartbeats can be published whoever holds the lock.
     expect(await one.publish(put({ "heartbeats.json": "2" }), lock)).toMatchObject({ kind: "recorded" });
     expect(await next.confirm()).toBe(true);
   });
 
-  it("that its run left to other processes is theirs alone, until the time is up", async () => {
+  it("stays reserved for the same run id after leave(), until the reservation expires", async () => {
     const { one, two, clock, remote } = twoControllers();
     const first = await held(one, "r1");
     clock.minutes(1);
@@ -81,7 +81,7 @@ describe("the lock", () => {
     expect(await one.lock(request("r2"))).toMatchObject({ kind: "held", lock: { epoch: 3 } });
   });
 
-  it("goes to one of many that ask at once", async () => {
+  it("goes to exactly one of several simultaneous requests", async () => {
     const { remote } = twoControllers();
     const stores = Array.from({ length: 3 }, () => storeIn(clone(remote)));
     const answers = await Promise.all(stores.map((store, index) => store.lock(request(`r${index}`))));
@@ -89,7 +89,7 @@ describe("the lock", () => {
     expect(lockIn(remote.path).epoch).toBe(1);
   });
 
-  it("is renewed when a third of the lease has passed, and only then", async () => {
+  it("is renewed only after a third of the lease has passed", async () => {
     const { one, clock, remote } = twoControllers();
     const lock = await held(one, "r1");
     const taken = lockIn(remote.path).expires_at;
@@ -104,7 +104,7 @@ describe("the lock", () => {
     expect(lockIn(remote.path).expires_at).toBe(new Date(clock.ms + LEASE).toISOString());
   });
 
-  it("is renewed by each record, in the same push", async () => {
+  it("is renewed in the same push as each write of observed state", async () => {
     const { one, clock, remote } = twoControllers();
     const lock = await held(one, "r1");
     clock.minutes(2);
@@ -112,7 +112,7 @@ describe("the lock", () => {
     expect(lockIn(remote.path).expires_at).toBe(new Date(clock.ms + LEASE).toISOString());
   });
 
-  it("that ended is taken over, loudly; its holder notices and writes nothing any more", async () => {
+  it("can be taken over after it expires, and the old holder can then no longer write", async () => {
     const { one, two, clock, remote } = twoControllers();
     const lock = await held(one, "r1");
     await record(one, put({ a: "1" }), lock);
@@ -126,14 +126,14 @@ describe("the lock", () => {
     expect(remote.file("observed", "a")).toBe("1");
   });
 
-  it("whose lease ended unnoticed is still its holder's", async () => {
+  it("stays with its holder after it expires if no other run has taken it", async () => {
     const { one, clock } = twoControllers();
     const lock = await held(one, "r1");
     clock.minutes(60);
     expect(await lock.keep()).toEqual({ lost: null });
   });
 
-  it("lasts, without a remote to ask, as long as its lease", async () => {
+  it("is kept until its lease expires while the remote is unreachable", async () => {
     const { one, clock, directory } = twoControllers();
     const lock = await held(one, "r1");
     gitIn(directory, "remote", "set-url", "origin", `${directory}/gone.git`);
@@ -143,7 +143,7 @@ describe("the lock", () => {
     expect((await lock.keep()).lost).toMatch(/lease ended/);
   });
 
-  it("that ended goes to one of three that take it over at once", async () => {
+  it("goes to exactly one of three simultaneous takeovers after it expires", async () => {
     const { one, remote, clock } = twoControllers();
     await held(one, "r0");
     clock.minutes(11);
@@ -153,7 +153,7 @@ describe("the lock", () => {
     expect(lockIn(remote.path).epoch).toBe(2);
   });
 
-  it("is taken with a reason from whom it was given for, not from one who was quicker", async () => {
+  it("is not forcibly taken from a run that won the same takeover first", async () => {
     const { one, two, remote } = twoControllers();
     await held(one, "r1");
     // The remote holds the first push until the other one has landed.
@@ -168,7 +168,7 @@ describe("the lock", () => {
     expect(lockIn(remote.path)).toMatchObject({ epoch: 2, run_id: "r3" });
   });
 
-  it("is confirmed by the record itself, also when it was renewed a moment ago", async () => {
+  it("confirm() checks the remote and detects a takeover, even right after a renewal", async () => {
     const { one, two, remote } = twoControllers();
     const lock = await held(one, "r1");
     const serial = lockIn(remote.path).serial ?? 0;
@@ -180,8 +180,8 @@ describe("the lock", () => {
   });
 });
 
-describe("clocks that are wrong", () => {
-  it("behind: an expiry further ahead than a lease is not trusted, except with a reason", async () => {
+describe("the run lock with a wrong controller clock", () => {
+  it("a slow clock is refused with lock-clock unless a takeover reason is given", async () => {
     const { one, clock, remote } = twoControllers();
     await held(one, "r1");
     const late = storeIn(clone(remote), movedClock(new Date(clock.ms - 60 * 60_000).toISOString()));
@@ -191,7 +191,7 @@ describe("clocks that are wrong", () => {
     expect(forced.kind === "held" && forced.tookOver).toMatch(/by hand: the other clock is wrong/);
   });
 
-  it("ahead: a lock that seems to have ended is taken, and the one it was taken from can write nothing", async () => {
+  it("a fast clock takes over the lock, and the previous holder can no longer write", async () => {
     const { one, clock, remote } = twoControllers();
     const lock = await held(one, "r1");
     const early = storeIn(clone(remote), movedClock(new Date(clock.ms + 60 * 60_000).toISOString()));
@@ -199,14 +199,14 @@ describe("clocks that are wrong", () => {
     expect(taken.epoch).toBeGreaterThan(lock.epoch);
     expect(await record(one, put({ a: "1" }), lock)).toMatchObject({ kind: "lock-lost" });
     expect((await record(early, put({ a: "2" }), taken)).kind).toBe("recorded");
-    // What a fast clock leaves behind is told apart from a lease.
+    // An expiry written by a fast clock is distinguished from a valid lease.
     const right = storeIn(clone(remote), clock);
     expect(await right.lock(request("r3"))).toMatchObject({ kind: "refused", code: "lock-clock" });
   });
 });
 
-describe("a holder on this machine", () => {
-  it("that was killed is taken over from at once; one that lives is not", async () => {
+describe("a run lock held by a process on this machine", () => {
+  it("is respected while the process lives, and taken over at once after it is killed", async () => {
     const { directory, remote } = twoControllers();
     const child = spawn(process.execPath, [
       ...typescriptArguments(new URL("lock-holder-child.ts", import.meta.url)),
@@ -227,9 +227,9 @@ describe("a holder on this machine", () => {
   });
 });
 
-describe("a record that cannot be read", () => {
+describe("a damaged run lock", () => {
   // fleet-state/2.closed-lock
-  it("is nobody's to take without a reason; its epoch counts as far as it can be made out", async () => {
+  it("can be taken only with a reason, and its epoch is continued if it is readable", async () => {
     const { one, remote } = twoControllers();
     const tree = remote.git("hash-object", "-t", "tree", "-w", "/dev/null");
     const person = ["-c", "user.name=x", "-c", "user.email=x"];

@@ -13,8 +13,8 @@ import { held, movedClock, record, storeIn } from "./stores.ts";
 
 const NODES = nodeNames(1000);
 
-describe("a thousand nodes", () => {
-  it("cost no history while nothing but signs of life changes, and little when one node changes", async () => {
+describe("observed state for 1,000 nodes", () => {
+  it("does not grow with heartbeats, and grows by seven git objects when one node changes", async () => {
     const remote = bareRemote();
     const directory = fleetCheckout(remote);
     const clock = movedClock();
@@ -41,7 +41,7 @@ describe("a thousand nodes", () => {
     ]);
     expect((await record(store, () => change, lock)).kind).toBe("recorded");
     const made = remote.git("rev-list", "--objects", "observed", "--not", before.tip ?? "").split("\n");
-    // A commit, four folders and the two files.
+    // They are one commit, four trees and the two files.
     expect(made).toHaveLength(7);
   });
 });

@@ -7,7 +7,7 @@ import { bareRemote, clone, emptyDirectory, fleetCheckout } from "../../../suppo
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 import { addLine, held, put, record, storeIn } from "./stores.ts";
 
-/** A remote on disk with a checkout of it. */
+/** Creates a remote on disk and a checkout of it. */
 function pair() {
   const remote = bareRemote();
   return { remote, directory: fleetCheckout(remote) };
@@ -16,8 +16,8 @@ function pair() {
 describe.each([
   ["on a remote", () => pair()],
   ["in the local repository", () => ({ remote: null, directory: fleetCheckout(null) })],
-])("the record %s", (_where, make) => {
-  it("begins with nothing, and its branch is made by the first record", async () => {
+])("observed state %s", (_where, make) => {
+  it("is empty at first, and the first write creates its branch", async () => {
     const { directory } = make();
     const store = storeIn(directory);
     const before = await store.read();
@@ -29,7 +29,7 @@ describe.each([
     expect(observed.read("nodes/ab/a/state.json")).toBe("1\n");
   });
 
-  it("takes changes and removals, and makes no commit when there is nothing new", async () => {
+  it("stores changes and deletions, and makes no commit when nothing changed", async () => {
     const { directory } = make();
     const store = storeIn(directory);
     await record(store, put({ "a/b": "1", "a/c": "2", d: "ä\u0000\n" }));
@@ -42,7 +42,7 @@ describe.each([
     expect((await store.read()).observed.commit).toBe(second.files.commit);
   });
 
-  it("keeps signs of life in one commit without history", async () => {
+  it("keeps heartbeats in a single commit without history", async () => {
     const { directory, remote } = make();
     const store = storeIn(directory);
     await store.publish(put({ "heartbeats.json": "1", "reports/ab/a.json": "r" }));
@@ -52,7 +52,7 @@ describe.each([
     expect(gitIn(remote?.path ?? directory, "rev-list", "--count", "refs/heads/observed-live")).toBe("1");
   });
 
-  it("leaves working tree, index and HEAD byte for byte", async () => {
+  it("is written without changing the working tree, the index or HEAD", async () => {
     const { directory } = make();
     writeFileSync(join(directory, "roster/fleet.yaml"), "being edited\n");
     writeFileSync(join(directory, "roster/new.yaml"), "staged\n");
@@ -67,7 +67,7 @@ describe.each([
     expect(gitIn(directory, "for-each-ref", "refs/rollcall/building")).toBe("");
   });
 
-  it("re-roots the branch, keeps its files, and is done when there is nothing to lose", async () => {
+  it("can be compacted to one commit that keeps its files, and compacting again changes nothing", async () => {
     const { directory, remote } = make();
     const store = storeIn(directory);
     const told = { "rollouts/role/a/0123456789ab/r.jsonl": '{"at":"2026-11-01T10:00:00Z"}\n' };
@@ -79,14 +79,14 @@ describe.each([
     expect(answer.kind).toBe("recorded");
     expect((await store.read()).observed.read("log")).toBe("1\n2\n3\n");
     expect(gitIn(remote?.path ?? directory, "rev-list", "--count", "refs/heads/observed")).toBe("1");
-    // What was recorded then is gone, and before the first event there was nothing.
+    // History before the compaction is gone, and nothing existed before the first event.
     const begins = async (then: string) => (await store.read(new Date(then))).begins;
     expect([await begins("2026-11-01"), await begins("2026-11-02")]).toEqual([undefined, expect.stringMatching(/^20/)]);
     expect((await store.reroot(put({}), options)).kind).toBe("unchanged");
     expect((await record(storeIn(directory), addLine("log", "4"))).kind).toBe("recorded");
   });
 
-  it("loses nothing of four that write from one base", async () => {
+  it("loses no data with four concurrent writers", async () => {
     const { directory, remote } = make();
     await record(storeIn(directory), put({ log: "begin\n" }));
     const directories = Array.from({ length: 4 }, () => (remote === null ? directory : clone(remote)));
@@ -100,7 +100,7 @@ describe.each([
   });
 });
 
-/** Every file with its bytes, the index among them, and HEAD. */
+/** Lists the hash of every file, including the index and HEAD. */
 function treeOf(directory: string): readonly string[] {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -109,8 +109,8 @@ function treeOf(directory: string): readonly string[] {
   return files.map((path) => `${path} ${createHash("sha256").update(readFileSync(path)).digest("hex")}`).sort();
 }
 
-describe("several processes of one checkout", () => {
-  it("that share it and its remote lose nothing", async () => {
+describe("several observed state writers in one checkout", () => {
+  it("lose no data when they push at the same time", async () => {
     const { remote, directory } = pair();
     const stores = Array.from({ length: 4 }, () => storeIn(directory));
     const answers = await Promise.all(stores.map((store, index) => record(store, addLine("log", `line ${index}`))));
@@ -119,8 +119,8 @@ describe("several processes of one checkout", () => {
   });
 });
 
-describe("a refusal by the remote", () => {
-  it("of one ref leaves both as they were", async () => {
+describe("git failures while writing observed state", () => {
+  it("a protected branch fails with push-protected and changes neither the state nor the lock ref", async () => {
     const { remote, directory } = pair();
     const store = storeIn(directory);
     await record(store, put({ a: "1" }));
@@ -140,7 +140,7 @@ describe("a refusal by the remote", () => {
     expect((await record(store, put({ a: "3" }), lock)).kind).toBe("recorded");
   });
 
-  it("by a hook is not tried again", async () => {
+  it("a push declined by a hook is reported and not retried", async () => {
     const { remote, directory } = pair();
     remote.hook("pre-receive", `echo x >> "$PWD/asked"; echo "not on a Friday"; exit 1`);
     const answer = await record(storeIn(directory), put({ a: "1" }));
@@ -149,7 +149,7 @@ describe("a refusal by the remote", () => {
     expect(Object.keys(remote.refs())).toEqual(["refs/heads/main"]);
   });
 
-  it("in the local repository is told as well", async () => {
+  it("a local hook's refusal or a checked-out observed branch is reported with its own code", async () => {
     const directory = fleetCheckout(null);
     const hook = join(directory, ".git/hooks/reference-transaction");
     mkdirSync(dirname(hook));
@@ -168,18 +168,18 @@ describe("a refusal by the remote", () => {
     rmSync(hook);
     execFileSync("git", ["branch", "observed"], { cwd: directory });
     execFileSync("git", ["switch", "--quiet", "observed"], { cwd: directory });
-    // Another work tree of the repository is asked as well.
+    // A checkout in another worktree of the repository counts too.
     const linked = emptyDirectory();
     gitIn(directory, "worktree", "add", "--quiet", "-b", "topic", linked);
     for (const tree of [directory, linked]) {
       const answer = await record(storeIn(tree), put({ a: "1" }));
       expect(answer).toMatchObject({ kind: "failed", code: "branch-checked-out" });
     }
-    // Who writes no record needs only the lock.
+    // Taking the lock still works, because it does not write the observed branch.
     expect((await held(storeIn(directory), "r1")).epoch).toBe(1);
   });
 
-  it("that was added later gets the record from here, and nothing old stays behind", async () => {
+  it("local state blocks until it can be pushed to a newly added remote, and is then moved there", async () => {
     const directory = fleetCheckout(null);
     await record(storeIn(directory), put({ log: "a pause\n" }));
     const remote = bareRemote();
@@ -194,7 +194,7 @@ describe("a refusal by the remote", () => {
     expect(gitIn(directory, "branch", "--list", "observed*")).toBe("");
   });
 
-  it("that went away is said, and nothing else happens", async () => {
+  it("a deleted remote is reported as remote-missing for reads, writes and locking", async () => {
     const { remote, directory } = pair();
     const store = storeIn(directory);
     const lock = await held(store, "r1");
@@ -209,8 +209,8 @@ describe("a refusal by the remote", () => {
   });
 });
 
-describe("a person's clone", () => {
-  it("is left whole, with all of main, when it takes the record", async () => {
+describe("a user's clone of the fleet repository", () => {
+  it("keeps its full history and stays pushable after it fetches and writes observed state", async () => {
     const { remote, directory } = pair();
     for (const line of ["1", "2", "3"]) await record(storeIn(directory), addLine("log", line));
     const person = clone(remote, "--single-branch");
@@ -229,7 +229,7 @@ describe("a person's clone", () => {
   it.each([
     ["whole", []],
     ["shallow", ["--depth=2"]],
-  ])("(%s) keeps its history where the record was branched off from main", async (_how, options) => {
+  ])("(%s) keeps main's history when the observed branch was created from main", async (_how, options) => {
     const remote = bareRemote();
     const directory = fleetCheckout(remote);
     remote.git("branch", "observed", "main");
@@ -243,14 +243,14 @@ describe("a person's clone", () => {
   });
 });
 
-describe("a shallow clone", () => {
-  it("of the fleet repository records as any other", async () => {
+describe("observed state in an incomplete clone", () => {
+  it("a shallow clone can write it without fetching its full history", async () => {
     const { remote, directory } = pair();
     for (const line of ["1", "2", "3"]) await record(storeIn(directory), addLine("log", line));
     const shallow = clone(remote, "--depth=1");
     const store = storeIn(shallow);
     await store.read();
-    // It takes no more of the record than of main.
+    // Observed state is fetched as shallowly as main.
     expect(gitIn(shallow, "rev-list", "--count", "refs/remotes/origin/observed")).toBe("1");
     const answer = await record(store, addLine("log", "4"), await held(store, "r1"));
     expect(answer.kind).toBe("recorded");
@@ -261,7 +261,7 @@ describe("a shallow clone", () => {
     expect(gitIn(shallow, "rev-list", "--count", "refs/remotes/origin/observed")).not.toBe("6");
   });
 
-  it("that is partial reads what it was not given", async () => {
+  it("a partial clone fetches the missing blobs when it reads them", async () => {
     const { remote, directory } = pair();
     await record(storeIn(directory), put({ a: "1", "b/c": "2" }));
     remote.git("config", "uploadpack.allowFilter", "true");

@@ -11,7 +11,8 @@ import { gitIn } from "../../../support/git-remote/git-in.ts";
 import { pushedCommits } from "../../../support/git-remote/pushed-commits.ts";
 import { held, movedClock, put, record, request } from "./stores.ts";
 
-// The fourth promise (SECURITY.md): the record can be withheld, never forged. Whoever attacks it here may push to every branch but main.
+// Signed observed state can be withheld but not forged (see SECURITY.md). The attacker here may push to every branch
+// except main.
 
 const keys = mkdtempSync(join(tmpdir(), "rollcall-signers-"));
 afterAll(() => rmSync(keys, { recursive: true }));
@@ -27,7 +28,7 @@ const [ada, ben, eve] = [key("ada"), key("ben"), key("eve")];
 
 const SOMEBODY = ["-c", "user.name=Eve", "-c", "user.email=eve@example.org"];
 
-/** A remote whose main lists these signers, and how others reach its record. */
+/** Creates a remote whose main lists these signers, and stores that access its observed state. */
 function fleet(signers: string, id = "0123456789abcdef") {
   const remote = bareRemote();
   let parents: readonly string[] = [];
@@ -53,7 +54,7 @@ function fleet(signers: string, id = "0123456789abcdef") {
 
 type Fleet = ReturnType<typeof fleet>;
 
-/** What one push can do that nobody reviewed. */
+/** Pushes an unreviewed commit to the observed branch. */
 function forge({ remote }: Fleet, files: Readonly<Record<string, string>>, ...commit: string[]): string {
   const directory = clone(remote);
   gitIn(directory, "switch", "--quiet", "observed");
@@ -73,12 +74,12 @@ const signedBy = ({ file }: { file: string }) => [
   "commit.gpgsign=true",
 ];
 
-describe("a record that somebody else wrote", () => {
+describe("a forged commit of observed state", () => {
   it.each([
     ["without a signature", [], "it has no signature"],
     ["with a key that main does not list", signedBy(eve), "its key is not in roster/allowed_signers"],
     ["with a listed key, for no fleet", signedBy(ada), "it is signed for another fleet"],
-  ])("%s is ignored, named, and outdone by the next run", async (_how, commit, why) => {
+  ])("%s is ignored, reported and superseded by the next write", async (_how, commit, why) => {
     const own = fleet(ada.line);
     const store = own.by(ada);
     await record(store, put({ "failed.json": "web-01 is broken\n" }));
@@ -89,11 +90,11 @@ describe("a record that somebody else wrote", () => {
     expect(await record(store, put({}))).toMatchObject({ kind: "recorded" });
     const after = await own.store({}).read();
     expect([after.observed.paths, after.observed.foreign]).toEqual([["failed.json"], undefined]);
-    // What was pushed stays to be seen.
+    // The forged commit stays in the history as evidence.
     expect(own.remote.git("log", "--format=%H", "observed")).toContain(forged);
   });
 
-  it("under a signature that was taken from a true commit is ignored", async () => {
+  it("is ignored when its signature was copied from a genuine commit", async () => {
     const own = fleet(ada.line);
     await record(own.by(ada), put({ "failed.json": "web-01 is broken\n" }));
     const directory = clone(own.remote);
@@ -111,7 +112,7 @@ describe("a record that somebody else wrote", () => {
     ]);
   });
 
-  it("and that lost its past is as if it were not there", async () => {
+  it("that replaces the whole history makes the state read as empty", async () => {
     const own = fleet(ada.line);
     await record(own.by(ada), put({ a: "1" }));
     const directory = clone(own.remote);
@@ -124,7 +125,7 @@ describe("a record that somebody else wrote", () => {
     expect((await own.store({}).read()).live.foreign).toBeUndefined();
   });
 
-  it("is seen through from a clone that has the newest commit alone", async () => {
+  it("is skipped even from a shallow clone that has only that commit", async () => {
     const own = fleet(ada.line);
     await record(own.by(ada), put({ a: "1" }));
     forge(own, { a: "2" });
@@ -134,8 +135,8 @@ describe("a record that somebody else wrote", () => {
   });
 });
 
-describe("who writes the record", () => {
-  it("is refused before anything happens without a key that is listed", async () => {
+describe("signing observed state", () => {
+  it("locking and writing are refused without a key in allowed_signers", async () => {
     const own = fleet(ada.line);
     for (const store of [own.store({}), own.by(eve)]) {
       expect(await store.objection()).toMatchObject({ code: "record-key" });
@@ -145,7 +146,7 @@ describe("who writes the record", () => {
     expect(own.remote.git("for-each-ref", "refs/heads/observed*")).toBe("");
   });
 
-  it("may be two at once with keys of their own, one of them a text as in a workflow", async () => {
+  it("two writers can use their own keys at once, one from a file and one from a variable", async () => {
     const own = fleet(ada.line + ben.line);
     const inWorkflow = own.store({ ROLLCALL_SIGNING_KEY: readFileSync(ben.file, "utf8") });
     const lock = await held(inWorkflow, "r1");
@@ -157,7 +158,7 @@ describe("who writes the record", () => {
     expect(message).toMatch(/^Run: r1\nEpoch: 1$/m);
   });
 
-  it("counts no more once main does not list the key", async () => {
+  it("a signer's commits are ignored once main no longer lists the key", async () => {
     const own = fleet(ada.line + ben.line);
     await record(own.by(ada), put({ a: "1" }));
     await record(own.by(ben), put({ b: "2" }));
@@ -165,7 +166,7 @@ describe("who writes the record", () => {
     expect((await own.store({}).read()).observed).toMatchObject({ paths: ["a"], foreign: [{}] });
   });
 
-  it("needs no key in a fleet that lists none, and signs before one is listed when there is one", async () => {
+  it("no key is needed without allowed signers, and a key can sign before it is listed", async () => {
     const own = fleet("# nobody yet\n");
     expect(await record(own.store({}), put({ a: "1" }))).toMatchObject({ kind: "recorded" });
     expect(await record(own.store({}), put({}))).toMatchObject({ kind: "unchanged" });

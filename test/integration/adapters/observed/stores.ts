@@ -47,7 +47,7 @@ export async function held(store: Store, runId: string, more: Partial<LockReques
 export const put = (files: Readonly<Record<string, string | null>>) => (): ObservedWrites =>
   new Map(Object.entries(files));
 
-/** Adds one line to a file that others add to as well: whoever forgets what others wrote loses their lines. */
+/** Appends a line to a shared file, so that a write based on stale state would lose other writers' lines. */
 export const addLine =
   (path: string, line: string) =>
   (files: ObservedFiles): ObservedWrites =>
