@@ -56,9 +56,11 @@ it.each([
   ],
   ["{{ facts.os_family }} {{ facts.cpus | default(1) }} {{ node.groups }}", "", "debian 1 ['web']"],
   ["key={{ token }}", "", "key=<secret env:TOKEN>"],
-])("renders %s", (text, head, content) => expect(resources(templated(text, head))).toMatchObject([{ content }]));
+])("a role's Jinja template resolves the variables in %s", (text, head, content) =>
+  expect(resources(templated(text, head))).toMatchObject([{ content }]),
+);
 
-it("loops, filters, and lets an id stand for all instances", () => {
+it("for_each and when expand resources, and an id refers to all of its instances", () => {
   const found = resources(
     fleet(`vars: { sites: [{ name: a, tls: true }, { name: b, tls: false }, { name: c, tls: true }] }
 resources:
@@ -124,7 +126,9 @@ it.each([
       ),
     }),
   ],
-])("gives one diagnostic: %s", (expected, files) => expect(problems(files)).toEqual([expect.stringMatching(expected)]));
+])("an invalid Jinja role produces exactly one diagnostic: %s", (expected, files) =>
+  expect(problems(files)).toEqual([expect.stringMatching(expected)]),
+);
 
 it.each([
   ["{ type: file, path: /a, content: '{{ token }}' }", "Add template: true"],
@@ -136,19 +140,19 @@ it.each([
   ["{ type: link, path: /a, src: /b }", "write target"],
   ["{ type: directory, path: '/{{ inventory_hostname }}' }", "node.name"],
   ["{ type: directory, path: '/{{ ansible_facts.hostname }}' }", "facts.NAME"],
-])("corrects the Ansible habit in %s", (resource, hint) => {
+])("validation hints at rollcall's syntax for the Ansible-style resource %s", (resource, hint) => {
   const { diagnostics } = loadDesired(fleet(`resources: [${resource}]`));
   expect(diagnostics).toMatchObject([{ hint: expect.stringContaining(hint) }]);
 });
 
-it("warns of a .j2 file that is not rendered, but not of braces that are meant as text", () => {
+it("validation warns about a .j2 source that is not rendered, but not about literal braces", () => {
   const shipped = fleet("resources: [{ type: file, path: /a, source: a.j2 }]", { "host-roles/web/files/a.j2": "" });
   expect(problems(shipped)).toEqual([expect.stringMatching(/^jinja-not-enabled /)]);
   for (const keys of ["content: '{{ b }}', template: false", "content: '{{ .Name }} {{ $value }}'"])
     expect(problems(fleet(`resources: [{ type: file, path: /a, ${keys} }]`))).toEqual([]);
 });
 
-it("lets priority decide between groups, and says where a value comes from", () => {
+it("the group with the higher priority sets a variable, and vars shows where the value comes from", () => {
   const files = templated("{{ c }}", "", { "roster/groups/a.yaml": "nodes: [n1]\npriority: 1\nvars: { c: rival }\n" });
   expect(resources(files)).toMatchObject([{ content: "rival" }]);
   expect(runVars(files, "n1").document.vars.filter(({ name }) => name === "c")).toMatchObject([
@@ -161,7 +165,7 @@ it("lets priority decide between groups, and says where a value comes from", () 
   ]);
 });
 
-it("changes a node's digest exactly when its resources, health or on_release change", () => {
+it("a role's digest for a node changes exactly when its rendered resources, health or on_release change", () => {
   const word = fc.constantFrom("x", "y");
   const fields = {
     tls: fc.boolean(),

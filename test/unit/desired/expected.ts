@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { z } from "zod";
 import type { LoadedDesired } from "../../../src/desired/load-desired.ts";
 
-/** A diagnostic as a case file has it. */
+/** A diagnostic as it is written in a case file. */
 export const expectedDiagnostic = z.strictObject({
   file: z.string().optional(),
   code: z.string(),
@@ -10,11 +10,13 @@ export const expectedDiagnostic = z.strictObject({
   column: z.number(),
   key: z.string(),
   severity: z.enum(["error", "warning"]).default("error"),
-  /** Must be part of message or hint. */
+  /** Text that the message or the hint must contain. */
   says: z.string().optional(),
 });
 
-/** Every diagnostic, no more and no less, each with something to do; then values by their path in the desired state. */
+/**
+ * Asserts the exact list of diagnostics, that each has a hint, and the given values by their path in the desired state.
+ */
 export function expectLoaded(
   { state, diagnostics }: LoadedDesired,
   expected: readonly z.output<typeof expectedDiagnostic>[],

@@ -37,25 +37,25 @@ function changes(words: readonly string[]) {
 }
 
 describe("generation bump", () => {
-  it("changes the digits and not one other byte", () => {
+  it("changes only the number in fleet.yaml and keeps all other formatting", () => {
     const { writes, generation, ok } = run(NOTHING);
     expect([ok, generation]).toEqual([true, 43]);
     expect(writes).toEqual([{ path: "roster/fleet.yaml", text: FLEET_TEXT.replace("42", "43") }]);
   });
 
   // fleet-state/2.generation-required
-  it("needs no number from a caller who does not care, and rises above a base", () => {
+  it("works without an expected generation, and goes above the base's generation", () => {
     expect(run(NOTHING, { generation: null }).generation).toBe(43);
     expect(run(NOTHING, { above: 57 }).generation).toBe(58);
     expect(run(NOTHING, { above: 3 }).generation).toBe(43);
   });
 
-  it("of a number that stands elsewhere than beside its key is refused", () => {
+  it("refuses a generation that is written as a block scalar", () => {
     const { codes } = run(NOTHING, {}, { "roster/fleet.yaml": "version: 2\ngeneration: >-\n  42\n" });
     expect(codes).toEqual(["edit-not-possible"]);
   });
 
-  it("of a fleet without a number says what is wrong with it", () => {
+  it("reports missing-key when fleet.yaml has no generation", () => {
     expect(run(NOTHING, {}, { "roster/fleet.yaml": "version: 2\n" })).toMatchObject({
       ok: false,
       codes: ["missing-key"],
@@ -63,9 +63,9 @@ describe("generation bump", () => {
   });
 });
 
-describe("a guarded edit", () => {
+describe("guardedEdit", () => {
   // fleet-state/2.generation-stale
-  it("writes nothing when the caller's number is not current", () => {
+  it("writes nothing when the caller's generation is stale", () => {
     const stale = run(set("a", "class=desktop"), { generation: 41 });
     expect(stale).toMatchObject({ ok: false, generation: 42, writes: [], codes: ["stale-generation"] });
     expect(stale.diagnostics[0]).toMatchObject({
@@ -75,7 +75,7 @@ describe("a guarded edit", () => {
     });
   });
 
-  it("writes the generation first, then the edit", () => {
+  it("writes the incremented generation before the edited file", () => {
     const { ok, generation, writes } = run(set("a", "class=desktop"));
     expect([ok, generation]).toEqual([true, 43]);
     expect(writes).toEqual([
@@ -85,18 +85,18 @@ describe("a guarded edit", () => {
   });
 
   // fleet-state/2.generation-unchanged
-  it("does not bump when nothing changes", () => {
+  it("does not increment the generation when the edit changes nothing", () => {
     expect(run(set("a", "class=server", "jump="))).toMatchObject({ ok: true, generation: 42, writes: [] });
   });
 
-  it("that would make the fleet invalid is refused with the findings", () => {
+  it("refuses an edit that would make the fleet invalid, and returns the diagnostics", () => {
     const wrong = run(set("a", "roles+=wbe", "port=0"));
     expect(wrong).toMatchObject({ ok: false, generation: 42, writes: [], codes: ["invalid-value"] });
     expect(run(set("a", "roles+=wbe"))).toMatchObject({ ok: false, writes: [], codes: ["unknown-role"] });
     expect(run(addNode("c", changes(["class=server"])))).toMatchObject({ writes: [], codes: ["missing-key"] });
   });
 
-  it("may mend a broken fleet step by step", () => {
+  it("allows an edit of an already invalid fleet if it adds no new error", () => {
     const broken = { "roster/nodes/c.yaml": "name: x\n", "roster/nodes/d.yaml": node("d", "roles: [gone]\n") };
     expect(run(removeNode("c"), {}, broken)).toMatchObject({ ok: true, generation: 43 });
     expect(run(set("d", "roles-=gone"), {}, broken)).toMatchObject({ ok: true, generation: 43 });
@@ -104,8 +104,8 @@ describe("a guarded edit", () => {
   });
 });
 
-describe("nodes", () => {
-  it("are added once", () => {
+describe("editing the roster's nodes", () => {
+  it("add creates a node file, and refuses an existing or invalid name", () => {
     const words = changes(["class=server", "address=c.example.org"]);
     expect(run(addNode("c", words)).writes.map(({ path }) => path)).toEqual([
       "roster/fleet.yaml",
@@ -116,12 +116,12 @@ describe("nodes", () => {
     expect(run(addNode("C", words))).toMatchObject({ ok: false, codes: ["invalid-name"] });
   });
 
-  it("that are not there are neither set nor removed", () => {
+  it("set and remove refuse an unknown node and suggest the closest name", () => {
     expect(run(set("aa", "class=x"))).toMatchObject({ ok: false, codes: ["unknown-node"] });
     expect(run(removeNode("aa")).diagnostics[0]?.hint).toBe("Did you mean a?");
   });
 
-  it("are renamed with those that are reached through them, and keep the old name as an alias", () => {
+  it("rename updates jump references and keeps the old name as an alias", () => {
     const { writes, ok } = run(renameNode("a", "c"));
     expect([ok, writes.slice(1)]).toEqual([
       true,
@@ -135,7 +135,7 @@ describe("nodes", () => {
     expect(run(renameNode("x", "y"))).toMatchObject({ ok: false, codes: ["unknown-node"] });
   });
 
-  it("are removed, but not from under another node", () => {
+  it("remove deletes a node, unless another node uses it as its jump host", () => {
     expect(run(removeNode("b")).writes[1]).toEqual({ path: "roster/nodes/b.yaml", text: null });
     const used = run(removeNode("a"));
     expect(used).toMatchObject({ ok: false, writes: [], codes: ["node-in-use"] });
@@ -143,15 +143,15 @@ describe("nodes", () => {
   });
 });
 
-describe("the fleet's identity", () => {
+describe("the fleet id in fleet.yaml", () => {
   const fleetAfter = (edit: Edit, text: string) => run(edit, {}, { "roster/fleet.yaml": text }).writes[0]?.text;
 
-  it("comes with the first edit, and not with a bump alone", () => {
+  it("is added by the first roster edit, but not by generation bump", () => {
     expect(fleetAfter(set("a", "user=ops"), FLEET)).toBe(`version: 2\nfleet: { id: "${FRESH}" }\ngeneration: 43\n`);
     expect(fleetAfter(NOTHING, FLEET)).toBe("version: 2\ngeneration: 43\n");
   });
 
-  it("stays when an edit brings back a file from before it had one", () => {
+  it("is kept when an edit restores an older fleet.yaml without one", () => {
     const revert = () => ({ writes: [{ path: "roster/fleet.yaml", text: `${FLEET}observed_branch: seen\n` }] });
     const named = `version: 2\nfleet: { id: 0123456789abcdef, home: acme/fleet }\ngeneration: 42\n`;
     expect(fleetAfter(revert, named)).toBe(

@@ -12,15 +12,15 @@ const validator = (file: string) => {
   return (document: unknown) =>
     validate(document) ? [] : (validate.errors ?? []).map(({ instancePath, message }) => `${instancePath} ${message}`);
 };
-/** As an editor reads YAML: with the core schema, where 22 is a number. */
+/** Parses YAML as an editor does, with the core schema, where 22 is a number. */
 const asEditors = (path: string): unknown => parse(readFileSync(path, "utf8"));
 const yamlFiles = (directory: string) =>
   readdirSync(directory)
     .filter((name) => name.endsWith(".yaml"))
     .map((name) => `${directory}/${name}`);
 
-describe("schemas/", () => {
-  it.each([...schemas])("%s is what the code says; `npm run schemas` writes it anew", (file, text) => {
+describe("the JSON Schemas in schemas/", () => {
+  it.each([...schemas])("%s is up to date; `npm run schemas` regenerates it", (file, text) => {
     expect(readFileSync(`schemas/${file}`, "utf8")).toBe(text);
   });
 
@@ -29,11 +29,11 @@ describe("schemas/", () => {
     ...yamlFiles("roster/nodes").map((path) => ["node.json", path] as const),
     ...yamlFiles("roster/groups").map((path) => ["group.json", path] as const),
     ...yamlFiles("host-roles").map((path) => ["role.json", path] as const),
-  ])("%s accepts %s as an editor reads it", (schema, path) => {
+  ])("%s accepts the example file %s", (schema, path) => {
     expect(validator(schema)(asEditors(path))).toEqual([]);
   });
 
-  it("tells an editor what is wrong", () => {
+  it("report unknown keys, wrong types and invalid values", () => {
     expect(validator("fleet.json")({ version: 2, generation: 0, colour: "red" })).toEqual([
       " must NOT have additional properties",
       "/generation must be >= 1",
@@ -49,7 +49,7 @@ describe("schemas/", () => {
     expect(validator("role.json")(wrong)).toContain("/resources/0/mode must be string");
   });
 
-  it("are written by the verb, each once", async () => {
+  it("are all written by the schemas command", async () => {
     const written = new Map<string, string>();
     const { exitCode, document } = await runSchemas(async (file, text) => void written.set(file, text));
     expect([exitCode, [...written]]).toEqual([0, [...schemas]]);

@@ -24,24 +24,24 @@ function shipping(size: number, keys = "source: www/big"): readonly object[] {
   return diagnostics.filter(({ severity }) => severity === "error");
 }
 
-it("accepts a file at the limit, and names file and limit above it", () => {
+it("validation accepts a 1 GiB source file, and rejects a larger one with its name and the limit", () => {
   expect(shipping(1024 * MIB)).toEqual([]);
   expect(shipping(1024 * MIB + 1)).toMatchObject([
     { file: PATH, message: "the file has 1025 MiB, and the limit is 1024 MiB" },
   ]);
 });
 
-it("refuses a template that would not fit into memory, without rendering it", () => {
+it("validation rejects an oversized template without loading it", () => {
   expect(shipping(257 * MIB, "source: www/big, template: true")).toMatchObject([
     { file: "host-roles/web.yaml", code: "limit-exceeded" },
   ]);
 });
 
-it("says that a source is a directory", () => {
+it("validation reports a file's source that is a directory", () => {
   expect(shipping(1, "source: www")).toMatchObject([{ message: expect.stringContaining("www is a directory") }]);
 });
 
-it("counts the resources of all roles of a node", () => {
+it("the limit on resources per node counts all of the node's roles together", () => {
   const directories = (name: string, length: number): string =>
     role(
       name,

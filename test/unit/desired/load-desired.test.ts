@@ -7,25 +7,25 @@ import { FLEET, node, role, textFiles } from "../../support/desired/text-files.t
 const fleet = { "roster/fleet.yaml": FLEET };
 
 describe("loadDesired", () => {
-  it("says that there is no fleet.yaml, and still reads the rest", () => {
+  it("reports a missing fleet.yaml, and still validates the other files", () => {
     const { state, generation, diagnostics } = loadDesired(textFiles({ "roster/nodes/a.yaml": "name: a\n" }));
     expect([state, generation]).toEqual([null, null]);
     expect(diagnostics.map(({ code }) => code)).toEqual(["missing-file", "missing-key", "missing-key"]);
   });
 
-  it("says what was refused as a file", () => {
+  it("reports a file that the repository reader refused", () => {
     const refused = [{ path: "roster/nodes/a.yaml", reason: "is a link to an absolute path" }];
     const { state, diagnostics } = loadDesired({ ...textFiles(fleet), refused });
     expect(state).toBeNull();
     expect(diagnostics).toMatchObject([{ code: "refused-file", file: "roster/nodes/a.yaml" }]);
   });
 
-  it("knows the generation of a fleet whose nodes are broken", () => {
+  it("returns the generation even when a node file is invalid", () => {
     const { state, generation } = loadDesired(textFiles({ ...fleet, "roster/nodes/a.yaml": "[" }));
     expect([state, generation]).toEqual([null, 42]);
   });
 
-  it("does not mind keys that JavaScript's objects have already", () => {
+  it("accepts keys named like Object.prototype members", () => {
     const files = {
       ...fleet,
       "roster/nodes/a.yaml": node("a", "labels: { constructor: x }\nvars: { hasOwnProperty: y }\n"),
@@ -35,7 +35,7 @@ describe("loadDesired", () => {
     expect(only?.vars).toEqual({ hasOwnProperty: "y" });
   });
 
-  it("gives the same bytes the same digest, and other bytes another", () => {
+  it("gives a role the same digest after reformatting, and a new one when its content changes", () => {
     const digest = (more: Record<string, string>) =>
       loadDesired(textFiles({ ...fleet, "host-roles/a.yaml": one("hello"), ...more })).state?.roles.get("a")?.digest;
     const one = (content: string) => role("a", "", `\n  - { type: file, path: /m, content: ${content} }`);
@@ -51,11 +51,14 @@ describe("loadDesired", () => {
     expect(new Set([digest({}), ...others]).size).toBe(5);
   });
 
-  it.each(RESOURCE_CATALOGUE.map(({ type }) => type))("answers for the resource type %s", (type) => {
-    const text = role("a", "", `\n  - { type: ${type} }`);
-    const codes = loadDesired(textFiles({ ...fleet, "host-roles/a.yaml": text })).diagnostics.map(({ code }) => code);
-    expect(codes).toContain("missing-key");
-  });
+  it.each(RESOURCE_CATALOGUE.map(({ type }) => type))(
+    "reports missing keys for an empty resource of type %s",
+    (type) => {
+      const text = role("a", "", `\n  - { type: ${type} }`);
+      const codes = loadDesired(textFiles({ ...fleet, "host-roles/a.yaml": text })).diagnostics.map(({ code }) => code);
+      expect(codes).toContain("missing-key");
+    },
+  );
 });
 
 describe("rolesOf", () => {
@@ -74,19 +77,19 @@ describe("rolesOf", () => {
     return rolesOf(only, state).map(({ name }) => name);
   };
 
-  it("puts host first, then by requires, then as listed", () => {
+  it("orders the host role first, then dependencies, then the listed order", () => {
     const roles = { host: "[]", a: "[c]", b: "[]", c: "[host]", d: "[b, c]" };
     expect(names("[d, a, b, c]", roles)).toEqual(["host", "b", "c", "d", "a"]);
     expect(names("[b, a, c]", roles)).toEqual(["host", "b", "c", "a"]);
     expect(names("[]", roles)).toEqual(["host"]);
   });
 
-  it("does not repeat a host that is listed, and puts before it what it requires itself", () => {
+  it("includes the host role only once, and after its own dependencies", () => {
     expect(names("[a, host]", { host: "[]", a: "[]" })).toEqual(["host", "a"]);
     expect(names("[a, base]", { host: "[base]", a: "[]", base: "[]" })).toEqual(["base", "host", "a"]);
   });
 
-  it("gives the base role to Linux nodes only", () => {
+  it("gives the host role to Linux nodes only", () => {
     expect(names("[a]", { host: "[]", a: "[]" }, "windows")).toEqual(["a"]);
     expect(names("[a]", { a: "[]" })).toEqual(["a"]);
   });

@@ -35,14 +35,14 @@ function run(text: string, edit: Edit, generation = 42) {
 const decline = (unit: string, reason: string): Edit =>
   addUnitStatementEdit("a", { kind: "decline", unit, reason, ...SPEAKER });
 const claim = (unit: string, note: string): Edit => claimUnit("a", { unit, note, ...SPEAKER }, digestOf);
-/** Of `role("web")`, as far as a claim has it. */
+/** The digest of `role("web")`, shortened as in a claim. */
 const WEB = loadDesired(textFiles({ "roster/fleet.yaml": FLEET, "host-roles/web.yaml": role("web") }))
   .state?.roles.get("web")
   ?.digest.slice(0, 12);
 
 describe("node decline and claim", () => {
   // rollout-model/6.decline
-  it("write one line, in the place where people expect it, and what is read back is what was said", () => {
+  it("add one line to the node's file, which loads back unchanged", () => {
     const said = run(node("a", "# the rest\nroles: [web]   # here\n"), decline("role:web", "no: desktop # session"));
     expect(said.text).toBe(
       `${node("a", "# the rest\nroles: [web]   # here\n")}declines: [{ unit: "role:web", reason: "no: desktop # session", by: octocat, at: "${AT}" }]\n`,
@@ -59,7 +59,7 @@ describe("node decline and claim", () => {
     ]);
   });
 
-  it("join the list that is there, in brackets and in lines", () => {
+  it("append to an existing YAML list in flow or block style", () => {
     const other = '{ unit: "role:edge", digest: 0123456789ab, note: x, by: y, at: 2026-01-01 }';
     expect(run(node("a", `claims: [${other}]  # old\n`), claim("role:web", "by hand")).text).toBe(
       node(
@@ -80,7 +80,7 @@ describe("node decline and claim", () => {
     );
   });
 
-  it("replace what was said before, field by field, with every comment where it was", () => {
+  it("update an existing entry in place and keep its comments", () => {
     const lines =
       "declines:\n  # moved\n  - at: 2026-01-01\n    unit: role:web\n    reason: 'x' # why\n    by: y\n# end\n";
     const again = run(node("a", lines), decline("role:web", "it's new")).text;
@@ -93,7 +93,7 @@ describe("node decline and claim", () => {
     expect(run(again ?? "", decline("role:web", "it's new"))).toMatchObject({ ok: true, text: null });
   });
 
-  it("are taken back, with the key after the last one, and once more is nothing", () => {
+  it("can be removed, which drops an empty list and is idempotent", () => {
     const first = '{ unit: "role:edge", reason: x, by: y, at: 2026-01-01 }';
     const second = '{ unit: "role:web", reason: x, by: y, at: 2026-01-01 }';
     const both = node("a", `declines: [${first}, ${second}] # two\n`);
@@ -103,7 +103,7 @@ describe("node decline and claim", () => {
     expect(run(node("a"), withdrawStatement("a", "decline", "role:edge"))).toMatchObject({ ok: true, text: null });
   });
 
-  it("can be taken back of a unit that is gone, and not be said of one that never was", () => {
+  it("can be removed for a deleted unit, but not added for an unknown one", () => {
     const gone = node("a", "claims: [{ unit: role:gone, digest: 0123456789ab, note: x, by: y, at: 2026-01-01 }]\n");
     expect(run(gone, withdrawStatement("a", "claim", "role:gone")).text).toBe(node("a"));
     const unknown = run(node("a"), decline("role:wbe", "x"));
@@ -112,7 +112,7 @@ describe("node decline and claim", () => {
     expect(run(node("a"), withdrawStatement("a", "claim", "role:wbe")).codes).toEqual(["unknown-unit"]);
   });
 
-  it("claim what is merged, not what a branch makes of it, and nothing that was never merged", () => {
+  it("claim the unit's merged version, and refuse a unit that is not merged", () => {
     const merged = textFiles({ "roster/fleet.yaml": FLEET, "host-roles/web.yaml": role("web", "risk: safe\n") });
     const digest = loadDesired(merged).state?.roles.get("web")?.digest ?? "";
     const edit = (unit: string) => claimUnit("a", { unit, note: "x", ...SPEAKER }, digestOf, merged);
@@ -120,7 +120,7 @@ describe("node decline and claim", () => {
     expect(run(node("a"), edit("role:edge"))).toMatchObject({ ok: false, codes: ["unit-not-merged"] });
   });
 
-  it("claim a parcel that is registered, and no draft", () => {
+  it("can claim a registered parcel but not a draft", () => {
     const files = { ...parcelFiles({ targets: ["a"] }), "roster/nodes/a.yaml": node("a"), "roster/fleet.yaml": FLEET };
     const { "parcels/tz/registration.yaml": _, ...draft } = files;
     const edit = (given: Record<string, string>) =>
@@ -131,13 +131,13 @@ describe("node decline and claim", () => {
     expect(edit(draft).diagnostics).toMatchObject([{ code: "unit-not-merged" }]);
   });
 
-  it("refuse a node that is not there, and a number that is not current", () => {
+  it("refuse an unknown node and a stale generation", () => {
     const edit = claimUnit("aa", { unit: "role:web", note: "x", ...SPEAKER }, digestOf);
     expect(run(node("a"), edit)).toMatchObject({ codes: ["unknown-node"], diagnostics: [{ hint: "Did you mean a?" }] });
     expect(run(node("a"), decline("role:web", "x"), 41)).toMatchObject({ ok: false, codes: ["stale-generation"] });
   });
 
-  it("leave alone what they cannot keep", () => {
+  it("refuse an edit that cannot preserve the YAML formatting", () => {
     const text = node("a", "declines: [{ unit: role:web, reason: |-\n    x\n    y\n  , by: y, at: 2026-01-01 }]\n");
     expect(run(text, decline("role:web", "new")).ok).toBe(false);
   });
@@ -147,7 +147,7 @@ describe("node down and up", () => {
   const down = (reason: string, recheck = "reachable"): Edit => markDown("a", { reason, recheck, ...SPEAKER });
 
   // rollout-model/6.down-dated
-  it("write the verdict with its recheck", () => {
+  it("down writes the reason, recheck, author and time", () => {
     const said = run(node("a"), down("psu dead", "http://a:80/health?full=1#x"));
     expect(said.ok).toBe(true);
     expect(parse(said.text ?? "").down).toEqual({
@@ -158,7 +158,7 @@ describe("node down and up", () => {
     });
   });
 
-  it("said again, it counts from now", () => {
+  it("down on a node that is already down resets its timestamp", () => {
     const old = node("a", "down:\n  reason: old # first\n  by: y\n  since: 2026-01-01\n");
     const text = run(old, down("still")).text;
     expect(text).toBe(
@@ -166,13 +166,13 @@ describe("node down and up", () => {
     );
   });
 
-  it("up takes it away, and once more is nothing", () => {
+  it("up removes the down entry and is idempotent", () => {
     const said = run(node("a", "# keep\n"), down("x")).text ?? "";
     expect(run(said, markUp("a")).text).toBe(node("a", "# keep\n"));
     expect(run(node("a"), markUp("a"))).toMatchObject({ ok: true, text: null });
   });
 
-  it("stay out of node set", () => {
+  it("down and declines cannot be edited with node set", () => {
     expect(parseNodeChanges(["down=x"])).toMatchObject({ code: "invalid-change" });
     expect(parseNodeChanges(["declines+=role:web"])).toMatchObject({ code: "invalid-change" });
   });

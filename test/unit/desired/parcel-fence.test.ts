@@ -17,7 +17,7 @@ const findings = (change: Record<string, string | null>) => {
   );
 };
 
-it("what the base has registered never changes, and the finding is at the line", () => {
+it("changing any file of a registered parcel is reported as parcel-immutable at the changed line", () => {
   expect(findings({ "parcels/old/parcel.yaml": "id: old\ntitle: Test.\nrisk: safe\n" })).toEqual([
     "parcels/old/parcel.yaml:3 parcel-immutable",
   ]);
@@ -31,12 +31,12 @@ it("what the base has registered never changes, and the finding is at the line",
   expect(findings({ "parcels/old/payload/a": "a\nb\nc\n" })).toEqual(["parcels/old/payload/a:3 parcel-immutable"]);
 });
 
-it("its folder is not deleted either", () => {
+it("deleting a registered parcel is reported as parcel-deleted", () => {
   const gone = Object.fromEntries(Object.keys(BASE).map((path) => [path, null]));
   expect(findings(gone)).toEqual(["parcels/old/parcel.yaml:1 parcel-deleted"]);
 });
 
-it("signatures, drafts and new parcels may change", () => {
+it("parcel signatures, drafts and new parcels are exempt from the immutability check", () => {
   const change = {
     "parcels/old/parcel.yaml.sig": "two\n",
     "parcels/draft/parcel.yaml": null,

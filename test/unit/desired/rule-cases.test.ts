@@ -6,11 +6,11 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { FLEET, textFiles } from "../../support/desired/text-files.ts";
 import { expectedDiagnostic, expectLoaded } from "./expected.ts";
 
-// A case is data (test/fixtures/cases/desired/*.yaml): the files of a fleet, and every diagnostic they give together, no more and
-// no less. `fine: true` says that there is none. A new case needs no code.
+// Each case in test/fixtures/cases/desired/*.yaml lists a fleet's files and the exact diagnostics that they produce.
+// `fine: true` means that there are none. A new case needs no code.
 const caseSchema = z.strictObject({
   name: z.string(),
-  /** Path → text; a fleet.yaml is there without being named. */
+  /** File contents by path. A default fleet.yaml is added. */
   files: z.record(z.string(), z.string()),
   diagnostics: z.array(expectedDiagnostic.extend({ file: z.string() })).default([]),
   values: z.record(z.string(), z.unknown()).default({}),
@@ -23,7 +23,7 @@ const suites = readdirSync(directory).map((name) => ({
   cases: z.array(caseSchema).parse(parse(readFileSync(new URL(name, directory), "utf8"))),
 }));
 
-describe.each(suites)("$name", ({ cases }) => {
+describe.each(suites)("validation across files ($name)", ({ cases }) => {
   it.each(cases)("$name", ({ files, diagnostics, values, fine }) => {
     if ((diagnostics.length === 0) !== (fine === true)) throw new Error("a case is fine or has diagnostics");
     const paths = { "roster/fleet.yaml": FLEET, ...files };

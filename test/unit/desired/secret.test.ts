@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { secretReason } from "../../../src/model/secret/secret.ts";
 
-describe("inline-secret", () => {
+describe("inline secret detection", () => {
   it.each([
     ["TOKEN", "hunter2"],
     ["DB_PASSWORD", "hunter2"],
@@ -20,7 +20,7 @@ describe("inline-secret", () => {
     ["ANYTHING", `ghp_${"a".repeat(36)}`],
     ["ANYTHING", "AKIAIOSFODNN7EXAMPLE"],
     ["DATABASE_URL", "postgres://app:hunter2@db.example.org/app"],
-  ])("takes %s=%s for one", (name, value) =>
+  ])("flags %s=%s as a secret", (name, value) =>
     expect(secretReason(name, value)).toMatch(/^(its name contains|the value is) /),
   );
 
@@ -50,5 +50,5 @@ describe("inline-secret", () => {
     ["MONKEY", "banana"],
     ["DATABASE_URL", "postgres://app@db.example.org/app"],
     ["CERT", "-----BEGIN CERTIFICATE-----"],
-  ])("lets %s=%s pass", (name, value) => expect(secretReason(name, value)).toBeNull());
+  ])("does not flag %s=%s", (name, value) => expect(secretReason(name, value)).toBeNull());
 });

@@ -13,7 +13,7 @@ const ROLE = {
 const BREAKING = { state_compatibility: { migration_type: "breaking" } };
 const CONFIG = [{ path: "/etc/api/config.toml", template: "config.toml" }];
 
-/** Codes of what is wrong with this upgrade, sorted. */
+/** Returns the sorted diagnostic codes for this upgrade. */
 function codes(more: object, { node = {}, role = {}, templates = {}, profile = {} } = {}): string {
   const files = textFiles({
     "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2" }),
@@ -28,8 +28,8 @@ function codes(more: object, { node = {}, role = {}, templates = {}, profile = {
     .join(" ");
 }
 
-describe("an upgrade", () => {
-  it("is valid as the docs show it", () => {
+describe("validation of an upgrade parcel", () => {
+  it("accepts a minimal upgrade, with or without config changes", () => {
     expect(codes({})).toBe("");
     // upgrade-rollout/3.config-overrides upgrade-rollout/20.vars
     expect(codes({ config_changes: CONFIG }, { templates: { "config.toml": "peers = {{ vars.peers }}\n" } })).toBe("");
@@ -73,18 +73,18 @@ describe("an upgrade", () => {
       { state_compatibility: { migration_type: "compatible" }, strategy: { type: "rolling" } },
       "canary-recommended",
     ],
-  ])("with %s is refused", (_name, more, expected) => {
+  ])("reports an upgrade with %s", (_name, more, expected) => {
     expect(codes(more)).toBe(expected);
   });
 
   // upgrade-rollout/20.strict
-  it("with a variable that a node lacks is refused before the merge", () => {
+  it("rejects a config template that uses a variable that a node lacks", () => {
     const templates = { "config.toml": "workers = {{ vars.workers }}\n" };
     expect(codes({ config_changes: CONFIG }, { templates })).toBe("undefined-variable");
     expect(codes({ config_changes: CONFIG }, { templates, node: { vars: { workers: "4" } } })).toBe("");
   });
 
-  it("of a file that a role declares too is refused, unless the role only makes it", () => {
+  it("rejects a file that a role also manages without create_only", () => {
     const resources = [{ type: "file", path: "/usr/local/bin/api", content: "v1", mode: "0755" }];
     expect(codes({}, { role: { resources } })).toBe("two-owners");
   });
@@ -95,14 +95,14 @@ it.each([
   [{ mode: "0775" }, "unsafe-path"],
   [{ state: "absent" }, "unsafe-path"],
   [{}, ""],
-])("an upgrade of a config in a folder that a role declares with %j", (more, expected) => {
+])("an upgrade's config directory is checked for unsafe-path when a role declares it with %j", (more, expected) => {
   const resources = [{ type: "directory", path: "/etc/api", ...more }];
   expect(codes({ config_changes: CONFIG }, { role: { resources }, templates: { "config.toml": "x\n" } })).toBe(
     expected,
   );
 });
 
-describe("an upgrade of a container", () => {
+describe("validation of a container upgrade", () => {
   const profile = (more: object = {}) => ({
     "roster/profiles/api.yaml": JSON.stringify({
       profile: "api",
@@ -123,7 +123,7 @@ describe("an upgrade of a container", () => {
     ["a digest and the id of the image", { target_url: image("2") }, {}, "two-checksums"],
     ["another container", { ...own, target_url: image("2"), binary_name: "web" }, {}, "unknown-program"],
     ["a path", { ...own, target_url: image("2") }, { install_target: "/usr/local/bin/api" }, "invalid-value"],
-  ])("with %s", (_name, more, about, expected) => {
+  ])("gives the expected diagnostics for %s", (_name, more, about, expected) => {
     expect(codes(more, { profile: profile(about) })).toBe(expected);
   });
 });

@@ -6,17 +6,17 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
 import { expectedDiagnostic, expectLoaded } from "./expected.ts";
 
-// A case is data (test/fixtures/cases/yaml/*.yaml): one file of a fleet, and every diagnostic it must give, no more and no less,
-// or what its values must be. A new case needs no code.
+// Each case in test/fixtures/cases/yaml/*.yaml holds one file of a fleet, and its exact diagnostics or expected values.
+// A new case needs no code.
 const caseSchema = z.strictObject({
   name: z.string(),
   file: z.string().default("roster/nodes/web-01.yaml"),
   text: z.string().optional(),
   base64: z.string().optional(),
-  /** The text, so many times over, between the other two. */
+  /** Builds the input by repeating `text` between `before` and `after`. */
   repeated: z.strictObject({ before: z.string(), text: z.string(), times: z.number(), after: z.string() }).optional(),
   diagnostics: z.array(expectedDiagnostic).default([]),
-  /** Path into the desired state → its value. */
+  /** The expected values, keyed by their path in the desired state. */
   values: z.record(z.string(), z.unknown()).default({}),
 });
 type Case = z.output<typeof caseSchema>;
@@ -32,7 +32,7 @@ const suites = readdirSync(directory).map((name) => ({
   cases: z.array(caseSchema).parse(parse(readFileSync(new URL(name, directory), "utf8"))),
 }));
 
-describe.each(suites)("$name", ({ cases }) => {
+describe.each(suites)("loading one YAML file ($name)", ({ cases }) => {
   it.each(cases)("$name", (one) => {
     if (one.diagnostics.length + Object.keys(one.values).length === 0) throw new Error("the case expects nothing");
     const loaded = loadDesired(textFiles({ ...VALID, [one.file]: input(one) }));

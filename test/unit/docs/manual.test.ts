@@ -66,8 +66,8 @@ function errorsOf(block: CodeBlock): string[] {
     .map(({ file, code, message }) => `${file}: ${code}: ${message}`);
 }
 
-describe("YAML examples", () => {
-  it("are all valid", () => {
+describe("the YAML examples in the documentation", () => {
+  it("all pass validation", () => {
     const examples = PAGES.flatMap((page) =>
       codeBlocks(page)
         .filter(({ language }) => language === "yaml")
@@ -80,14 +80,14 @@ describe("YAML examples", () => {
   it.each([
     ["reloads:", "relods:", "unknown-key"],
     ["node.name", "node.nmae", "undefined-variable"],
-  ])("would fail with %s misspelt", (word, typo, code) => {
+  ])("fail validation when %s is misspelt", (word, typo, code) => {
     const block = codeBlocks("README.md").find(({ language }) => language === "yaml");
     expect(errorsOf({ ...block, text: block.text.replace(word, typo) }).join()).toContain(code);
   });
 });
 
 it.each(["plan/content-and-restart", "board/claimed-and-declined"])(
-  "the annotated example is the output in golden/%s",
+  "the example in docs/reading-output.md matches the real output in golden/%s",
   (name) => {
     const output = readFileSync(`test/golden/${name}.txt`, "utf8")
       .replace(/^exit 0\n/m, "")
@@ -111,7 +111,7 @@ function anchorsOf(page: string): string[] {
   );
 }
 
-it("every link to a section finds its heading", () => {
+it("every documentation link to a section points to an existing heading", () => {
   const broken = PAGES.flatMap((page) =>
     linksOf(page)
       .filter(({ target, anchor }) => anchor !== undefined && !anchorsOf(target).includes(anchor))
@@ -120,7 +120,7 @@ it("every link to a section finds its heading", () => {
   expect(broken).toEqual([]);
 });
 
-it("every page can be reached from the README", () => {
+it("every documentation page is reachable by links from the README", () => {
   const reached = new Set(["README.md"]);
   for (const page of reached) for (const { target } of linksOf(page)) if (PAGES.includes(target)) reached.add(target);
   expect(PAGES.filter((page) => !reached.has(page))).toEqual([]);

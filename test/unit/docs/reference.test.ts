@@ -35,7 +35,7 @@ function sections(command: Command, parents: readonly string[]): string[] {
   ];
 }
 
-it("docs/options.md has every command and option; `npm run docs` regenerates it", async () => {
+it("docs/options.md lists every command and option; `npm run docs` regenerates it", async () => {
   const program = commandLine("0", () => async () => {});
   const page = [
     GENERATED,
@@ -46,7 +46,7 @@ it("docs/options.md has every command and option; `npm run docs` regenerates it"
   await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/options.md");
 });
 
-it("docs/codes.md has every code; `npm run docs` regenerates it", async () => {
+it("docs/codes.md lists every error code; `npm run docs` regenerates it", async () => {
   const rows = [...CODE_MEANINGS.keys()].sort().map((name) => [inlineCode(name), prose(CODE_MEANINGS.get(name))]);
   const page = [
     GENERATED,

@@ -10,9 +10,9 @@ import { REPOSITORY } from "../../support/adapters/memory/fixture.ts";
 import { FLEET_WITH_SECRETS, textFiles } from "../../support/desired/text-files.ts";
 
 /**
- * A fleet of one base role and one role that requires it, with a resource of every type and what makes a rollout hard:
- * versions up and down, a service from a package and one from a file of ours, restarts and reloads that files of either
- * role make due. All of it can be satisfied on a node of {@link newNode}, in any order of history.
+ * A fleet with a base role and a role that requires it. It covers the hard cases: package upgrades and downgrades,
+ * packaged and custom services, and restarts or reloads triggered by either role. Every variant can converge on a
+ * {@link newNode}, whatever was applied before.
  */
 export interface FleetSpec {
   readonly tool: "absent" | "present" | "1.2" | "1.10";
@@ -67,7 +67,7 @@ export const NODES = ["web-01", "web-02"];
 
 const loadedOnce = new Map<string, DesiredState>();
 
-/** Through the files of a repository, as a person would write them. */
+/** Builds the desired state by loading repository files, as a user would write them. */
 export function desired(spec: FleetSpec): DesiredState {
   const key = JSON.stringify(spec);
   const state = loadedOnce.get(key) ?? load(spec);
@@ -136,13 +136,13 @@ export function newNode(name: string): MemoryNode {
   return node;
 }
 
-/** All of them units that can be loaded: see known-limits.test.ts for the others. */
+/** All of these unit files can be loaded. known-limits.test.ts covers those that cannot. */
 const tamperedText = fc.constantFrom(
   "[Service]\nExecStart=/bin/a\n",
   "[Service]\nExecStart=/bin/b\n[Install]\nAlias=b.service\n",
 );
 
-/** What people and other programs do to nodes behind our back. */
+/** Changes that people and other programs make to nodes outside rollcall. */
 export const tampering: fc.Arbitrary<readonly NodeOperation[]> = fc.array(
   fc.oneof(
     fc.record({
@@ -164,7 +164,7 @@ export const tampering: fc.Arbitrary<readonly NodeOperation[]> = fc.array(
   { maxLength: 4 },
 );
 
-/** Effects that were done by others: nobody owes a restart for them. */
+/** Operations performed outside rollcall, which require no restart. */
 export const doneByOthers = new WeakSet<NodeOperation>();
 
 export function tamper(node: MemoryNode, operations: readonly NodeOperation[]): void {

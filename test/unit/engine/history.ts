@@ -7,7 +7,7 @@ import { desired, type FleetSpec, fleetSpec, NODES, newNode, tamper, tampering }
 import { run } from "./run-in-memory.ts";
 
 export interface History {
-  /** What the nodes once converged to; null: they are new. */
+  /** What the nodes converged to earlier, or null for new nodes. */
   readonly before: FleetSpec | null;
   readonly tampering: readonly NodeOperation[];
   readonly after: FleetSpec;
@@ -15,7 +15,7 @@ export interface History {
 
 export const history: fc.Arbitrary<History> = fc.record({ before: fc.option(fleetSpec), tampering, after: fleetSpec });
 
-/** Nodes with that past; the same for the same past. */
+/** Deterministically builds nodes with this history. */
 export async function fleetWith({ before, tampering: operations }: History): Promise<MemoryFleet> {
   const fleet = new Map(NODES.map((name) => [name, newNode(name)]));
   if (before !== null) {
@@ -27,8 +27,8 @@ export async function fleetWith({ before, tampering: operations }: History): Pro
 }
 
 /**
- * A link by which a unit was enabled can outlive the unit's file. Nobody sees that the unit is enabled until a run brings
- * the file back, so that it takes one run more to disable it.
+ * The symlink that enables a systemd unit can outlive the unit's file. The unit appears enabled only after a run
+ * restores the file, so disabling it takes one extra run.
  */
 export async function applyUntilKnown(state: DesiredState, fleet: MemoryFleet): Promise<void> {
   const hidden = (node: MemoryNode) => [...node.files.links()].some((link) => node.files.follow(link) === undefined);

@@ -13,7 +13,7 @@ const FLEET = ["test/fixtures/sample-fleet"].flatMap((directory) =>
     .map((path) => readFileSync(`${directory}/${path}`, "utf8")),
 );
 
-/** What the yaml package makes of a text; undefined when there is anything to report. */
+/** Parses with the yaml package. Returns undefined if there is any error or warning. */
 function readByPackage(text: string) {
   const { tokens, findings, whole } = tokenize(text);
   const [document, second] = new Composer(COMPOSE_OPTIONS).compose(tokens, true, text.length);
@@ -22,11 +22,11 @@ function readByPackage(text: string) {
   return whole && second === undefined && reported.length === 0 ? value : undefined;
 }
 
-it("reads the files of the example fleet without the package", () => {
+it("the fast YAML parser reads every sample fleet file without falling back to the yaml package", () => {
   expect(FLEET.filter((text) => parseSimpleYaml(text) === undefined)).toEqual([]);
 });
 
-/** Pieces that mean something to YAML, somewhere. */
+/** Fragments that are significant in some YAML context. */
 const PIECES = [
   ...[
     "\n",
@@ -97,7 +97,7 @@ const damaged = fc
     fc.tuple(fc.nat(), fc.nat(300)),
   )
   .map(([text, changes, [from, length]]) => {
-    // A part is enough, and quicker to read: whole lines, and a change in them.
+    // Mutating a few whole lines is enough, and quicker to parse than the whole file.
     const begin = text.lastIndexOf("\n", from % text.length) + 1;
     const part = text.slice(begin, text.indexOf("\n", begin + length) + 1 || undefined);
     return changes.reduce((now, [at, cut, piece]) => {
@@ -106,7 +106,7 @@ const damaged = fc
     }, part);
   });
 
-it("gives what the package gives, or leaves the text to it", () => {
+it("the fast YAML parser agrees with the yaml package on mutated input, or falls back to it", () => {
   const runs = Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 0) * 1000 || 5000;
   let plain = 0;
   const same = (text: string) => {

@@ -17,7 +17,7 @@ import { MERGED } from "../../../invariants/laws/world/repository.ts";
 import type { World } from "../../../invariants/laws/world/world.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 
-// What an audit keeps, and what it does where that fails; the rest is told by test/invariants/stories/audit.yaml.
+// These tests cover what an audit stores, and storage failures. test/invariants/stories/audit.yaml covers the rest.
 
 const NAMES = ["n1", "n2"];
 const HOUR = 3_600_000;
@@ -25,7 +25,7 @@ const HOUR = 3_600_000;
 interface Audit {
   readonly faults?: readonly StoreFault[];
   readonly nodes?: readonly string[];
-  /** What the files of the fleet say instead: by path, the line after which the text follows. */
+  /** Text to append to the fleet's files, keyed by path. */
   readonly says?: Readonly<Record<string, string>>;
   readonly isMerged?: boolean;
   readonly hasHistory?: boolean;
@@ -58,8 +58,8 @@ const proved = () => settled(fleetOf("n1 n2 | a"));
 const reports = ({ refs }: World) => NAMES.map((name) => refs.live.files.get(liveReportPath(name)));
 const heartbeat = (world: World, node: string) => world.observedState.heartbeats.get(node);
 
-describe("what an audit keeps", () => {
-  it("is a sign of life and a report of each node; the second time only times change", async () => {
+describe("storing an audit's results", () => {
+  it("writes a heartbeat and a report per node, and a repeated audit changes only timestamps", async () => {
     const world = await proved();
     await audit(world);
     expect([...world.refs.live.files.keys()].sort()).toEqual([HEARTBEATS_FILE, ...NAMES.map(liveReportPath)].sort());
@@ -73,7 +73,7 @@ describe("what an audit keeps", () => {
   });
 
   // host-state/4.discovered-at
-  it("is the moment at which drift was first seen, and since when a node is silent", async () => {
+  it("keeps the time when drift was first seen and when a node became unreachable", async () => {
     const world = await proved();
     world.write("n2", "a", BY_HAND);
     const first = await audit(world);
@@ -91,7 +91,7 @@ describe("what an audit keeps", () => {
     expect(heartbeat(world, "n2")).toMatchObject({ observed_at: seen, failing_since: failing });
   });
 
-  it("stays where another audit looked later or a node was not asked for, and goes with the node", async () => {
+  it("keeps newer results and those of unselected nodes, and drops those of removed nodes", async () => {
     const world = await proved();
     await audit(world);
     const theirs = world.refs.live.files;
@@ -106,7 +106,7 @@ describe("what an audit keeps", () => {
     expect([...world.refs.live.files.keys()].sort()).toEqual([HEARTBEATS_FILE, liveReportPath("n1")].sort());
   });
 
-  it("by a clock that was a year ahead does not silence the audits after it", async () => {
+  it("overwrites a result that was stored by a clock running a year ahead", async () => {
     const world = await proved();
     world.nowMs += 365 * 24 * HOUR;
     await audit(world);
@@ -119,31 +119,31 @@ describe("what an audit keeps", () => {
     });
   });
 
-  it("makes no difference to what is drift: without a record it is nobody's in particular", async () => {
+  it("is not needed to report drift, so audit exits 1 without git history too", async () => {
     const world = await proved();
     world.write("n1", "a", BY_HAND);
     expect((await audit(world, { hasHistory: false })).exit).toBe(1);
   });
 });
 
-describe("what changed on nodes", () => {
+describe("recording the drift that an audit finds", () => {
   const drift = ({ observedState }: World) =>
     [...observedState.rollouts.values()].flat().flatMap((event) => (event.event === "drift-found" ? [event] : []));
 
   it.each(["role", "agent"])(
-    "of a kind %s is one commit for all nodes, and none as long as it is the same",
+    "takes one commit for all nodes and none while the drift is unchanged (unit kind %s)",
     async (kind) => {
       const world = kind === "agent" ? await settled(fleetOf("n1 n2 | a", AGENT)) : await proved();
       for (const name of NAMES) world.write(name, "a", BY_HAND);
       const { length } = world.refs.observed.commits;
       for (let turn = 0; turn < 3; turn++) await audit(world);
       expect([world.refs.observed.commits.length - length, drift(world).map(({ node }) => node)]).toEqual([1, NAMES]);
-      // Who reads the board there reads the same.
+      // The stored board must show the drift too.
       expect(world.refs.observed.files.get("board.md")).toContain("changed on the node");
     },
   );
 
-  it("is told once when two audits find it at a time, and not at all where a run has mended it since", async () => {
+  it("adds no duplicate event when a concurrent audit or apply has already recorded it", async () => {
     const world = await proved();
     world.write("n1", "a", BY_HAND);
     const rivals = { audit: (other: World) => audit(other), apply: (other: World) => other.apply(["n1"]) };
@@ -156,7 +156,7 @@ describe("what changed on nodes", () => {
     }
   });
 
-  it("is not taken back by an audit that looked before, nor silenced by a clock that was ahead", async () => {
+  it("is not undone by an older concurrent audit, or suppressed by a timestamp in the future", async () => {
     const world = await proved();
     const later = world.clone();
     later.write("n1", "a", BY_HAND);
@@ -179,7 +179,7 @@ describe("what changed on nodes", () => {
     expect(drift(world).map(({ items }) => items.length)).toEqual([1, 1, 0, 1]);
   });
 
-  it("fills no log where a node changes with each audit, and costs other nodes nothing of theirs", async () => {
+  it("is capped at 50 events for a flapping node, without affecting other nodes", async () => {
     const world = await proved();
     const declared = world.text("n1", "a") ?? "";
     world.write("n2", "a", BY_HAND);
@@ -192,8 +192,8 @@ describe("what changed on nodes", () => {
   });
 });
 
-describe("a record that is broken", () => {
-  it("makes what was found something that nobody will hear of", async () => {
+describe("audit with unusable observed state", () => {
+  it("exits 4 when results cannot be stored, or 3 if it also found drift", async () => {
     const world = await proved();
     const faults: StoreFault[] = [{ on: "publish", fault: "refused", message: "no" }];
     expect((await audit(world, { faults })).exit).toBe(4);
@@ -205,7 +205,7 @@ describe("a record that is broken", () => {
     expect((await audit(world, { faults: [{ on: "read", fault: "refused", message: "no" }] })).exit).toBe(3);
   });
 
-  it("is said; what of it is live is written anew", async () => {
+  it("rewrites damaged heartbeats and reports, and exits 4 for a damaged node state", async () => {
     const world = await proved();
     await audit(world);
     const damaged = [HEARTBEATS_FILE, liveReportPath("n1")];
@@ -225,8 +225,8 @@ describe("a record that is broken", () => {
   });
 });
 
-describe("what the fleet says of drift", () => {
-  it("reports it only after alert_after consecutive audits, and counts again once it was gone", async () => {
+describe("audit with the fleet's drift settings", () => {
+  it("reports drift only after alert_after consecutive audits, and resets the count when it is gone", async () => {
     const world = await proved();
     const exit = async (times = 2): Promise<number | undefined> =>
       (await audit(world, { says: { "roster/fleet.yaml": `drift: { alert_after: ${times} }\n` } })).exit;
@@ -238,7 +238,7 @@ describe("what the fleet says of drift", () => {
     expect([await exit(), await exit()]).toEqual([0, 1]);
   });
 
-  it("sets aside what is ignored until its day, and roles that only observe", async () => {
+  it("exits 0 for drift that is ignored until a date, or in a role with mode: observe", async () => {
     const world = await proved();
     world.write("n1", "a", BY_HAND);
     const ignore = 'drift: { ignore: [{ host: n1, resource: "file:/srv/a", reason: moving, until: "2026-12-01" }] }\n';
@@ -251,7 +251,7 @@ describe("what the fleet says of drift", () => {
     expect([observing.exit, observing.aside.map(({ why }) => why)]).toEqual([0, ["observe-mode"]]);
   });
 
-  it("asks the probe of a node that is marked down, and only when it comes from main", async () => {
+  it("runs the recheck of a node that is marked down only if it is merged to main", async () => {
     const world = await proved();
     world.off = new Set(["n2"]);
     const down = 'down: { reason: psu, by: o, since: "2026-12-01T00:00:00Z", recheck: "tcp:443" }\n';

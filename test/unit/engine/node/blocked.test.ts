@@ -24,8 +24,8 @@ function closedNode(): MemoryNode {
   return web;
 }
 
-describe("a role whose requirement failed", () => {
-  it("is blocked, and so is what requires it; what does not goes on", async () => {
+describe("a role whose required role failed", () => {
+  it("is blocked along with its dependants, while unrelated roles are applied", async () => {
     const web = closedNode();
     const { result } = await apply(CHAIN, web);
     expect(result.outcomes).toEqual([
@@ -43,7 +43,7 @@ describe("a role whose requirement failed", () => {
     expect(there).toEqual(["/etc/f"]);
   });
 
-  it("goes on once it is mended, whatever the order in which the roles are listed", async () => {
+  it("is applied once the failure is fixed, even when it is listed before its requirement", async () => {
     const web = closedNode();
     const backwards = Object.fromEntries(Object.entries(CHAIN).reverse());
     expect((await apply(backwards, web)).outcomes).toEqual(["failed"]);
@@ -52,7 +52,7 @@ describe("a role whose requirement failed", () => {
     expect((await apply(backwards, web)).outcomes).toEqual(["converged"]);
   });
 
-  it("is blocked too when what it requires can never be as declared", async () => {
+  it("is also blocked when a directory in the way keeps the required role from converging", async () => {
     const web = closedNode();
     web.readOnly.clear();
     putFile(web, "/closed/a/x", "in the way");
@@ -70,7 +70,7 @@ describe("a role whose requirement failed", () => {
     ]);
   });
 
-  it("is not called blocked when there was nothing to do for it", async () => {
+  it("is not reported as blocked when it has nothing to change", async () => {
     const web = closedNode();
     web.readOnly.clear();
     await apply(CHAIN, web);
@@ -84,7 +84,7 @@ describe("a role with mode: observe", () => {
   const seen: RoleText = { mode: "observe", resources: [file("/etc/a")] };
   const edge: RoleText = { requires: ["seen"], resources: [file("/etc/c")] };
 
-  it("is reported by check as drift, and left alone by apply, which is then done", async () => {
+  it("shows drift in check, while apply changes nothing and succeeds", async () => {
     const web = debianNode({ name: NODE });
     const before = portrait(web);
     const checked = await apply({ seen }, web, "check");
@@ -96,7 +96,7 @@ describe("a role with mode: observe", () => {
     expect(portrait(web)).toEqual(before);
   });
 
-  it("blocks what requires it as long as it differs, and no longer", async () => {
+  it("blocks the roles that require it for as long as it has drift", async () => {
     const web = debianNode({ name: NODE });
     const before = portrait(web);
     const { result } = await apply({ seen, edge }, web);

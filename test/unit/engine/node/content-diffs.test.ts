@@ -13,7 +13,7 @@ import { FLEET_WITH_SECRETS, node as nodeFile, textFiles } from "../../../suppor
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 import { applyWorks } from "../../../support/engine/run/apply-works.ts";
 
-/** Remembers what was asked; `between` is called before the second question to a node. */
+/** Records every query. `between` is called before the second query. */
 class WatchedTransport extends MemoryTransport {
   readonly asked: NodeQueries[] = [];
   between: () => void = () => {};
@@ -52,7 +52,7 @@ function world(
 const file = (path: string, content: string, more: object = {}) => ({ type: "file", path, content, ...more });
 
 describe("check --diff", () => {
-  it("asks in one more round trip for the files that differ, and for nothing else", async () => {
+  it("fetches only the differing files, in one extra round trip", async () => {
     const { works, run, transport } = world(
       [
         file("/etc/a", "{{ node.vars.workers }} workers\n", { template: "true" }),
@@ -85,14 +85,14 @@ describe("check --diff", () => {
       ["file:/etc/a", "-2 workers\n+4 workers\n"],
       ["file:/etc/new", "+new\n"],
       ["file:/etc/gone", "-going\n"],
-      // Only what git has of it: a secret by its reference, and nothing of what the node has.
+      // An environment file shows only what is in git, with secrets by reference, and none of the node's content.
       ["env:/etc/env", '+KEY="value of env:KEY"\n+LOG=info\n'],
     ]);
     expect(reports[0]?.items).toHaveLength(6);
     expect(JSON.stringify({ diffs, reports })).not.toMatch(/hunter|workers\\n-/);
   });
 
-  it("without --diff, and where no file differs, asks once and what it always asked", async () => {
+  it("makes no extra round trip when the flag is off or no file differs", async () => {
     const plain = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"));
     const result = await checkNodes(plain.works, plain.run);
     expect([
@@ -105,7 +105,7 @@ describe("check --diff", () => {
     expect(same.transport.asked).toHaveLength(1);
   });
 
-  it("leaves the reports as they are without it", async () => {
+  it("produces the same reports as a plain check", async () => {
     const one = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"));
     const plain = await checkNodes(one.works, one.run);
     const { diffs: _diffs, ...rest } = await checkNodes(one.works, one.run, { diff: true });
@@ -141,14 +141,14 @@ describe("check --diff", () => {
       (n) => putFile(n, "/etc/a", "x".repeat(TEXT_LIMIT + 1)),
       { status: "too-large", from_bytes: TEXT_LIMIT + 1, to_bytes: 2 },
     ],
-  ])("shows nothing that the node has of a file that %s", async (_what, resource, prepare, expected) => {
+  ])("hides the node's copy of a file that %s", async (_what, resource, prepare, expected) => {
     const { works, run } = world([resource], prepare);
     const { diffs } = await checkNodes(works, run, { diff: true });
     expect(diffs).toMatchObject([expected]);
     expect(JSON.stringify(diffs)).not.toContain("hunter2");
   });
 
-  it("does not even fetch what only its owner may read on the node", async () => {
+  it("does not fetch a file that has mode 0600 on the node", async () => {
     const { works, run, transport, node } = world([file("/etc/a", "x\n")], (one) => putFile(one, "/etc/a", "y\n"));
     const entry = node.files.get("/etc/a");
     if (entry?.type !== "file") throw new Error("no file");
@@ -157,7 +157,7 @@ describe("check --diff", () => {
     expect(transport.asked).toHaveLength(1);
   });
 
-  it("does not fetch what an environment file left behind", async () => {
+  it("does not fetch a file that used to be an environment file with secrets", async () => {
     const env = { type: "env", path: "/etc/a", vars: { LICENCE: { secret_ref: "env:KEY" } } };
     const first = world([env], () => {});
     expect((await applyWorks(first.works, first.run)).outcomes).toMatchObject([{ outcome: "converged" }]);
@@ -166,7 +166,7 @@ describe("check --diff", () => {
     expect(transport.asked.flatMap(({ texts }) => texts)).toEqual([]);
   });
 
-  it("fetches no more of one node than a person may want to see", async () => {
+  it("limits the total size fetched from one node, and marks the rest as unread", async () => {
     const paths = Array.from({ length: 20 }, (_, index) => `/etc/large-${index}`);
     const { works, run, transport } = world(
       paths.map((path) => file(path, "x\n")),
@@ -179,7 +179,7 @@ describe("check --diff", () => {
     expect(diffs.map(({ status }) => status)).toEqual([...Array(16).fill("text"), ...Array(4).fill("unread")]);
   });
 
-  it("says of a file that changed in between, or of a lost node, that it was not read", async () => {
+  it("marks a file as unread when it changes or the node drops between the two queries", async () => {
     const changed = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"));
     changed.transport.between = () => putFile(changed.node, "/etc/a", "newer\n");
     expect((await checkNodes(changed.works, changed.run, { diff: true })).diffs).toMatchObject([{ status: "unread" }]);
@@ -189,7 +189,7 @@ describe("check --diff", () => {
     expect(outcomes).toMatchObject([{ outcome: "drift" }]);
   });
 
-  it("has nothing to show of what stands in the way, of an observed link, or of what is only chmodded", async () => {
+  it("shows no diff for a directory in the way or a mode-only change", async () => {
     const { works, run } = world([file("/etc", "x\n"), file("/etc/m", "m\n", { mode: "0600" })], (node) =>
       putFile(node, "/etc/m", "m\n"),
     );
@@ -198,7 +198,7 @@ describe("check --diff", () => {
   });
 });
 
-/** Beside those, rollcall reads its own notes on which files have held secrets. */
+/** Filters out rollcall's own notes on which files have held secrets. */
 function isDeclaredFile(path) {
   return !path.startsWith("/var/lib/rollcall/");
 }
