@@ -2,7 +2,9 @@ import { expect } from "vitest";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { APP_FILES, doneByOthers, type FleetSpec, PROBER_FILES } from "./generated-fleet.ts";
 
-/** Each service that is to run was started after the last change of what it reads, or reloaded where that is enough. */
+/**
+ * Asserts that each running service was started after the last change to its files, or reloaded where that suffices.
+ */
 export function expectNoRestartLost(node: MemoryNode, { prober, app }: FleetSpec): void {
   const changes = new Map<string, number>();
   const known = new Map<string, string | null>();

@@ -16,10 +16,10 @@ export interface Ran {
 
 let runs = 0;
 
-/** How often a property is tried; more for a night. */
+/** The number of runs per property. The nightly job sets a higher one. */
 export const PROPERTY_RUNS = { numRuns: Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 15) };
 
-/** One run of the engine over nodes in memory, as `commands/` would start it. */
+/** Runs the engine once on simulated nodes, as a command would. */
 export async function run(
   verb: "check" | "apply",
   state: DesiredState,

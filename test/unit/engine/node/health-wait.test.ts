@@ -10,7 +10,7 @@ const service = (restart: string) => [
   { type: "systemd_unit", name: "app.service", state: "started", unit_file: FILE },
 ];
 
-/** Applies a role whose service lasts so long, as the fleet's health wait of 10 seconds or the role's own finds it. */
+/** Applies a role whose service crashes after `afterMs`, with the role's health wait or the default of 10 seconds. */
 async function applied(afterMs: number, restart: string, health_wait?: string, says = "") {
   const web = debianNode({ name: NODE });
   web.crashing.set("app.service", { afterMs, says });
@@ -20,7 +20,7 @@ async function applied(afterMs: number, restart: string, health_wait?: string, s
   return { outcome: result.outcomes[0]?.outcome, message: result.outcomes[0]?.message };
 }
 
-describe("a service that was started", () => {
+describe("the health wait after apply starts a service", () => {
   it.each([
     ["dies within the wait", 2 * SECOND, "no", undefined, "not-converged"],
     ["outlives the wait", 11 * SECOND, "no", undefined, "converged"],
@@ -28,11 +28,14 @@ describe("a service that was started", () => {
     ["is started again long before its end", 40 * SECOND, "always", "1m", "not-converged"],
     ["dies within the wait of its role", 11 * SECOND, "no", "1m", "not-converged"],
     ["dies after the wait of its role", 2 * SECOND, "no", "1s", "converged"],
-  ])("and %s", async (_what, afterMs, restart, wait, outcome) => {
-    expect(await applied(afterMs, restart, wait)).toMatchObject({ outcome });
-  });
+  ])(
+    "converges only if the service stays up for the whole wait, given one that %s",
+    async (_what, afterMs, restart, wait, outcome) => {
+      expect(await applied(afterMs, restart, wait)).toMatchObject({ outcome });
+    },
+  );
 
-  it("and again within the wait has failed, also when emptied folders make further rounds", async () => {
+  it("fails a service that restarts, even when removing directories adds further passes", async () => {
     const web = debianNode({ name: NODE });
     const fleet = new Map([[NODE, web]]);
     const resources = ["/srv/a", "/srv/a/b"].map((path) => ({ type: "directory", path }));
@@ -45,7 +48,7 @@ describe("a service that was started", () => {
     expect(outcomes).toEqual(["not-converged"]);
   });
 
-  it("and failed is reported with what it said last", async () => {
+  it("reports a failed service with the end of its log", async () => {
     expect(await applied(SECOND, "no", undefined, "cannot bind port 80")).toEqual({
       outcome: "not-converged",
       message:

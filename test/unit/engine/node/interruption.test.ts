@@ -26,7 +26,7 @@ const ORPHANS: readonly OrphanedRunFate[] = [
   { boundaries: 4 },
 ];
 
-/** Every boundary of every pass that one apply takes on the first node. */
+/** Returns every point at which one apply can be interrupted on the first node. */
 async function cutsOf(state: DesiredState, fleet: MemoryFleet) {
   const passes: (readonly Step[])[] = [];
   const transport = new MemoryTransport(fleet);
@@ -39,7 +39,7 @@ async function cutsOf(state: DesiredState, fleet: MemoryFleet) {
   return passes.flatMap((steps, nth) => faultBoundariesOf(steps).map((at) => ({ at, nth })));
 }
 
-/** Cuts an apply there, lets a second one come, and compares the end with `expected`. */
+/** Interrupts an apply at this point, runs a second one, and compares the result with an uninterrupted apply. */
 async function interruptAt(
   past: History,
   fault: "link-lost" | "controller-killed",
@@ -65,7 +65,7 @@ async function interruptAt(
 
 const begun = new WeakMap<History, Promise<MemoryFleet>>();
 
-/** Nodes with that past, about to be changed: made once, and copied. */
+/** Returns copies of the nodes with this history, which are built only once. */
 async function nodesOf(past: History): Promise<MemoryFleet> {
   const settled = begun.get(past) ?? settledNodes(past);
   begun.set(past, settled);
@@ -80,7 +80,7 @@ async function settledNodes(past: History): Promise<MemoryFleet> {
 
 const uninterruptedOnce = new WeakMap<History, Promise<unknown[]>>();
 
-/** How the nodes end when nothing interrupts; the same for every place at which something may. */
+/** Returns the cached final state of the nodes after an uninterrupted apply. */
 function uninterrupted(past: History): Promise<unknown[]> {
   const known = uninterruptedOnce.get(past) ?? straightThrough(past);
   uninterruptedOnce.set(past, known);
@@ -97,7 +97,7 @@ async function boundariesIn(past: History) {
   return cutsOf(desired(past.after), await nodesOf(past));
 }
 
-describe("an interrupted apply, and another", () => {
+describe("a second apply after an interrupted one", () => {
   const file = (text: string) => ({ text, mode: "0644" }) as const;
   const before: FleetSpec = {
     tool: "1.2",
@@ -131,9 +131,9 @@ describe("an interrupted apply, and another", () => {
   ];
 
   describe.each(pasts)("%s", (_name, past) => {
-    // What the node does alone does not depend on why it is alone.
+    // An orphaned script behaves the same whatever the cause, so the second fault needs fewer cases.
     it.each([["link-lost", ORPHANS] as const, ["controller-killed", ORPHANS.slice(0, 2)] as const])(
-      "%s at every boundary",
+      "reaches the same state as an uninterrupted apply, for %s at every operation",
       async (fault, orphans) => {
         const boundaries = await boundariesIn(past);
         expect(boundaries.length).toBeGreaterThan(15);
@@ -142,7 +142,7 @@ describe("an interrupted apply, and another", () => {
     );
   });
 
-  it("end as one that nothing interrupted, whatever the history", async () => {
+  it("reaches the same state as an uninterrupted apply, for random node histories", async () => {
     const fault = fc.constantFrom("link-lost" as const, "controller-killed" as const);
     await fc.assert(
       fc.asyncProperty(history, fault, fc.nat(), fc.constantFrom(...ORPHANS), async (past, kind, place, orphan) => {

@@ -33,7 +33,7 @@ const app = (more: object) =>
 const applied = async (state: ReturnType<typeof desired>, web: MemoryNode) =>
   (await run("apply", state, new Map([["web-01", web]]))).outcomes[0];
 
-describe("what only an earlier step of the same run brings to light", () => {
+describe("apply, when an earlier step changes what a later resource needs", () => {
   const eager = repositoryPackage({
     name: "eager",
     version: "1",
@@ -60,14 +60,14 @@ describe("what only an earlier step of the same run brings to light", () => {
     ],
     ["our unit file was emptied, which masks the unit", app({ state: "started" }), (web) => putFile(web, UNIT, "")],
   ];
-  it.each(cases)("is foreseen: %s", async (_what, state, prepare) => {
+  it.each(cases)("converges in one run: %s", async (_what, state, prepare) => {
     const web = debianNode({ name: "web-01", repository: [eager] });
     prepare(web);
     expect([await applied(state, web), await applied(state, web)]).toEqual(["converged", "converged"]);
   });
 });
 
-describe("a unit that was loaded from a broken file, which a run mended before it was cut off", () => {
+describe("a service whose broken unit file was fixed by an interrupted run", () => {
   it("is reloaded and restarted by the next run", async () => {
     const web = debianNode({ name: "web-01" });
     putFile(web, UNIT, good);

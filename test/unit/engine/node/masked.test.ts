@@ -4,10 +4,10 @@ import { driftReport, type ObservedNode } from "../../../../src/engine/node/obse
 import type { Transport } from "../../../../src/ports/transport.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 
-/** As of a role of that name: an answer as a whole leaves the word. */
+/** The secret equals a role's name, so masking of the whole output would leave it in place. */
 const secrets = givenSecrets({ "env:TOKEN": "postgres" });
 
-it("why a node did not answer is masked where it is heard", async () => {
+it("withMaskedFailures masks secrets in connection errors, but not in a known_hosts line to add", async () => {
   const failure = { kind: "failure", outcome: "auth-failed", message: "no login as postgres" } as const;
   const silent = { observe: async () => failure, change: async () => failure, confirm: async () => failure };
   const heard = withMaskedFailures(silent as unknown as Transport, secrets);
@@ -22,7 +22,7 @@ it("why a node did not answer is masked where it is heard", async () => {
   expect(await strange.observe(...([] as unknown as Parameters<Transport["observe"]>))).toEqual(unknown);
 });
 
-it("and so is what was found there", () => {
+it("a drift report masks secrets in observed values, but not in node and role names", () => {
   const item = {
     host: "postgres",
     role: "postgres",

@@ -18,22 +18,25 @@ function work(whyHeld = null) {
   };
 }
 
-it.each([OLD, `url=db://app:${OLD}@db`, `first\n  "${OLD}",\nlast`])("withholds a replaced value in %j", (output) => {
-  expect(showableOutput(work(), output)).toMatch(/^output withheld/);
-});
+it.each([OLD, `url=db://app:${OLD}@db`, `first\n  "${OLD}",\nlast`])(
+  "program output is withheld when it contains a rotated secret: %j",
+  (output) => {
+    expect(showableOutput(work(), output)).toMatch(/^output withheld/);
+  },
+);
 
-it("shows other output of a node whose earlier values were replaced", () => {
+it("program output without a rotated secret is shown", () => {
   expect(showableOutput(work(), "line 3: unknown key")).toBe("line 3: unknown key");
 });
 
-it("withholds why a rollback failed while the node may hold an unknown value", () => {
+it("a failed rollback's output is withheld while the node may hold an unknown secret", () => {
   const undo = { result: "undo-failed", why: "anything" };
   expect(withShowableRollbackOutput(work("it waits"), undo).why).toBe("output withheld, because it waits");
   const facts = withShowableOutput(work("it waits"), { ...caseFacts(), undone: new Map([["role:a", undo]]) });
   expect(facts.undone.get("role:a").why).toBe("output withheld, because it waits");
 });
 
-it("drops the last word of a check's output if the node may have cut it", () => {
+it("a health check's truncated output loses its last word, which may be part of a secret", () => {
   const output = `${"x".repeat(385)}\n pw=current-va`;
   const checks = new Map([["health:a", { kind: "ran", exit: 1, output }]]);
   expect(withShowableOutput(work(), { ...caseFacts(), checks }).checks.get("health:a").output).toMatch(/x\n …$/);

@@ -6,8 +6,8 @@ import { applyUntilKnown, fleetWith, history } from "../history.ts";
 import { expectNoRestartLost } from "../restarts.ts";
 import { PROPERTY_RUNS, run } from "../run-in-memory.ts";
 
-describe("apply", () => {
-  it("then check is empty, whatever was there before", async () => {
+describe("apply on random node histories", () => {
+  it("converges, loses no restart, and leaves no drift for check", async () => {
     await fc.assert(
       fc.asyncProperty(history, async (past) => {
         const fleet = await fleetWith(past);
@@ -23,7 +23,7 @@ describe("apply", () => {
     );
   });
 
-  it("again does nothing, in one round trip a node", async () => {
+  it("changes nothing the second time, in one round trip per node", async () => {
     await fc.assert(
       fc.asyncProperty(history, async (past) => {
         const fleet = await fleetWith(past);
@@ -40,7 +40,7 @@ describe("apply", () => {
     );
   });
 
-  it("and check read each node once, and change it once, and once more after a package or command", async () => {
+  it("reads each node once and changes it once, plus once per package or command", async () => {
     await fc.assert(
       fc.asyncProperty(history, async (past) => {
         const fleet = await fleetWith(past);

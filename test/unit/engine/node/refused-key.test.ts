@@ -18,7 +18,7 @@ const VERBS: Readonly<Record<string, (ports: Doors) => Promise<CommandResult>>> 
   apply: ({ repository, open, ...ports }) => runApply(repository, open, APPLY, { ...ports, actor: "o" }),
 };
 
-/** A run whose key these nodes refuse. */
+/** Runs a command while the nodes in `refusing` reject the SSH key. */
 function run(world: World, verb: string, refusing: readonly string[], off: readonly string[] = []) {
   return world.ask((ports) => {
     const faults = [
@@ -37,25 +37,31 @@ const knownOf = ({ observedState }: World) => [
   observedState.reports,
 ];
 
-it.each(Object.keys(VERBS))("%s with a key that no node accepts ends, and says nothing of nodes", async (verb) => {
-  const world = await settled(fleetOf("n1 n2 n3 n4 n5 | a"));
-  editRole(world, "a", "good");
-  const before = knownOf(world);
-  await expect(run(world, verb, [...world.nodes.keys()])).rejects.toMatchObject({ code: "ssh-key-refused" });
-  expect(knownOf(world)).toEqual(before);
-  // The lock is free again.
-  expect((await world.reconcile())?.exitCode).toBe(0);
-});
+it.each(Object.keys(VERBS))(
+  "%s fails with ssh-key-refused and records nothing when no node accepts the key",
+  async (verb) => {
+    const world = await settled(fleetOf("n1 n2 n3 n4 n5 | a"));
+    editRole(world, "a", "good");
+    const before = knownOf(world);
+    await expect(run(world, verb, [...world.nodes.keys()])).rejects.toMatchObject({ code: "ssh-key-refused" });
+    expect(knownOf(world)).toEqual(before);
+    // The lock must have been released.
+    expect((await world.reconcile())?.exitCode).toBe(0);
+  },
+);
 
-it.each(["reconcile", "audit"])("%s tells of a node that refuses it alone", async (verb) => {
-  const world = await settled(fleetOf("n1 n2 n3 n4 n5 | a"));
-  editRole(world, "a", "good");
-  expect((await run(world, verb, ["n1"]))?.exitCode).toBe(4);
-  const silent = [...world.observedState.heartbeats].filter(([, { failing_since }]) => failing_since !== null);
-  expect(silent).toEqual([["n1", expect.objectContaining({ outcome: "auth-failed" })]]);
-});
+it.each(["reconcile", "audit"])(
+  "%s records auth-failed and exits 4 when only one node rejects the SSH key",
+  async (verb) => {
+    const world = await settled(fleetOf("n1 n2 n3 n4 n5 | a"));
+    editRole(world, "a", "good");
+    expect((await run(world, verb, ["n1"]))?.exitCode).toBe(4);
+    const silent = [...world.observedState.heartbeats].filter(([, { failing_since }]) => failing_since !== null);
+    expect(silent).toEqual([["n1", expect.objectContaining({ outcome: "auth-failed" })]]);
+  },
+);
 
-it("more nodes are asked where those that could tell do not answer", async () => {
+it("reconcile tries more nodes before blaming the SSH key when the first ones are unreachable", async () => {
   const world = await settled(fleetOf("n1 n2 n3 n4 n5 n6 | a"));
   editRole(world, "a", "good");
   await run(world, "reconcile", ["n1", "n2"], ["n3", "n4", "n5"]);

@@ -28,7 +28,7 @@ const REMOVALS = new Set<NodeOperation["do"]>([
 ]);
 
 const host = { resources: [{ type: "file", path: "/etc/base", content: "base\n" }] };
-/** The whole role, or without some of its resources; what comes in its place is new, and a role of its own. */
+/** Declares the fleet without the role `app` or without some of its resources, and with a new role `next`. */
 function desired(onRelease: OnRelease, left: readonly number[] | "role"): DesiredState {
   const resources = left === "role" ? APP : APP.filter((_resource, index) => !left.includes(index));
   const next = { resources: [{ type: "file", path: "/etc/next", content: "next\n" }] };
@@ -38,7 +38,7 @@ function desired(onRelease: OnRelease, left: readonly number[] | "role"): Desire
 
 const made = new Map<OnRelease, MemoryNode>();
 
-/** A copy: it is made once. */
+/** Returns a copy of a node that is built only once. */
 async function appNode(onRelease: OnRelease): Promise<MemoryNode> {
   const web = made.get(onRelease) ?? debianNode({ name: NODE, repository: REPOSITORY });
   if (!made.has(onRelease))
@@ -47,7 +47,7 @@ async function appNode(onRelease: OnRelease): Promise<MemoryNode> {
   return copyOf(web);
 }
 
-/** The steps of the change runs that one apply takes, one list a run. */
+/** Returns the steps of each change request that one apply sends. */
 async function changesOf(state: DesiredState, web: MemoryNode): Promise<readonly (readonly Step[])[]> {
   const changes: (readonly Step[])[] = [];
   const transport = new MemoryTransport(new Map([[NODE, web]]));
@@ -71,11 +71,11 @@ async function interrupted(onRelease: OnRelease, state: DesiredState, fault: Omi
   return portrait(web);
 }
 
-describe.each(["keep", "remove"] as const)("what is released with on_release: %s", (onRelease) => {
+describe.each(["keep", "remove"] as const)("releasing resources with on_release: %s", (onRelease) => {
   it.each([
     ["a role", "role" as const],
     ["a file and its folders", [1, 2, 3, 4]],
-  ])("ends alike, killed at every boundary of every run: %s", async (_what, left) => {
+  ])("reaches the same state wherever the controller is killed: %s", async (_what, left) => {
     const state = desired(onRelease, left);
     const straight = await appNode(onRelease);
     const changes = await changesOf(state, straight);
@@ -92,7 +92,7 @@ describe.each(["keep", "remove"] as const)("what is released with on_release: %s
   });
 });
 
-describe("a role that leaves before the apply that was to bring it could end", () => {
+describe("a role that is removed from a node after its first apply was killed", () => {
   it("leaves nothing behind, wherever that apply was killed", async () => {
     const whole = smallFleet({ host, app: { on_release: "remove", resources: APP } });
     const left = smallFleet({ host, app: { on_release: "remove", resources: APP } }, ["host"]);
@@ -116,13 +116,13 @@ describe("a role that leaves before the apply that was to bring it could end", (
   });
 });
 
-describe("whatever leaves desired state", () => {
+describe("releasing random subsets of a role", () => {
   const leaving = fc.oneof(fc.constant("role" as const), fc.subarray(APP.map((_resource, index) => index)));
 
-  it("goes only with on_release: remove, and of a role that stays nothing declared goes", async () => {
+  it("removes resources only with on_release: remove, and never one that is still declared", async () => {
     await fc.assert(
       fc.asyncProperty(fc.constantFrom<OnRelease>("keep", "remove"), leaving, async (onRelease, left) => {
-        // A unit without the file that it is made from is no valid role, nor is one without its folder.
+        // A role is invalid if it keeps the systemd unit but drops the unit's file.
         fc.pre(left === "role" || !left.includes(5) || left.includes(7));
         const web = await appNode(onRelease);
         web.journal = [];

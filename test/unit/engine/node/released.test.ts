@@ -31,8 +31,8 @@ async function appNode(on_release: "keep" | "remove"): Promise<MemoryNode> {
   return web;
 }
 
-describe("a role that leaves a node", () => {
-  it("is kept by default: shown until an apply has shown it, and nothing of it is touched", async () => {
+describe("a role that is no longer assigned to a node", () => {
+  it("is left in place by default, and reported as released until the next apply", async () => {
     const web = await appNode("keep");
     const state = smallFleet({ host, app: app("keep") }, ["host"]);
     const before = portrait(web);
@@ -54,7 +54,7 @@ describe("a role that leaves a node", () => {
     expect(after.calls(NODE)).toEqual({ observe: 1, change: 0, confirm: 0 });
   });
 
-  it("is removed with on_release: remove, in the reverse order of apply, its folders when they are empty", async () => {
+  it("is removed in reverse order with on_release: remove, directories last", async () => {
     const web = await appNode("remove");
     const state = smallFleet({ host, app: app("remove") }, ["host"]);
     expect(itemsOf(await over("check", state, web))).toEqual([
@@ -86,7 +86,7 @@ describe("a role that leaves a node", () => {
     expect(again.calls(NODE)).toEqual({ observe: 1, change: 0, confirm: 0 });
   });
 
-  it("leaves a folder that holds what is not ours, says so until it is empty, and then removes it", async () => {
+  it("keeps a directory with unmanaged files and warns, then removes it once it is empty", async () => {
     const web = await appNode("remove");
     putFile(web, "/etc/app/theirs", "x");
     const state = smallFleet({ host, app: app("remove") }, ["host"]);
@@ -105,15 +105,18 @@ describe("a role that leaves a node", () => {
     ["keep", "gone", true],
     ["remove", "keep", false],
     ["keep", "remove", true],
-  ] as const)("goes by what the node recorded: %s, its manifest by now: %s", async (recorded, now, stays) => {
-    const web = await appNode(recorded);
-    const state = smallFleet({ host, ...(now === "gone" ? {} : { app: app(now) }) }, ["host"]);
-    expect((await over("apply", state, web)).outcomes).toEqual(["converged"]);
-    expect(web.files.get("/etc/app") !== undefined).toBe(stays);
-    expect(web.packages.get("tool:all")?.status === "installed").toBe(stays);
-  });
+  ] as const)(
+    "follows the on_release recorded on the node (%s), not the current manifest (%s)",
+    async (recorded, now, stays) => {
+      const web = await appNode(recorded);
+      const state = smallFleet({ host, ...(now === "gone" ? {} : { app: app(now) }) }, ["host"]);
+      expect((await over("apply", state, web)).outcomes).toEqual(["converged"]);
+      expect(web.files.get("/etc/app") !== undefined).toBe(stays);
+      expect(web.packages.get("tool:all")?.status === "installed").toBe(stays);
+    },
+  );
 
-  it("goes as its manifest said last, though nothing else of it had changed", async () => {
+  it("follows the last applied on_release, even if nothing else changed in that apply", async () => {
     const web = await appNode("keep");
     const again = await over("apply", smallFleet({ host, app: app("remove") }), web);
     expect([again.outcomes, again.calls(NODE)]).toEqual([["converged"], { observe: 1, change: 1, confirm: 0 }]);
@@ -121,7 +124,7 @@ describe("a role that leaves a node", () => {
     expect(web.files.get("/etc/app")).toBeUndefined();
   });
 
-  it("is reported and left alone while its manifest says observe", async () => {
+  it("is only reported while its manifest has mode: observe", async () => {
     const web = await appNode("remove");
     const state = smallFleet({ host, app: { ...app("remove"), mode: "observe" } }, ["host"]);
     const before = portrait(web);
@@ -131,7 +134,7 @@ describe("a role that leaves a node", () => {
     expect(portrait(web)).toEqual(before);
   });
 
-  it("does not have what cannot converge tried again for every folder that goes", async () => {
+  it("has its directories removed without restarting another role's failing service each time", async () => {
     const web = await appNode("remove");
     web.journal = [];
     web.crashing.set("bad.service", { afterMs: 0, says: "" });
@@ -146,7 +149,7 @@ describe("a role that leaves a node", () => {
     expect(done.filter((what) => what === "remove-directory")).toHaveLength(2);
   });
 
-  it("is left to a run that is about it", async () => {
+  it("is not touched by an apply that is limited to another role", async () => {
     const web = await appNode("remove");
     const before = portrait(web);
     const state = smallFleet({ host, app: app("remove"), next: { resources: [] } }, ["host", "next"]);
@@ -158,7 +161,7 @@ describe("a role that leaves a node", () => {
     expect(transport.calls(NODE).change).toBe(0);
   });
 
-  it("may be the last one that the node had", async () => {
+  it("is removed even when it was the node's only role", async () => {
     const web = await appNode("remove");
     const state = smallFleet({ app: app("remove") }, []);
     expect((await over("apply", state, web)).outcomes).toEqual(["converged"]);
@@ -167,7 +170,7 @@ describe("a role that leaves a node", () => {
   });
 });
 
-describe("a resource that leaves its role", () => {
+describe("a resource that is deleted from its role", () => {
   const without = (id: string) => APP.filter((resource) => idOf(resource) !== id);
 
   it("is removed, and the service that read it restarts in the same run", async () => {
@@ -192,7 +195,7 @@ describe("a resource that leaves its role", () => {
     expect(web.runtime.get("app.service")?.sinceMs).toBeGreaterThan(started);
   });
 
-  it("is not released when another role has it now, under whatever id or type", async () => {
+  it("is not released when another role now declares it, under any id or type", async () => {
     const web = await appNode("remove");
     const moved = {
       resources: [{ type: "file", id: "moved", path: "/etc/app/env", content: "LOG=info\n", mode: "0640" }],
@@ -204,13 +207,13 @@ describe("a resource that leaves its role", () => {
     expect(itemsOf(await over("check", smallFleet({ ...base, app: app("remove") }), web))).toEqual([]);
   });
 
-  it("is not released when a declared resource lies in it or a unit is made from it", async () => {
+  it("is not released while it contains a declared resource or defines a declared service", async () => {
     const web = await appNode("remove");
     const fewer = without("directory:/etc/app").filter((resource) => idOf(resource) !== `file:${UNIT_FILE}`);
     expect(itemsOf(await over("check", smallFleet({ host, app: app("remove", fewer) }), web))).toEqual([]);
   });
 
-  it("is not stopped under one of its names while it is declared under another", async () => {
+  it("is not stopped while the same service is declared under an alias", async () => {
     const web = newNode();
     const text = "[Service]\nExecStart=/bin/app\n[Install]\nAlias=other.service\nWantedBy=multi-user.target\n";
     const file = { type: "file", path: UNIT_FILE, content: text };
@@ -224,7 +227,7 @@ describe("a resource that leaves its role", () => {
     expect(web.runtime.get("app.service")?.activeState).toBe("active");
   });
 
-  it("was never rollcall's when it was declared absent or stopped", async () => {
+  it("was never tracked as managed if it was declared absent or stopped", async () => {
     const web = newNode();
     const none = [
       { type: "file", path: "/etc/none", state: "absent" },
@@ -235,8 +238,8 @@ describe("a resource that leaves its role", () => {
   });
 });
 
-describe("the record of what is rollcall's", () => {
-  it("is not written on a node that is adopted as it stands", async () => {
+describe("the node's list of managed resources", () => {
+  it("is not written on a node that already matches its declaration", async () => {
     const web = await appNode("remove");
     web.owned = [];
     const before = portrait(web);
@@ -245,7 +248,7 @@ describe("the record of what is rollcall's", () => {
     expect(portrait(web)).toEqual(before);
   });
 
-  it("does not list a resource whose step failed, and goes on listing what it had", async () => {
+  it("omits a new resource whose step failed, and keeps earlier entries", async () => {
     const web = newNode();
     const one = { type: "file", path: "/etc/one", content: "1\n" };
     const two = { type: "file", path: "/etc/two", content: "2\n" };
@@ -269,7 +272,7 @@ describe("the record of what is rollcall's", () => {
     ["a unit to start", "systemd_unit", { name: "evil.service", state: "started" }],
     ["a package to install", "package", { name: "evil" }],
     ["a word too many", "file", { path: "/etc/evil", state: "absent", run: "reboot" }],
-  ] as const)("is not believed when it says %s", async (_what, type, removal) => {
+  ] as const)("has a tampered removal entry ignored: %s", async (_what, type, removal) => {
     const web = await appNode("remove");
     const before = { ...portrait(web), owned: null };
     web.owned = [...web.owned, { role: "app", type, id: "x", removal, on_release: "remove" }];

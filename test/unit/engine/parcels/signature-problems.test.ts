@@ -8,7 +8,7 @@ const REGISTRATION = "generation: 1\nby: octocat\nat: 2026-11-30\ntargets: [web-
 const parcel = (id: string, more = "") =>
   `id: ${id}\ntitle: Test.\ntargets: [web-01]\napply: touch /etc/x\nverify: test -f /etc/x\n${more}`;
 
-/** Good is what says so, for the signers it was signed for. */
+/** Accepts a signature only if it reads `good` followed by the content of the signers file. */
 const verifier: SignatureVerifier = {
   async verify(statement, signature, signers) {
     const [said, by] = [signature, signers].map((bytes) => new TextDecoder().decode(bytes));
@@ -41,7 +41,7 @@ async function faults(signatures: string, signers = "main") {
   ]);
 }
 
-it("of registered parcels that must be signed, those whose signature does not hold", async () => {
+it("signatureProblems lists unsigned and badly signed parcels according to the signatures setting", async () => {
   const risky = [
     ["parcel:forged", "it does not hold"],
     ["parcel:unsigned", "the parcel is not signed"],
@@ -51,6 +51,6 @@ it("of registered parcels that must be signed, those whose signature does not ho
   expect(await faults("off")).toEqual([]);
 });
 
-it("by the signers of the files that are trusted", async () => {
+it("signatureProblems verifies parcels against the allowed_signers of the trusted commit", async () => {
   expect(await faults("risky", "somebody else")).toContainEqual(["parcel:good", "it does not hold"]);
 });

@@ -15,7 +15,7 @@ import { PROPERTY_RUNS, run, runContext } from "../run-in-memory.ts";
 const UNITS = ["role:host", "role:web"];
 const NOW = new Date("2026-11-30T10:00:00Z");
 
-/** Only looks. */
+/** A transport that throws on any change. */
 class ReadingTransport extends MemoryTransport {
   override change(...[target]: Parameters<MemoryTransport["change"]>): ReturnType<MemoryTransport["change"]> {
     throw new Error(`a plan changed ${target.name}`);
@@ -50,11 +50,11 @@ function told(items: PlanItems) {
   ]);
 }
 
-describe("a plan that asks the nodes", () => {
-  it("finds, unit by unit, what was predicted for a node that is as it proved to be, and changes nothing", async () => {
+describe("plan --live", () => {
+  it("matches the offline prediction on a node without drift, and changes nothing", async () => {
     await fc.assert(
       fc.asyncProperty(fleetSpec, fleetSpec, async (base, head) => {
-        // Which version a node has is not known without asking it.
+        // The installed version of an unpinned package is unknown without contacting the node.
         fc.pre(base.tool !== "present" || !head.tool.startsWith("1."));
         const alone = (state: DesiredState) => ({
           ...state,

@@ -33,7 +33,7 @@ async function predicted(before: DesiredState, after: DesiredState, observedStat
   return predictions.get("web-01") ?? new Map();
 }
 
-/** What a run really finds, unit by unit, on a node that somebody else made. */
+/** Returns what a real run finds for each unit, on a node that was built independently of the prediction. */
 async function found(node: MemoryNode, after: DesiredState) {
   const context = runContext(new MemoryTransport(new Map([["web-01", node]])));
   const items = new Map<string, unknown[]>();
@@ -61,11 +61,11 @@ function told(prediction: NodePrediction) {
   return new Map(entries as [string, unknown[]][]);
 }
 
-describe("what is predicted for a node that proved the base", () => {
-  it("is what a run finds there", async () => {
+describe("the offline prediction for a node that has the base version applied", () => {
+  it("matches what a real run finds there", async () => {
     await fc.assert(
       fc.asyncProperty(fleetSpec, fleetSpec, async (base, head) => {
-        // Which version a node has is not known then: see below.
+        // The installed version of an unpinned package cannot be predicted.
         fc.pre(base.tool !== "present" || !head.tool.startsWith("1."));
         const [before, after] = [desired(base), desired(head)];
         const node = newNode("web-01");
@@ -82,7 +82,7 @@ describe("what is predicted for a node that proved the base", () => {
     );
   });
 
-  it("is nothing where nothing changes, and the same each time", async () => {
+  it("is empty when nothing changes, and is deterministic", async () => {
     await fc.assert(
       fc.asyncProperty(fleetSpec, fleetSpec, async (base, head) => {
         const [before, after] = [desired(base), desired(head)];
@@ -97,8 +97,8 @@ describe("what is predicted for a node that proved the base", () => {
   });
 });
 
-describe("what an audit saw", () => {
-  it("is in the prediction: files and packages as a run finds them", async () => {
+describe("the offline prediction after an audit found drift", () => {
+  it("includes the drifted files and packages that a real run finds", async () => {
     await fc.assert(
       fc.asyncProperty(fleetSpec, fleetSpec, tampering, async (base, head, operations) => {
         const [before, after] = [desired(base), desired(head)];
@@ -129,7 +129,7 @@ describe("what an audit saw", () => {
   });
 });
 
-describe("many nodes", () => {
+describe("the offline prediction for 1,000 nodes", () => {
   const spec = {
     tool: "1.2" as const,
     shared: { text: "A=one\n", mode: "0644" as const },
@@ -149,7 +149,7 @@ describe("many nodes", () => {
     return { ...state, nodes: Array.from({ length: 1000 }, (_, index) => ({ ...web, name: `web-${index}` })) };
   };
 
-  it("that are alike are imagined once, and what differs is told apart", async () => {
+  it("simulates identical nodes once, and a drifted node separately", async () => {
     const before = many(desired(spec));
     const after = many(desired({ ...spec, tool: "1.10" }));
     const observedState = provedRecord(before);

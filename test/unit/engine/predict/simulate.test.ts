@@ -15,8 +15,8 @@ const STORIES: readonly (readonly [string, string])[] = [
   ["controller-is-killed", "controller killed after wave 1"],
 ];
 
-describe("plan --simulate goes through", () => {
-  it.each(STORIES)("%s", async (name, faults) => {
+describe("plan --simulate", () => {
+  it.each(STORIES)("prints the expected output for the scenario %s", async (name, faults) => {
     const result = await runSimulation(doorsOf(scenario), { base: "base", scheduleMs: null }, faults);
     const told = `${result.text(PLAIN)}exit ${result.exitCode}\n`;
     const golden = `test/golden/plan/simulate-${name}.txt`;
@@ -24,14 +24,14 @@ describe("plan --simulate goes through", () => {
     expect(told).toBe(readFileSync(golden, "utf8"));
   });
 
-  it("nothing that it does not understand, nor a plan that is blocked", async () => {
+  it("exits 64 for an unknown node and 2 for a blocked plan", async () => {
     const wish = { base: "base", scheduleMs: null };
     expect((await runSimulation(doorsOf(scenario), wish, "web-09 fails")).exitCode).toBe(64);
     const blocked = readScenario(readFileSync("test/fixtures/scenarios/plan/stale-generation.txt", "utf8"));
     expect((await runSimulation(doorsOf(blocked), wish, "")).exitCode).toBe(2);
   });
 
-  it("and the record stays as it was", async () => {
+  it("leaves the observed state unchanged", async () => {
     const before = JSON.stringify([...scenario.observedState.states]);
     await runSimulation(doorsOf(scenario), { base: "base", scheduleMs: null }, "");
     expect(JSON.stringify([...scenario.observedState.states])).toBe(before);

@@ -47,15 +47,15 @@ describe.each([
     "an owner is declared after its use",
     [{ type: "package", name: "app" }, directory("/srv/app", { owner: "app" }), account],
   ],
-])("the plan of a file, where %s", (_name, above) => {
+])("the plan for a file when %s", (_name, above) => {
   const role = [...above, file("a", "1")];
 
-  it("lists every resource at first", async () => {
+  it("lists every resource before the first apply", async () => {
     const items = await planned([], role);
     expect(items.map(({ type, severity }) => [type, severity])).toEqual(role.map(({ type }) => [type, "drift"]));
   });
 
-  it("lists only what changes later", async () => {
+  it("lists only the changed files after that", async () => {
     const items = await planned(role, [...above, file("b", "1"), file("a", "2")]);
     expect(items.map(({ kind, resource }) => `${kind} ${resource}`)).toEqual([
       "create file:/srv/app/etc/b",
@@ -64,7 +64,7 @@ describe.each([
   });
 });
 
-it("plans only the account when the owner of applied files is declared later", async () => {
+it("the plan lists only the user when the owner of already applied files is declared later", async () => {
   const role = [directory("/srv/app/etc", { owner: "app" }), file("a", "1")];
   expect(await planned(role, [account, ...role])).toMatchObject([{ resource: "user:app" }]);
 });
@@ -77,7 +77,7 @@ it.each([
     { owner: "app" },
     "owner app",
   ],
-])("names the new value of a $type", async (resource, change, words) => {
+])("the plan shows the new attribute value of a changed $type resource", async (resource, change, words) => {
   expect(await planned([resource], [{ ...resource, ...change }])).toMatchObject([
     { detail: expect.stringContaining(words) },
   ]);

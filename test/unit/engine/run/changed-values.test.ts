@@ -36,13 +36,13 @@ it.each([
   { a: "one", b: "bad" },
   { a: "new", b: "bad" },
   { a: "bad", b: "new" },
-])("stops a bad value at one node: %j", async (values) => {
+])("a rollout of a bad variable value fails on only one node: %j", async (values) => {
   const { outcomes } = await change(values);
   expect(outcomes.filter(({ outcome }) => outcome !== "converged")).toHaveLength(1);
   expect(outcomes.map(({ node }) => node)).not.toContain("c1");
 });
 
-it("starts with a canary when two sets of nodes swap their values", async () => {
+it("a rollout starts with a canary when two sets of nodes swap their variable values", async () => {
   const { events, outcomes } = await change({ a: "two", b: "one" });
   expect(
     events
@@ -53,7 +53,7 @@ it("starts with a canary when two sets of nodes swap their values", async () => 
   expect(outcomes).toHaveLength(6);
 });
 
-it("blocks a role only on the node that lacks a fact", async () => {
+it("a role that uses a fact is blocked only on the node that lacks it", async () => {
   const roles = {
     web: { syntax: "jinja", resources: [file("/etc/app", "{{ facts.cpus }}", { template: "true" })] },
     host: { resources: [file("/etc/motd", "")] },
@@ -70,7 +70,7 @@ it("blocks a role only on the node that lacks a fact", async () => {
 it.each([
   ["{{ node.name }} at {{ node.address }}", [["web-01", "web-02"]]],
   ["{{ node.name }} {{ size }}", [["web-01"], ["web-02"]]],
-])("shows each distinct result of %s once", async (text, groups) => {
+])("the plan shows each distinct rendering of %s once", async (text, groups) => {
   const { document, comment } = await reviewed({
     "roster/groups/large.yaml": "nodes: [web-02]\nvars: { size: 8 }\n",
     "host-roles/web.yaml": SETTLED["host-roles/web.yaml"]
@@ -81,7 +81,7 @@ it.each([
   expect(comment.match(/\+hello web-0/g)).toHaveLength(groups.length);
 });
 
-it("names the commit as the rollback of a changed value, because revert refuses the role", async () => {
+it("the plan suggests reverting the commit, not the role, when only a group variable changed", async () => {
   const web =
     "role: web\nversion: 1\ndescription: Test.\nsyntax: jinja\nvars: { dir: a }\nresources: [{ type: directory, path: '/srv/{{ dir }}' }]\n";
   const rollbackOf = async (change) =>

@@ -9,9 +9,9 @@ const state = desiredFleet({
 });
 
 describe.each(["site", "n01", "converged", "file", "drift", "resources"])(
-  "where the value of a secret is the word %s",
+  "when a secret's value is the common word %s",
   (word) => {
-    it("the record can be read, and the rollout ends", async () => {
+    it("masking leaves the observed state readable, and the rollout completes", async () => {
       const world = new World(["n01", "n02"], { "env:TOKEN": word });
       const fault = {
         fault: "effect-fails",
@@ -32,7 +32,7 @@ describe.each(["site", "n01", "converged", "file", "drift", "resources"])(
       await world.signal("role:site", { event: "start-requested", reason: null });
       const { result } = await world.reconcile(state);
       expect(result.units).toMatchObject([{ standing: "applied", applied: 2 }]);
-      // What a proof read may be all that a program printed.
+      // The evidence of a verification may contain a program's whole output.
       const proofs = [...world.observedState.states.values()].flatMap(({ markers }) =>
         markers.map(({ proved }) => proved),
       );

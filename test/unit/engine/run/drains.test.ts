@@ -22,7 +22,7 @@ function fleet(text, more = {}, nodeKeys = {}) {
 
 async function settled() {
   const world = new World(NAMES);
-  /** What lb1 and the web nodes were told, in order. */
+  /** Runs reconcile, and returns the drain commands on lb1 and the changed web nodes, in order. */
   const run = async (state, settings = {}) => {
     const steps = [];
     const onChange = (node, { steps: [step] }) =>
@@ -39,19 +39,19 @@ async function settled() {
 
 const around = (...nodes) => nodes.map((node) => `out ${node}, ${node}, in ${node}`).join(", ");
 
-it("drains one node at a time, and puts it back after a rollback too", async () => {
+it("a rollout drains one node at a time, and undrains it even after a rollback", async () => {
   const { run } = await settled();
   expect(await run(fleet("two"))).toBe(around("w1", "w2", "w3"));
   expect(await run(fleet("bad", { owner: "nosuch" }))).toBe(around("w1"));
 });
 
-it("undoes a drain that fails on one balancer, and changes nothing", async () => {
+it("a drain that fails on one load balancer is undone, and the node is not changed", async () => {
   const { run, cells } = await settled();
   expect(await run(fleet("two"), { faults: [{ node: "lb2", fault: "unreachable" }] })).toBe("out w1, in w1");
   expect(cells(fleet("two"))[0].detail).toMatch(/drain.out of role:web failed on lb2.*nothing was changed/);
 });
 
-it("changes an unhealthy node first, and no other until it has recovered", async () => {
+it("with max_unavailable, an unhealthy node is changed first and the others wait until it recovers", async () => {
   const { world, run } = await settled();
   world.node("w3").commands.set("pg_isready", DOWN);
   expect([await run(fleet("two")), await run(fleet("two"))]).toEqual(["out w3, w3", ""]);
@@ -64,7 +64,7 @@ it("changes an unhealthy node first, and no other until it has recovered", async
 it.each([
   ["begin", around("w1", "w2", "w3")],
   ["end", `in w1, ${around("w2", "w3")}`],
-])("shows and restores a node that a run killed at the %s left out", async (at, rest) => {
+])("a node left drained by a run killed at the %s of its change is reported and undrained", async (at, rest) => {
   const { run, cells } = await settled();
   await killed(
     run(fleet("two"), {
@@ -76,7 +76,7 @@ it.each([
   expect(cells(fleet("two")).map(({ state }) => state)).toEqual(["applied", "applied", "applied"]);
 });
 
-it("names the apply that repairs the drift which a run on selected nodes leaves", async () => {
+it("a run limited to other nodes suggests the apply command that repairs the remaining drift", async () => {
   const { world } = await settled();
   world.losesProof("w1", "role:web", "/etc/app");
   const options = { heal: true, isExplicit: true, nodes: new Set(["lb1"]) };
@@ -86,20 +86,20 @@ it("names the apply that repairs the drift which a run on selected nodes leaves"
 
 const W3_OFF = { faults: [{ node: "w3", fault: "unreachable" }] };
 
-it("counts a node that is switched off as unavailable, until it answers", async () => {
+it("an unreachable node counts against max_unavailable until it answers", async () => {
   const { run } = await settled();
   expect([await run(fleet("two"), W3_OFF), await run(fleet("two"), W3_OFF)]).toEqual(["", ""]);
   expect(await run(fleet("two"))).toBe(around("w1", "w2", "w3"));
 });
 
-it("continues without a node that is marked down", async () => {
+it("a node that is marked down does not count against max_unavailable", async () => {
   const { run } = await settled();
   const down = { reason: "disk", by: "octocat", since: "2026-12-01T10:05:00Z" };
   expect(await run(fleet("two"), W3_OFF)).toBe("");
   expect(await run(fleet("two", {}, { w3: { down } }), W3_OFF)).toBe(around("w1", "w2"));
 });
 
-it("asks an unavailable node again even if it has nothing to change", async () => {
+it("a node that blocks max_unavailable is checked again even if it declines the role", async () => {
   const { run } = await settled();
   const state = fleet(
     "two",

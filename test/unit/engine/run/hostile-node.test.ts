@@ -9,7 +9,7 @@ const HOSTILE = "n9";
 const PATH = "/etc/motd";
 
 interface Way {
-  /** What it says from now on. */
+  /** Makes the node report false facts from now on. */
   readonly lies?: (hostile: MemoryNode, world: World) => void;
   readonly fault?: Fault;
 }
@@ -53,7 +53,7 @@ function declared(content: string) {
   return desiredFleet({ nodes, roles: { web: { version: content, resources: [file(PATH, content)] } } });
 }
 
-/** Two merges, a run each; what the nine cost and have, and the lock's epoch. */
+/** Runs two merges, and returns the nine honest nodes' state and round trips, and the lock's epoch. */
 async function twoRuns({ lies, fault }: Way) {
   const world = new World([...HONEST, HOSTILE]);
   const runs = [];
@@ -76,21 +76,24 @@ async function twoRuns({ lies, fault }: Way) {
   return runs;
 }
 
-describe("with one hostile node of ten the other nine are done, this run and the next, where it", () => {
-  it.each(Object.entries(WAYS))("%s", async (_name, way) => {
-    const runs = await twoRuns(way);
-    expect(runs.map(({ has }) => new Set(has))).toEqual([new Set(["1"]), new Set(["2"])]);
-    for (const { proved } of runs) expect(new Set(proved)).toEqual(new Set(["converged null"]));
-    // In as many round trips, and under the same epochs.
-    const honest = await twoRuns({});
-    expect(runs.map(({ calls, epoch }) => ({ calls, epoch }))).toEqual(
-      honest.map(({ calls, epoch }) => ({ calls, epoch })),
-    );
-  });
+describe("a rollout with one misbehaving node out of ten", () => {
+  it.each(Object.entries(WAYS))(
+    "converges the other nine in two consecutive runs when that node %s",
+    async (_name, way) => {
+      const runs = await twoRuns(way);
+      expect(runs.map(({ has }) => new Set(has))).toEqual([new Set(["1"]), new Set(["2"])]);
+      for (const { proved } of runs) expect(new Set(proved)).toEqual(new Set(["converged null"]));
+      // The honest nodes need no more round trips, and the epochs are unaffected.
+      const honest = await twoRuns({});
+      expect(runs.map(({ calls, epoch }) => ({ calls, epoch }))).toEqual(
+        honest.map(({ calls, epoch }) => ({ calls, epoch })),
+      );
+    },
+  );
 });
 
 it.each(["link-lost", "visit-ends"] as const)(
-  "a canary that answers and ends no visit (%s) has failed after three runs, and is none for the next version",
+  "a canary that never completes a change (%s) fails after three runs, and the next version picks another",
   async (fault) => {
     const world = new World([...HONEST, HOSTILE]);
     const faults: Fault[] = [{ node: "n0", fault, at: { step: 0, operation: 0 }, orphan: "dies" }];

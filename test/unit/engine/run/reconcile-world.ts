@@ -30,13 +30,13 @@ import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 
 export interface FleetText {
   readonly fleet?: Readonly<Record<string, unknown>>;
-  /** Name → what its file says beside name and address. */
+  /** Each node's keys other than its name, keyed by name. */
   readonly nodes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-  /** Name → what its manifest says beside its name. */
+  /** Each role's keys other than its name, keyed by name. */
   readonly roles: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
-/** Through the files of a repository, as a person would write them; what is declared must be valid. */
+/** Builds the desired state by loading repository files, and throws if they are invalid. */
 export function desiredFleet({ fleet = {}, nodes, roles }: FleetText): DesiredState {
   const files: Record<string, string> = {
     "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "42", ...fleet }),
@@ -58,17 +58,17 @@ export function desiredFleet({ fleet = {}, nodes, roles }: FleetText): DesiredSt
 
 export const file = (path: string, content: string, more: object = {}) => ({ type: "file", path, content, ...more });
 
-/** What one run is given beside the world. */
+/** The settings of one run. */
 export interface RunSettings extends Partial<Omit<ReconcileRequest, "state" | "recorder" | "visits">> {
   readonly faults?: readonly Fault[];
   readonly storeFaults?: readonly StoreFault[];
-  /** Why the lock is taken from who has it. */
+  /** The reason for taking the lock from its holder. */
   readonly takeOver?: string;
-  /** Called with every node, before it is changed. */
+  /** Called before each node is changed. */
   readonly beforeChange?: (node: string) => void | Promise<void>;
   readonly onChange?: (node: string, request: ChangeRequest) => void;
   readonly runId?: string;
-  /** Other processes carry the run on. */
+  /** Whether the lock is left for other processes that continue the run. */
   readonly leaves?: boolean;
 }
 
@@ -130,7 +130,7 @@ export class World {
     return standing[0];
   }
 
-  /** What an audit would have found: a resource of the node is gone. */
+  /** Records an audit report in which a file on the node is missing. */
   losesProof(node: string, unit: string, path: string): void {
     const report = this.observedState.reports.get(node);
     if (report === undefined) throw new Error(`${node} was never read`);
@@ -147,7 +147,7 @@ export class World {
     this.refs.live = withCommit(this.refs.live, written, "an audit");
   }
 
-  /** What an operator tells the rollout, from another machine. */
+  /** Records an operator's signal, as if it were sent from another machine. */
   async signal(unit: string, body: RolloutEventBody, digest = this.rollout(unit).digest): Promise<void> {
     const store = new MemoryStore(this.refs, this.clock);
     const context = {
@@ -165,7 +165,10 @@ export class World {
     await recorder.flush("chore: a signal");
   }
 
-  /** One controller from taking the lock to letting it go; a killed one throws, and its lock stays until it is known to be dead. */
+  /**
+   * Runs one controller from taking the lock to releasing it. A killed one throws, and its lock stays until it is known
+   * to be dead.
+   */
   async reconcile(state: DesiredState, settings: RunSettings = {}): Promise<Ran> {
     const {
       faults = [],
@@ -231,7 +234,7 @@ interface Watch {
   readonly onChange: RunSettings["onChange"];
 }
 
-/** The same transport, with somebody who looks on. */
+/** Wraps a transport with hooks that observe each change. */
 function watched(inner: Transport, { beforeChange, onChange }: Watch): Transport {
   return {
     ...inner,
@@ -243,7 +246,7 @@ function watched(inner: Transport, { beforeChange, onChange }: Watch): Transport
   };
 }
 
-/** What a killed run throws, and nothing else. */
+/** Awaits a run, and fails unless the controller was killed. */
 export async function killed(run: Promise<unknown>): Promise<void> {
   try {
     await run;

@@ -14,7 +14,7 @@ const order = ({ told }: World) => [...new Set(told?.waves.map(({ unit }) => uni
 it.each([
   ["one node, and others keep theirs", ["move a on n1", "move z on n1"]],
   ["all nodes", ["delete or restore a", "delete or restore z"]],
-])("the last agents of %s go before the server that they require", async (_which, done) => {
+])("agents removed from %s are released before the tmux server that they require", async (_which, done) => {
   const world = await settled(fleetOf("n1 n2 | a z", AGENT));
   for (const name of done) expect(await act(world, name)).toBe(true);
   expect((await world.reconcile())?.exitCode).toBe(0);
@@ -23,7 +23,7 @@ it.each([
   expect(world.told?.changed).toEqual(new Set());
 });
 
-it("a role goes before the one that it requires", async () => {
+it("a removed role is released before the role that it requires", async () => {
   const world = await settled(fleetOf("n1 | a b | chain remove"));
   for (const name of ["move a on n1", "move b on n1"]) expect(await act(world, name)).toBe(true);
   expect((await world.reconcile())?.exitCode).toBe(0);

@@ -15,17 +15,17 @@ async function outcomes(state) {
   return result.outcomes.map(({ unit, outcome }) => `${unit} ${outcome}`);
 }
 
-it("rolls a role out after the one that it names, on other nodes", async () => {
+it("a role with rollout.after starts after the named role has finished on other nodes", async () => {
   expect(await outcomes(fleet())).toEqual(["role:db converged", "role:app converged"]);
 });
 
-it("does not start it while that role has failed", async () => {
+it("a role with rollout.after does not start while the named role has failed", async () => {
   expect(await outcomes(fleet({ resources: [file("/etc/db", "1", { owner: "nosuch" })] }))).toEqual([
     "role:db rolled-back",
   ]);
 });
 
-it("does not wait for a node that is marked down", async () => {
+it("rollout.after does not wait for a node that is marked down", async () => {
   expect(await outcomes(fleet({}, { down: { reason: "disk", by: "octocat", since: "2026-11-30T10:00:00Z" } }))).toEqual(
     ["role:app converged"],
   );
@@ -36,4 +36,4 @@ it.each([
   [{ rollout: { after: ["role:ap"] } }, "unknown-role"],
   [{ health: ["pg_isready || true"] }, "health-unprovable"],
   [{ health: ["systemctl restart nginx"] }, "health-unprovable"],
-])("refuses %j", (db, code) => expect(() => fleet(db)).toThrow(code));
+])("validation rejects a role with %j", (db, code) => expect(() => fleet(db)).toThrow(code));
