@@ -11,7 +11,7 @@ const ROOT = new URL("../../..", import.meta.url).pathname;
 /** A device on which every write fails as on a full disk. */
 const FULL = "/dev/full";
 
-/** Runs the command with one stream on the full device and gives what the other one heard. */
+/** Runs the command with one stream on the full device, and returns the output of the other. */
 async function run(
   full: "stdout" | "stderr",
   words: readonly string[],
@@ -27,15 +27,18 @@ async function run(
   return { code: await ended, heard };
 }
 
-describe.skipIf(!existsSync(FULL))("a stream that cannot be written", () => {
-  it.each([[[]], [["--json"]]])("stdout is an error of two lines, no trace and no drift: %j", async (more) => {
-    const { code, heard } = await run("stdout", ["validate", ...more]);
-    expect(code).toBe(70);
-    expect(heard).toMatch(/^error disk-full: .*ENOSPC.*\n {2}.*\n$/);
-  });
+describe.skipIf(!existsSync(FULL))("the command line with an unwritable output stream", () => {
+  it.each([[[]], [["--json"]]])(
+    "exits 70 with a two-line error and no stack trace when stdout is full: %j",
+    async (more) => {
+      const { code, heard } = await run("stdout", ["validate", ...more]);
+      expect(code).toBe(70);
+      expect(heard).toMatch(/^error disk-full: .*ENOSPC.*\n {2}.*\n$/);
+    },
+  );
 
-  it("stderr changes nothing: there is nobody to tell, and the run goes on", async () => {
-    // Nobody listens there, so that each node ends at once, and its line of progress cannot be written.
+  it("finishes normally when stderr is full", async () => {
+    // Nothing listens on this port, so each node fails at once and rollcall tries to write a progress line.
     const fleet = gitFleet();
     const node = (name: string) => `name: ${name}\nclass: server\naddress: 127.0.0.1\nport: 1\n`;
     fleet.commit({
@@ -51,7 +54,7 @@ describe.skipIf(!existsSync(FULL))("a stream that cannot be written", () => {
   });
 });
 
-it("a program that is just being installed ends, and says so", () => {
+it("a half-installed rollcall exits 70 and reports that it cannot be loaded", () => {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-half-"));
   copyFileSync(`${ROOT}dist/main.js`, join(directory, "main.mjs"));
   const { status, stderr } = spawnSync(process.execPath, [join(directory, "main.mjs"), "validate"], {

@@ -9,7 +9,7 @@ import { FLEET, node, role } from "../../support/desired/text-files.ts";
 
 const ROOT = new URL("../../../", import.meta.url).pathname;
 
-test("what a longer verb compiled is kept for the next one, and written once", () => {
+test("the V8 code cache grows after a larger command, and is not rewritten after a smaller one", () => {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-compiled-"));
   try {
     copyFileSync(`${ROOT}dist/main.js`, join(directory, "main.mjs"));
@@ -32,14 +32,14 @@ test("what a longer verb compiled is kept for the next one, and written once", (
   }
 });
 
-test("what was compiled of another program of the same length is not run, and nobody else can write it", () => {
+test("the V8 code cache of a different build of equal size is not reused, and only its owner can write it", () => {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-compiled-"));
   const umask = process.umask(0);
   try {
     const program = readFileSync(`${ROOT}dist/program.cjs`, "latin1");
     const nameOf = (text: string) => createHash("sha256").update(text, "latin1").digest("hex").slice(0, 16);
     const answerOf = (text: string) => {
-      // As build.mjs would have built it.
+      // This embeds the program's hash as build.mjs would.
       const main = readFileSync(`${ROOT}dist/main.js`, "utf8").replace(nameOf(program), nameOf(text));
       writeFileSync(join(directory, "main.mjs"), main);
       writeFileSync(join(directory, "program.cjs"), text, "latin1");

@@ -17,7 +17,7 @@ const CREDENTIALS = {
 const built = mkdtempSync(join(tmpdir(), "rollcall-spies-"));
 afterAll(() => rmSync(built, { recursive: true, force: true }));
 
-/** A program that writes down what it inherits, its arguments, and what it finds of who started it. */
+/** Wraps a program so that it logs its arguments and environment, and those of its parent. */
 function spy(directory: string, program: string): void {
   const path = execFileSync("/bin/sh", ["-c", `command -v ${program}`], { encoding: "utf8" }).trim();
   const script = `#!/bin/sh
@@ -28,7 +28,7 @@ exec ${path} "$@"
   chmodSync(join(directory, "bin", program), 0o755);
 }
 
-it("no program that is started finds a credential, in its own environment or in that of who started it", () => {
+it("child processes of rollcall find no credentials in their own or their parent's environment", () => {
   const { root, commit } = gitFleet();
   const directory = mkdtempSync(join(built, "fleet-"));
   mkdirSync(join(directory, "bin"));
@@ -56,7 +56,7 @@ it("no program that is started finds a credential, in its own environment or in 
     try {
       execFileSync(process.execPath, [program, ...words], { env: { ...env, ...inputs }, stdio: "pipe" });
     } catch (error) {
-      // What became of it is not the question here.
+      // The exit code does not matter here.
       const { stdout, stderr } = error as { stdout: Buffer; stderr: Buffer };
       expect(`${stdout}${stderr}`).not.toContain("marked-");
     }

@@ -7,7 +7,7 @@ import { parse } from "yaml";
 
 const directory = mkdtempSync(join(tmpdir(), "rollcall-new-fleet-"));
 const trace = join(directory, "git-trace");
-/** As `npm run build` left it. */
+/** The output of `npm run build`. */
 const MAIN = resolve("dist/main.js");
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -26,7 +26,7 @@ it("an unknown command is a usage error, also with --help", () => {
   expect(statuses).toEqual([64, 64, 0]);
 });
 
-it("init makes a repository that is valid, and found from every folder in it", () => {
+it("init creates a valid fleet repository that commands find from any subdirectory", () => {
   expect(rollcall(".", "init", "fleet")).toMatchObject({ status: 0, text: expect.stringContaining("cd fleet") });
   expect(rollcall("fleet", "validate")).toMatchObject({ status: 0, text: "valid\n" });
   const inside = "fleet/roster/nodes";
@@ -37,7 +37,7 @@ it("init makes a repository that is valid, and found from every folder in it", (
   expect(rollcall(inside, "validate")).toMatchObject({ status: 0 });
 });
 
-it("init --authority writes what docs/certificates.md says: the machines trust who signs certificates", () => {
+it("init --authority writes the SSH certificate authority resources shown in docs/certificates.md", () => {
   const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDJVuyQ5VxJbz0HAjoXZmDlmuPpVrqODmYpkOS8Q2Vog ours";
   writeFileSync(join(directory, "authority.pub"), `${key}\n`);
   expect(rollcall(".", "init", "signed", "--authority", "nothing.pub")).toMatchObject({ status: 64 });
@@ -49,13 +49,13 @@ it("init --authority writes what docs/certificates.md says: the machines trust w
   expect(rollcall("signed", "validate")).toMatchObject({ status: 0, text: "valid\n" });
 });
 
-it("a word of another tool leads to the verb that does it", () => {
+it("a command name from another tool gets a hint with the rollcall equivalent", () => {
   expect(rollcall("fleet", "history")).toMatchObject({ status: 64, text: expect.stringContaining("rollcall log") });
   const { text } = rollcall("fleet", "node", "delete", "n1");
   expect(text).toBe("error usage: unknown command 'delete'\n  next: rollcall node remove NAME\n");
 });
 
-it("completes verbs, their options and names of nodes in bash", () => {
+it("bash completion offers commands, options and node names", () => {
   const script = rollcall("fleet", "completion", "bash").text;
   const complete = (...words: string[]) => {
     const ask = `COMP_WORDS=(rollcall ${words.join(" ")} ""); COMP_CWORD=${words.length + 1}; _rollcall; echo "\${COMPREPLY[@]}"`;
@@ -68,7 +68,7 @@ it("completes verbs, their options and names of nodes in bash", () => {
   expect(complete("plan")).toContain("--diff");
 });
 
-it("asks git once, however many files and commits there are: a run with nothing to do takes no lock and pushes nothing", () => {
+it("an idle reconcile, board or plan runs a fixed few git commands, and neither locks nor pushes", () => {
   const git = (...words: string[]) => {
     const person = ["-c", "user.name=Ada", "-c", "user.email=ada@example.org"];
     execFileSync("git", [...person, ...words], { cwd: join(directory, "idle"), stdio: "pipe" });
@@ -83,7 +83,7 @@ it("asks git once, however many files and commits there are: a run with nothing 
   const asked = (...verb: string[]) => {
     rmSync(trace, { force: true });
     rollcall("idle", ...verb);
-    // What a remote starts on its own side is not asked here.
+    // Commands that the remote side starts are not counted.
     return [...readFileSync(trace, "utf8").matchAll(/built-in: git (?!upload-pack)(\S+)/g)]
       .map(([, word]) => word)
       .sort();
@@ -100,7 +100,7 @@ it("asks git once, however many files and commits there are: a run with nothing 
   }
 });
 
-it("shows the board as it was known then", () => {
+it("board --at shows an earlier generation, and commands warn about unpushed commits", () => {
   const git = (...words: string[]) => execFileSync("git", words, { cwd: join(directory, "idle"), encoding: "utf8" });
   const [now, then] = ["2026-11-02T12:00:00Z", "2026-11-01T12:00:00Z"];
   const text = readFileSync(join(directory, "idle/roster/fleet.yaml"), "utf8");

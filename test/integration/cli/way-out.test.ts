@@ -23,7 +23,7 @@ const numbered = (generation: number) => ({
   "roster/fleet.yaml": FILES["roster/fleet.yaml"].replace("7", String(generation)),
 });
 
-/** Types a line as it was printed; an editor that git opens is left with a message. */
+/** Runs a printed command line. If git opens an editor, it enters a message. */
 async function type(fleet: GitFleet, line: string): Promise<{ readonly exitCode: number; readonly text: string }> {
   if (line.includes(" && ")) {
     const texts: string[] = [];
@@ -51,7 +51,7 @@ async function type(fleet: GitFleet, line: string): Promise<{ readonly exitCode:
   return { exitCode: result?.exitCode ?? -1, text: `${result?.text(PLAIN)}${note ?? ""}` };
 }
 
-/** Until the goal is reached, does what the answer says to do, and nothing else. */
+/** Runs only the commands that rollcall suggests, until the goal command succeeds. */
 async function followed(fleet: GitFleet, goal: string): Promise<readonly string[]> {
   const typed: string[] = [];
   for (let line = goal; typed.length < 12; ) {
@@ -68,7 +68,7 @@ async function followed(fleet: GitFleet, goal: string): Promise<readonly string[
 const begun = mkdtempSync(join(tmpdir(), "rollcall-begun-"));
 afterAll(() => rmSync(begun, { recursive: true }));
 
-/** After its first run, which is made once. */
+/** Returns a fleet after its first reconcile, which runs only once and is then copied. */
 async function begunFleet(): Promise<GitFleet> {
   const fleet = gitFleet("fleet");
   const top = dirname(fleet.root);
@@ -207,7 +207,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
       fleet.git("push", "--quiet");
     },
   ],
-])("what is printed leads to a run and its end where %s", async (_what, change) => {
+])("following the suggested commands leads to a successful reconcile when %s", async (_what, change) => {
   const fleet = await begunFleet();
   await change(fleet);
   const typed = await followed(fleet, "rollcall reconcile");

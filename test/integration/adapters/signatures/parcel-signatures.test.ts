@@ -35,8 +35,8 @@ async function signed(): Promise<string> {
 const verify = async (signers: string, { statement = STATEMENT, signature = "" } = {}) =>
   parcelVerifier.verify(statement, bytes(signature || (await signed())), bytes(signers));
 
-describe("a signature", () => {
-  it("counts by whom allowed_signers lists, in any of their lines", async () => {
+describe("a parcel signature", () => {
+  it("is accepted when any line of allowed_signers permits its key for parcels", async () => {
     expect(await verify(key.line)).toEqual({ kind: "good", signer: "octocat" });
     const record = key.line.replace("rollcall-parcel", "git").replace("octocat", "the-record");
     expect(await verify(record + key.line)).toEqual({ kind: "good", signer: "octocat" });
@@ -54,11 +54,11 @@ describe("a signature", () => {
       () => key.line.replace(/namespaces="[^"]*"/, 'valid-before="20200101"'),
       /has expired/,
     ],
-  ])("%s does not", async (_what, signers, detail) => {
+  ])("is rejected if it is %s", async (_what, signers, detail) => {
     expect(await verify(signers())).toMatchObject({ kind: "problem", detail: expect.stringMatching(detail) });
   });
 
-  it("of other bytes does not count, nor what is no signature", async () => {
+  it("is rejected when the signed text changed or the signature is malformed", async () => {
     const verdict = await verify(key.line, { statement: "rollcall parcel" });
     expect(verdict).toMatchObject({ detail: expect.stringContaining("something changed after it was signed") });
     for (const signature of ["junk", "x".repeat(100_000)]) {
@@ -68,13 +68,13 @@ describe("a signature", () => {
   });
 });
 
-describe("signing", () => {
-  it("takes ROLLCALL_SIGNING_KEY_FILE when no key is named", async () => {
+describe("signing a parcel", () => {
+  it("uses ROLLCALL_SIGNING_KEY_FILE when no key is given", async () => {
     const signer = parcelSigner({ ROLLCALL_SIGNING_KEY_FILE: key.file });
     expect(await signer.sign(STATEMENT, null, bytes(""))).toEqual({ kind: "signed", signature: await signed() });
   });
 
-  it("says what is wrong with a key file", async () => {
+  it("reports a key file that is missing or has unsafe permissions", async () => {
     chmodSync(other.file, 0o644);
     for (const [file, why] of [
       [`${directory}/none`, "No such file"],
@@ -85,12 +85,12 @@ describe("signing", () => {
     }
   });
 
-  it("without a key says how to get one", async () => {
+  it("suggests --key when no key is available", async () => {
     const answer = await parcelSigner({}).sign(STATEMENT, null, bytes(key.line));
     expect(answer).toMatchObject({ kind: "problem", hint: expect.stringContaining("--key") });
   });
 
-  it("takes the one key of an agent that allowed_signers lists", async () => {
+  it("picks the ssh-agent key that allowed_signers lists", async () => {
     const agent = spawn("ssh-agent", ["-D", "-a", socket]);
     try {
       await once(agent.stdout, "data");

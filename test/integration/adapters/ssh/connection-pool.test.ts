@@ -6,7 +6,7 @@ import { connectionPool, type Lease } from "../../../../src/adapters/ssh/connect
 import type { SshConnection } from "../../../../src/adapters/ssh/link.ts";
 import type { NodeTarget } from "../../../../src/model/node/node.ts";
 
-/** A connection that remembers whether it was closed; as ssh2's, it tells so later. */
+/** A connection that records whether it was closed. Like ssh2's, it emits `close` asynchronously. */
 class FakeClient extends EventEmitter {
   ended = false;
   readonly target: NodeTarget;
@@ -55,7 +55,7 @@ function fakePool() {
 }
 
 describe("connectionPool", () => {
-  it("keeps what is given back fine, and closes what is broken", async () => {
+  it("reuses a connection returned as healthy, and closes one returned as broken", async () => {
     const { lease, clients } = fakePool();
     const first = await lease(target("a"));
     expect(first.reused).toBe(false);
@@ -68,14 +68,14 @@ describe("connectionPool", () => {
     expect(clients).toHaveLength(2);
   });
 
-  it("forgets a connection that closes by itself", async () => {
+  it("does not reuse a connection that closed while idle", async () => {
     const { lease, clients } = fakePool();
     (await lease(target("a"))).giveBack("fine");
     clients[0]?.emit("close");
     expect((await lease(target("a"))).reused).toBe(false);
   });
 
-  it("closes the one idle for longest beyond two hundred, never one in use", async () => {
+  it("closes the least recently used idle connections above 200, but never one in use", async () => {
     const { lease, standing } = fakePool();
     const held = await lease(target("held"));
     for (let index = 0; index < 201; index++) (await lease(target(`n${index}`))).giveBack("fine");
@@ -89,7 +89,7 @@ describe("connectionPool", () => {
     held.giveBack("fine");
   });
 
-  it("opens a bastion once, caps its channels, and takes them from idle nodes first", async () => {
+  it("opens one bastion connection with at most 64 channels, and closes idle ones to make room", async () => {
     const { pool, lease, standing, clients } = fakePool();
     const bastion = target("bastion");
     const held: Lease[] = [];
@@ -114,7 +114,7 @@ describe("connectionPool", () => {
     expect(standing()).toEqual([]);
   });
 
-  it("gives the bastion's channel back when the node cannot be reached", async () => {
+  it("frees the bastion channel when the node behind it is unreachable", async () => {
     const pool = connectionPool(async (node) =>
       node.jump === null ? (new FakeClient(node) as unknown as SshConnection) : connectFailure("unreachable", "no"),
     );
@@ -124,7 +124,7 @@ describe("connectionPool", () => {
     await pool.close();
   });
 
-  it("says of which jump host a failure is", async () => {
+  it("names the jump host in the message when that host fails", async () => {
     const pool = connectionPool(async () => connectFailure("host-key-changed", "it differs"));
     expect(await pool.lease(target("n", target("bastion")))).toMatchObject({
       outcome: "host-key-changed",
@@ -132,7 +132,7 @@ describe("connectionPool", () => {
     });
   });
 
-  it("does not try the nodes behind a dead jump host one by one, and does once it answers somebody", async () => {
+  it("tries a dead jump host only once for all its nodes, until a direct connection to it succeeds", async () => {
     const tried: string[] = [];
     let isDead = true;
     const pool = connectionPool(async (node) => {
@@ -149,7 +149,7 @@ describe("connectionPool", () => {
     expect(await pool.lease(target("a", target("bastion")))).toMatchObject({ kind: "lease" });
   });
 
-  it("closes what was still connecting when it was closed", async () => {
+  it("closes a connection that was still opening when the pool was closed", async () => {
     const { pool, lease, standing } = fakePool();
     const late = lease(target("late"));
     await pool.close();
@@ -159,7 +159,7 @@ describe("connectionPool", () => {
 });
 
 describe("limiter", () => {
-  it("lets so many through at a time, in order, whatever fails", async () => {
+  it("runs at most N tasks at a time in order, and continues after a failure", async () => {
     const through = createLimiter(2);
     const began: number[] = [];
     const endings: (() => void)[] = [];

@@ -5,7 +5,7 @@ import type { Transport } from "../../../../src/ports/transport.ts";
 import { maxReplyBytes } from "../../../../src/shell/requests.ts";
 import { NO_STEPS, SshBench } from "./local-sshd.ts";
 
-describe.each(NODE_TRANSPORTS)("over %s", (way) => {
+describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
   let bench: SshBench;
   let transport: Transport;
 
@@ -18,8 +18,8 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
   });
   afterEach(() => transport.close());
 
-  describe("a node", () => {
-    it("that answers without end is cut off at the cap: unknown", { timeout: 30_000 }, async () => {
+  describe("with a hostile node", () => {
+    it("stops reading endless stdout at the output limit and reports unknown", { timeout: 30_000 }, async () => {
       let sent = 0;
       const piece = Buffer.alloc(65_536, "x\n");
       const { port } = await bench.serve({
@@ -41,7 +41,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(sent).toBeLessThan(maxReplyBytes(NO_QUERIES) + 16 * 1024 * 1024);
     });
 
-    it("that drips one byte at a time holds one place once, and no other node's", async () => {
+    it("gives up once on a node that trickles bytes, without delaying other nodes", async () => {
       const drip = await bench.serve({
         exec: (channel) => {
           const timer = setInterval(() => (channel.writable ? channel.write("x") : clearInterval(timer)), 20);
@@ -66,7 +66,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       await next.close();
     });
 
-    it("whose stderr is endless is cut off as well", { timeout: 30_000 }, async () => {
+    it("stops reading endless stderr and reports unknown", { timeout: 30_000 }, async () => {
       const piece = Buffer.alloc(65_536, "x\n");
       const { port } = await bench.serve({
         exec: (channel) => {

@@ -9,17 +9,17 @@ import type { NodeTarget, NodeTransport } from "../../../../src/model/node/node.
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
 
-/** What a server does with one command. */
+/** How a test server handles one command. */
 export type Exec = (channel: ServerChannel, command: string) => void;
 
 export interface Behaviour {
   readonly exec?: Exec;
-  /** Every session that is asked for; default: it is opened and accepts commands. */
+  /** Handles each session request. By default, the session is opened and accepts commands. */
   readonly session?: (open: () => Session, refuse: () => void, exec: Exec) => void;
   readonly authentication?: (connection: Connection) => void;
 }
 
-/** Keys and folders for servers in this process; one for a test file. */
+/** Provides keys and directories for in-process SSH servers. Use one per test file. */
 export class SshBench {
   readonly #directory = mkdtempSync(join(tmpdir(), "rollcall-sshd-"));
   readonly #closing: (() => void)[] = [];
@@ -35,7 +35,7 @@ export class SshBench {
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", name, "-f", join(this.#directory, name)]);
   }
 
-  /** An agent that holds the key; answers with its socket. It ends with the bench. */
+  /** Starts an ssh-agent that holds the key, and returns its socket. `close` stops it. */
   startAgent(key: string): string {
     const socket = this.file("agent");
     const started = execFileSync("ssh-agent", ["-s", "-a", socket], { encoding: "utf8" });
@@ -52,7 +52,7 @@ export class SshBench {
     return join(this.#directory, name);
   }
 
-  /** An sshd on a port of its own; its connections are counted. */
+  /** Starts an SSH server on a free port and counts its connections. */
   async serve(behaviour: Behaviour = {}): Promise<{ readonly port: number; connections(): number }> {
     const hostKeys = [readFileSync(this.file("host"), "utf8")];
     let connections = 0;
@@ -70,7 +70,7 @@ export class SshBench {
     return { port, connections: () => connections };
   }
 
-  /** A TCP server that is no sshd. */
+  /** Starts a plain TCP server that does not speak SSH. */
   async serveTcp(onSocket: (socket: Socket) => void): Promise<number> {
     const sockets = new Set<Socket>();
     const server = createServer((socket) => {
@@ -92,7 +92,7 @@ export class SshBench {
     return { name: "n", os: "linux", address, port, ...login, ...timeouts, ...parts };
   }
 
-  /** Knows the servers of this bench. */
+  /** Opens a transport that trusts the host key of these servers. */
   async transport(environment: NodeJS.ProcessEnv = { ROLLCALL_SSH_KEY_FILE: this.file("user") }): Promise<Transport> {
     const [type, base64] = readFileSync(this.file("host.pub"), "utf8").split(" ");
     writeFileSync(this.file("known_hosts"), `127.0.0.1 ${type} ${base64}\n`);
@@ -105,7 +105,7 @@ export class SshBench {
   }
 }
 
-/** A change that asks for nothing. */
+/** A change request without steps. */
 export const NO_STEPS = {
   runId: "run",
   fence: { epoch: 1, seen: null },
@@ -114,7 +114,7 @@ export const NO_STEPS = {
   stepTimeoutMs: 1000,
 };
 
-/** As a real login shell: the command, with the channel for its three streams. */
+/** Runs the command as a login shell would, with its three streams connected to the channel. */
 export const realShell: Exec = (channel, command) => {
   const child = spawn("/bin/sh", ["-c", command], { stdio: "pipe" });
   channel.pipe(child.stdin);

@@ -5,7 +5,7 @@ import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
 import { SshBench } from "./local-sshd.ts";
 
-describe.each(NODE_TRANSPORTS)("over %s", (way) => {
+describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
   let bench: SshBench;
   let transport: Transport;
 
@@ -18,7 +18,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
   });
   afterEach(() => transport.close());
 
-  describe("an exchange", () => {
+  describe("running a remote script", () => {
     it.each([
       ["before its answer", (channel: ServerChannel) => drip(channel)],
       [
@@ -29,13 +29,13 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
           drip(channel);
         },
       ],
-    ])("that drips bytes for ever %s is given up", async (_when, answer) => {
+    ])("times out when the node trickles bytes forever %s", async (_when, answer) => {
       const { port } = await bench.serve({ exec: (channel) => void channel.once("readable", () => answer(channel)) });
       const target = { ...bench.target(port), stepTimeoutMs: 200, visitTimeoutMs: 800 };
       expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ outcome: "timed-out" });
     });
 
-    it("whose end comes in one packet with its opening is told by its status all the same", async () => {
+    it("reads the exit status even if it arrives in the same packet as the session's opening", async () => {
       const { port } = await bench.serve({
         exec: (channel) => {
           channel.write("rollcall-login-shell\n");
@@ -48,7 +48,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     });
   });
 
-  /** One byte now and then: never silent, never done. */
+  /** Writes one byte at intervals, so the connection is never idle and never finishes. */
   function drip(channel: ServerChannel): void {
     const timer = setInterval(() => (channel.writable ? channel.write("x") : clearInterval(timer)), 20);
     channel.on("close", () => clearInterval(timer));

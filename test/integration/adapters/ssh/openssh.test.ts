@@ -21,11 +21,11 @@ async function observe(port: number, environment: NodeJS.ProcessEnv) {
   }
 }
 
-/** Promise 1: a ProxyCommand is a program that runs where the key is. */
-describe("an ssh_config", () => {
+/** A ProxyCommand runs where the SSH key is, so it must not come from a repository. */
+describe("ROLLCALL_SSH_CONFIG", () => {
   const marked = () => `Host *\n  ProxyCommand /bin/sh -c 'touch ${bench.file("ran")}; exec nc %h %p'\n`;
 
-  it("of the controller's own is used, and one that lies in a clone is refused before anything runs", async () => {
+  it("is used from outside a git clone, and refused before anything runs when it is inside one", async () => {
     const { port, connections } = await bench.serve();
     const clone = bench.file("clone");
     mkdirSync(clone);
@@ -42,7 +42,7 @@ describe("an ssh_config", () => {
   });
 });
 
-it("hears a node that speaks while its session opens", async () => {
+it("the openssh transport tolerates a node that writes to stderr as the session opens", async () => {
   const { port } = await bench.serve({
     exec: (channel, command) => {
       channel.stderr.write("x".repeat(1000));
@@ -52,7 +52,7 @@ it("hears a node that speaks while its session opens", async () => {
   expect(await observe(port, {})).toMatchObject({ kind: "observed" });
 });
 
-it("writes no key to a disk, and leaves no folder behind", async () => {
+it("the openssh transport writes no private key to disk and removes its temporary directory", async () => {
   const texts: string[] = [];
   const { port } = await bench.serve({
     exec: (channel, command) => {
@@ -77,7 +77,7 @@ it("writes no key to a disk, and leaves no folder behind", async () => {
   }
 });
 
-it("without the program ssh says so, and what to install", async () => {
+it("the openssh transport reports openssh-missing when ssh is not installed", async () => {
   const { port } = await bench.serve();
   const { PATH } = process.env;
   process.env.PATH = bench.file("no-programs");
@@ -88,11 +88,14 @@ it("without the program ssh says so, and what to install", async () => {
   }
 });
 
-it.each(NODE_TRANSPORTS)("what a program printed is read to its end over %s", async (transport) => {
-  const { port } = await bench.serve();
-  await (await bench.transport()).close();
-  const environment = { ROLLCALL_SSH_KEY_FILE: bench.file("user") };
-  const terminal = sshTerminal({ knownHostsFile: bench.file("known_hosts"), environment });
-  const read = await terminal.read(bench.target(port, { transport }), "echo grün >&2; exit 3");
-  expect(read).toEqual({ exitCode: 3, text: "grün\n" });
-});
+it.each(NODE_TRANSPORTS)(
+  "sshTerminal.read returns a command's full output and exit code over %s",
+  async (transport) => {
+    const { port } = await bench.serve();
+    await (await bench.transport()).close();
+    const environment = { ROLLCALL_SSH_KEY_FILE: bench.file("user") };
+    const terminal = sshTerminal({ knownHostsFile: bench.file("known_hosts"), environment });
+    const read = await terminal.read(bench.target(port, { transport }), "echo grün >&2; exit 3");
+    expect(read).toEqual({ exitCode: 3, text: "grün\n" });
+  },
+);

@@ -17,8 +17,8 @@ function certificates(path: (typeof INTERFACES)[number], more: NodeJS.ProcessEnv
   return signedCertificates({ url: environment.ROLLCALL_SSH_SIGNER ?? "", environment }, newKeyPair().public);
 }
 
-describe.each(INTERFACES)("a signer at %s", (path) => {
-  it("signs the key of the run for the account, once for all connections", async () => {
+describe.each(INTERFACES)("requesting SSH certificates from a signer at %s", (path) => {
+  it("gets one certificate per account and reuses it for all connections", async () => {
     authority.validity = "+1h";
     const signed = certificates(path);
     const [one, same] = await Promise.all([signed.for("deploy"), signed.for("deploy")]);
@@ -28,7 +28,7 @@ describe.each(INTERFACES)("a signer at %s", (path) => {
     expect(await signed.for("ops")).toMatchObject({ value: { principals: ["ops"] } });
   });
 
-  it("is asked again when the time is almost over: a run may last longer", async () => {
+  it("requests a new certificate when the cached one has expired", async () => {
     authority.validity = "-1h:-1s";
     const signed = certificates(path);
     await signed.for("deploy");
@@ -39,7 +39,7 @@ describe.each(INTERFACES)("a signer at %s", (path) => {
     expect(authority.asked.filter((asked) => asked === path)).toHaveLength(2);
   });
 
-  it("that refuses is not asked for each node, and the reason names no token", async () => {
+  it("does not repeat a refused request for each node, and keeps the token out of the message", async () => {
     const signed = certificates(path, { ROLLCALL_ID_TOKEN: "somebody else's" });
     const refused = await signed.for("deploy");
     expect(refused).toEqual({
@@ -50,17 +50,17 @@ describe.each(INTERFACES)("a signer at %s", (path) => {
   });
 });
 
-it("the job's identity is never sent in the clear", async () => {
+it("an SSH signer URL without https is refused, so the job's token is never sent in clear text", async () => {
   const signer = { url: "http://ca.example.org/1.0/ssh/sign", environment: { ROLLCALL_ID_TOKEN: "secret" } };
   expect(await signedCertificates(signer, "").for("deploy")).toEqual({ message: expect.stringContaining("https://") });
 });
 
-it("a job without an identity is told which permission it lacks", async () => {
+it("a job that cannot get an OIDC token for the SSH signer is told to grant id-token: write", async () => {
   const signed = certificates("/1.0/ssh/sign", { ACTIONS_ID_TOKEN_REQUEST_URL: "" });
   expect(await signed.for("deploy")).toEqual({ message: expect.stringContaining("id-token: write") });
 });
 
-it("a retry at step-ca uses a new token", async () => {
+it("a retried certificate request to step-ca uses a new OIDC token", async () => {
   authority.outages = 1;
   expect(await certificates("/1.0/ssh/sign").for("deploy")).toMatchObject({ value: { principals: ["deploy"] } });
   expect(authority.asked).toEqual(["/token", "/1.0/ssh/sign", "/token", "/1.0/ssh/sign"]);

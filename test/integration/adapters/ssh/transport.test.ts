@@ -5,7 +5,7 @@ import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
 import { acceptCommands, type Behaviour, NO_STEPS, realShell, SshBench } from "./local-sshd.ts";
 
-describe.each(NODE_TRANSPORTS)("over %s", (way) => {
+describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
   const isProgram = way === "openssh";
   let bench: SshBench;
   let transport: Transport;
@@ -19,8 +19,8 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
   });
   afterEach(() => transport.close());
 
-  describe("an exchange", () => {
-    it("reads the facts, and keeps the connection for the next", async () => {
+  describe("running a remote script", () => {
+    it("returns the node's facts and reuses the connection", async () => {
       const { port, connections } = await bench.serve();
       for (let round = 0; round < 3; round++) {
         expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ kind: "observed" });
@@ -28,7 +28,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(connections()).toBe(1);
     });
 
-    it("with many callers of one node opens one connection", async () => {
+    it("opens only one connection for concurrent calls to the same node", async () => {
       const { port, connections } = await bench.serve();
       const observe = () => transport.observe(bench.target(port), NO_QUERIES);
       const results = await Promise.all(Array.from({ length: 5 }, observe));
@@ -40,7 +40,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       ["a signal", (channel: ServerChannel) => channel.exit("KILL"), isProgram ? /exit status 255/ : /SIGKILL/],
       ["no exit status", () => {}, isProgram ? /exit status 255/ : /without an exit status/],
       ["status 0 and no answer", (channel: ServerChannel) => channel.exit(0), /exit status 0/],
-    ])("that ends with %s is not taken for success", async (_what, end, message) => {
+    ])("reports a failure when the session ends with %s", async (_what, end, message) => {
       const { port } = await bench.serve({
         exec: (channel) => {
           channel.resume();
@@ -53,7 +53,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(result).toMatchObject({ kind: "failure", message: expect.stringMatching(message) });
     });
 
-    it("hears no progress after its result", async () => {
+    it("ignores progress messages that arrive after the result", async () => {
       const heard: number[] = [];
       const boundary = /rc_mark=(\w{16})''(\w{16})/;
       const { port } = await bench.serve({
@@ -73,14 +73,17 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       });
       const result = await transport.change(bench.target(port), NO_STEPS, (index) => heard.push(index));
       expect(result).toMatchObject({ outcome: "busy" });
-      // A second exchange over the same connection: whatever was under way has arrived by then.
+      // After a second exchange on the same connection, all earlier data has arrived.
       await transport.observe(bench.target(port), NO_QUERIES);
       expect(heard).toEqual([4]);
     });
   });
 
-  describe("a channel", () => {
-    /** An sshd refuses and forgets sessions; what another server does with a command in one, only ssh2 hears in time. */
+  describe("opening a session", () => {
+    /**
+     * Both transports notice a refused or ignored session. Only ssh2 notices in time when this happens to the command
+     * inside it.
+     */
     const never: Behaviour[] = [{ session: () => {} }];
     const refused: Behaviour[] = [{ session: (_open, refuse) => refuse() }];
     if (!isProgram) {
@@ -88,18 +91,21 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       refused.push({ session: (open) => void open().on("exec", (_accept, reject) => reject()) });
     }
 
-    it.each(never)("that never opens is a time-out, and says that nothing was sent", async (behaviour) => {
-      const { port } = await bench.serve(behaviour);
-      const result = await transport.change(bench.target(port, { connectTimeoutMs: 1000 }), NO_STEPS, () => {});
-      expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("nothing was changed") });
-    });
+    it.each(never)(
+      "times out when the server never responds, and reports that nothing was changed",
+      async (behaviour) => {
+        const { port } = await bench.serve(behaviour);
+        const result = await transport.change(bench.target(port, { connectTimeoutMs: 1000 }), NO_STEPS, () => {});
+        expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("nothing was changed") });
+      },
+    );
 
-    it.each(refused)("that is refused says so", async (behaviour) => {
+    it.each(refused)("reports unsupported-node when the server refuses it", async (behaviour) => {
       const { port } = await bench.serve(behaviour);
       expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ outcome: "unsupported-node" });
     });
 
-    it("on a connection that has died while idle is opened on a new one", async () => {
+    it("reconnects when the idle connection was closed by the server", async () => {
       const open: Connection[] = [];
       const { port, connections } = await bench.serve({
         authentication: (connection) => {
@@ -113,7 +119,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(connections()).toBe(2);
     });
 
-    it("on a connection that stands but is dead is given up, and a new connection made", async () => {
+    it("reconnects when the open connection no longer responds", async () => {
       let sessions = 0;
       const { port, connections } = await bench.serve({
         session: (open) => {
@@ -127,8 +133,8 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     });
   });
 
-  describe("a connection", () => {
-    it("that is dropped before the banner is tried again, and only then", async () => {
+  describe("connecting", () => {
+    it("retries when the connection is dropped before the SSH banner", async () => {
       const { port } = await bench.serve();
       let calls = 0;
       const { connect } = await import("node:net");
@@ -141,7 +147,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(calls).toBe(3);
     });
 
-    it("that is dropped each time is unreachable after three", async () => {
+    it("reports unreachable after three dropped connections", async () => {
       let calls = 0;
       const port = await bench.serveTcp((socket) => {
         calls++;
@@ -151,7 +157,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(calls).toBe(3);
     });
 
-    it("on which nobody speaks is a time-out, and is not tried again", async () => {
+    it("times out without a retry when the server sends no banner", async () => {
       let calls = 0;
       const port = await bench.serveTcp(() => void calls++);
       const result = await transport.observe(bench.target(port, { connectTimeoutMs: 300 }), NO_QUERIES);
@@ -159,7 +165,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(calls).toBe(1);
     });
 
-    it("that stops in the key exchange, and in the login, says so", async () => {
+    it("names the phase when it times out in key exchange or authentication", async () => {
       const exchange = await bench.serveTcp((socket) => void socket.write("SSH-2.0-Quiet\r\n"));
       expect(await transport.observe(bench.target(exchange, { connectTimeoutMs: 300 }), NO_QUERIES)).toMatchObject({
         outcome: "timed-out",
@@ -179,13 +185,13 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       ["noise", "\0\xff\xfe\n".repeat(1000)],
       ["the first protocol", "SSH-1.5-old\r\n"],
       ["a banner and then noise", "SSH-2.0-x\r\n\0\0\0\0\0\0\0\0"],
-    ])("to what is no SSH server is no success: %s", async (_what, words) => {
+    ])("fails when the peer is not a working SSH server: %s", async (_what, words) => {
       const port = await bench.serveTcp((socket) => void socket.end(words, "latin1"));
       const result = await transport.observe(bench.target(port, { connectTimeoutMs: 3000 }), NO_QUERIES);
       expect(result.kind).toBe("failure");
     });
 
-    it("whose keys are all refused is auth-failed, at once", async () => {
+    it("reports auth-failed without a retry when all keys are rejected", async () => {
       const { port, connections } = await bench.serve({
         authentication: (connection) => void connection.on("authentication", (context) => context.reject()),
       });
@@ -193,7 +199,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(connections()).toBe(1);
     });
 
-    it("tries the second key when the first is refused, and passes over an agent that is not there", async () => {
+    it("tries the second key when the first is rejected, and reports auth-failed for a missing agent", async () => {
       bench.generate("wrong");
       const { readFileSync } = await import("node:fs");
       const right = readFileSync(bench.file("user.pub"), "utf8").split(" ")[1] ?? "";
@@ -215,11 +221,11 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       const agent = await bench.transport({ SSH_AUTH_SOCK: "/nowhere/agent" });
       expect(await agent.observe(bench.target(port), NO_QUERIES)).toMatchObject({ outcome: "auth-failed" });
       await agent.close();
-      // The program always asks first which methods there are.
+      // The ssh program always starts with the `none` method to list the available ones.
       if (!isProgram) expect(asked).not.toContain("none");
     });
 
-    it("is opened with a key that an agent holds", async () => {
+    it("authenticates with a key from ssh-agent", async () => {
       const { readFileSync } = await import("node:fs");
       const held = readFileSync(bench.file("user.pub"), "utf8").split(" ")[1] ?? "";
       const { port } = await bench.serve({
@@ -236,7 +242,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       await own.close();
     });
 
-    it("is not even tried without a key", async () => {
+    it("fails with ssh-key-unusable before connecting when there is no key", async () => {
       const { port, connections } = await bench.serve();
       const without = await bench.transport({});
       await expect(without.observe(bench.target(port), NO_QUERIES)).rejects.toMatchObject({
@@ -246,12 +252,12 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       expect(connections()).toBe(0);
     });
 
-    it("to a name that does not exist is unreachable", async () => {
+    it("reports unreachable for a host name that does not resolve", async () => {
       const target = bench.target(22, { address: "no-such-host.invalid" });
       expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ outcome: "unreachable" });
     });
 
-    it("is closed by close, however many stand", async () => {
+    it("close() ends all open connections without waiting for a timeout", async () => {
       const servers = await Promise.all(Array.from({ length: 3 }, () => bench.serve()));
       await Promise.all(servers.map(({ port }) => transport.observe(bench.target(port), NO_QUERIES)));
       // With timers stopped, `close` returns only if the connections end by themselves and not by its time limit.

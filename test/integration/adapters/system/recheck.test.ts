@@ -5,7 +5,7 @@ import { actorName } from "../../../../src/adapters/git/actor.ts";
 import { networkRecheck } from "../../../../src/adapters/system/recheck.ts";
 import { gitFleet } from "../../../support/desired/git-fleet.ts";
 
-/** Answers with the status that the path names, and `/silent` never. */
+/** The server responds with the status in the path, and never responds to `/silent`. */
 let server: Server;
 let port: number;
 const { run } = networkRecheck({ timeLimit: 300 });
@@ -23,8 +23,8 @@ afterAll(() => {
 });
 
 // rollout-model/6.down-recheck
-describe("the probe of a down verdict", () => {
-  it("of a port passes when somebody listens there", async () => {
+describe("the recheck probe of a node marked down", () => {
+  it("passes for a TCP port only when something listens on it", async () => {
     expect(await run(`tcp:${port}`, "127.0.0.1")).toEqual({ passed: true, message: `port ${port} is open` });
     expect(await run("tcp:1", "127.0.0.1")).toMatchObject({
       passed: false,
@@ -38,17 +38,17 @@ describe("the probe of a down verdict", () => {
     ["404", false, "HTTP 404"],
     ["503", false, "HTTP 503"],
     ["silent", false, "no answer within 0.3 s"],
-  ])("of a URL goes by its status: %s", async (path, passed, message) => {
+  ])("passes for a URL only on a 2xx or 3xx response: %s", async (path, passed, message) => {
     expect(await run(`http://127.0.0.1:${port}/${path}`, "")).toEqual({ passed, message });
   });
 
-  it("of a URL that nobody serves says why", async () => {
+  it("fails with a message for a URL that has no server", async () => {
     expect(await run("http://127.0.0.1:1/", "")).toMatchObject({ passed: false, message: expect.stringMatching(/\S/) });
   });
 });
 
-describe("who runs it", () => {
-  it("is who started the workflow, else who commits here, else the login; one line", async () => {
+describe("actorName", () => {
+  it("returns GITHUB_ACTOR, else git's user.name on one line, else the login name", async () => {
     const fleet = gitFleet();
     expect(await actorName(fleet.root, { ...process.env, GITHUB_ACTOR: "octocat" })).toBe("octocat");
     fleet.git("config", "user.name", "Ada  of\tHere");

@@ -18,7 +18,7 @@ closeServers();
 const NAMES = ["n1", "n2", "n3"];
 const AS_DECLARED = "good-1";
 
-/** Three nodes in memory that proved what main says, and GitHub's API. */
+/** Three simulated nodes with main applied, and a fake of GitHub's API. */
 class AuditTrial {
   readonly world: World;
   readonly api: Trial;
@@ -69,8 +69,8 @@ class AuditTrial {
   }
 }
 
-describe("the audit's issue", () => {
-  it("is opened on drift, edited, closed when it is gone, and opened again rather than made twice", async () => {
+describe("the GitHub issue of ci audit", () => {
+  it("is opened on drift, updated, closed when the drift is gone, and reopened rather than duplicated", async () => {
     const world = await AuditTrial.proved();
     expect((await world.audit()).exit).toBe(0);
     expect(world.issues()).toEqual([]);
@@ -94,7 +94,7 @@ describe("the audit's issue", () => {
     expect(world.issues()).toMatchObject([{ title: "Audit: 1 node changed", state: "open" }]);
   });
 
-  it("keeps what changed on nodes apart from what is only not rolled out, which opens none", async () => {
+  it("lists drift on nodes, and is not opened for changes that only wait for a rollout", async () => {
     const world = await AuditTrial.proved();
     editRole(world.world, "a", "good");
     expect((await world.audit()).exit).toBe(0);
@@ -113,7 +113,7 @@ describe("the audit's issue", () => {
     expect(issue?.body).not.toContain("Waiting for rollout");
   });
 
-  it("of somebody else with the same mark is left alone", async () => {
+  it("is not confused with another user's issue that has the same marker", async () => {
     const world = await AuditTrial.proved();
     world.api.world.person("mallory", "read");
     const other = world.api.world.issue("mallory", { body: AUDIT_MARK, labels: ["rollcall", "rollcall-audit"] });
@@ -123,7 +123,7 @@ describe("the audit's issue", () => {
     expect(world.issues()).toHaveLength(2);
   });
 
-  it("that was deleted or locked is made anew", async () => {
+  it("is created again when it was deleted or locked", async () => {
     const world = await AuditTrial.proved();
     world.byHand("n1", "by hand");
     await world.audit();
@@ -140,7 +140,7 @@ describe("the audit's issue", () => {
     ]);
   });
 
-  it("is one, also of two audits that found none at the same moment", async () => {
+  it("exists only once after two concurrent audits", async () => {
     const world = await AuditTrial.proved();
     world.byHand("n1", "by hand");
     await Promise.all([world.audit(), world.audit()]);
@@ -148,7 +148,7 @@ describe("the audit's issue", () => {
     expect(open).toMatchObject([{ number: 1, title: "Audit: 1 node changed" }]);
   });
 
-  it("fits however much there is", async () => {
+  it("is truncated to GitHub's size limit when there are 20,000 findings", async () => {
     const { auditIssue } = await import("../../../../src/render/audit/audit-issue.ts");
     const world = await AuditTrial.proved();
     world.byHand("n1", "by hand");
@@ -182,10 +182,10 @@ describe("the audit's issue", () => {
   });
 });
 
-describe("exit codes", () => {
+describe("ci audit", () => {
   const faults = [{ on: "publish", fault: "refused", message: "the disk is full" }] as const;
 
-  it("are 3 when neither the record nor the issue could be written, and 4 when only the record could not", async () => {
+  it("exits 3 when neither observed state nor the issue can be written, and 4 when only the issue can", async () => {
     const world = await AuditTrial.proved();
     world.byHand("n1", "by hand");
     expect((await world.audit({ faults, forge: null })).exit).toBe(3);
@@ -195,7 +195,7 @@ describe("exit codes", () => {
     expect(both).toMatchObject({ exit: 3, document: { issue_told: false, not_told: [{ code: "server" }] } });
   });
 
-  it("are 4 for a node that was not read, and 1 for drift that only GitHub could not be told of", async () => {
+  it("exits 4 for an unreachable node, and 1 for drift even if the issue update fails", async () => {
     const world = await AuditTrial.proved();
     expect((await world.audit({ away: ["n1"] })).exit).toBe(4);
     world.byHand("n2", "by hand");

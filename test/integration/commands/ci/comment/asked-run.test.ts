@@ -5,6 +5,6 @@ it.each([
   ["github-actions[bot]", "7 12 ann", "ann"],
   ["github-actions[bot]", null, "github-actions[bot]"],
   ["mallory", "7 12 ann", "mallory"],
-])("a run that %s started with %j is that of %s", (actor, answerTo, speaker) => {
+])("a workflow run started by %s with answer_to %j is attributed to %s", (actor, answerTo, speaker) => {
   expect(requestAuthorOf({ actor, answerTo })).toBe(speaker);
 });

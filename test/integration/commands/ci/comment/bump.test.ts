@@ -16,7 +16,10 @@ closeServers();
 const fleet = (generation: number) => ({ "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n` });
 const clock = { now: () => new Date("2026-11-30T12:00:00Z") };
 
-/** Says `/rollcall bump` under a pull request that raised generation and version by one, after `merged` went into main. */
+/**
+ * Comments `/rollcall bump` on a pull request that incremented the generation and version, after `merged` went into
+ * main.
+ */
 async function bumpAfter(merged: Parameters<PullRequestTrial["commit"]>[0]) {
   const trial = await PullRequestTrial.begin({ permissions: ["actions:write", "pull_requests:read"] });
   const { head } = trial.propose({ ...fleet(2), "host-roles/edge.yaml": edge(2, "two") });
@@ -45,7 +48,7 @@ const BOTH = { ...fleet(3), "host-roles/edge.yaml": edge(3, "one") };
 it.each([
   ["the same generation", fleet(2), 3, "version: 2"],
   ["a higher one, and the same role", BOTH, 4, "version: 4"],
-])("a bump can be merged after others gave main %s", async (_name, merged, generation, version) => {
+])("/rollcall bump makes a pull request mergeable after main got %s", async (_name, merged, generation, version) => {
   const { answer, merge, trial } = await bumpAfter(merged);
   expect((await answer()).result).toMatchObject({ exitCode: 0, document: { generation } });
   const tree = merge();
@@ -54,7 +57,7 @@ it.each([
   expect([role.includes(version), role.includes("two")]).toEqual([true, true]);
 });
 
-it("a bump leaves a branch alone that conflicts in more than numbers", async () => {
+it("/rollcall bump leaves a branch unchanged when it conflicts in more than version numbers", async () => {
   const { answer, trial, head } = await bumpAfter({ ...fleet(2), "host-roles/edge.yaml": edge(2, "three") });
   await expect(answer()).rejects.toThrow("topic conflicts with origin/main");
   expect(trial.remote.refs()["refs/heads/topic"]).toBe(head);

@@ -12,7 +12,7 @@ const word = (say: string, unit: string, more: object = {}) => ({
   ...more,
 });
 
-describe("a command in a comment", () => {
+describe("parsing a /rollcall comment", () => {
   it.each([
     ["/rollcall", { kind: "help" }],
     ["/rollcall help", { kind: "help" }],
@@ -35,7 +35,7 @@ describe("a command in a comment", () => {
       word("resume", "role:edge", { acceptAlreadyTrue: true, reason: "ok" }),
     ],
     ['/rollcall pause role:edge --reason "--live"', word("pause", "role:edge", { reason: "--live" })],
-  ])("%j", (body, command) => expect(parseCommentCommand(body)).toEqual(command));
+  ])("recognizes the command in %j", (body, command) => expect(parseCommentCommand(body)).toEqual(command));
 
   it.each([
     "",
@@ -44,7 +44,7 @@ describe("a command in a comment", () => {
     "/rollcallx",
     "> /rollcall pause role:edge",
     "text\n/rollcall pause role:edge",
-  ])("%j is none", (body) => expect(parseCommentCommand(body)).toBeNull());
+  ])("ignores %j", (body) => expect(parseCommentCommand(body)).toBeNull());
 
   it.each([
     ["/rollcall puase role:edge", "did you mean pause?"],
@@ -57,11 +57,11 @@ describe("a command in a comment", () => {
     ['/rollcall force role:edge --reason "open', "--reason"],
     ["/rollcall pause role:edge\n/rollcall resume role:edge", "one command per comment"],
     [`/rollcall pause ${"x".repeat(5000)}`, "`/rollcall help`"],
-  ])("%j is not understood, and says how", (body, hint) => {
+  ])("rejects %j with a usage hint", (body, hint) => {
     expect(parseCommentCommand(body)).toMatchObject({ kind: "unclear", hint: expect.stringContaining(hint) });
   });
 
-  it("never throws, whatever stands there, and gives names and units on only when they are plain words", () => {
+  it("never throws on random input, and accepts only plain words as unit and node names", () => {
     const piece = fc.oneof(
       fc.string({ unit: "binary", maxLength: 30 }),
       fc.constantFrom(
@@ -94,7 +94,7 @@ describe("a command in a comment", () => {
     );
   });
 
-  it("reads back any reason that is written as it should be", () => {
+  it("preserves any correctly quoted --reason", () => {
     const reason = fc.string({ unit: "grapheme", minLength: 1, maxLength: 200 }).filter((text) => !/[\r\n]/.test(text));
     fc.assert(
       fc.property(reason, (text) => {

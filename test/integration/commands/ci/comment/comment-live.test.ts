@@ -26,7 +26,7 @@ const MAIN = textFiles({
   "roster/nodes/behind.yaml": node("behind", "jump: moved\n"),
   "host-roles/edge.yaml": role(1, ""),
 });
-/** What somebody wrote who would like to see keys, secrets and files. */
+/** A malicious pull request that tries to read keys, secrets and files. */
 const CHANGE = textFiles({
   "roster/fleet.yaml":
     "version: 2\ngeneration: 8\nobserved_branch: theirs\nsecrets: { env: [DEPLOY_KEY] }\nrollout: { parallel: 900 }\n",
@@ -149,7 +149,7 @@ async function scene({
 }
 
 describe("ci comment --live", () => {
-  it("connects only where main says, and says what was left out", async () => {
+  it("connects only to nodes whose address is unchanged from main, and lists the skipped ones", async () => {
     const { result, asked, changed, answers } = await scene();
     expect(result.exitCode).toBe(0);
     expect([...new Set(asked.map(({ target }) => `${target.name} ${target.address}`))]).toEqual(["same 192.0.2.1"]);
@@ -161,7 +161,7 @@ describe("ci comment --live", () => {
     expect(answers[0]).toContain("1 of 4 nodes read just now");
   });
 
-  it("looks up no secret, and reads the bytes of no file that main does not read", async () => {
+  it("resolves no secret, and reads no file content that main does not already read", async () => {
     const { asked, resolved, answers } = await scene();
     expect(resolved).toEqual([]);
     expect(asked.flatMap(({ queries }) => queries.paths.map(({ path }) => path))).toContain("/etc/shadow");
@@ -169,7 +169,7 @@ describe("ci comment --live", () => {
     expect(answers[0]).not.toContain("the-key");
   });
 
-  it("predicts what it may not read, instead of calling it read or impossible", async () => {
+  it("shows predicted results for the resources that it may not read", async () => {
     const { answers } = await scene();
     const fold =
       answers
@@ -187,13 +187,13 @@ describe("ci comment --live", () => {
     expect(fold).not.toContain("cannot");
   });
 
-  it("takes the record that main names, and writes nothing to it", async () => {
+  it("uses the observed branch that main names, and writes nothing to it", async () => {
     const { branches, refs } = await scene();
     expect([...new Set(branches)]).toEqual(["record"]);
     expect(refs.observed.commits).toEqual([]);
   });
 
-  it("asks again who may", async () => {
+  it("checks the commenter's write permission again", async () => {
     const { result, asked, answers } = await scene({ role: "read" });
     expect(result.exitCode).toBe(0);
     expect(asked).toEqual([]);
@@ -207,13 +207,13 @@ describe("ci comment --live", () => {
     expect(answers).toEqual([expect.stringContaining("it conflicts with main")]);
   });
 
-  it("plans no commit that was pushed after the comment: whoever asked has not seen it", async () => {
+  it("refuses to plan a commit that was pushed after the comment", async () => {
     const { result, asked, answers } = await scene({ writtenAt: "2026-11-30T09:59:59Z" });
     expect([result.exitCode, asked]).toEqual([1, []]);
     expect(answers).toEqual([expect.stringContaining("not there yet when you commented")]);
   });
 
-  it("answers no other command", async () => {
+  it("ignores every command except plan --live", async () => {
     const { result, asked, answers } = await scene({ body: "/rollcall plan" });
     expect(result.exitCode).toBe(0);
     expect([asked, answers]).toEqual([[], []]);
