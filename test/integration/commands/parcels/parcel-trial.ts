@@ -23,7 +23,7 @@ rollback: rm /etc/api.conf
 
 const AT = { by: "octocat", at: "2026-12-01T10:00:00Z" };
 
-/** A key pair of its own; `line` is for allowed_signers. */
+/** Creates a key pair. `line` is its entry for allowed_signers. */
 export function newKey(name: string, limits = 'namespaces="rollcall-parcel"') {
   const file = join(temporaryDirectory(), name);
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", name, "-f", file]);
@@ -35,7 +35,7 @@ export interface ParcelTrial {
   readonly fleet: GitFleet;
   read(path: string): string;
   register(flags: RegisterFlags, environment?: NodeJS.ProcessEnv): Promise<Answer>;
-  /** Against main. */
+  /** Validates the working tree against main. */
   validate(): Promise<Answer>;
 }
 
@@ -47,7 +47,7 @@ export interface Answer {
   readonly text: string;
 }
 
-/** main at generation 42 with two nodes and these signers, and a draft of a parcel on a branch of it. */
+/** Creates main at generation 42 with two nodes and these signers, and a branch with an unregistered parcel. */
 export function parcelTrial(signers: string, more = ""): ParcelTrial {
   const fleet = gitFleet();
   fleet.commit({

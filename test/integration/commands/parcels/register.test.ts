@@ -11,7 +11,7 @@ targets:
 `;
 
 // rollout-model/7.register-0
-it("registers: targets and payload are frozen, signed, and the generation is raised", async () => {
+it("register pins a parcel's targets and payload hashes, signs it and increments the generation", async () => {
   const key = newKey("octocat");
   const trial = parcelTrial(key.line);
   expect((await trial.validate()).codes).toEqual(["unregistered", "stale-generation"]);
@@ -30,7 +30,7 @@ it("registers: targets and payload are frozen, signed, and the generation is rai
 });
 
 // rollout-model/7.register-2
-it("writes nothing when a gate blocks, and says all findings at once", async () => {
+it("register reports all blocking findings at once and writes nothing", async () => {
   const trial = parcelTrial("");
   const text = PARCEL.replace("rollback: rm /etc/api.conf\n", "").replace("api.conf", "api.cfg");
   trial.fleet.write({ "parcels/change/parcel.yaml": text });
@@ -40,7 +40,7 @@ it("writes nothing when a gate blocks, and says all findings at once", async () 
   expect(trial.read("roster/fleet.yaml")).toContain("generation: 42");
 });
 
-it("is fenced by the generation, and an escape needs its reason", async () => {
+it("register rejects a stale generation, and an override without a reason", async () => {
   const trial = parcelTrial("");
   expect(await trial.register({ generation: 41 })).toMatchObject({ exitCode: 2, codes: ["stale-generation"] });
   expect(await trial.register({ allowed: ["--allow-local-paths"] })).toMatchObject({
@@ -50,7 +50,7 @@ it("is fenced by the generation, and an escape needs its reason", async () => {
 });
 
 // rollout-model/3.escape-loud
-it("prints an escape first, with gate, author and reason", async () => {
+it("register prints an override first, with its check, author and reason, and stores it", async () => {
   const trial = parcelTrial("", "signatures: off\n");
   trial.fleet.write({ "parcels/change/parcel.yaml": PARCEL.replaceAll("/etc/api.conf", "/home/api/api.conf") });
   const { text, exitCode } = await trial.register({
@@ -65,7 +65,7 @@ it("prints an escape first, with gate, author and reason", async () => {
 });
 
 // rollout-model/2.unprovable-registers, rollout-model/2.judged-before-running
-it("registers what proves nothing, with a loud warning that names step, verdict and what to write", async () => {
+it("register accepts a parcel whose verify is a no-op, with a warning that it can never count as applied", async () => {
   const trial = parcelTrial("", "signatures: off\n");
   trial.fleet.write({ "parcels/change/parcel.yaml": PARCEL.replace(/verify: .*/, "verify: exit 0") });
   const { exitCode, diagnostics } = await trial.register({});
@@ -75,7 +75,7 @@ it("registers what proves nothing, with a loud warning that names step, verdict 
   expect(diagnostics[0]?.hint).toMatch(/\w/);
 });
 
-it("takes canary, concurrency and risk into the manifest that is signed", async () => {
+it("register writes the canary, concurrent and risk options into the parcel manifest", async () => {
   const trial = parcelTrial("", "signatures: risky\n");
   expect(await trial.register({ canary: "web-02", concurrent: true })).toMatchObject({
     exitCode: 2,
@@ -86,7 +86,7 @@ it("takes canary, concurrency and risk into the manifest that is signed", async 
   expect(text).toContain("\nrisk: safe\nwaves: { canary: web-02, concurrent: true }\npayload:\n");
 });
 
-it("signs for this fleet alone, which gets its identity in the same edit", async () => {
+it("register adds a fleet id, and the signature is invalid for any other fleet id", async () => {
   const key = newKey("octocat");
   const trial = parcelTrial(key.line);
   await trial.register({ key: key.file });
@@ -97,7 +97,7 @@ it("signs for this fleet alone, which gets its identity in the same edit", async
   expect((await trial.validate()).codes).toEqual(["signature"]);
 });
 
-it("registers again what main does not have yet", async () => {
+it("register can be repeated for a changed parcel that is not yet on main", async () => {
   const key = newKey("octocat");
   const trial = parcelTrial(key.line);
   await trial.register({ key: key.file });
@@ -107,7 +107,7 @@ it("registers again what main does not have yet", async () => {
   expect((await trial.validate()).exitCode).toBe(0);
 });
 
-it("never changes what main has, and signs it again", async () => {
+it("register can sign a parcel on main again, but refuses to change it", async () => {
   const [old, other] = [newKey("octocat"), newKey("monalisa")];
   const trial = parcelTrial(old.line + other.line);
   await trial.register({ key: old.file });
@@ -128,17 +128,17 @@ it("never changes what main has, and signs it again", async () => {
   expect(await trial.register({ key: other.file })).toMatchObject({ exitCode: 2, codes: ["parcel-immutable"] });
 });
 
-it("warns about a signer whom main does not list yet, and refuses one whom nobody lists", async () => {
+it("register refuses an unlisted signer, and warns about one that main does not list yet", async () => {
   const key = newKey("octocat");
   const trial = parcelTrial("");
   expect(await trial.register({ key: key.file })).toMatchObject({ exitCode: 2, codes: ["signature"] });
   trial.fleet.write({ "roster/allowed_signers": key.line });
   expect(await trial.register({ key: key.file })).toMatchObject({ exitCode: 0, codes: ["signer-not-merged"] });
-  // Nobody approves their own key.
+  // A change cannot approve the key that it adds.
   expect((await trial.validate()).codes).toEqual(["signature"]);
 });
 
-it("a change that says signatures: off is not freed of them yet", async () => {
+it("a parcel still needs a signature in the change that sets signatures: off", async () => {
   const trial = parcelTrial("");
   trial.fleet.write({ "roster/fleet.yaml": "version: 2\ngeneration: 42\nsignatures: off\n" });
   expect(await trial.register({})).toMatchObject({ exitCode: 2, codes: ["signature"] });

@@ -39,7 +39,7 @@ const reviewed = pullRequests();
 const NAMED = { protected_branches: false, custom_branch_policies: true };
 const ENVIRONMENTS = ["rollcall", "rollcall-record"];
 
-/** A repository as it should be; each test breaks one thing. */
+/** A correctly configured repository. Each test breaks one thing. */
 async function sound(permissions = ADMIN): Promise<Trial> {
   const made = await trial({ permissions });
   const { world } = made;
@@ -68,18 +68,18 @@ async function diagnosed({ forge }: Trial, files: readonly WorkflowFile[] = OWN,
 }
 
 describe("doctor --repo", () => {
-  it("says what a record without signatures costs", async () => {
+  it("advises signing observed state when no signers are listed", async () => {
     expect((await diagnosed(await sound(), OWN, textFiles({}))).advice).toContain("record-signed");
   });
 
-  it("finds nothing to change in a repository as it should be", async () => {
+  it("finds no problems in a correctly configured repository", async () => {
     const { result, problems, unknown, advice } = await diagnosed(await sound());
     expect([problems, unknown]).toEqual([[], []]);
     expect(advice).toEqual(["actions-pinned"]);
     expect(result.exitCode).toBe(0);
   });
 
-  it("says what to change in a new one", async () => {
+  it("lists the settings to change in a new repository", async () => {
     const { result, problems, text } = await diagnosed(await trial({ permissions: ADMIN }), []);
     expect(result.exitCode).toBe(1);
     expect(problems).toEqual([
@@ -92,11 +92,11 @@ describe("doctor --repo", () => {
     expect(text.trim().split("\n").at(-1)).toContain("change what is marked problem");
   });
 
-  it("takes what it may not see for unknown, not for fine", async () => {
+  it("reports settings that the token cannot read as unknown, not as correct", async () => {
     const { result, problems, unknown, text } = await diagnosed(await sound(["metadata:read"]));
     expect(problems).toEqual([]);
     expect(unknown).toEqual(expect.arrayContaining(["ssh-key", "ssh-key-everywhere", "token-default", "environment"]));
-    // Rulesets can be seen by everybody, and are enough here.
+    // Rulesets are readable with any token, and they are enough here.
     expect(unknown).not.toContain("required-check");
     expect(result.exitCode).toBe(1);
     expect(text).toContain("use a token that can read the rest");
@@ -144,7 +144,7 @@ describe("doctor --repo", () => {
       },
     ],
     ["a record that people write", "record-protected", ({ world }) => void world.rules.delete("record-live")],
-  ])("sees %s", async (_what, code, broken) => {
+  ])("flags repository settings with %s", async (_what, code, broken) => {
     const made = await sound();
     broken(made);
     const { problems, advice, result } = await diagnosed(made);
@@ -158,7 +158,7 @@ describe("doctor --repo", () => {
     ["pull_request_target", "pull-request-target", "audit.yml", "  workflow_dispatch:", "  pull_request_target:"],
     ["the key on pull requests", "key-before-merge", "audit.yml", "  workflow_dispatch:", "  pull_request:"],
     ["what is no workflow", "workflow-unread", "audit.yml", "jobs:", "jobs: ["],
-  ])("sees %s", async (_what, code, file, from, to) => {
+  ])("flags a workflow file with %s", async (_what, code, file, from, to) => {
     const files = OWN.map((one) => (one.file === file ? { file, text: one.text.replace(from, to) } : one));
     expect(files).not.toEqual(OWN);
     expect((await diagnosed(await sound(), files)).problems).toContain(code);
@@ -201,7 +201,7 @@ describe("doctor --repo", () => {
     ["approval of one's own push", undefined, { require_last_push_approval: false }, ["last-push-approval"]],
     ["optional code owners", undefined, { require_code_owner_review: false }, ["code-owner-review"]],
     ["no approvals, for someone who works alone", undefined, { ...lax, required_approving_review_count: 0 }, []],
-  ])("judges rules with %s", async (_what, source, approvals, expected) => {
+  ])("checks branch rules that have %s", async (_what, source, approvals, expected) => {
     const made = await sound();
     const rules = [
       checks("rollcall", true, source),
@@ -213,7 +213,7 @@ describe("doctor --repo", () => {
     expect((await diagnosed(made)).problems).toEqual(expected);
   });
 
-  it("wants the queue answered where there is one", async () => {
+  it("requires a merge_group trigger when the branch has a merge queue", async () => {
     const made = await sound();
     const queue = rule("merge_queue", {
       check_response_timeout_minutes: 60,

@@ -25,7 +25,7 @@ const FILES = textFiles({
   "host-roles/edge.yaml":
     "role: edge\nversion: 1\ndescription: d\nresources:\n  - { type: directory, path: /srv/edge }\n",
 });
-/** What the pull request changes, without raising a number. */
+/** The pull request's change, which increments neither the version nor the generation. */
 const HEAD = textFiles({
   ...Object.fromEntries(FILES.paths.map((path) => [path, contentText(FILES.read(path) as FileContent)])),
   "host-roles/edge.yaml":
@@ -46,7 +46,7 @@ function snapshotOf({ observed: { files } }: MemoryRefs): ObservedFiles {
   return { commit: null, paths: [...files.keys()].sort(), read: (path) => files.get(path) };
 }
 
-/** A rollout that stands at a gate, and somebody who says something under pull request 1. */
+/** Sets up a failed rollout and a comment on pull request 1. */
 async function scene(body: string, { role = "write", type = "User", action = "created" } = {}) {
   const { forge, world, github } = await trial({ permissions: PERMISSIONS });
   const refs = new MemoryRefs();
@@ -124,7 +124,7 @@ async function scene(body: string, { role = "write", type = "User", action = "cr
 }
 
 describe("ci comment", () => {
-  it("records a signal by who wrote it, answers once, and starts the merge run", async () => {
+  it("records a rollout signal with its author, replies once, and dispatches reconcile", async () => {
     const { say, answers, reactions, signals, world, refs, comment } = await scene(
       '/rollcall retry role:edge --reason "looked"',
     );
@@ -139,11 +139,11 @@ describe("ci comment", () => {
     expect(world.dispatches).toMatchObject([{ workflow: "reconcile.yml", ref: "main" }]);
   });
 
-  it("is one signal and one answer, however often the event is delivered", async () => {
+  it("records one signal and one reply when the event is delivered several times", async () => {
     const { say, answers, signals, world } = await scene('/rollcall retry role:edge --reason "seen"');
     await say();
     expect((await say()).document).toMatchObject({ answered: false });
-    // The answer was lost: the word is not said again.
+    // Even if the reply was lost, the signal is not recorded again.
     for (const one of [...world.comments.values()].filter(({ author }) => author.endsWith("[bot]")))
       world.comments.delete(one.id);
     expect((await say()).exitCode).toBe(0);
@@ -155,7 +155,7 @@ describe("ci comment", () => {
     ["apply a", { instead: "apply a" }],
     ["check role:edge", { instead: "check role:edge" }],
     ["audit a", { instead: "audit a" }],
-  ])("hands %s on to the run that has the key, with where to answer", async (words, inputs) => {
+  ])("forwards /rollcall %s to the reconcile workflow, with the comment to reply to", async (words, inputs) => {
     const { say, world, answers, pull, comment } = await scene(`/rollcall ${words}`);
     expect((await say()).exitCode).toBe(0);
     const answer_to = `${pull.number} ${comment.id} hubot`;
@@ -165,7 +165,7 @@ describe("ci comment", () => {
     expect(answers()).toEqual([expect.stringContaining("The result will stand here.")]);
   });
 
-  it("raises the numbers on the pull request's branch, and checks it again", async () => {
+  it("/rollcall bump increments generation and version on the branch, and reruns the check", async () => {
     const { say, world, pushed } = await scene("/rollcall bump");
     expect((await say()).exitCode).toBe(0);
     expect(pushed).toEqual([
@@ -174,7 +174,7 @@ describe("ci comment", () => {
     expect(world.dispatches).toMatchObject([{ workflow: "pull-request.yml", ref: "topic" }]);
   });
 
-  it("starts no second check after a bump that was pushed with the deploy key", async () => {
+  it("does not dispatch a second check after a bump that was pushed with the deploy key", async () => {
     const { say, world, doors, pushed, answers } = await scene("/rollcall bump");
     Object.assign(doors.repository, { origin: async () => ({ names: ["acme/fleet"], usesSsh: true }) });
     expect((await say()).exitCode).toBe(0);
@@ -182,7 +182,7 @@ describe("ci comment", () => {
     expect(answers()).toEqual([expect.not.stringContaining("Approve workflows")]);
   });
 
-  it("raises them above what was last carried out, whatever main says", async () => {
+  it("/rollcall bump goes above the last applied numbers even if main has lower ones", async () => {
     const { say, refs, doors, pushed } = await scene("/rollcall bump");
     const commit = "d".repeat(40);
     const reconciled = JSON.stringify({ v: 1, generation: 9, commit, missing_secrets: [] });
@@ -198,7 +198,7 @@ describe("ci comment", () => {
     ]);
   });
 
-  it("starts nothing for a pause", async () => {
+  it("dispatches no workflow for /rollcall cancel", async () => {
     const { say, world } = await scene("/rollcall cancel role:edge");
     expect((await say()).exitCode).toBe(0);
     expect(world.dispatches).toEqual([]);
@@ -210,7 +210,7 @@ describe("ci comment", () => {
     ["/rollcall rollback role:edge", "rollcall revert role:edge"],
     ["/rollcall force role:edge", "needs --reason"],
     ["/rollcall puase role:edge", "did you mean pause?"],
-  ])("answers %j with what to do, and records nothing", async (body, text) => {
+  ])("replies to the invalid command %j with a hint, and records nothing", async (body, text) => {
     const { say, answers, reactions, signals } = await scene(body);
     const { exitCode } = await say();
     expect([2, 64]).toContain(exitCode);
@@ -220,7 +220,7 @@ describe("ci comment", () => {
   });
 
   // upgrade-rollout/21.scope
-  it.each(["none", "read", "triage"])("does nothing for somebody with %s", async (role) => {
+  it.each(["none", "read", "triage"])("refuses a command from a user with %s permission", async (role) => {
     const { say, answers, reactions, signals, outputs } = await scene("/rollcall plan --live", { role });
     expect((await say()).exitCode).toBe(0);
     expect(answers()).toEqual([expect.stringContaining("Commands need write permission")]);
@@ -233,27 +233,27 @@ describe("ci comment", () => {
     ["a bot's", "/rollcall pause role:edge", { type: "Bot" }],
     ["an edited one", "/rollcall pause role:edge", { action: "edited" }],
     ["talk", "see /rollcall pause role:edge", {}],
-  ])("hears nothing in %s", async (_what, body, options) => {
+  ])("ignores a comment that is %s", async (_what, body, options) => {
     const { say, github, signals } = await scene(body, options);
     expect((await say()).exitCode).toBe(0);
     expect(github.requests).toEqual([]);
     expect(signals()).toEqual([]);
   });
 
-  it("lets the next job answer a live plan", async () => {
+  it("leaves /rollcall plan --live to the next job by setting the live output", async () => {
     const { say, answers, outputs } = await scene("/rollcall plan --live", { role: "maintain" });
     expect((await say()).exitCode).toBe(0);
     expect(outputs.get("live")).toBe("true");
     expect(answers()).toEqual([]);
   });
 
-  it("shows the table, and nothing of a comment in it", async () => {
+  it("replies to /rollcall help with the command table", async () => {
     const { say, answers } = await scene("/rollcall help");
     await say();
     expect(answers()[0]).toContain("| `/rollcall pause UNIT` |");
   });
 
-  it("says why there is no new plan", async () => {
+  it("explains why /rollcall plan failed when the pull request has a conflict", async () => {
     const { say, answers } = await scene("/rollcall plan");
     expect((await say()).exitCode).toBe(1);
     expect(answers()).toEqual([expect.stringContaining("it has a conflict")]);
@@ -263,7 +263,7 @@ describe("ci comment", () => {
     ["nobody can say who may", "repos/get-collaborator-permission-level", 0],
     ["nobody can say whether it was answered", "issues/list-comments", 0],
     ["the answer cannot be posted", "issues/create-comment", 1],
-  ])("is red when %s, and its last line says what to do", async (_what, on, said) => {
+  ])("exits 1 with the next step on its last line when %s", async (_what, on, said) => {
     const { say, github, signals } = await scene("/rollcall retry role:edge");
     github.fault({ on, times: 20, kind: "answer", status: 500, message: "broken" });
     const result = await say();
@@ -272,7 +272,7 @@ describe("ci comment", () => {
     expect(signals()).toHaveLength(said);
   });
 
-  it("records the signal also when the merge run cannot be started, and says so", async () => {
+  it("records the signal even if reconcile cannot be dispatched, and reports that", async () => {
     const { say, github, answers, signals } = await scene("/rollcall retry role:edge");
     github.fault({
       on: "actions/create-workflow-dispatch",

@@ -4,7 +4,7 @@ import { fleet, MergeTrial, node, role, site } from "./merge-trial.ts";
 
 closeServers();
 
-it("reports deployments and commit statuses only where fleet.yaml asks for them", async () => {
+it("ci reconcile creates GitHub deployments and commit statuses only if fleet.yaml enables them", async () => {
   const trial = await MergeTrial.of(["a"], {
     "roster/fleet.yaml": fleet(1),
     "roster/nodes/a.yaml": node("a"),

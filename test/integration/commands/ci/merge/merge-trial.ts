@@ -36,7 +36,7 @@ export interface Ran {
   readonly run: WrittenRun;
 }
 
-/** What a trial has come to, for others to begin there: making it anew is mostly git processes. */
+/** The saved state of a trial, from which other tests start to avoid its many git processes. */
 interface Kept {
   /** A copy of its remote. */
   readonly remote: string;
@@ -46,26 +46,28 @@ interface Kept {
   readonly nowMs: number;
 }
 
-/** A pull request as it was last pushed to. */
+/** A pull request as of its latest push. */
 interface Proposed {
   readonly head: string;
-  /** All that it changes. */
+  /** All the files that it changes. */
   readonly files: Files;
 }
 
 let runs = 0;
 
-/** A fleet repository at a real remote, nodes in memory, and GitHub's API. */
+/** A fleet repository on a real remote, with simulated nodes and a fake of GitHub's API. */
 export class MergeTrial {
   readonly remote: BareRemote = bareRemote();
   readonly nodes = new Map<string, MemoryNode>();
   readonly api: Trial;
-  /** What main is at. */
+  /** The commit that main points to. */
   head = "";
   readonly record = new MemoryRefs();
-  /** The record is at the remote instead, where it takes its time: people are told meanwhile. */
+  /**
+   * Stores observed state on the remote instead. That is slow enough for progress notifications to be sent meanwhile.
+   */
   recordsInGit = false;
-  /** The record as it was when plans were made, by its commit. */
+  /** Observed state at the time of each plan, by commit. */
   readonly #seen = new Map<string | null, ObservedFiles>();
   readonly #proposed = new Map<number, Proposed>();
   nowMs = Date.parse("2026-11-30T10:00:00Z");
@@ -99,14 +101,17 @@ export class MergeTrial {
     return { remote: directory, head: this.head, record, nodes, nowMs: this.nowMs };
   }
 
-  /** Pushed straight to main. */
+  /** Pushes a commit directly to main. */
   commit(files: Files, message: string): string {
     const parents = this.head === "" ? [] : [this.head];
     [this.head = ""] = pushedCommits(this.remote.path, [{ ref: MAIN, message, parents, files }]);
     return this.head;
   }
 
-  /** A pull request whose plan people saw; `by`: the app that kept it, null: none. */
+  /**
+   * Opens a pull request with a reviewed plan. `by` is the app that stored the plan in a check run, or null for no
+   * check run.
+   */
   proposed(files: Files, by: string | null = "github-actions"): number {
     const base = this.head;
     const { number } = this.api.world.pull("octocat", {
@@ -115,7 +120,7 @@ export class MergeTrial {
     });
     const { head, merge } = this.pushedTo(number, files);
     const mark = planMarkLines({ base, head, merge, observed: this.#recordNow(), digest: "0".repeat(64) });
-    // Everybody with write permission can write this, or change it.
+    // Anyone with write permission can create or edit this comment.
     this.api.world.comment(number, BOT, [...mark, "### the plan"].join("\n"));
     const summary = [...mark, "kept"].join("\n");
     const kept = { name: "rollcall plan", commit: head, summary, completedAt: this.nowMs };
@@ -129,7 +134,7 @@ export class MergeTrial {
     return now.commit;
   }
 
-  /** One more commit in a pull request, and GitHub's trial merge. */
+  /** Adds a commit to a pull request and creates GitHub's test merge. */
   pushedTo(number: number, files: Files): { readonly head: string; readonly merge: string } {
     const before = this.#proposed.get(number);
     const all = { ...before?.files, ...files };
@@ -142,7 +147,7 @@ export class MergeTrial {
     return { head, merge };
   }
 
-  /** As the button does it. */
+  /** Merges a pull request as GitHub's merge button does. */
   merge(number: number, method: "merge" | "squash" = "merge"): void {
     const proposed = this.#proposed.get(number);
     const issue = this.api.world.issues.get(number);
@@ -159,11 +164,11 @@ export class MergeTrial {
     issue.pull = { ...issue.pull, merged: true, headSha: head, commits: [this.head] };
   }
 
-  /** One job on a fresh runner. */
+  /** Runs one job on a fresh runner. */
   async reconcile(
     more: {
       accept?: string;
-      /** What main was at when somebody started the run. */
+      /** The commit that main pointed to when the run was started. */
       startedOn?: string;
       forge?: Forge | null;
       faults?: readonly Fault[];
@@ -230,7 +235,7 @@ export class MergeTrial {
     return entry?.type === "file" ? new TextDecoder().decode(entry.content.bytes()) : undefined;
   }
 
-  /** What the logs of rollouts say of this, whose names have that in them. */
+  /** Returns the events of this kind from the logs of rollouts whose path contains `rollout`. */
   events(kind: string, rollout = ""): readonly object[] {
     const logs = [...this.record.observed.files].filter(
       ([path]) => path.startsWith("rollouts/") && path.includes(rollout),

@@ -27,9 +27,9 @@ const broken = {
   done: false,
 } as const;
 
-describe("a merge run tells", () => {
+describe("ci reconcile", () => {
   // upgrade-rollout/15.progress
-  it("of each rollout in an issue of its own, which is closed when it is through", async () => {
+  it("opens a tracking issue for each rollout, and closes it when the rollout finishes", async () => {
     const world = await first();
     const { result, run } = await world.reconcile();
     expect(result.exitCode).toBe(0);
@@ -46,7 +46,7 @@ describe("a merge run tells", () => {
     expect([...run.documents.keys()]).toEqual(["reconcile.json", "review.json", "plan.json"]);
   });
 
-  it("what waits for rollout.hours, and not that all is applied", async () => {
+  it("reports that a unit is waiting for rollout.hours instead of claiming that all is applied", async () => {
     const world = await first({ rollout: { hours: "Sat,Sun 09:00-17:00 UTC" } });
     const { result, run } = await world.reconcile({ isScheduled: true });
     expect(result.exitCode).toBe(0);
@@ -54,7 +54,7 @@ describe("a merge run tells", () => {
     expect(world.site("web-01")).toBeUndefined();
   });
 
-  it("which units are not applied, although the run succeeds", async () => {
+  it("lists observe-only units in the summary of a successful run", async () => {
     const world = await first();
     const observing = {
       role: "host",
@@ -69,7 +69,7 @@ describe("a merge run tells", () => {
     expect(run.summaries.at(-1)).toContain("**only observed: role:host; the rest is applied**");
   });
 
-  it("what to type where one stands still, and closes the issue when a later run is through", async () => {
+  it("shows the next command for a failed rollout, and closes its issue after a later success", async () => {
     const world = await first();
     const { result, text, run } = await world.reconcile({ faults: [broken] });
     expect(result.exitCode).toBe(1);
@@ -85,7 +85,7 @@ describe("a merge run tells", () => {
     expect(world.openIssues()).toEqual([]);
   });
 
-  it("of each rollout once, also where the value of a secret is a word of its name", async () => {
+  it("opens only one issue per rollout, even if a secret's value is part of the rollout's name", async () => {
     const world = await first();
     const secrets = { "env:DB_USER": "role" };
     await world.reconcile({ faults: [broken], secrets });
@@ -93,7 +93,7 @@ describe("a merge run tells", () => {
     expect(world.openIssues()).toHaveLength(1);
   });
 
-  it("nodes that did not answer as a warning on a green job", async () => {
+  it("reports an unreachable node as a warning and still exits 0", async () => {
     const world = await first();
     const { result, text, run } = await world.reconcile({ faults: [{ node: "web-02", fault: "unreachable" }] });
     expect([result.exitCode, text.trimEnd().split("\n").at(-1)]).toEqual([0, "next: rollcall audit web-02"]);
@@ -105,7 +105,7 @@ describe("a merge run tells", () => {
     expect(world.openIssues()).toEqual([]);
   });
 
-  it("of a machine that is another one in an incident, which the first good visit closes", async () => {
+  it("opens an identity-mismatch issue for a replaced machine, and closes it after a successful visit", async () => {
     const world = await first({}, { machine_id: "0".repeat(64) });
     expect((await world.reconcile()).result.exitCode).toBe(1);
     expect(world.openIssues()).toContainEqual(expect.objectContaining({ title: "web-02: identity-mismatch" }));
@@ -117,15 +117,15 @@ describe("a merge run tells", () => {
       },
       "mended",
     );
-    // Another machine is to be believed, and nobody has reviewed that.
+    // The change trusts a different machine and was not reviewed.
     expect((await world.reconcile()).result.exitCode).toBe(2);
     expect((await world.reconcile({ accept: "reinstalled" })).result.exitCode).toBe(0);
     expect(world.openIssues()).toEqual([]);
   });
 });
 
-describe("what cannot be told", () => {
-  it("neither fails nor hides the rollout, and is said at the end", async () => {
+describe("ci reconcile when GitHub cannot be updated", () => {
+  it("still completes the rollout, exits 0 and reports the failed update", async () => {
     const world = await first();
     world.api.github.fault({
       on: "issues/create",
@@ -142,7 +142,7 @@ describe("what cannot be told", () => {
     expect(run.annotations).toMatchObject([{ level: "warning" }]);
   });
 
-  it("because the token has expired is tried once with what its source holds then", async () => {
+  it("survives an expired token, and retries once with a renewed one if there is one", async () => {
     const world = await first();
     world.api.world.tokens.clear();
     const expired = await world.reconcile();

@@ -15,7 +15,7 @@ const directory = mkdtempSync(join(tmpdir(), "rollcall-settled-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 let kept: ReturnType<typeof firstRun> | null = null;
 
-/** Two nodes that have proved generation 1. */
+/** Returns two nodes that have generation 1 applied. */
 async function settled(): Promise<MergeTrial> {
   kept ??= firstRun();
   return MergeTrial.from(await kept);
@@ -39,8 +39,8 @@ const second = (content: string, generation = 2, version = 2) => ({
 });
 const removal = { "roster/fleet.yaml": fleet(2), "host-roles/web.yaml": role(2, [REMOVED]) };
 
-describe("what was reviewed", () => {
-  it("of one pull request goes on, also when it takes something away", async () => {
+describe("the review check of ci reconcile", () => {
+  it("allows a destructive change whose plan was shown on the pull request", async () => {
     const world = await settled();
     const change = world.proposed(removal);
     world.merge(change);
@@ -51,7 +51,7 @@ describe("what was reviewed", () => {
     expect(world.comments(change)).toHaveLength(1);
   });
 
-  it("stands in the log, also where the rollout begins in a later run and others were merged meanwhile", async () => {
+  it("logs the approving pull requests, even if the rollout starts in a later run after other merges", async () => {
     const world = await settled();
     const edge = { role: "edge", version: "1", description: "Test.", requires: ["web"] };
     const first = world.proposed({
@@ -81,7 +81,7 @@ describe("what was reviewed", () => {
     expect(world.record.observed.files.get("fleet.json")).not.toContain("pull_requests");
   });
 
-  it("of two pull requests that were merged within a second is both together", async () => {
+  it("combines the plans of two pull requests that were merged before the same run", async () => {
     const world = await settled();
     const first = world.proposed(removal);
     const other = world.proposed({
@@ -102,14 +102,14 @@ describe("what was reviewed", () => {
     expect(world.nodes.get("web-02")?.files.get("/etc/edge")).toBeDefined();
   });
 
-  it("counts though main's own workflows changed before it, in the same run", async () => {
+  it("accepts a plan although an earlier merge in the same run changed a workflow", async () => {
     const world = await settled();
     world.merge(world.proposed({ ".github/workflows/other.yml": "name: other\n" }));
     world.merge(world.proposed(removal));
     expect((await world.reconcile()).result).toMatchObject({ exitCode: 0, document: { review: { kind: "reviewed" } } });
   });
 
-  it("is not that of an older commit, where the pull request was pushed to afterwards", async () => {
+  it("rejects the plan of an older commit when the pull request was pushed to afterwards", async () => {
     const world = await settled();
     const change = world.proposed(second("two\n"));
     world.pushedTo(change, removal);
@@ -130,7 +130,7 @@ describe("what was reviewed", () => {
     ["with a plan in the comment alone, which many can edit", "none"],
     ["with a plan that another app kept", "mallory"],
     ["with a plan that its own workflow may have forged", "workflow"],
-  ])("%s is nothing: what takes away stops before any node", async (_what, by) => {
+  ])("stops a destructive change made %s before contacting any node", async (_what, by) => {
     const world = await settled();
     if (by === null) world.commit(removal, "straight to main");
     else if (by === "workflow")
@@ -151,7 +151,7 @@ describe("what was reviewed", () => {
     expect(world.record.observed.files.get("fleet.json")).toContain('"generation": 1');
   });
 
-  it("is computed from the change itself, whatever merge a plan names that somebody forged", async () => {
+  it("recomputes the reviewed plan from the pull request, ignoring a forged merge commit id", async () => {
     const world = await settled();
     const unseen = { ref: "refs/heads/forged", message: "what nobody saw", parents: [world.head], files: removal };
     const [forged] = pushedCommits(world.remote.path, [unseen]);
@@ -165,7 +165,7 @@ describe("what was reviewed", () => {
     expect(world.site("web-01")).toBe("one\n");
   });
 
-  it("is asked for whoever gets access, which no item on a node shows", async () => {
+  it("stops an unreviewed change of a node's login user", async () => {
     const world = await settled();
     const change = { "roster/fleet.yaml": fleet(2), "roster/nodes/web-02.yaml": node("web-02", { user: "root" }) };
     world.commit(change, "straight to main");
@@ -177,7 +177,7 @@ describe("what was reviewed", () => {
     expect(run.summaries.at(-1)).toContain("- **trust**: login: deploy → root");
   });
 
-  it("is asked for only what takes away or restarts: a plain change without a review goes on, and is said", async () => {
+  it("allows an unreviewed change that is not destructive, and notes that in the summary", async () => {
     const world = await settled();
     world.commit(second("two\n"), "straight to main");
     const { result, run } = await world.reconcile();
@@ -186,7 +186,7 @@ describe("what was reviewed", () => {
     expect(world.site("web-02")).toBe("two\n");
   });
 
-  it("is not needed for the first fleet id, which migrate adds, but for a different one", async () => {
+  it("allows adding the first fleet id without review, but not changing it", async () => {
     const world = await settled();
     world.commit({ "roster/fleet.yaml": fleet(2, { fleet: { id: "7c1f0a3b5d7e9f10" } }) }, "migrate");
     expect((await world.reconcile()).result.exitCode).toBe(0);
@@ -194,12 +194,12 @@ describe("what was reviewed", () => {
     expect((await world.reconcile()).result.document).toMatchObject({ error: { code: "escalation" } });
   });
 
-  it("can be accepted for a reason, which stays on the record", async () => {
+  it("can be overridden with a reason, which is stored in the rollout log", async () => {
     const world = await settled();
     const before = world.head;
     world.commit(removal, "straight to main");
     expect((await world.reconcile()).result.exitCode).toBe(2);
-    // A run from before this commit that is started again.
+    // This reruns a workflow run that was started before this commit.
     const old = await world.reconcile({ accept: "another reason", startedOn: before });
     expect([old.result.exitCode, world.site("web-01")]).toEqual([2, "one\n"]);
     expect(old.text).toContain("the reason given was for");
@@ -211,7 +211,7 @@ describe("what was reviewed", () => {
     expect(world.openIssues()).toEqual([]);
   });
 
-  it("that nobody can be asked for stops what takes away, and nothing else", async () => {
+  it("stops only destructive changes when GitHub cannot be reached", async () => {
     const world = await settled();
     const change = world.proposed(removal);
     world.merge(change);
@@ -232,7 +232,7 @@ describe("what was reviewed", () => {
     expect(plain.text).toContain("no GitHub token is set");
   });
 
-  it("does not matter to a run over what was begun before", async () => {
+  it("is skipped when there is no new commit to apply", async () => {
     const world = await settled();
     const asked = world.api.github.requests.length;
     const { result } = await world.reconcile();
@@ -240,7 +240,7 @@ describe("what was reviewed", () => {
     expect(world.api.github.requests.slice(asked)).not.toContain("repos/list-pull-requests-associated-with-commit");
   });
 
-  it("is found again from the change itself when its trial merge is gone", async () => {
+  it("still finds the reviewed plan when GitHub's test merge commit is gone", async () => {
     const world = await settled();
     const change = world.proposed(removal);
     world.merge(change);
@@ -252,11 +252,11 @@ describe("what was reviewed", () => {
   });
 });
 
-describe("the fence", () => {
+describe("the generation check of ci reconcile", () => {
   const labelled = { "roster/nodes/web-02.yaml": node("web-02", { labels: { a: "b" } }) };
 
   it.each(["merge", "squash"] as const)(
-    "accepts the %s of a pull request whose generation was reconciled meanwhile",
+    "accepts the %s of a pull request whose generation another merge used meanwhile",
     async (method) => {
       const world = await settled();
       const pulls = [world.proposed({ "roster/fleet.yaml": fleet(2), ...labelled }), world.proposed(second("two\n"))];
@@ -270,7 +270,7 @@ describe("the fence", () => {
     },
   );
 
-  it("stops two pull requests that alter the same result, until a plan has shown both", async () => {
+  it("stops two pull requests that change the same role until a plan has shown the combined result", async () => {
     const world = await settled();
     const shipped = (version: number) =>
       role(
@@ -295,7 +295,7 @@ describe("the fence", () => {
   it.each([
     ["passes a new secret", "on: schedule\nenv: { TOKEN: x }\n", "reviewed"],
     ["gets a new trigger", "on: pull_request\n", "not-reviewed"],
-  ])("judges a pull request in which audit.yml %s", async (_what, text, kind) => {
+  ])("trusts the plan only if harmless when the pull request's audit.yml %s", async (_what, text, kind) => {
     const world = await settled();
     world.commit({ ".github/workflows/audit.yml": "on: schedule\n" }, "workflows");
     world.merge(world.proposed({ ...removal, ".github/workflows/audit.yml": text }));

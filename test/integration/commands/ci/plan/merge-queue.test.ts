@@ -4,7 +4,7 @@ import { CHANGE, PullRequestTrial } from "./pull-request-trial.ts";
 
 closeServers();
 
-it("accepts the second of two pull requests with one generation, in a merge queue and on its own", async () => {
+it("ci pull-request accepts the second of two pull requests with one generation, also in a merge queue", async () => {
   const trial = await PullRequestTrial.begin();
   const first = trial.propose(CHANGE);
   const base = trial.payload(first).pull_request.base.sha;

@@ -16,7 +16,7 @@ import { WrittenRun } from "../../../../support/github/written-run.ts";
 
 const MAIN = "refs/heads/main";
 
-/** What the fleet declares at first: two classes, one role. */
+/** The initial fleet, with two classes and one role. */
 const FIRST: Files = {
   "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
   "host-roles/edge.yaml": edge(1, "one"),
@@ -29,7 +29,7 @@ export function edge(version: number, content: string): string {
   return `role: edge\nversion: ${version}\ndescription: The edge.\nresources:\n  - { type: file, path: /etc/edge, content: "${content}\\n" }\n`;
 }
 
-/** What a good change writes. */
+/** The files of a valid change. */
 export const CHANGE: Files = {
   "roster/fleet.yaml": "version: 2\ngeneration: 2\n",
   "host-roles/edge.yaml": edge(2, "two"),
@@ -46,10 +46,10 @@ interface ChangeOptions {
   readonly draft?: boolean;
 }
 
-/** A fleet on a real remote, a pull request of it on a server that is held to GitHub's description, and a runner. */
+/** A fleet on a real remote, a pull request on a fake that follows GitHub's API description, and a runner. */
 export class PullRequestTrial {
   readonly remote: BareRemote = bareRemote();
-  /** What main is at. */
+  /** The commit that main points to. */
   main = "";
   readonly forge: Trial;
   readonly number: number;
@@ -64,20 +64,20 @@ export class PullRequestTrial {
     return new PullRequestTrial(await trial(options));
   }
 
-  /** Pushed straight to main. */
+  /** Pushes a commit directly to main. */
   commit(files: Files, message: string): void {
     const parents = this.main === "" ? [] : [this.main];
     [this.main = ""] = pushedCommits(this.remote.path, [{ ref: MAIN, message, parents, files }]);
   }
 
-  /** The topic branch anew from main with these files, as a pull request; a force-push when there was one. */
+  /** Recreates the pull request's branch from main with these files. This is a force-push if the branch exists. */
   propose(files: Files, options: ChangeOptions = {}): Change {
     const commit = { ref: `refs/pull/${this.number}/head`, message: "a change", parents: [this.main], files };
     const [head = ""] = pushedCommits(this.remote.path, [commit]);
     return this.merged({ head, files }, options);
   }
 
-  /** Merged into main for a trial, as it is now. */
+  /** Creates GitHub's test merge with the current main. */
   merged({ head, files }: Omit<Change, "merge">, options: ChangeOptions = {}): Change {
     const parents = [this.main, head];
     const commit = { ref: `refs/pull/${this.number}/merge`, message: "trial merge", parents, files };
@@ -103,7 +103,7 @@ export class PullRequestTrial {
     return { action: "synchronize", number: this.number, pull_request };
   }
 
-  /** One job on a clean runner: the commit checked out as actions/checkout does it, and the verb there. */
+  /** Runs one job on a clean runner, with the commit checked out as actions/checkout does. */
   async job(
     event: { readonly name: string; readonly payload: unknown },
     options: {
@@ -142,12 +142,12 @@ export class PullRequestTrial {
     return { exitCode: result.exitCode, text: result.text(PLAIN), run, summary: run.summaries.at(-1) ?? "" };
   }
 
-  /** Own pull request, as `pull-request.yml` runs it. */
+  /** Runs the job of `pull-request.yml` for a pull request from the same repository. */
   own(change: Change, more: { draft?: boolean; state?: "open" | "closed" } = {}) {
     return this.job({ name: "pull_request", payload: this.payload(change, more) }, { checkout: change.merge });
   }
 
-  /** Bodies of all comments in the pull request. */
+  /** Returns the bodies of all comments on the pull request. */
   comments(): string[] {
     return [...this.forge.world.comments.values()].filter((one) => one.issue === this.number).map((one) => one.body);
   }

@@ -8,7 +8,7 @@ closeServers();
 
 const FORK = "mallory/fleet";
 
-/** The workflow that runs after that of a pull request. */
+/** The event of the workflow that runs after a pull request's workflow. */
 const afterRun = (head_sha: string, full_name: string) => ({
   name: "workflow_run",
   payload: {
@@ -18,8 +18,8 @@ const afterRun = (head_sha: string, full_name: string) => ({
 
 const NO_BUMP = { "host-roles/edge.yaml": edge(2, "two") };
 
-describe("ci pull-request tells a pull request", () => {
-  it("in one comment, a summary, documents and outputs", async () => {
+describe("ci pull-request", () => {
+  it("publishes the plan as one comment, a check run, a job summary, artifacts and outputs", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE);
     const answer = await trial.own(change);
@@ -40,7 +40,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(answer.run.groups.get("The plan")).toContain("role:edge");
   });
 
-  it("that is stale: exit 2, an error on the line, the way out as the last line", async () => {
+  it("exits 2 for a stale generation, annotates the line and prints the fix last", async () => {
     const trial = await PullRequestTrial.begin();
     const answer = await trial.own(trial.propose(NO_BUMP));
     expect(answer.exitCode).toBe(2);
@@ -57,7 +57,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(answer.run.outputs.get("blocked")).toBe("true");
   });
 
-  it("that brings a draft of a parcel, or one that is not signed: exit 2, an error on the line", async () => {
+  it("exits 2 and annotates the file for an unregistered or unsigned parcel", async () => {
     const trial = await PullRequestTrial.begin();
     const parcel = {
       ...CHANGE,
@@ -75,7 +75,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(unsigned.run.annotations).toContainEqual(expect.objectContaining({ file, title: "rollcall: signature" }));
   });
 
-  it("again without a word when nothing is new, and makes a deleted comment anew", async () => {
+  it("leaves an up-to-date plan comment alone, and recreates a deleted one", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE);
     await trial.own(change);
@@ -90,7 +90,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(trial.comments()).toEqual([body]);
   });
 
-  it("after a force-push by editing the same comment, which says what moved", async () => {
+  it("edits the same comment after a force-push, and shows what changed since the last plan", async () => {
     const trial = await PullRequestTrial.begin();
     await trial.own(trial.propose(CHANGE));
     const [id] = [...trial.forge.world.comments.keys()];
@@ -106,7 +106,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(readPlanMark(body)?.head).toBe(next.head);
   });
 
-  it("after a force-push whose old commits are gone, and says that", async () => {
+  it("reports that plans cannot be compared when the earlier commits no longer exist", async () => {
     const trial = await PullRequestTrial.begin();
     await trial.own(trial.propose(CHANGE));
     const [kept] = trial.forge.world.checks;
@@ -119,7 +119,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(trial.comments()[0]).toContain("comparison not possible, commit 1111111 no longer exists");
   });
 
-  it("and takes the same mark by another author, or quoted, for nothing of ours", async () => {
+  it("does not edit another author's comment that contains the plan marker", async () => {
     const trial = await PullRequestTrial.begin();
     trial.forge.world.person("mallory", "read");
     trial.forge.world.comment(trial.number, "mallory", `${PLAN_MARK}\nall is well`);
@@ -128,7 +128,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(trial.comments()[0]).toBe(`${PLAN_MARK}\nall is well`);
   });
 
-  it("and finds its comment past a hundred others", async () => {
+  it("finds its own comment among more than a hundred others", async () => {
     const trial = await PullRequestTrial.begin();
     for (let index = 0; index < 130; index++) trial.forge.world.comment(trial.number, "octocat", `talk ${index}`);
     await trial.own(trial.propose(CHANGE));
@@ -136,7 +136,7 @@ describe("ci pull-request tells a pull request", () => {
     expect(trial.comments().filter((body) => body.startsWith(PLAN_MARK))).toHaveLength(1);
   });
 
-  it("but not one that is closed, now or meanwhile, and not one that has newer commits", async () => {
+  it("does not comment on a pull request that is closed or has newer commits", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE);
     expect((await trial.own(change, { state: "closed" })).text).toContain("is closed");
@@ -150,13 +150,13 @@ describe("ci pull-request tells a pull request", () => {
     expect(trial.comments()).toEqual([]);
   });
 
-  it("with a note when it is a draft", async () => {
+  it("notes in the comment that the pull request is a draft", async () => {
     const trial = await PullRequestTrial.begin();
     await trial.own(trial.propose(CHANGE, { draft: true }), { draft: true });
     expect(trial.comments()[0]).toContain("It is a draft.");
   });
 
-  it("with the open pull requests that touch the same", async () => {
+  it("lists other open pull requests that change the same roles or nodes", async () => {
     const trial = await PullRequestTrial.begin();
     const files = [{ filename: "host-roles/edge.yaml" }, { filename: "roster/nodes/web-01.yaml" }];
     trial.forge.world.pull("octocat", { files }, { title: "IPv6 for @everyone #1" });
@@ -170,10 +170,10 @@ describe("ci pull-request tells a pull request", () => {
   });
 });
 
-describe("ci pull-request for who cannot write", () => {
+describe("ci pull-request for a fork", () => {
   const READ_ONLY = { permissions: ["pull_requests:read", "contents:read", "metadata:read", "issues:read"] };
 
-  it("leaves a fork to the workflow after it", async () => {
+  it("posts nothing with a read-only token, and leaves the comment to the follow-up workflow", async () => {
     const trial = await PullRequestTrial.begin(READ_ONLY);
     const change = trial.propose(CHANGE, { fork: true });
     const event = { name: "pull_request", payload: trial.payload(change, { fork: true }) };
@@ -185,7 +185,7 @@ describe("ci pull-request for who cannot write", () => {
     expect(answer.run.annotations.filter(({ text }) => text.startsWith("the plan comment"))).toEqual([]);
   });
 
-  it("and posts for it there, from the default branch's checkout", async () => {
+  it("posts the plan from the follow-up workflow, which checks out the default branch", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE, { fork: true });
     const answer = await trial.job(afterRun(change.head, FORK), { checkout: "main", fromRun: true });
@@ -194,7 +194,7 @@ describe("ci pull-request for who cannot write", () => {
     expect(trial.comments()[0]).toContain("comes from a fork");
   });
 
-  it("and stays green there when the plan is blocked: the check is the run before", async () => {
+  it("exits 0 in the follow-up workflow even when the plan is blocked", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(NO_BUMP, { fork: true });
     const answer = await trial.job(afterRun(change.head, FORK), { checkout: "main", fromRun: true });
@@ -202,7 +202,7 @@ describe("ci pull-request for who cannot write", () => {
     expect(trial.comments()[0]).toContain("**Blocked by 1 problem.**");
   });
 
-  it("and says nothing there of an own pull request, nor of a commit that is no longer the newest", async () => {
+  it("the follow-up workflow skips same-repository pull requests and outdated commits", async () => {
     const trial = await PullRequestTrial.begin();
     const own = trial.propose(CHANGE);
     expect((await trial.job(afterRun(own.head, "acme/fleet"), { checkout: "main", fromRun: true })).text).toContain(
@@ -216,7 +216,7 @@ describe("ci pull-request for who cannot write", () => {
   });
 });
 
-it("ci pull-request started for a branch plans its pull request, and is red for a commit that belongs to none", async () => {
+it("a dispatched ci pull-request plans the branch's pull request, and exits 1 if there is none", async () => {
   const repository = { full_name: "acme/fleet" };
   const started = { name: "workflow_dispatch", payload: { ref: "refs/heads/topic", repository } };
   const trial = await PullRequestTrial.begin();
@@ -227,12 +227,12 @@ it("ci pull-request started for a branch plans its pull request, and is red for 
   expect(other).toMatchObject({ exitCode: 1, text: expect.stringContaining("no open pull request") });
 });
 
-describe("ci pull-request where the forge does not answer", () => {
+describe("ci pull-request when GitHub's API fails", () => {
   it.each([
     ["a comment that is refused", "issues/create-comment", 403],
     ["a list that fails", "issues/list-comments", 500],
     ["a pull request that cannot be read", "pulls/get", 500],
-  ])("says so, and the good plan stays good: %s", async (_what, on, status) => {
+  ])("warns and still exits 0 for a valid plan after %s", async (_what, on, status) => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE);
     trial.forge.github.fault({ on, kind: "answer", status, times: 99 });
@@ -246,7 +246,7 @@ describe("ci pull-request where the forge does not answer", () => {
     expect(trial.comments()).toEqual([]);
   });
 
-  it("and a blocked one stays blocked without a token", async () => {
+  it("still exits 2 for a blocked plan when there is no token", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(NO_BUMP);
     const event = { name: "pull_request", payload: trial.payload(change) };
@@ -255,7 +255,7 @@ describe("ci pull-request where the forge does not answer", () => {
     expect(answer.summary).toContain("no GitHub token is set");
   });
 
-  it("says that conflicts are not known", async () => {
+  it("notes that conflicts with other pull requests could not be checked", async () => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE);
     trial.forge.github.fault({ on: "pulls/list", kind: "answer", status: 500, times: 99 });
@@ -264,15 +264,15 @@ describe("ci pull-request where the forge does not answer", () => {
   });
 });
 
-describe("ci pull-request elsewhere", () => {
-  it("refuses an event that it does not answer, and one that is none", async () => {
+describe("ci pull-request with unexpected input", () => {
+  it("exits 64 for an unsupported event or a malformed payload", async () => {
     const trial = await PullRequestTrial.begin();
     expect((await trial.job({ name: "push", payload: {} }, { checkout: "main" })).exitCode).toBe(64);
     const payload = { number: "7; rm -rf /", pull_request: {} };
     expect((await trial.job({ name: "pull_request", payload }, { checkout: "main" })).exitCode).toBe(64);
   });
 
-  it("plans by the record that the base names, whatever the change says", async () => {
+  it("reads the observed branch that the base names, even if the pull request changes that setting", async () => {
     const trial = await PullRequestTrial.begin();
     trial.remote.git("update-ref", "refs/heads/mine", trial.remote.refs()["refs/heads/main"] ?? "");
     const change = trial.propose({
