@@ -12,7 +12,7 @@ export interface RoleText {
 
 export const NODE = "web-01";
 
-/** One node with the roles listed, of a repository that has all of these manifests; what is declared must be valid. */
+/** Loads a fleet with these roles and one node that has the `listed` ones. Throws if it is invalid. */
 export function smallFleet(roles: Readonly<Record<string, RoleText>>, listed = Object.keys(roles)): DesiredState {
   const files: Record<string, string> = {
     "roster/fleet.yaml": FLEET_WITH_SECRETS,
@@ -33,7 +33,7 @@ export function smallFleet(roles: Readonly<Record<string, RoleText>>, listed = O
 
 export const UNIT_FILE = "/etc/systemd/system/app.service";
 
-/** A service of ours with its folder, one resource of every type that can be taken away, in apply order. */
+/** A service with its directory, covering the basic resource types in apply order. */
 export const APP: readonly Readonly<Record<string, unknown>>[] = [
   { type: "package", name: "tool" },
   { type: "directory", path: "/etc/app" },

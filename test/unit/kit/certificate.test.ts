@@ -31,7 +31,7 @@ function certificate(name: string, ...words: string[]): string {
 }
 
 describe("readCertificate", () => {
-  it.each(["ed25519", "ecdsa", "rsa"])("reads what ssh-keygen wrote for a key of type %s", (type) => {
+  it.each(["ed25519", "ecdsa", "rsa"])("parses a certificate from ssh-keygen for a key of type %s", (type) => {
     generate(type, type);
     const line = certificate(type, "-n", "deploy,ops", "-V", "20260101000000Z:20260101010000Z");
     expect(readCertificate(line)).toMatchObject({
@@ -44,12 +44,12 @@ describe("readCertificate", () => {
     expect(readCertificate(certificate(type))).toMatchObject({ principals: [], validBefore: Number.POSITIVE_INFINITY });
   });
 
-  it("reads nothing else as one, wherever it is cut", () => {
+  it("rejects a plain public key, a truncated certificate and invalid base64", () => {
     generate("cut", "ed25519");
     const [type = "", base64 = ""] = certificate("cut", "-n", "deploy").split(" ");
     expect(readCertificate(readFileSync(join(directory, "cut.pub"), "utf8"))).toBeUndefined();
     const wire = Buffer.from(base64, "base64");
-    // Its last field, the signature, is for the node to judge.
+    // The last field is the signature, which only the node verifies.
     const signature = 4 + 4 + "ssh-ed25519".length + 4 + 64;
     for (let end = 0; end < wire.length - signature; end++) {
       expect(readCertificate(`${type} ${wire.subarray(0, end).toString("base64")}`)).toBeUndefined();

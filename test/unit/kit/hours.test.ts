@@ -13,7 +13,7 @@ it.each<readonly [string, string, string | null]>([
   ["Mon-Fri 08:00-17:00 Europe/Berlin", "2026-07-06T06:00Z", null],
   ["Mon-Fri 08:00-17:00 Europe/Berlin", "2026-12-07T16:00Z", "Tue 08:00 Europe/Berlin"],
   ["Mon-Fri 08:00-17:00 Europe/Berlin", "2026-12-11T16:00Z", "Mon 08:00 Europe/Berlin"],
-  // Over midnight, and over the end of the week.
+  // These windows span midnight and the end of the week.
   ["Sun 22:00-04:00 UTC", "2026-12-07T03:59Z", null],
   ["Sun 22:00-04:00 UTC", "2026-12-07T04:00Z", "Sun 22:00 UTC"],
   ["Sun 22:00-04:00 UTC", "2026-12-06T21:59Z", "Sun 22:00 UTC"],
@@ -27,6 +27,6 @@ it.each<readonly [string, string, string | null]>([
     "Mon 08:60-17:00 UTC",
     "Mon 08:00-17:00",
   ].map((text) => [text, "2026-12-07T10:00Z", "unreadable"] as const),
-])("%s at %s: %s", (text, moment, opens) => {
+])("the next opening of the time window %s, seen at %s, is %s (null if open)", (text, moment, opens) => {
   expect(at(text, moment)).toBe(opens);
 });

@@ -3,7 +3,7 @@ import { inParallelByGroup } from "../../../src/kit/in-parallel-by-group.ts";
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-/** Which items were at work at the same time, each time that one began. */
+/** Returns the items in progress at the moment when each item starts. */
 async function together(items: readonly string[], limit: number, most: Readonly<Record<string, number>>) {
   const atWork = new Set<string>();
   const seen: string[] = [];
@@ -21,7 +21,7 @@ it.each<[string, number, Readonly<Record<string, number>>, readonly string[]]>([
   ["as many as the limit", 2, {}, ["a1", "a1 a2", "a2 a3", "a3 b1"]],
   ["no more of a group than it may have, others meanwhile", 9, { a: 1 }, ["a1", "a1 b1", "b1 a2", "a3"]],
   ["one of a group that may have none", 1, { a: 0, b: 0 }, ["a1", "a2", "a3", "b1"]],
-])("work goes on with %s", async (_what, limit, most, expected) => {
+])("inTurns limits concurrency by running %s", async (_what, limit, most, expected) => {
   const seen = await together(["a1", "a2", "a3", "b1"], limit, most);
   expect(seen).toEqual(expected);
 });

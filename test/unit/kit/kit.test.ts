@@ -12,7 +12,7 @@ describe.each([
   ["as it is written", sha256Hex],
   ["as it is built", native],
 ])("sha256Hex %s", (_, sha256Hex) => {
-  it("says what OpenSSL says, of bytes and of a text's UTF-8", () => {
+  it("matches OpenSSL for bytes and for UTF-8 text", () => {
     const openssl = (data: Uint8Array | string) => createHash("sha256").update(data).digest("hex");
     fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => sha256Hex(bytes) === openssl(bytes)));
     fc.assert(fc.property(fc.string({ unit: "grapheme" }), (text) => sha256Hex(text) === openssl(text)));
@@ -30,13 +30,13 @@ describe("parseDuration", () => {
     ["0s", 0],
   ])("%s is %d ms", (text, milliseconds) => expect(parseDuration(text)).toBe(milliseconds));
 
-  it.each(["", "10", "s", "1.5h", "-1s", "10 s", "1S", "10s ", "1w"])("%j is none", (text) => {
+  it.each(["", "10", "s", "1.5h", "-1s", "10 s", "1S", "10s ", "1w"])("rejects %j", (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 });
 
 describe("stableJson", () => {
-  it("has equal bytes for equal values, whatever the order of their keys", () => {
+  it("gives the same output whatever the order of the keys", () => {
     const shuffled = (value: unknown): unknown => {
       if (Array.isArray(value)) return value.map(shuffled);
       if (typeof value !== "object" || value === null) return value;
@@ -53,7 +53,7 @@ describe("stableJson", () => {
     );
   });
 
-  it("loses nothing", () => {
+  it("round-trips any JSON value", () => {
     const plain = fc.jsonValue().map((value) => JSON.parse(JSON.stringify(value)) as unknown);
     fc.assert(
       fc.property(plain, (value) => {
@@ -68,7 +68,7 @@ describe("stableJson", () => {
 });
 
 describe("groupBy", () => {
-  it("keeps the order of first members, and in a group that of the items", () => {
+  it("keeps groups and their items in input order", () => {
     expect([...groupBy(["b1", "a1", "b2"], (item) => item[0])]).toEqual([
       ["b", ["b1", "b2"]],
       ["a", ["a1"]],
@@ -81,7 +81,7 @@ describe("diagnostics", () => {
     return { code, severity, file, line, column: 1, key: "", message: "", hint: "" };
   };
 
-  it("stand in the order in which people read, and the same for the same set", () => {
+  it("sort by file, line and code, whatever the input order", () => {
     const sorted = [one("a", 1, "x"), one("a", 2, "w"), one("a", 2, "x"), one("a", 10, "x"), one("b", 1, "x")];
     fc.assert(
       fc.property(fc.shuffledSubarray(sorted, { minLength: sorted.length }), (shuffled) => {
@@ -90,7 +90,7 @@ describe("diagnostics", () => {
     );
   });
 
-  it("have errors when one is no warning", () => {
+  it("hasErrors is true only when there is an error, not for warnings alone", () => {
     expect(hasErrors([])).toBe(false);
     expect(hasErrors([one("a", 1, "x", "warning")])).toBe(false);
     expect(hasErrors([one("a", 1, "x", "warning"), one("a", 1, "y")])).toBe(true);

@@ -65,12 +65,12 @@ it.each([
     fleet("two", { staging: { down: { reason: "disk", by: "octocat", since: "2026-12-01T11:00:00Z" } } }),
     {},
   ],
-])("leaves production alone while staging is %s", async (_what, state, settings) => {
+])("a staged rollout does not touch production while the staging node is %s", async (_what, state, settings) => {
   const { run } = await settled();
   for (let count = 0; count < 4; count++) expect(await run(state, 600, settings)).not.toContain("p");
 });
 
-it("opens production after the soak, if staging is still healthy", async () => {
+it("a staged rollout continues to production after the soak, but only if staging is still healthy", async () => {
   const { world, run, status } = await settled();
   const state = fleet("two", { soak: "30m" });
   expect([await run(state), await run(state, 29)]).toEqual(["s", ""]);
@@ -84,7 +84,7 @@ it("opens production after the soak, if staging is still healthy", async () => {
   expect(await run(state)).toBe("p1 p2");
 });
 
-it("keeps production closed while another role is unhealthy in staging", async () => {
+it("a staged rollout holds production while another role is unhealthy in staging", async () => {
   const { world, run, status } = await settled();
   const state = fleet("one", { soak: "30m", roles: { host: { resources: [file("/etc/limits", "low")] } } });
   expect(await run(state)).toBe("s");
@@ -97,7 +97,7 @@ it("keeps production closed while another role is unhealthy in staging", async (
   expect(await run(state)).toBe("p1 p2");
 });
 
-it("reads a staging node again that had drifted", async () => {
+it("a staged rollout checks a drifted staging node again, and continues if it has recovered", async () => {
   const { world, run, status } = await settled();
   const state = fleet("two", { soak: "30m" });
   await run(state);
@@ -107,7 +107,7 @@ it("reads a staging node again that had drifted", async () => {
   expect([await run(state, 31), detail]).toEqual(["p1 p2", "production waits for staging: s (changed on the node)"]);
 });
 
-it("says that new nodes, and simulated faults, wait behind a closed stage", async () => {
+it("the board and plan --simulate report that nodes in a later stage wait for approval", async () => {
   const world = new World(["p1", "p2", "s"]);
   const state = fleet("one", { approval: "manual" });
   await world.reconcile(state);
@@ -125,14 +125,14 @@ it("says that new nodes, and simulated faults, wait behind a closed stage", asyn
   );
 });
 
-it("suggests the unit when a promotion names it without its kind", async () => {
+it("rollout promote suggests role:web when it is given just web", async () => {
   const world = new World([]);
   const plans = currentPlan(fleet("one"), world.observedState, world.clock.now()).units;
   const { document } = await promoteStage({ plans }, { unit: "web", reason: null }, world.clock.now());
   expect(JSON.stringify(document)).toContain("did you mean role:web?");
 });
 
-it("binds an approval to the values that it was given for", async () => {
+it("a stage approval no longer counts after the approved values change", async () => {
   const { run, approve, status } = await settled();
   const [two, three] = ["two", "three"].map((text) => fleet(text, { approval: "manual" }));
   expect([await approve(two), await run(two), status(two).hint]).toEqual([2, "s", "rollcall rollout promote role:web"]);
@@ -140,7 +140,7 @@ it("binds an approval to the values that it was given for", async () => {
   expect([await approve(three), await run(three)]).toEqual([0, "p1 p2"]);
 });
 
-it("records a promotion during the soak as an override", async () => {
+it("promoting a stage during the soak needs a reason, and is recorded as an override", async () => {
   const { world, run, approve } = await settled();
   const state = fleet("two", { soak: "30m" });
   expect([await run(state), await approve(state), await approve(state, "urgent"), await run(state)]).toEqual([
@@ -152,13 +152,13 @@ it("records a promotion during the soak as an override", async () => {
   expect(world.rollout("role:web").escapes).toMatchObject([{ gate: "stage production", reason: "urgent" }]);
 });
 
-it("repairs drift without soak or approval", async () => {
+it("drift in a later stage is repaired without waiting for soak or approval", async () => {
   const { world, run } = await settled();
   world.losesProof("p1", "role:web", "/etc/app");
   expect(await run(fleet("one", { soak: "30m", approval: "manual" }), 1, { options: { heal: true } })).toBe("p1");
 });
 
-it("shows the reviewer what a waiting stage will get", async () => {
+it("the plan shows the changes for a later stage, and what that stage waits for", async () => {
   const { document, comment, terminal } = await reviewed({
     "roster/fleet.yaml": `${NEXT}stages: [{ name: staging, match: [web-02], soak: 30m }, { name: production, approval: manual }]\n`,
     "host-roles/web.yaml": SETTLED["host-roles/web.yaml"]
@@ -180,7 +180,7 @@ const PRODUCTION_ONLY = {
     "role: cache\nversion: 1\ndescription: Test.\nresources: [{ type: directory, path: /srv/a }]\n",
 };
 
-it("counts a change that only a closed stage gets", async () => {
+it("the plan counts a change that affects only a stage awaiting approval", async () => {
   const { document, comment, terminal } = await reviewed(PRODUCTION_ONLY);
   expect(document).toMatchObject({ counts: { units: 1, nodes: 1 }, worst_risk: "risky" });
   for (const text of [comment, terminal]) expect(text).not.toMatch(/nothing to do|no unit changes|No node is changed/);
@@ -188,7 +188,7 @@ it("counts a change that only a closed stage gets", async () => {
     for (const part of ["stage staging is skipped", "the node is rolled back"]) expect(text).toContain(part);
 });
 
-it("stops a merge that adds an unreviewed node to a closed stage", async () => {
+it("a merge escalates when it adds a node in a later stage that the reviewed plan did not show", async () => {
   const staging = await reviewed({
     ...PRODUCTION_ONLY,
     "roster/groups/cached.yaml": "nodes: [web-02]\nroles: [cache]\n",
@@ -197,7 +197,7 @@ it("stops a merge that adds an unreviewed node to a closed stage", async () => {
   expect(findEscalations(staging.document, all.document)).toMatchObject([{ code: "node", nodes: ["web-01"] }]);
 });
 
-it("refuses a stage without nodes", () => {
+it("validation rejects a stage that matches no node", () => {
   const stages = [{ name: "staging", match: ["label:env=stagign"] }, { name: "production" }];
   expect(() => desiredFleet({ fleet: { stages }, nodes: { a: {} }, roles: {} })).toThrow(
     "the stage staging has no node",

@@ -8,7 +8,7 @@ import { applyUntilKnown, fleetWith, history } from "../history.ts";
 import { expectNoRestartLost } from "../restarts.ts";
 import { PROPERTY_RUNS, run } from "../run-in-memory.ts";
 
-/** How late each node answers a controller: the interleavings of the two. */
+/** Generates each node's response delay, which determines how the two controllers interleave. */
 const lateness: fc.Arbitrary<readonly Fault[]> = fc
   .tuple(...NODES.map(() => fc.tuple(fc.nat(40), fc.nat(40))))
   .map((turns) =>
@@ -18,11 +18,11 @@ const lateness: fc.Arbitrary<readonly Fault[]> = fc
     ]),
   );
 
-/** What was done to a node, in order; contents by their digest. */
+/** Returns the operations performed on a node, in order. File contents appear as digests. */
 const done = (node: MemoryNode): string[] => (node.journal ?? []).map(({ operation }) => JSON.stringify(operation));
 
-describe("two controllers at once", () => {
-  it("that want the same do it once", async () => {
+describe("two controllers that apply concurrently", () => {
+  it("perform each operation only once when they have the same desired state", async () => {
     await fc.assert(
       fc.asyncProperty(history, lateness, lateness, async (past, late, later) => {
         const state = desired(past.after);
@@ -43,7 +43,7 @@ describe("two controllers at once", () => {
     );
   });
 
-  it("that want different things leave each node as one of them wants it", async () => {
+  it("leave each node entirely in one of the two desired states when those differ", async () => {
     await fc.assert(
       fc.asyncProperty(history, fleetSpec, lateness, lateness, async (past, rival, late, later) => {
         const wishes = [past.after, rival];

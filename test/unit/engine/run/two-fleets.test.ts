@@ -6,13 +6,13 @@ const THEIRS = { id: "b".repeat(32), home: "acme/other" };
 
 const motd = (path: string) => ({ motd: { resources: [file(path, "x\n")], on_release: "remove" } });
 
-/** `adopt`: when its line was written. */
+/** `adopt` is the timestamp of the node's adopt entry. */
 function fleetOf(identity: object, path: string, adopt: string | null = null) {
   const line = adopt === null ? {} : { adopt: { reason: "moved here", by: "octocat", at: adopt } };
   return desiredFleet({ fleet: { fleet: identity }, nodes: { n: { roles: ["motd"], ...line } }, roles: motd(path) });
 }
 
-/** Two repositories, each with its record, and one machine. */
+/** Returns two repositories with separate observed state that share one machine. */
 function twoFleets() {
   const [ours, theirs] = [new World(["n"]), new World([])];
   const machine = ours.node("n");
@@ -28,8 +28,8 @@ function twoFleets() {
 
 const outcomes = ({ result }: Awaited<ReturnType<World["reconcile"]>>) => result.outcomes.map(({ outcome }) => outcome);
 
-describe("a node that obeys another fleet", () => {
-  it("is refused, is left as it is, and says whose it is", async () => {
+describe("a node that is managed by another fleet", () => {
+  it("is refused with foreign-fleet and left unchanged, and the message names its fleet", async () => {
     const { ours, theirs, machine, has } = twoFleets();
     await ours.reconcile(fleetOf(OURS, "/etc/ours"));
     const before = machine.journal?.length;
@@ -46,14 +46,14 @@ describe("a node that obeys another fleet", () => {
     expect([has("/etc/ours"), has("/etc/ours2")]).toEqual([false, true]);
   });
 
-  it("also by a fleet without an identity", async () => {
+  it("is also refused by a fleet that has no id", async () => {
     const { ours, theirs } = twoFleets();
     await ours.reconcile(fleetOf(OURS, "/etc/ours"));
     const nameless = desiredFleet({ nodes: { n: { roles: ["motd"] } }, roles: motd("/etc/theirs") });
     expect(outcomes(await theirs.reconcile(nameless))).toEqual(["foreign-fleet"]);
   });
 
-  it("is taken over with what stands there, of which nothing is released", async () => {
+  it("can be adopted without removing anything that the other fleet created", async () => {
     const { ours, theirs, machine, has, at } = twoFleets();
     await ours.reconcile(fleetOf(OURS, "/etc/ours"));
     const adopt = at(10);
@@ -65,14 +65,14 @@ describe("a node that obeys another fleet", () => {
     expect(outcomes(await ours.reconcile(fleetOf(OURS, "/etc/again")))).toEqual(["foreign-fleet"]);
   });
 
-  it("is taken over also where nothing else is to be done", async () => {
+  it("is adopted even when it needs no other change", async () => {
     const { ours, theirs, machine, at } = twoFleets();
     await ours.reconcile(fleetOf(OURS, "/etc/same"));
     await theirs.reconcile(fleetOf(THEIRS, "/etc/same", at(10)));
     expect([machine.authority?.fleet, machine.owned]).toEqual([THEIRS.id, []]);
   });
 
-  it("is taken back, and no older line takes it away again", async () => {
+  it("can be adopted back, after which the other fleet's older adopt entry has no effect", async () => {
     const { ours, theirs, machine, has, at } = twoFleets();
     await ours.reconcile(fleetOf(OURS, "/etc/ours"));
     const first = at(10);
@@ -85,7 +85,7 @@ describe("a node that obeys another fleet", () => {
     expect(machine.authority?.fleet).toBe(OURS.id);
   });
 
-  it("keeps what the other fleet made there when the take-over is cut off", async () => {
+  it("keeps the other fleet's files when the adoption is interrupted", async () => {
     const { ours, theirs, has, at } = twoFleets();
     await ours.reconcile(fleetOf(OURS, "/etc/ours"));
     const adopted = fleetOf(THEIRS, "/etc/theirs", at(10));
@@ -100,7 +100,7 @@ describe("a node that obeys another fleet", () => {
     expect([has("/etc/ours"), has("/etc/theirs")]).toEqual([true, true]);
   });
 
-  it("that comes in between look and visit changes nothing there", async () => {
+  it("is not changed when the other fleet takes it between the check and the apply", async () => {
     const { ours, theirs, has } = twoFleets();
     const beforeChange = async () => void (await theirs.reconcile(fleetOf(THEIRS, "/etc/theirs")));
     const run = await ours.reconcile(fleetOf(OURS, "/etc/ours"), { beforeChange });

@@ -13,7 +13,7 @@ const fleet = (content: string) =>
     roles: { site: { risk: "safe", resources: [file("/etc/site", content)] } },
   });
 
-it("a job of a wave that is started again after its run has ended changes nothing", async () => {
+it("a shard job that is re-run after its run has ended changes nothing", async () => {
   const world = new World(NAMES);
   const waves: WaveShardSet[] = [];
   const shards = { size: 2, take: (wave: WaveShardSet) => void waves.push(wave) };
@@ -57,14 +57,14 @@ it("a job of a wave that is started again after its run has ended changes nothin
     );
   expect(await job(texts[0])).toMatchObject({ exitCode: 0 });
   expect(new Set(contents())).toEqual(new Set(["bad\n", "good\n"]));
-  // The other job was lost, and somebody takes the change back from his own machine.
+  // The other job was lost, and an operator reverts the change from a workstation.
   await world.reconcile(fleet("good\n"), { takeOver: "the change was bad" });
   expect(new Set(contents())).toEqual(new Set(["good\n"]));
   expect(await job(texts[1])).toMatchObject({ exitCode: 2, document: { error: { code: "not-handed-over" } } });
   expect(new Set(contents())).toEqual(new Set(["good\n"]));
 });
 
-it("what is handed over is the same afterwards, also where somebody named a key as the format does", () => {
+it("packed shard data round-trips even when user keys look like the format's own tags", () => {
   const value = { removal: { $map: "x" }, other: { $bytes: "y", more: new Map([["a", { $object: [1] }]]) } };
   expect(unpackFromJson(packAsJson(value))).toEqual(value);
 });

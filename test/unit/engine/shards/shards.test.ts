@@ -35,7 +35,7 @@ const fleetOf = (more: object = {}, resources: readonly object[] = [file("/etc/s
     roles: { site: { resources } },
   });
 
-/** The run's other processes, one after the other; `change` is what happens to a claim on its way. */
+/** Runs a wave's shard jobs one after the other. `change` may alter a shard's result before it is collected. */
 async function inShards(
   world: World,
   state: DesiredState,
@@ -87,7 +87,7 @@ async function inShards(
 
 interface InShards {
   readonly size?: number;
-  /** Which of them is asked to end before it begins. */
+  /** The index of a shard that is interrupted before it starts. */
   readonly interrupts?: number;
   readonly change?: (claim: ShardClaim, index: number) => unknown;
 }
@@ -114,8 +114,8 @@ async function end(world: World, state: DesiredState, handed: ShardAssignment, c
   return { collected, result };
 }
 
-describe("a wave in shards", () => {
-  it("goes out also where operators spoke during the canary's wave", async () => {
+describe("a wave that is split into shard jobs", () => {
+  it("is still dispatched after a pause and resume during the canary wave", async () => {
     const world = new World(NAMES, SECRETS);
     let isSaid = false;
     const beforeChange = async () => {
@@ -134,7 +134,7 @@ describe("a wave in shards", () => {
     expect(wave.shards.flatMap(({ nodes }) => nodes)).toHaveLength(11);
   });
 
-  it("ends as it does in one process", async () => {
+  it("reaches the same state as a single process", async () => {
     const state = fleetOf();
     const [one, many] = [new World(NAMES, SECRETS), new World(NAMES, SECRETS)];
     await one.reconcile(state);
@@ -156,7 +156,7 @@ describe("a wave in shards", () => {
     for (const name of NAMES) expect(portrait(many.node(name))).toEqual(portrait(one.node(name)));
   });
 
-  it("that ends without a word leaves its nodes begun, and the next run reads them and goes on", async () => {
+  it("leaves a shard's nodes unfinished when its result is lost, and the next run completes them", async () => {
     const state = fleetOf();
     const world = new World(NAMES, SECRETS);
     const { wave, collected, result } = await inShards(world, state, {
@@ -173,7 +173,7 @@ describe("a wave in shards", () => {
     expect(next.result.outcomes.map(({ node }) => node).sort()).toEqual(lost);
   });
 
-  it("that is interrupted gives back what it did not begin", async () => {
+  it("returns an interrupted shard's unstarted nodes to pending", async () => {
     const state = fleetOf();
     const world = new World(NAMES, SECRETS);
     const { wave, collected } = await inShards(world, state, { interrupts: 1 });
@@ -186,7 +186,7 @@ describe("a wave in shards", () => {
     expect(next.result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
   });
 
-  it("is believed for its own nodes and its own run alone", async () => {
+  it("accepts a shard's result only for its own nodes and its own run", async () => {
     const state = fleetOf();
     const world = new World(NAMES, SECRETS);
     let other: ShardClaim["nodes"] = [];
@@ -209,7 +209,7 @@ describe("a wave in shards", () => {
     expect(collected.unknown).toEqual([...(first ?? []), ...(second ?? []), third?.[0]].sort());
   });
 
-  it("loses no other node's result to one that says what no record takes", async () => {
+  it("keeps the other nodes' results when one node's result is invalid", async () => {
     const state = fleetOf();
     const world = new World(NAMES, SECRETS);
     let hostile = "";
@@ -226,7 +226,7 @@ describe("a wave in shards", () => {
     expect(world.rollout("role:site").nodes.size).toBe(12);
   });
 
-  it("is recorded where the value of a secret is a word such as the role's name", async () => {
+  it("is recorded correctly when a secret's value equals the role's name", async () => {
     const state = fleetOf();
     const world = new World(NAMES, { "env:TOKEN": "site", "env:OTHER": "converged" });
     const { collected, result } = await inShards(world, state);
@@ -234,7 +234,7 @@ describe("a wave in shards", () => {
     expect(result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
   });
 
-  it("counts for nothing once another run had the lock", async () => {
+  it("has its results discarded when another run took the lock in the meantime", async () => {
     const state = fleetOf();
     const world = new World(NAMES, SECRETS);
     const { collected } = await inShards(world, state, {
@@ -248,7 +248,7 @@ describe("a wave in shards", () => {
     expect(world.rollout("role:site").state).toBe("completed");
   });
 
-  it("stops at a change that harms every machine, as the others do", async () => {
+  it("stops after one node per shard when a change fails everywhere", async () => {
     const state = fleetOf();
     const failing = {
       fault: "effect-fails",
@@ -267,7 +267,7 @@ describe("a wave in shards", () => {
   });
 });
 
-it("what is handed over says the same there, whatever kind of unit it is about", async () => {
+it("the desired state round-trips through packing for shards, for roles, parcels and agents", async () => {
   const { state } = loadDesired(await gitRepository("test/fixtures/sample-fleet").workingTree());
   if (state === null) throw new Error("this repository's own fleet is not valid");
   const there = unpackFromJson(packAsJson(state)) as DesiredState;
@@ -281,7 +281,7 @@ it("what is handed over says the same there, whatever kind of unit it is about",
   expect(sha256Hex(packAsJson(told(there)))).toBe(sha256Hex(packAsJson(told(state))));
 });
 
-describe("where the nodes of a wave go", () => {
+describe("the assignment of nodes to shards", () => {
   const targets = (count: number, ofClass = "server"): UnitTarget[] =>
     Array.from({ length: count }, (_, index) => ({
       node: `${ofClass}-${index}`,
@@ -292,7 +292,7 @@ describe("where the nodes of a wave go", () => {
     }));
   const settings = { size: 100, parallel: 50, interrupts: false };
 
-  it("stays the same when others come and go", () => {
+  it("stays stable when other nodes are removed", () => {
     const all = targets(1000);
     const placeOf = (parts: ReturnType<typeof partitionIntoShards>) =>
       new Map(parts.flatMap((part, index) => part.map(({ node }) => [node, index] as const)));
@@ -304,13 +304,13 @@ describe("where the nodes of a wave go", () => {
     for (const [node, place] of after) expect(before.get(node)).toBe(place);
   });
 
-  it("keeps a class together that is too small for a quarter of it to change in each part", () => {
+  it("keeps a small node class in one shard, so that at most a quarter of it changes at once", () => {
     const few = partitionIntoShards([...targets(1000), ...targets(5, "db")], { ...settings, interrupts: true });
     expect(few.filter((part) => part.some((target) => target.class === "db"))).toHaveLength(1);
     expect(few.filter((part) => part.some((target) => target.class === "server")).length).toBeGreaterThan(5);
   });
 
-  it("are no more parts than nodes may change at one time", () => {
+  it("creates no more shards than the parallel limit", () => {
     expect(partitionIntoShards(targets(1000), { ...settings, parallel: 3 }).length).toBe(3);
   });
 });

@@ -14,11 +14,11 @@ it.each([
   ["saved unknown 2 /etc/a", "saved the previous /etc/a as /var/lib/rollcall/saved/r1/etc/a.2"],
   ["saved edit too-large /a", "did not save the manual edit of /a (too large to keep, over 10 MiB)"],
   ["saved edit run-limit /a", "did not save the manual edit of /a (one run keeps at most 200 files and 50 MiB)"],
-])("the node's line %j reads as %j", (line, text) => {
+])("the node's backup record %j is described as %j", (line, text) => {
   expect(describeCopies(outcome(line).saved ?? [])).toBe(`before overwriting, ${text}`);
 });
 
-it("the log has the whole text of many copies with long paths, manual edits first", () => {
+it("the log describes many file backups with long paths in full, manual edits first", () => {
   const others = Array.from({ length: 7 }, (_, index) => `saved unknown 0 /${"long/".repeat(60)}${index}`);
   const { saved = [] } = outcome(...others, "saved edit 0 /etc/b");
   const stamp = { seq: 1, at: "2030-01-01T00:00:00Z", run_id: "r1", actor: "ann" };
@@ -34,7 +34,7 @@ it.each([
   ["begun", "r1", 1],
   ["begun", "r0", 0],
   ["converged", "r1", 0],
-])("after a visit that is %s by %s, %i copies are still to be reported", (result, run_id, count) => {
+])("with a marker that is %s by run %s, %i file backups of run r1 remain unreported", (result, run_id, count) => {
   const facts = { lastRun: runRecord(outcome("saved edit 0 /a")) } as NodeFacts;
   expect(unreportedCopies(facts, { result, run_id } as Marker)).toHaveLength(count);
 });

@@ -7,7 +7,7 @@ import { editRole } from "../../../invariants/laws/world/merges.ts";
 import type { World } from "../../../invariants/laws/world/world.ts";
 import { portrait } from "../../../support/adapters/memory/fixture.ts";
 
-/** How many ways back lie on a node while the next one is changed, and when the run has ended. */
+/** Counts the rollback snapshots on a node while the next node is changed, and after the run. */
 async function leftOf(fleet: string): Promise<readonly (number | undefined)[]> {
   const world = await settled(fleetOf(fleet));
   const count = () => world.nodes.get("n1")?.undo.size;
@@ -20,23 +20,22 @@ async function leftOf(fleet: string): Promise<readonly (number | undefined)[]> {
   return [meanwhile, count()];
 }
 
-// DESIGN §1
-it("ways back leave their nodes at the end of the run, and at once where there are secrets", async () => {
+it("rollback snapshots are deleted at the end of the run, or immediately if they contain secrets", async () => {
   expect(await leftOf("n1 n2 | a")).toEqual([1, 0]);
   expect(await leftOf("n1 n2 | a | secret")).toEqual([0, 0]);
 });
 
-it("a node without systemd is told what it lacks for a change that may cut it off", async () => {
+it("a change that needs confirmation reports that the node has no systemd", async () => {
   const world = await settled(fleetOf("n1 | a | guarded"));
   world.onMachines(["n1"], (machine) => Object.assign(machine, { has: new Set(["dpkg"]) }));
   editRole(world, "a", "good");
   expect((await world.reconcile())?.text(PLAIN)).toContain("it has no systemd");
 });
 
-/** Steps that go on by themselves would have the service judged before it dies. */
+/** These apply only during the rollback. Earlier steps that continued alone would check the service before it dies. */
 const IN_THE_UNDO: readonly OrphanedRunFate[] = ["dies", "finishes", { boundaries: 1 }, { boundaries: 3 }];
 
-it("a version that fails leaves its node as it was, wherever its run is killed, also while it takes it back", async () => {
+it("a failing version is rolled back fully wherever the run is killed, even during the rollback", async () => {
   const begin = await settled(fleetOf("n1 | a"));
   editRole(begin, "a", "dies");
   const standing = ({ nodes }: World) => [...nodes.values()].map(portrait);
@@ -50,7 +49,7 @@ it("a version that fails leaves its node as it was, wherever its run is killed, 
   expect(deaths.length).toBeGreaterThan(15);
   for (const death of deaths) {
     const world = begin.clone();
-    // What the killed run left at work goes on beside the next.
+    // The killed run's steps keep running during the next run.
     world.onMachines([...world.nodes.keys()], () => {});
     world.ownsMachines = true;
     await world.reconcile(death);

@@ -20,14 +20,14 @@ function imported(texts: Readonly<Record<string, string>>, classes: readonly str
   return importInventory(read, defaults, classes);
 }
 
-/** What one host's file says; variables and labels as objects. */
+/** Returns one imported node, with its variables and labels as plain objects. */
 function node(texts: Readonly<Record<string, string>>, name: string, classes?: readonly string[]) {
   const found = imported(texts, classes).nodes.find((one) => one.name === name);
   return found && { ...found, labels: Object.fromEntries(found.labels), vars: Object.fromEntries(found.vars) };
 }
 
-it("merges what groups and hosts say in Ansible's order", () => {
-  // Each value is what `ansible-inventory --list` has for this host.
+it("inventory import merges group and host variables in Ansible's order of precedence", () => {
+  // The expected values come from `ansible-inventory --list`.
   const texts = {
     hosts:
       '[g1]\nh1 y=\'a b\' q="say \\"hi\\"" n=007\n[g2]\nh1\n[top:children]\ng1\nmid\n[mid:children]\ng2\n' +
@@ -44,7 +44,7 @@ it("merges what groups and hosts say in Ansible's order", () => {
   expect(node(texts, "h1")?.vars).toEqual(vars);
 });
 
-it("reads YAML inventories with groups of groups, anchors and merge keys", () => {
+it("inventory import reads YAML with nested groups, anchors and merge keys", () => {
   const text = `all:
   vars: { base: x }
   children:
@@ -71,7 +71,7 @@ it("reads YAML inventories with groups of groups, anchors and merge keys", () =>
   expect(node({ "hosts.yml": text }, "e1", ["db", "web"])?.class).toBe("web");
 });
 
-it("takes over how a host is reached, and says what it cannot", () => {
+it("inventory import converts connection settings, and lists those that it cannot convert", () => {
   const text = `bastion ansible_host=198.51.100.1 ansible_user=root
 inner ansible_host="{{ inventory_hostname }}.int" ansible_ssh_common_args='-o ProxyCommand="ssh -W %h:%p me@198.51.100.1"'
 far ansible_ssh_common_args='-J elsewhere'
@@ -82,7 +82,7 @@ plain ansible_user=deploy ansible_port=22
   expect(node({ hosts: text }, "bastion")).toMatchObject({ user: "root", become: "none", jump: null });
   expect(node({ hosts: text }, "inner")).toMatchObject({ address: "inner.int", jump: "bastion" });
   expect(node({ hosts: text }, "win")).toMatchObject({ os: "windows" });
-  // What the fleet's defaults say is not repeated.
+  // Values that equal the fleet's defaults are omitted.
   expect(node({ hosts: text }, "plain")).toMatchObject({ user: null, port: null });
   expect(imported({ hosts: text }).leftOut).toEqual([
     { what: "ansible_ssh_common_args (elsewhere)", reason: "jump", host: "far" },
@@ -90,7 +90,7 @@ plain ansible_user=deploy ansible_port=22
   ]);
 });
 
-it("never takes a secret over, nor what one went into", () => {
+it("inventory import never copies a secret or a variable derived from one", () => {
   const texts = {
     hosts: "h1 ansible_password=hunter2hunter2 db_password=s3cr3ts3cr3t\n",
     "group_vars/all.yml": `dsn: "x://{{ db_password }}@db"
@@ -110,7 +110,7 @@ key: |
   expect(unread).toEqual([{ path: "group_vars/vault.yml", reason: "encrypted" }]);
 });
 
-it("names every variable, file and group that has no place here", () => {
+it("inventory import lists every variable, file and group that it skips, with the reason", () => {
   const texts = {
     hosts: "[web]\nh1 list=[1,2] map={} a-b=1 ansible_python_interpreter=/x\n[empty]\n",
     "group_vars/web.yml": 'shout: "{{ list | upper }}"\nunknown: "{{ nowhere }}"\n',
@@ -135,7 +135,7 @@ it("names every variable, file and group that has no place here", () => {
   expect(emptyGroups).toEqual(["empty"]);
 });
 
-it("200 hosts become 200 valid nodes that say the same", () => {
+it("inventory import expands host ranges into 200 valid nodes with their variables intact", () => {
   const text = `[web]\nWEB_[001:150] text="it's: {a} # b" port=80\n[db]\ndb-[a:z].example.org\nd[00:23]\n`;
   const { nodes, leftOut } = imported({ hosts: text });
   const writes = nodes.map((one) => ({ path: nodeFile(one.name), text: importedNodeYaml(one) }));
@@ -155,13 +155,13 @@ it.each([
   "stripe_key=abc",
   "vault_db=abc",
   "options='-v --password abc'",
-])("leaves out and lists %s", (setting) => {
+])("inventory import omits and lists the secret-like variable %s", (setting) => {
   const { nodes, leftOut } = imported({ hosts: `h1 ${setting} password_file=/x keyboard=de\n` });
   expect([...(nodes[0]?.vars.keys() ?? [])]).toEqual(["keyboard", "password_file"]);
   expect(leftOut).toMatchObject([{ reason: "secret" }]);
 });
 
-it("logs in as Ansible does, and guesses neither an address nor a jump host", () => {
+it("inventory import picks the login user as Ansible does, and never guesses an address or jump host", () => {
   const hosts = `a ansible_ssh_user=ops ansible_connection=ansible.builtin.ssh\nb ansible_host="{{ net.ip }}"\nc ansible_ssh_common_args="-J a,b"\n[all:vars]\nansible_user=root\n`;
   const { nodes, leftOut, unread } = imported({ hosts, broken: "x\ny z\n" });
   expect(nodes).toMatchObject([

@@ -80,7 +80,7 @@ it.each([
   ["copy: src=../outside dest=/a", /not a file of the project/],
   ["include_tasks: main.yml", /recursive/],
   ["git: repo=https://example.org/a dest=/a version=main", /branch/],
-])("keeps %s as a comment and reports it", (task, reason) => {
+])("playbook import leaves a TODO comment and a report entry for the untranslatable task %s", (task, reason) => {
   const { tasks, text, on } = imported(["{ stat: path=/a, register: probe }", task, "apt: name=curl"], {
     "../outside": "x",
   });
@@ -94,7 +94,7 @@ it.each([
   expect(on("a")).toMatchObject([{ id: "package:curl" }]);
 });
 
-it("writes no secret, wherever it stands", () => {
+it("playbook import writes no secret from tasks, variables, files or templates", () => {
   const result = imported(
     [
       "copy: { dest: /a, content: '{{ db_pw }} {{ sealed }} {{ vault_other }} {{ users[0].password }}' }",
@@ -129,7 +129,7 @@ it("writes no secret, wherever it stands", () => {
   );
 });
 
-it("keeps Ansible's precedence of variables and its order of hosts, and overwrites nothing", () => {
+it("playbook import keeps Ansible's variable precedence and host order, and overwrites nothing", () => {
   const { on, again } = imported(
     ["file: path=/{{ p }}-{{ q }}-{{ r }}-{{ s }}-{{ groups.web | join }} state=directory"],
     {
@@ -153,7 +153,7 @@ it.each([
   ["remote_user: \"{{ admin | default('ana') }}\"", { "host_vars/b.yml": "admin: ben" }, ["ana", "ben"]],
   ["remote_user: ben", { "roles/app/defaults/main.yml": "ansible_user: ana" }, ["ana", "ana"]],
   ["name: plain", { "ansible.cfg": "[defaults]\nremote_user = ana\n" }, ["ana", "ana"]],
-])("takes the login user from %s and %j", (keys, files, users) => {
+])("playbook import takes the login user from the play keys %s and the files %j", (keys, files, users) => {
   const { node, on, notes } = imported(["{ file: 'path=/srv/{{ ansible_user }} state=directory', become: no }"], {
     "site.yml": `- { hosts: web, become: yes, roles: [app], ${keys} }`,
     ...files,
@@ -163,7 +163,7 @@ it.each([
   expect(notes).toEqual([]);
 });
 
-it("connects as the last play does, and reports the others", () => {
+it("playbook import uses the last play's connection settings, and reports the others", () => {
   const { node, notes } = imported(["apt: name=curl"], {
     "site.yml": "- { hosts: web, remote_user: root }\n- { hosts: a, remote_user: ana, port: 2222, become: yes }",
   });
@@ -175,22 +175,25 @@ it("connects as the last play does, and reports the others", () => {
   expect(notes).toMatchObject([{ line: 1, reason: expect.stringContaining("connects with user root") }]);
 });
 
-it.each(["{{ lookup('env', 'USER') }}", "{{ vault_login }}", "a b"])("does not guess the login user %s", (user) => {
-  const { node, notes } = imported([], {
-    "site.yml": `- { hosts: web, become: yes, remote_user: "${user}", vars: { vault_login: hunter2 } }`,
-  });
-  expect(node("a").user).toBeUndefined();
-  expect(notes).toMatchObject([{ reason: expect.stringContaining("the SSH user is") }]);
-});
+it.each(["{{ lookup('env', 'USER') }}", "{{ vault_login }}", "a b"])(
+  "playbook import does not guess the login user from %s",
+  (user) => {
+    const { node, notes } = imported([], {
+      "site.yml": `- { hosts: web, become: yes, remote_user: "${user}", vars: { vault_login: hunter2 } }`,
+    });
+    expect(node("a").user).toBeUndefined();
+    expect(notes).toMatchObject([{ reason: expect.stringContaining("the SSH user is") }]);
+  },
+);
 
-it("keeps settings that only sound like secrets", () => {
+it("playbook import keeps variables such as proxy_pass that only look like secrets", () => {
   const { secrets } = imported(["copy: { dest: /a, content: '{{ site_proxy_pass }} {{ db_update_password }}' }"], {
     "group_vars/all.yml": "{ site_proxy_pass: 'app:80', db_update_password: on_create }",
   });
   expect(secrets).toEqual([]);
 });
 
-it("lets tasks and roles share the directories that they create", () => {
+it("playbook import translates tasks and roles that create the same directories", () => {
   const common = ["file: path=/opt/a/b state=directory", "lineinfile: path=/opt/c/d line=d create=yes"];
   const { tasks } = imported(
     [
@@ -213,7 +216,7 @@ it("lets tasks and roles share the directories that they create", () => {
   expect(tasks.filter(({ status }) => status !== "translated")).toEqual([]);
 });
 
-it("lets later tasks and roles add to an account", () => {
+it("playbook import translates later tasks and roles that extend an existing user", () => {
   const { tasks, on } = imported(
     ["user: name=app system=yes comment=App", "group: name=team", "user: name=app group=team"],
     {
@@ -225,7 +228,7 @@ it("lets later tasks and roles add to an account", () => {
   expect(on("a").map(({ type }) => type)).toEqual(["command", "group", "user", "user"]);
 });
 
-it("turns registered changes into triggers, and counts a repeated package once", () => {
+it("playbook import turns `when: x.changed` into run_on, and declares a repeated package once", () => {
   const { on } = imported([
     "apt: name=curl,git",
     "apt: name=git,vim",
@@ -241,7 +244,7 @@ it("turns registered changes into triggers, and counts a repeated package once",
   ]);
 });
 
-it("leaves omitted groups unmanaged, and tells apart the commands of a loop", () => {
+it("playbook import honours default(omit) for groups, and keeps looped commands distinct", () => {
   const { on } = imported([
     `{ user: { name: "{{ item.n }}", groups: "{{ item.g | default(omit) }}" }, loop: [{ n: a }, { n: b, g: [adm] }] }`,
     `{ cron: { name: "${"long ".repeat(12)}{{ item }}", job: "{{ item }}" }, loop: [a, b] }`,
@@ -254,7 +257,7 @@ it.each([
   ["{{ settings | combine(dict(n=1)) }}", '{"debug": true, "n": 1}', '{"debug": true, "n": 1}'],
   ["{{ mixed }}", "plain", '["x"]'],
   ["{{ settings | list | join }}", "debug", "debug"],
-])("copies the content %s as JSON where it is a list or map", (content, onA, onB) => {
+])("playbook import writes the copy content %s as JSON when it is a list or map", (content, onA, onB) => {
   const { on } = imported([`copy: { dest: /a, content: "${content}" }`], {
     "roles/app/defaults/main.yml": "{ settings: { debug: true }, mixed: [x] }",
     "host_vars/a.yml": "mixed: plain",
@@ -264,7 +267,7 @@ it.each([
   expect([on("a"), on("b")]).toEqual([literal(onA), literal(onB)]);
 });
 
-it("splits a variable that holds comma-separated names", () => {
+it("playbook import splits a variable with comma-separated group or package names", () => {
   const { on } = imported(["user: { name: ana, groups: '{{ teams }}' }", "apt: { name: '{{ tools }}' }"], {
     "roles/app/defaults/main.yml": "{ teams: 'adm, users', tools: 'curl,git' }",
     "host_vars/a.yml": "{ teams: [staff], tools: vim }",
@@ -282,7 +285,7 @@ it.each([
   ["group_vars/web/vault.yml", "web-"],
   ["host_vars/a.yml", "a-"],
   ["roles/app/vars/main.yml", ""],
-])("lets the encrypted %s override defaults, and takes only its names", (path, prefix) => {
+])("playbook import lets the vault file %s override defaults, and copies only its variable names", (path, prefix) => {
   const result = imported(MAIL_TASKS, {
     ...MAIL_DEFAULTS,
     [path]: VAULT,
@@ -299,14 +302,14 @@ it.each([
 });
 
 it.each(["copy: { dest: /a, content: 'x {{ db.inner_name | default(1) }}' }", "{ apt: name=curl, when: enabled }"])(
-  "does not guess the encrypted value in %s",
+  "playbook import does not guess the vault value used in %s",
   (task) => {
     const { tasks } = imported([task], { "group_vars/web.yml": VAULT, "1.password": "correct horse" });
     expect(tasks).toMatchObject([{ status: "untranslated" }]);
   },
 );
 
-it("says why an encrypted file was not read", () => {
+it("playbook import explains a missing or wrong vault password, and a damaged vault file", () => {
   const path = "roles/app/vars/main.yml";
   const withPassword = (text: string, password: string) => () =>
     imported(MAIL_TASKS, { [path]: text, "1.password": password });
@@ -316,7 +319,7 @@ it("says why an encrypted file was not read", () => {
   expect(() => vaultReader([tmpdir()], variableNames)).toThrow("cannot read the vault password");
 });
 
-it("names the source list after an address that differs between nodes", () => {
+it("playbook import names an apt source list per node when its URL differs between nodes", () => {
   const { on } = imported([
     "apt_repository: { repo: 'deb [arch=amd64] https://example.org/{{ inventory_hostname }}/ stable main' }",
   ]);
@@ -339,14 +342,14 @@ function afterCommand(prepare: string, task: string, inspect: string): string {
   return execSync(inspect, { cwd, encoding: "utf8", stdio: "pipe" });
 }
 
-it("replaces the whole of the last matching line for backrefs", () => {
+it("an imported lineinfile task with backrefs replaces the whole of the last matching line", () => {
   const task = String.raw`lineinfile: { path: DIR/a, backrefs: yes, regexp: '^(\s*)#?Root\s', line: '\1Root "/$x@y"' }`;
   expect(afterCommand(String.raw`printf 'Root 1\n  #Root 2\nend' >a`, task, "cat a")).toBe(
     'Root 1\n  Root "/$x@y"\nend',
   );
 });
 
-it.runIf(process.platform === "linux")("unpacks a tar file on the node", () => {
+it.runIf(process.platform === "linux")("an imported unarchive task unpacks a tar file on the node", () => {
   const prepare = "mkdir in out && touch in/a in/b && tar czf a.tgz in";
   const task = "unarchive: { src: DIR/a.tgz, dest: DIR/out, remote_src: yes, extra_opts: [--strip=1, in/a] }";
   expect(afterCommand(prepare, task, "ls out")).toBe("a\n");
@@ -356,7 +359,7 @@ const DEBIAN_KEY = "/usr/share/keyrings/debian-archive-bookworm-stable.gpg";
 const canAddKeys = process.getuid?.() === 0 && [DEBIAN_KEY, "/usr/bin/apt-key", "/usr/bin/gpg"].every(existsSync);
 
 it.runIf(canAddKeys).each(["", "id=F8D2585B8783D481"])(
-  "adds a key to its keyring %s",
+  "an imported apt_key task adds the key to the keyring %s",
   (id) => {
     const task = `apt_key: url=file://${DEBIAN_KEY} ${id}`;
     expect(

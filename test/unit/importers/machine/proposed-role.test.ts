@@ -32,11 +32,11 @@ function facts(texts: Readonly<Record<string, string>>, units: readonly Partial<
     units: new Map(units.map((unit) => [unit.id, { ...UNKNOWN_UNIT, reachable: true, loadState: "loaded", ...unit }])),
     identity: { has: new Set(["dpkg"]) },
   };
-  // The rest of a node's answer is not looked at.
+  // The code under test reads no other facts.
   return known as unknown as NodeFacts;
 }
 
-it("finds what people asked for, and not what came with it or with the system", () => {
+it("a machine survey lists manually chosen packages, without dependencies or base packages", () => {
   const { packages, release, hostname } = parseSurvey(SURVEY);
   expect({ packages, release, hostname }).toEqual({
     packages: ["caddy"],
@@ -45,7 +45,7 @@ it("finds what people asked for, and not what came with it or with the system", 
   });
 });
 
-it("a secret in a file is named and never copied, and a service restarts for its own files", () => {
+it("a role proposed from a machine skips secret files, and restarts a service when its config changes", () => {
   const machine = facts(
     { "/etc/caddy/Caddyfile": "respond hi\n", "/etc/caddy/key.pem": "-----BEGIN PRIVATE KEY-----\n" },
     [
@@ -72,7 +72,7 @@ it("a secret in a file is named and never copied, and a service restarts for its
   ]);
 });
 
-it("a service keeps its things in the home of its account, which comes with it", () => {
+it("a role proposed from a machine includes the home directory of a service's account", () => {
   const path = "/etc/systemd/system/shop.service";
   const accounts = { "/etc/passwd": "shop:x:99:99::/var/lib/shop:/usr/sbin/nologin\n", "/etc/group": "shop:x:99:\n" };
   const known = facts({ [path]: "User=shop\n", ...accounts });
@@ -102,7 +102,7 @@ it("a service keeps its things in the home of its account, which comes with it",
   });
 });
 
-it("a program that no package brought comes with the service that it is, and restarts it", () => {
+it("a role proposed from a machine includes a service's unpackaged program as a restart trigger", () => {
   const unit = `[Service]
 ExecStart=/usr/local/bin/shopd --config=/etc/shop.yaml /usr/bin/env x/opt/none
 ExecStop=/opt/shop/bin/../stop //etc/passwd /opt/../home/shop/.ssh/id_ed25519 /opt/./../../../etc/passwd
@@ -117,7 +117,7 @@ ExecStop=/opt/shop/bin/../stop //etc/passwd /opt/../home/shop/.ssh/id_ed25519 /o
   expect(resources.at(-1)?.keys).toContainEqual(["restart_on", ["file:/usr/local/bin/shopd"]]);
 });
 
-it("what only a script of the service names comes too, and restarts it", () => {
+it("a role proposed from a machine includes the files that a service's scripts refer to", () => {
   const path = "/etc/systemd/system/shop.service";
   const texts = {
     [path]: "[Service]\nExecStart=/opt/shop/run.sh\n",

@@ -16,7 +16,7 @@ function formatted(vars: Iterable<readonly [string, string]>): string {
 }
 
 describe("formatEnvironmentFile", () => {
-  it("writes plain values as they are and quotes the rest, in the order declared", () => {
+  it("quotes only the values that need it, and keeps the declared order", () => {
     const vars = [
       ["Z", "info"],
       ["A", "https://x.example/a?b"],
@@ -31,7 +31,7 @@ describe("formatEnvironmentFile", () => {
     );
   });
 
-  it("is read back by our parser as it was, without oddities", () => {
+  it("round-trips through parseEnvironmentFile without warnings", () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.tuple(name, environmentValue), { selector: ([key]) => key }), (vars) => {
         const reading = parseEnvironmentFile(formatted(vars));
@@ -42,7 +42,7 @@ describe("formatEnvironmentFile", () => {
     );
   });
 
-  it.each(SHELLS)("is sourced by %s %s as it was", { timeout: 60_000 }, (...shell) =>
+  it.each(SHELLS)("yields the original values when sourced by %s %s", { timeout: 60_000 }, (...shell) =>
     inDirectory((directory) =>
       fc.assert(
         fc.asyncProperty(fc.array(environmentValue, { minLength: 1, maxLength: 40 }), async (values) => {
@@ -68,7 +68,7 @@ describe("formatEnvironmentFile", () => {
     ["A", "S3CR3T\ufffe", "not-text"],
     ["A", "S3CR3T\u{10ffff}", "not-text"],
     ["A", "é".repeat(65_535), "too-long"],
-  ])("refuses %j with %s", (variable, value, code) => {
+  ])("rejects an invalid name or value without printing the value: %j=%s", (variable, value, code) => {
     const answer = formatEnvironmentFile(
       new Map([
         ["OK", "1"],
@@ -79,7 +79,7 @@ describe("formatEnvironmentFile", () => {
     expect(JSON.stringify(answer)).not.toContain("S3CR3T");
   });
 
-  it("takes the longest that Linux takes", () => {
+  it("accepts the longest variable that Linux allows, and rejects an oversized file", () => {
     expect(formatted([["A", "x".repeat(131_069)]]).length).toBe(131_072);
     const many = new Map(Array.from({ length: 9 }, (_, index) => [`V${index}`, "x".repeat(120_000)]));
     expect(formatEnvironmentFile(many)).toMatchObject({
@@ -88,7 +88,7 @@ describe("formatEnvironmentFile", () => {
     });
   });
 
-  it("names every problem at once", () => {
+  it("reports all problems at once", () => {
     const answer = formatEnvironmentFile(
       new Map([
         ["1", ""],

@@ -5,7 +5,7 @@ import { ENVIRONMENT_CASES } from "../../../support/kit/environment-file/environ
 
 describe("parseEnvironmentFile", () => {
   it.each(ENVIRONMENT_CASES.map((each) => [each.what, each] as const))(
-    "reads %s",
+    "handles %s",
     (_what, { file, entries, oddities }) => {
       const reading = parseEnvironmentFile(file);
       if (reading.kind === "refused") expect(entries).toBeNull();
@@ -18,7 +18,7 @@ describe("parseEnvironmentFile", () => {
     },
   );
 
-  it("says on which line things begin", () => {
+  it("reports the starting line of each entry, warning and error", () => {
     expect(parseEnvironmentFile('# c\nA="1\n2"\r\n\nB="3" x\nC\n2=4\nA=5\n# \\\n')).toEqual({
       kind: "read",
       entries: [
@@ -37,7 +37,7 @@ describe("parseEnvironmentFile", () => {
     expect(parseEnvironmentFile("A=1\n\nB=\ufdd0\n")).toMatchObject({ kind: "refused", code: "not-text", line: 3 });
   });
 
-  it("never repeats a value in what it complains about", () => {
+  it("never includes a value in a warning or error", () => {
     const text = 'S3CR3T\nA="S3CR3T" S3CR3T\nS3CR3T\\=S3CR3T\n# S3CR3T\\\nA=S3CR3T\nB="S3CR3T';
     const reading = parseEnvironmentFile(text);
     expect(reading.kind === "read" && reading.oddities.length).toBe(6);
@@ -45,7 +45,7 @@ describe("parseEnvironmentFile", () => {
     expect(JSON.stringify(parseEnvironmentFile("A=S3CR3T\ufdd0"))).not.toContain("S3CR3T");
   });
 
-  it("answers whatever it is given, and keeps names apart and valid", () => {
+  it("returns only unique, valid names for arbitrary input, and never throws", () => {
     const hostile = fc.string({
       unit: fc.constantFrom("A", "B", "1", "=", "'", '"', "\\", "#", ";", " ", "\t", "\n", "\r", "$", "é"),
       maxLength: 40,

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { multiSearch } from "../../../../src/kit/masking/multi-search.ts";
 
-it("covers exactly what looking for each pattern by itself would cover", () => {
+it("multiSearch covers the same characters as searching for each pattern separately", () => {
   const word = (size: number) => fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1, maxLength: size });
   fc.assert(
     fc.property(fc.array(word(5), { maxLength: 6 }), word(60), (patterns, text) => {
@@ -23,7 +23,7 @@ it("covers exactly what looking for each pattern by itself would cover", () => {
   );
 });
 
-it("takes time linear in the text where patterns almost match everywhere", { timeout: 10_000 }, () => {
+it("multiSearch stays fast on a long text where the patterns almost match everywhere", { timeout: 10_000 }, () => {
   const patterns = Array.from({ length: 50 }, (_, index) => `${"a".repeat(2000 + index)}b`);
   expect(multiSearch(patterns)(`${"a".repeat(1_000_000)}b`)).toEqual([{ start: 997_951, end: 1_000_001 }]);
 });
