@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { namePattern } from "../../../src/kit/name-pattern.ts";
 
-describe("a pattern of names", () => {
+describe("namePattern", () => {
   it.each([
     ["web-*", ["web-01", "web-"], ["web", "my-web-01"]],
     ["*-01", ["web-01", "-01"], ["web-011", "01"]],
@@ -16,12 +16,12 @@ describe("a pattern of names", () => {
     ["a.c", ["a.c"], ["abc"]],
     ["[a-z]+", [], ["a", "abc"]],
     ["", [""], ["a"]],
-  ])("%s", (pattern, fitting, others) => {
+  ])("matches exactly the expected names for the glob '%s'", (pattern, fitting, others) => {
     const fits = namePattern(pattern);
     expect([fitting.filter(fits), others.filter(fits)]).toEqual([fitting, []]);
   });
 
-  it("means what the same words mean as a regular expression", () => {
+  it("agrees with the equivalent regular expression", () => {
     const letters = fc.string({ unit: fc.constantFrom("a", "b", "-", "*", "?"), maxLength: 8 });
     const names = fc.string({ unit: fc.constantFrom("a", "b", "-"), maxLength: 10 });
     fc.assert(
@@ -33,7 +33,7 @@ describe("a pattern of names", () => {
     );
   });
 
-  it("takes no longer for being nasty", () => {
+  it("handles a pattern with 2,000 wildcards without exponential backtracking", () => {
     expect(namePattern(`${"*a".repeat(2000)}b`)("a".repeat(5000))).toBe(false);
   });
 });

@@ -16,9 +16,9 @@ const item = (severity: DriftItem["severity"]): DriftItem => ({
   discovered_at: "2026-05-06T10:00:00.000Z",
 });
 
-describe("a report", () => {
+describe("a drift report", () => {
   // host-state/4.stats
-  it("counts each item once in each of its three ways", () => {
+  it("counts each item once by severity, by action and by resource type", () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...SEVERITIES).map(item)), (items) => {
         for (const counts of Object.values(driftStats(items))) {
@@ -35,7 +35,7 @@ describe("a report", () => {
     });
   });
 
-  it("is converged when all it holds are warnings", () => {
+  it("counts as converged when it contains only warnings", () => {
     expect(
       [[], ["warn"], ["drift"], ["warn", "error"]].map((all) => isConverged(all.map((one) => item(one as never)))),
     ).toEqual([true, true, false, false]);
@@ -43,16 +43,19 @@ describe("a report", () => {
 });
 
 describe("the drift item's schema", () => {
-  it("takes what we make", () => expect(driftItemSchema.safeParse(item("drift")).success).toBe(true));
+  it("accepts a valid item", () => expect(driftItemSchema.safeParse(item("drift")).success).toBe(true));
 
   // host-state/4.required-fields
-  it.each(["host", "role", "resource", "declared", "observed", "action_to_apply", "severity"])("wants %s", (key) => {
-    const { [key]: _left, ...rest } = item("drift") as unknown as Record<string, unknown>;
-    expect(driftItemSchema.safeParse(rest).success).toBe(false);
-  });
+  it.each(["host", "role", "resource", "declared", "observed", "action_to_apply", "severity"])(
+    "requires the field %s",
+    (key) => {
+      const { [key]: _left, ...rest } = item("drift") as unknown as Record<string, unknown>;
+      expect(driftItemSchema.safeParse(rest).success).toBe(false);
+    },
+  );
 
   // host-state/4.verbs-closed
-  it("wants words of the closed sets", () => {
+  it("rejects an unknown severity, action or resource type", () => {
     for (const wrong of [
       { severity: "info" },
       { action_to_apply: { verb: "unmask" } },
@@ -63,7 +66,7 @@ describe("the drift item's schema", () => {
   });
 });
 
-describe("questions", () => {
+describe("node queries", () => {
   const path = fc.constantFrom("/a", "/b", "/c");
   const unit = fc.record({ name: fc.constantFrom("x.service", "y.timer"), user: fc.constantFrom(null, "ann") });
   const queries: fc.Arbitrary<NodeQueries> = fc.record({
@@ -76,7 +79,7 @@ describe("questions", () => {
     terminals: fc.boolean(),
   });
 
-  it("merged ask for all that the parts ask for, and for nothing else or twice", () => {
+  it("mergeQueries returns the union of its inputs without duplicates", () => {
     fc.assert(
       fc.property(fc.array(queries), (parts) => {
         const merged = mergeQueries(parts);
@@ -98,7 +101,7 @@ describe("questions", () => {
     expect(mergeQueries([])).toEqual(NO_QUERIES);
   });
 
-  it("keep a user's unit apart from the system's", () => {
+  it("unitKey distinguishes a user's systemd unit from the system's", () => {
     const keys = ["x.service", "agents@scribe.service"].flatMap((name) =>
       [null, "ann", "x"].map((user) => unitKey({ name, user })),
     );

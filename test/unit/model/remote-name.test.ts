@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { isHomeRemote, remoteName } from "../../../src/model/remote-name.ts";
 
-describe("the name of a remote", () => {
+describe("remoteName", () => {
   it.each([
     "git@github.com:Acme/fleet.git",
     "github.com:acme/fleet",
@@ -10,7 +10,7 @@ describe("the name of a remote", () => {
     "https://github.com/acme/fleet",
     "https://x-access-token:secret@github.com/acme/Fleet.git/",
     "git://github.com/acme/fleet.git",
-  ])("%s is acme/fleet, whoever writes it how", (url) => {
+  ])("normalizes the GitHub URL %s to acme/fleet", (url) => {
     expect(remoteName(url)).toBe("acme/fleet");
     expect([isHomeRemote("acme/fleet", remoteName(url)), isHomeRemote("ACME/fleet", remoteName(url))]).toEqual([
       true,
@@ -25,7 +25,7 @@ describe("the name of a remote", () => {
     ["/srv/git/fleet.git", "/srv/git/fleet"],
     ["file:///srv/git/fleet.git/", "/srv/git/fleet"],
     ["./odd:name/fleet.git", "./odd:name/fleet"],
-  ])("%s is %s", (url, name) => {
+  ])("normalizes %s to %s", (url, name) => {
     expect(remoteName(url)).toBe(name);
     expect(isHomeRemote(name, remoteName(url))).toBe(true);
   });

@@ -4,7 +4,7 @@ import * as all from "../../../src/model/scalar.ts";
 
 const scalar = { ...all };
 
-/** What a schema makes of a text; undefined when it refuses it. */
+/** Returns the parsed value, or undefined if the schema rejects the text. */
 const read = (schema: z.ZodType, text: string): unknown => {
   const result = schema.safeParse(text);
   return result.success ? result.data : undefined;
@@ -208,15 +208,17 @@ const cases: readonly [keyof typeof scalar, readonly (readonly [string, unknown]
   ],
 ];
 
-describe("scalars", () => {
-  it("all have cases", () => expect(cases.map(([name]) => name).sort()).toEqual(Object.keys(scalar).sort()));
+describe("the scalar value schemas", () => {
+  it("each have test cases", () => expect(cases.map(([name]) => name).sort()).toEqual(Object.keys(scalar).sort()));
 
-  describe.each(cases)("%s", (name, examples) => {
-    it.each(examples)("%j", (text, expected) => expect(read(scalar[name], text)).toEqual(expected));
+  describe.each(cases)("the schema %s", (name, examples) => {
+    it.each(examples)("accepts or rejects %j as expected", (text, expected) =>
+      expect(read(scalar[name], text)).toEqual(expected),
+    );
   });
 });
 
 // rollout-model/6.down-recheck
-it("refuses a shell command as a recheck", () => {
+it("the recheck of a node that is marked down cannot be a shell command", () => {
   expect(scalar.probe.safeParse("ping -c 1 web-01").success).toBe(false);
 });

@@ -16,7 +16,7 @@ const places = (text: string | undefined) =>
   [...(text ?? "").matchAll(/"seq":(\d+)/g)].map(([, place]) => Number(place));
 
 describe("appendEvents", () => {
-  it("begins at 1 and goes on after every segment of the rollout", () => {
+  it("numbers events from 1, and continues the sequence across all of a rollout's log files", () => {
     const first = append({}, "run-1", [created([["a"]]), wave(1)]);
     expect(places(first[`${DIRECTORY}/run-1.jsonl`])).toEqual([1, 2]);
     const second = append(first, "run-2");
@@ -30,7 +30,7 @@ describe("appendEvents", () => {
     expect(log.map(({ seq }) => seq)).toEqual([1, 2, 3, 4]);
   });
 
-  it("does not count other rollouts, nor what a message says", () => {
+  it("ignores sequence numbers in other rollouts and inside messages", () => {
     const other = { [`rollouts/role/edge/${"9".repeat(12)}/run-1.jsonl`]: '{"seq":40}\n' };
     expect(places(append(other)[`${DIRECTORY}/run-1.jsonl`])).toEqual([1]);
     const told = append({}, "run-1", [
@@ -40,11 +40,11 @@ describe("appendEvents", () => {
     expect(places(append(told, "run-2")[`${DIRECTORY}/run-2.jsonl`])).toEqual([3]);
   });
 
-  it("leaves the places of lines that it cannot read, and begins a line of its own", () => {
+  it("skips the numbers of unreadable lines, and starts a new line after a truncated one", () => {
     const newer = { [`${DIRECTORY}/run-1.jsonl`]: '{"event":"of-a-newer-version","seq":8}\n{"torn' };
     expect(append(newer)[`${DIRECTORY}/run-1.jsonl`]).toMatch(/\{"torn\n\{.*"seq":9/s);
     expect(places(append({ [`${DIRECTORY}/x.jsonl`]: "?\n?\n?\n" })[`${DIRECTORY}/run-1.jsonl`])).toEqual([4]);
   });
 
-  it("writes nothing for nothing", () => expect(append({}, "run-1", [])).toEqual({}));
+  it("writes nothing for an empty list of events", () => expect(append({}, "run-1", [])).toEqual({}));
 });

@@ -18,8 +18,8 @@ function damagedLog(one: SimulatedFleet) {
   return path;
 }
 
-describe("a damaged log of a rollout", () => {
-  it("stops it with its reason and where to look, and nothing of it is superseded", () => {
+describe("a damaged rollout log", () => {
+  it("stops the rollout, and reports the file, the reason and the command to inspect it", () => {
     const one = fleet(three);
     one.observedState = { ...one.observedState, heartbeats: new Map(Object.keys(three).map((name) => [name, BEAT])) };
     one.run({ budget: 1 });
@@ -40,7 +40,7 @@ describe("a damaged log of a rollout", () => {
     ]);
   });
 
-  it("says nothing of a retry, since the next run would stop again", () => {
+  it("is reported instead of a retry hint, because the next run would stop again", () => {
     const one = fleet(three);
     one.run({ fails: (_, name) => name === "web-01" });
     const path = damagedLog(one);
@@ -56,15 +56,15 @@ describe("a damaged log of a rollout", () => {
     expect(one.next("role:edge")).toMatchObject({ kind: "stopped" });
   });
 
-  it("is not the unreadable one: a unit whose log says nothing at all does not begin anew over it", () => {
+  it("stops the rollout instead of restarting it, even when no event is readable", () => {
     const one = fleet(three);
     damagedLog(one);
     expect(one.planOf("role:edge")).toMatchObject({ rollout: null, next: { kind: "stopped", state: "paused" } });
   });
 });
 
-describe("a damaged state of a node", () => {
-  it("makes its units due again, and plan and board say why", () => {
+describe("a damaged node state file", () => {
+  it("makes the node's units due again, and the board explains why", () => {
     const one = fleet(three);
     one.run();
     const states = new Map(one.observedState.states);
@@ -82,7 +82,7 @@ describe("a damaged state of a node", () => {
   });
 });
 
-it("what was last reconciled is not taken for absent when it is illegible", () => {
+it("an unreadable fleet.json is reported as record-damaged instead of being treated as missing", () => {
   const damaged = [{ path: FLEET_STATE_FILE, message: "it is not JSON" }];
   expect(damagedStateRefusal({ damaged }, "watched")).toEqual({
     code: "record-damaged",
@@ -93,7 +93,7 @@ it("what was last reconciled is not taken for absent when it is illegible", () =
   expect(damageHint("heartbeats.json", "observed")).toBe("it is ignored; the next run writes a new one");
 });
 
-describe("what drift.ignore names", () => {
+describe("drift that is listed in drift.ignore", () => {
   const lostOn = (one: SimulatedFleet) => {
     const digest = one.planOf("role:edge").unit.targets.find(({ node: name }) => name === "web-02")?.digest ?? "";
     const items = [item({ host: "web-02" })];
@@ -109,7 +109,7 @@ describe("what drift.ignore names", () => {
   it.each([
     ["takes no proof away and is not healed", "2026-11-30", "applied", "nothing"],
     ["counts again when its day is over", "2026-11-29", "pending", "start"],
-  ])("%s", (_what, until, state, next) => {
+  ])("with an until date %s", (_what, until, state, next) => {
     const one = new SimulatedFleet(ignoring(until));
     one.run();
     lostOn(one);
@@ -117,7 +117,7 @@ describe("what drift.ignore names", () => {
     expect([plan.cells.find((cell) => cell.node === "web-02")?.state, plan.next.kind]).toEqual([state, next]);
   });
 
-  it("is of that host only", () => {
+  it("is ignored only on the named host", () => {
     const one = new SimulatedFleet(ignoring("2026-12-31"));
     one.run();
     lostOn(one);
@@ -128,8 +128,8 @@ describe("what drift.ignore names", () => {
   });
 });
 
-describe("a rollout that nobody owns", () => {
-  it("is ended by a run over the whole fleet, and by no other", () => {
+describe("a rollout whose role was deleted", () => {
+  it("is closed only by a run over the whole fleet", () => {
     const one = fleet(three);
     one.run({ silent: () => true });
     const { id, unit, digest } = one.rollout("role:edge");
@@ -140,7 +140,7 @@ describe("a rollout that nobody owns", () => {
     ).toEqual([]);
   });
 
-  it("is not one that has ended, nor one whose role some node has to let go of", () => {
+  it("is not closed as ownerless if it has finished or a node must still release the role", () => {
     const ended = fleet({ "web-01": node() });
     ended.run();
     ended.prove("web-01", marker({ result: "released" }));
@@ -153,7 +153,7 @@ describe("a rollout that nobody owns", () => {
   });
 });
 
-describe("what is only observed", () => {
+describe("a role with mode: observe", () => {
   const seen = { edge: { ...edge.edge, mode: "observe" } };
   it.each([
     ["as declared", [], "as declared"],
@@ -163,7 +163,7 @@ describe("what is only observed", () => {
       [item(), item({ resource: { type: "file", id: "file:/etc/b" } })],
       "2 differences: file:/etc/edge (write), file:/etc/b (write)",
     ],
-  ])("is told %s by the last report", (_what, items, detail) => {
+  ])("is shown %s according to the last drift report", (_what, items, detail) => {
     const one = fleet({ "web-01": node() }, seen);
     const digest = one.planOf("role:edge").unit.targets[0]?.digest ?? "";
     one.observedState = {

@@ -10,7 +10,7 @@ const EARLIER = "2026-11-02T10:00:00Z";
 const LATER = "2026-11-30T10:00:00Z";
 const later = (over: Partial<RecordedItem> = {}) => item({ discovered_at: LATER, ...over });
 
-/** `units`: those that it says something of; left out: all. */
+/** Builds the result of a check. `units` lists the units that it covered, and defaults to all. */
 const look = (over: Partial<NodeReport> = {}, units?: readonly string[]) => ({
   report: report(over),
   isCompared: (unit: string) => units?.includes(unit) ?? true,
@@ -24,8 +24,8 @@ function env(hash: string, vars: Record<string, unknown> = {}): RecordedItem {
   });
 }
 
-describe("a report after another look", () => {
-  it("is the same bytes when nothing differs but the time and the key of the hashes", () => {
+describe("merging a new check into a node's stored report", () => {
+  it("yields identical bytes when only timestamps and keyed hashes differ", () => {
     const before = mergedReport(undefined, look({ items: [item(), env("hmac:01")] }));
     const again = mergedReport(before, look({ items: [{ ...env("hmac:02"), discovered_at: LATER }, later()] }));
     expect(nodeReportText(again)).toBe(nodeReportText(before));
@@ -38,12 +38,12 @@ describe("a report after another look", () => {
     ["the verb", { action_to_apply: { verb: "chmod" } }],
     ["the resource", { resource: { type: "file", id: "file:/etc/other" } }],
     ["the role", { role: "web" }],
-  ])("says that an item is new when %s differs", (_what, over) => {
+  ])("treats an item as newly discovered when %s differs", (_what, over) => {
     const merged = mergedReport(report({ items: [item()] }), look({ items: [later(over)] }));
     expect(merged.items.map(({ discovered_at }) => discovered_at)).toEqual([LATER]);
   });
 
-  it("keeps the first sight over any number of looks, and forgets it once the item was gone", () => {
+  it("keeps discovered_at across checks, and resets it after the item has disappeared", () => {
     const first = report({ items: [item()] });
     const third = mergedReport(mergedReport(first, look({ items: [later()] })), look({ items: [later()] }));
     expect(third.items[0]?.discovered_at).toBe(EARLIER);
@@ -51,7 +51,7 @@ describe("a report after another look", () => {
     expect(back.items[0]?.discovered_at).toBe(LATER);
   });
 
-  it("keeps what a partial look was not about, and nothing of what it was about", () => {
+  it("replaces only the units that a partial check covered", () => {
     const web = item({ role: "web" });
     const agent = item({ role: "agent:scribe", resource: { type: "file", id: "f" } });
     const digests = { "role:edge": digestOf("1"), "role:web": digestOf("2") };
@@ -63,21 +63,21 @@ describe("a report after another look", () => {
     expect(merged.items).toEqual([agent, web]);
     expect(merged.digests).toEqual({ "role:edge": digest, "role:web": digestOf("2") });
     expect(merged.against).toEqual({ "role:edge": "converged run-2", "role:web": "converged run-1" });
-    // A look that no longer compares a unit, because it left, leaves no digest of it behind.
+    // A unit that has left the node must leave no digest behind.
     const left = mergedReport(before, look({ digests: {}, against: {} }, ["role:web"]));
     expect([left.digests, left.against]).toEqual([{ "role:edge": digestOf("1") }, { "role:edge": "converged run-1" }]);
     expect(mergedReport(before, look()).items).toEqual([]);
   });
 
-  it("keeps nothing of another machine", () => {
+  it("discards the old report when the machine id has changed", () => {
     const before = report({ items: [item(), item({ role: "web" })], machine_id: digestOf("b") });
     const next = look({ items: [later()], machine_id: MACHINE }, ["role:edge"]);
     expect(mergedReport(before, next)).toEqual(next.report);
   });
 });
 
-describe("items on the record", () => {
-  it("show of an environment file what the repository says in clear, and nothing else", () => {
+describe("recordedItems", () => {
+  it("hides environment file values unless git has them in clear text, and caps the size", () => {
     const [recorded] = recordedItems([env("hmac:01", { LOG: "debug", toString: "hmac:02" })]);
     expect(recorded?.observed).toEqual({
       exists: true,
@@ -85,14 +85,14 @@ describe("items on the record", () => {
       vars: { LOG: "hidden", TOKEN: "hidden", OLD: "hidden", toString: "hidden" },
     });
     expect(recordedItems([env("x")])[0]?.observed).toMatchObject({ vars: { LOG: "info", TOKEN: "hidden" } });
-    // A node that says more and more must not fill the record.
+    // A node that reports ever more variables must not bloat the observed state.
     const many = Object.fromEntries(
       Array.from({ length: 5000 }, (_, index) => [`A${index}`.repeat(1 + (index % 60)), "x"]),
     );
     expect(JSON.stringify(recordedItems([env("x", many)])).length).toBeLessThan(12_000);
   });
 
-  it("stay as they are when they hold no values, and are not changed in place", () => {
+  it("does not mutate its input, and leaves items without values unchanged", () => {
     const original = env("hmac:01");
     const copy = structuredClone(original);
     recordedItems([original]);

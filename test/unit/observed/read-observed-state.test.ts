@@ -27,8 +27,8 @@ function event(seq: number, body: Partial<RolloutEvent> = { event: "completed" }
   return { seq, at: "2026-11-30T10:00:00Z", run_id: "r", actor: "octocat", ...body } as RolloutEvent;
 }
 
-describe("the record", () => {
-  it("gives back what the encoders wrote", () => {
+describe("readObservedState", () => {
+  it("reads back what the encoders wrote", () => {
     const heartbeats = new Map([
       ["web-01", heartbeat()],
       ["db-02", heartbeat({ observed_at: null })],
@@ -62,7 +62,7 @@ describe("the record", () => {
     });
   });
 
-  it("is empty where nothing is recorded yet", () => {
+  it("returns an empty state when nothing is recorded yet", () => {
     const empty = readObservedState({ ...NONE, commit: null }, NONE);
     expect([empty.commit, empty.reconciled, empty.states.size, empty.damaged]).toEqual([null, null, 0, []]);
   });
@@ -103,28 +103,28 @@ describe("the record", () => {
       eventLines([event(1)]).slice(0, -9),
       "line 1: it is not JSON",
     ],
-  ])("lists a file with %s and does without it", (_what, path, text, says) => {
+  ])("skips and reports as damaged a file with %s", (_what, path, text, says) => {
     const observedState = readObservedState(observedFiles({ [path]: text }), NONE);
     expect(observedState.damaged).toMatchObject([{ path, message: expect.stringContaining(says) }]);
     expect([observedState.states.size, observedState.reports.size, observedState.reconciled]).toEqual([0, 0, null]);
     expect([...observedState.rollouts.values()].flat()).toEqual([]);
   });
 
-  it("tells a file that a newer rollcall wrote from one that is broken", () => {
+  it("distinguishes a file from a newer rollcall from a corrupt one", () => {
     const path = nodeStatePath("web-01");
     const newer = JSON.stringify({ ...STATE, v: 99, proofs: [] });
     const message = "it is of version 99, this rollcall reads up to version 2";
     expect(readObservedState(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
   });
 
-  it("keeps the older report where the live one is damaged", () => {
+  it("falls back to the older report when the live one is damaged", () => {
     const observed = observedFiles({ [nodeReportPath("web-01")]: nodeReportText(report()) });
     const observedState = readObservedState(observed, observedFiles({ [liveReportPath("web-01")]: "[]" }));
     expect(observedState.reports.get("web-01")).toEqual(report());
     expect(observedState.damaged.map(({ path }) => path)).toEqual([liveReportPath("web-01")]);
   });
 
-  it("loses no heartbeat over another one that is damaged", () => {
+  it("keeps the valid heartbeats when other entries are damaged", () => {
     const nodes = { "web-01": heartbeat(), "db-02": { ...heartbeat(), outcome: "fine" }, "../x": heartbeat() };
     const text = JSON.stringify({ v: 1, nodes });
     const observedState = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text }));
@@ -134,7 +134,7 @@ describe("the record", () => {
     expect([older.heartbeats.size, older.damaged.length]).toEqual([0, 1]);
   });
 
-  it("keeps the lines of a damaged segment that can be read: a cancel must not be lost", () => {
+  it("keeps the readable lines of a damaged log, so that a cancel is not lost", () => {
     const cancel = event(3, { event: "signal", signal: "cancel", nodes: [], reason: null, accept_already_true: false });
     const text = `${eventLines([event(1)])}{"seq":2}\n${eventLines([cancel])}`;
     const observedState = readObservedState(observedFiles({ [segmentPath("role:edge", DIGEST, "r")]: text }), NONE);
@@ -142,7 +142,7 @@ describe("the record", () => {
     expect(observedState.damaged).toHaveLength(1);
   });
 
-  it("read again parses only what has changed, and gives what reading it anew gives", () => {
+  it("with a cache, parses only changed files and returns the same result", () => {
     const log = segmentPath("role:edge", DIGEST, "run-1");
     const first = {
       [nodeStatePath("web-01")]: nodeStateText(STATE),
@@ -173,7 +173,7 @@ describe("the record", () => {
     expect(again.rollouts.get(`role:edge@${DIGEST.slice(0, 12)}`)).toHaveLength(1);
   });
 
-  it("merges the segments of all runs in the order of seq, in whatever order the files come", () => {
+  it("merges the logs of all runs by sequence number, whatever the order of the files", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { minLength: 1, maxLength: 30 }), fc.gen(), (runs, gen) => {
         const all = runs.map((run, index) => event(index + 1, { event: "completed", run_id: `run-${run}` }));
@@ -207,8 +207,8 @@ function created(digest: string): RolloutEvent {
   });
 }
 
-describe("equal meaning", () => {
-  it("has equal bytes, whatever the order of keys, markers, items and nodes", () => {
+describe("the encoding of observed state", () => {
+  it("yields the same bytes whatever the order of keys, markers, items and nodes", () => {
     fc.assert(
       fc.property(fc.gen(), (gen) => {
         const units = ["role:a", "role:b", "role:c"].map((unit) => marker({ unit }));
@@ -230,7 +230,7 @@ describe("equal meaning", () => {
     );
   });
 
-  it("ends every file in one line feed", () => {
+  it("writes valid JSON that ends in exactly one newline", () => {
     const texts = [
       nodeStateText(STATE),
       nodeReportText(report()),

@@ -19,7 +19,7 @@ const environmentLine = (text: string): string => {
   return answer.kind === "formatted" ? answer.text.slice(2, -1) : "";
 };
 
-/** How a secret shows up in logs, errors, reports and requests. */
+/** The encodings in which a secret can appear in logs, errors, reports and requests. */
 const FORMS: Readonly<Record<string, (secret: string) => string>> = {
   "as it is": (secret) => secret,
   "in base64": base64,
@@ -56,11 +56,11 @@ const FORMS: Readonly<Record<string, (secret: string) => string>> = {
   indented: (secret) => secret.replace(/^/gm, "    "),
 };
 
-/** Of secrets that are hardly more than quotes and blanks only the usual spellings are known. */
+/** For secrets that consist mostly of quotes and spaces, only the common encodings are masked. */
 const isSubstantial = (secret = ""): boolean => secret.replace(/[\s'"\\]|\\[nrt]/g, "").length >= 4;
 
-describe("redact", () => {
-  it("masks what it is given and leaves the rest", () => {
+describe("secret redaction", () => {
+  it("masks adjacent and overlapping secrets, and leaves other text unchanged", () => {
     expect(redact("curl -H 'Auth: hunter2' https://x", ["hunter2"])).toBe("curl -H 'Auth: ***' https://x");
     expect(redact("hunter2hunter2, unter2", ["hunter2"])).toBe("***, unter2");
     expect(redact("abcdefgh", ["abcde", "defgh"])).toBe("***");
@@ -70,7 +70,7 @@ describe("redact", () => {
     expect(redact("é😀éa\u0000é😀é", ["é😀éa"])).toBe("***\u0000é😀é");
   });
 
-  it("leaves names that were given to it, as whole words and nowhere else", () => {
+  it("keeps node and role names that equal a secret, but only as whole words", () => {
     const shown = (text: string) => redactor(["postgres"])(text, new Set(["postgres", "db-postgres.1"]));
     for (const text of [
       "next: rollcall rollout retry role:postgres@0123456789ab db-postgres.1",
@@ -78,11 +78,11 @@ describe("redact", () => {
     ])
       expect(shown(text)).toBe(text);
     expect(shown("PASSWORD=postgres my-postgres postgres2 cG9zdGdyZXM=")).toBe("PASSWORD=*** my-*** ***2 ***");
-    // Who names nodes like parts of a secret does not take it apart.
+    // A secret that consists of several node names must still be masked.
     expect(redactor(["web-01 web-02"])("web-01 web-02", new Set(["web-01", "web-02"]))).toBe("***");
   });
 
-  it.each(Object.entries(FORMS))("masks a secret %s", (_what, form) => {
+  it.each(Object.entries(FORMS))("masks a secret that appears %s", (_what, form) => {
     for (const secret of [TOKEN, "hunter2-Hunter2", "1234", "\\\\\\'\"", "'''''x", "😀😀😀😀"]) {
       expect(redact(`<${form(secret)}>`, [secret])).not.toContain(form(secret));
       expect(redact(`<${form(secret)}>`, [secret])).toContain("*");
@@ -90,19 +90,19 @@ describe("redact", () => {
     expect(redact(form(PEM), [PEM])).not.toMatch(/MIIB|hkiG|BADANBgkq/);
   });
 
-  it("masks a URL that encodes more than it must, exactly as far as it goes", () => {
+  it("masks a secret with unnecessary percent-encoding, and nothing around it", () => {
     expect(redact("x=p%61ss%2fw0rd%2F&y", ["pass/w0rd/"])).toBe("x=***&y");
   });
 
-  it("masks each line of a secret by itself, as far as it is long enough", () => {
+  it("masks each line of a multi-line secret separately, unless the line is very short", () => {
     expect(redact("+ MIIBVgIBADANBgkq\n- abc\n", [`${PEM}abc\n`])).toBe("+ ***\n- abc\n");
   });
 
-  it("masks a secret that was broken into lines", () => {
+  it("masks a secret that is wrapped over several lines", () => {
     expect(redact("key: hunt\n     er2-\n     long", ["hunter2-long"])).toBe("key: ***");
   });
 
-  it("makes the mask of what no secret has, so that none arises from it", () => {
+  it("picks a mask character that no secret contains, so masking cannot create a secret", () => {
     expect(redact("abcdz", ["abcd", "***z"])).toBe("▀▀▀z");
     expect(redact("****", ["****", "▀▀▀▀"])).toBe("▁▁▁");
   });
@@ -120,7 +120,7 @@ describe("redact", () => {
     )
     .filter((text) => [...text].length >= 4 && !/\0|\p{Noncharacter_Code_Point}/u.test(text));
 
-  it("lets no secret through in any form, wherever it stands", () => {
+  it("leaves no random secret visible, in any encoding or position", () => {
     const form = fc.constantFrom(...Object.keys(FORMS));
     const around = fc.string({
       unit: fc.constantFrom("a", " ", "'", '"', "\\", "%", "2", "\n", "=", "é", "*"),
@@ -149,7 +149,7 @@ describe("redact", () => {
     );
   });
 
-  it("changes nothing the second time, and nothing in a text without secrets", () => {
+  it("is idempotent, and does not change text without secrets", () => {
     const text = fc.string({ unit: "binary" });
     fc.assert(
       fc.property(fc.array(secret, { maxLength: 3 }), text, (secrets, other) => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { secretInText } from "../../../../src/model/secret/secret-in-text.ts";
 import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
-describe("a line that looks like a secret", () => {
+describe("secretInText", () => {
   it.each([
     "-----BEGIN OPENSSH PRIVATE KEY-----",
     "API_TOKEN=s3cr3tvalue",
@@ -17,7 +17,7 @@ describe("a line that looks like a secret", () => {
     "  - token ghp_abcdefghijklmnopqrstuvwxyz0123456789",
     "root:$6$saltsalt$abcdefghijklmnopqrstuvwxyz0123456789:19000:0:99999:7:::",
     "Authorization: Bearer eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxMjM0NTY3ODkwIn0.abc",
-  ])("is: %s", (line) => {
+  ])("flags the line %s", (line) => {
     const found = secretInText(`first\n${line}\nlast`);
     expect(found).toMatchObject({ line: 2, reason: expect.any(String) });
     expect(found?.reason).not.toContain("hunter2");
@@ -34,9 +34,9 @@ describe("a line that looks like a secret", () => {
     "-----BEGIN CERTIFICATE-----",
     "server { listen 80; }",
     "",
-  ])("is not: %s", (line) => expect(secretInText(line)).toBeNull());
+  ])("does not flag the line '%s'", (line) => expect(secretInText(line)).toBeNull());
 
-  it("is looked for in time that grows with the text, whatever a node wrote", () => {
+  it("takes linear time on long repetitive input", () => {
     for (const piece of [" ", "a=", ":", "$6$", "eyJ"])
       expectLinearGrowth(262_144, (length) => () => secretInText(piece.repeat(length / piece.length)));
   });

@@ -8,7 +8,7 @@ describe("secretRef", () => {
     ["file:secrets/a b:c", "file", "secrets/a b:c"],
     ["file:.github/x", "file", ".github/x"],
     ["age:secrets/db.age", "age", "secrets/db.age"],
-  ])("takes %s", (written, scheme, target) => {
+  ])("parses %s and formats it back unchanged", (written, scheme, target) => {
     const ref = secretRef.parse(written);
     expect(ref).toEqual({ scheme, target });
     expect(secretRefText(ref)).toBe(written);
@@ -52,7 +52,7 @@ describe("secretRef", () => {
       "age:secrets/db",
       "must name a secret of `rollcall secret set NAME`, or an encrypted file whose name ends in .age",
     ],
-  ])("refuses %j", (written, message) => {
+  ])("rejects %j with a specific message", (written, message) => {
     const result = secretRef.safeParse(written);
     expect(result.success ? result.data : result.error.issues.map((issue) => issue.message)).toEqual([message]);
   });

@@ -35,24 +35,24 @@ function lost(waves: string[][], groups: PlannedGroup[], healthy: Record<string,
   return blastRadius(wavesWithRestarts(waves, groups), groups, all).last_healthy;
 }
 
-describe("a class loses its last healthy node", () => {
+describe("the warning that a node class loses its last healthy node", () => {
   const web = group("web", ["a", "b", "c"], restart);
 
-  it("where all that are healthy restart in one wave, and only there", () => {
+  it("is given only when all healthy nodes restart in the same wave", () => {
     expect(lost([["a"], ["b", "c"]], [web], { web: ["b", "c"] })).toEqual([
       { class: "web", wave: 1, nodes: ["b", "c"] },
     ]);
     expect(lost([["a"], ["b"], ["c"]], [web], { web: ["a", "b", "c"] })).toEqual([]);
   });
 
-  it("not where another one is healthy, none ever was, or nothing is away meanwhile", () => {
+  it("is not given when another node stays healthy, none was healthy, or nothing restarts", () => {
     expect(lost([["a", "b", "c"]], [web], { web: ["a", "b", "c", "untouched"] })).toEqual([]);
     expect(lost([["a", "b", "c"]], [web], {})).toEqual([]);
     const started = group("web", ["a"], { ...restart, kind: "change", reasons: ["inactive", "restart-due"] });
     expect(lost([["a"]], [started], { web: ["a"] })).toEqual([]);
   });
 
-  it("also when its nodes are in several groups", () => {
+  it("is given when the class's nodes are spread over several plan groups", () => {
     const groups = [group("web", ["a"], restart), group("web", ["b"], restart), group("db", ["d"], restart)];
     expect(lost([["a", "b", "d"]], groups, { web: ["a", "b"], db: ["d", "e"] })).toMatchObject([
       { class: "web", nodes: ["a", "b"] },
@@ -60,7 +60,7 @@ describe("a class loses its last healthy node", () => {
   });
 });
 
-describe("how long a unit takes", () => {
+describe("the estimated duration of a rollout", () => {
   const at = (second: number) => new Date(Date.UTC(2026, 10, 1, 0, 0, second)).toISOString();
   const event = (event: string, node: string, second: number) => ({ event, node, at: at(second) }) as RolloutEvent;
   const node = (name: string, from: number, to: number) => [
@@ -72,7 +72,7 @@ describe("how long a unit takes", () => {
     rollouts: new Map([
       ["role:edge@000000000001", [...node("a", 0, 10), ...node("b", 0, 30), event("node-started", "c", 0)]],
       ["role:edge@000000000002", [...node("a", 5, 25), event("node-failed", "b", 50), event("node-succeeded", "c", 9)]],
-      // A later run only looked: nothing began.
+      // A later run only checked the node, so there is no matching start event.
       ["role:edge@000000000004", [...node("a", 0, 20), event("node-succeeded", "a", 59)]],
       [
         "role:edge@000000000005",
@@ -82,11 +82,11 @@ describe("how long a unit takes", () => {
     ]),
   };
 
-  it("is the median of what nodes took in all its past rollouts, and unknown where none was through", () => {
+  it("uses the median time per node from past rollouts, and is unknown without any", () => {
     expect([...nodeDurations(observedState)]).toEqual([["role:edge", 20_000]]);
   });
 
-  it("counts waves one after the other, and in each as many nodes at a time as may be", () => {
+  it("adds up the waves, and allows for parallel nodes within each", () => {
     const waves = [["a"], ["b"], ["c", "d", "e", "f", "g"]];
     const { state } = loadDesired(
       textFiles({
@@ -101,7 +101,7 @@ describe("how long a unit takes", () => {
     expect(duration(waves, 20_000)).toBe(100_000);
     expect(duration(waves, undefined)).toBeNull();
     expect(duration([], 20_000)).toBe(0);
-    // Each of the five turns takes at least the default health wait.
+    // Each of the five batches takes at least the default health wait.
     expect(duration(waves, undefined, [{ verb: "start", params: {} }])).toBe(50_000);
   });
 });

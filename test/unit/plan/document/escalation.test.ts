@@ -13,7 +13,7 @@ async function planOf(name: string, edit = (text: string) => text): Promise<Plan
   return answer.document;
 }
 
-/** The same plan, one thing of it otherwise. */
+/** Returns a copy of the plan with each item replaced by the result of `change`. */
 function changed(plan: PlanDocument, change: (item: PlannedItem) => PlannedItem[]): PlanDocument {
   const units = plan.units.map((unit) => ({
     ...unit,
@@ -22,8 +22,8 @@ function changed(plan: PlanDocument, change: (item: PlannedItem) => PlannedItem[
   return { ...plan, units };
 }
 
-describe("a fresh plan escalates", () => {
-  it("not when it is the reviewed one, nor when less is done", async () => {
+describe("comparing the plan at merge time with the reviewed plan", () => {
+  it("does not escalate when the plan is the same or does less", async () => {
     const plan = await planOf("content-and-restart");
     expect(findEscalations(plan, plan)).toEqual([]);
     expect(diffPlans(plan, plan)).toEqual([]);
@@ -34,7 +34,7 @@ describe("a fresh plan escalates", () => {
     );
   });
 
-  it("by a unit that was not reviewed, however harmless", async () => {
+  it("escalates for any unit that was not reviewed", async () => {
     const reviewed = await planOf("nothing-changes");
     const fresh = await planOf("content-and-restart");
     expect(findEscalations(reviewed, fresh)).toMatchObject([
@@ -42,7 +42,7 @@ describe("a fresh plan escalates", () => {
     ]);
   });
 
-  it("by a node that was no target", async () => {
+  it("escalates for a node that was not a target", async () => {
     const fresh = await planOf("content-and-restart");
     const units = fresh.units.map((unit) => ({
       ...unit,
@@ -53,7 +53,7 @@ describe("a fresh plan escalates", () => {
     );
   });
 
-  it("by whom it trusts, and not by what was reviewed from another state", async () => {
+  it("escalates for a new trust change, but not when only its previous value differs", async () => {
     const plan = await planOf("content-and-restart");
     const login = (nodes: string[], from: string | null, to: string) => ({
       ...plan,
@@ -69,7 +69,7 @@ describe("a fresh plan escalates", () => {
     ]);
   });
 
-  it("by something that is taken away", async () => {
+  it("escalates for an unreviewed removal", async () => {
     const fresh = await planOf("released-removed");
     const reviewed = changed(fresh, (item) => [{ ...item, kind: "keep", verb: "noop" }]);
     expect(findEscalations(reviewed, fresh)).toMatchObject([
@@ -77,7 +77,7 @@ describe("a fresh plan escalates", () => {
     ]);
   });
 
-  it("by a directory that is purged", async () => {
+  it("escalates for an unreviewed directory purge", async () => {
     const fresh = await planOf("content-and-restart", (text) => text.replace('mode: "0750"', "purge: true"));
     expect(findEscalations(await planOf("content-and-restart"), fresh)).toMatchObject([
       { code: "destructive", text: "directory:/var/log/caddy would be purged" },
@@ -85,7 +85,7 @@ describe("a fresh plan escalates", () => {
     expect(findEscalations(fresh, fresh)).toEqual([]);
   });
 
-  it("by a package that becomes older, and not by one that becomes newer", async () => {
+  it("escalates for a package downgrade, but not for an upgrade", async () => {
     const reviewed = await planOf("content-and-restart");
     const toVersion = (version: string) =>
       planOf("content-and-restart", (text) => {
@@ -98,7 +98,7 @@ describe("a fresh plan escalates", () => {
     expect(findEscalations(reviewed, await toVersion("2.7"))).toEqual([]);
   });
 
-  it("by a restart, and not by other content", async () => {
+  it("escalates for an unreviewed restart, but not for different file content", async () => {
     const fresh = await planOf("content-and-restart");
     const reviewed = changed(fresh, (item) => (item.kind === "restart" ? [] : [item]));
     expect(findEscalations(reviewed, fresh)).toMatchObject([

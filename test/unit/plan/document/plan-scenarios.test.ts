@@ -13,10 +13,10 @@ function registrationOptions({ arguments: asked }: Scenario) {
   return { base: asked.includes("--base") ? "base" : null, scheduleMs: 900_000 };
 }
 
-describe("a plan tells the story as it was accepted", () => {
-  it("of more than nothing", () => expect(names.length).toBeGreaterThan(4));
+describe("the plan scenarios", () => {
+  it("exist, so that the golden tests are not vacuous", () => expect(names.length).toBeGreaterThan(4));
 
-  it.each(names)("%s", async (name) => {
+  it.each(names)("%s prints its golden output and a valid JSON document", async (name) => {
     const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
     const result = await runPlan(doorsOf(scenario), registrationOptions(scenario), {
       diff: scenario.arguments.includes("--diff"),
@@ -28,7 +28,7 @@ describe("a plan tells the story as it was accepted", () => {
     expect(planDocumentSchema.parse(result.document)).toEqual(result.document);
   });
 
-  it.each(names)("%s, and the document does not depend on the order of anything", async (name) => {
+  it.each(names)("%s yields the same document whatever the order of the observed state", async (name) => {
     const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
     const turned = <Value>(map: ReadonlyMap<string, Value>) => new Map([...map].reverse());
     const { states, reports, heartbeats } = scenario.observedState;

@@ -3,8 +3,8 @@ import { parseFaults } from "../../../../src/plan/document/simulated-faults.ts";
 
 const NODES = new Set(["web-01", "desk-01"]);
 
-describe("--simulate", () => {
-  it("reads every phrase", () => {
+describe("parsing the faults of plan --simulate", () => {
+  it("accepts every supported phrase", () => {
     const text =
       "web-01 fails, web-01 fails at file:/etc/a b,desk-01  unreachable, web-01 slow, desk-01 drops link, controller killed after wave 2";
     expect(parseFaults(text, NODES)).toEqual({
@@ -19,7 +19,7 @@ describe("--simulate", () => {
     });
   });
 
-  it("takes nothing for a day on which all goes well", () => {
+  it("treats blank input as no faults", () => {
     expect(parseFaults(" ", NODES)).toEqual({ faults: [], killedAfterWave: null });
   });
 
@@ -30,5 +30,5 @@ describe("--simulate", () => {
     "controller killed",
     "db-01 fails",
     "web-01 fails; desk-01 slow",
-  ])("does not guess what %s may mean", (text) => expect(parseFaults(text, NODES)).toHaveProperty("problem"));
+  ])("rejects %s", (text) => expect(parseFaults(text, NODES)).toHaveProperty("problem"));
 });

@@ -10,7 +10,7 @@ const needs = (before: readonly object[], after: readonly object[]) => {
   return simulatedPrerequisites({ name: "a", machineId: null }, was === undefined ? [] : [was], [comes]);
 };
 
-it("what was proved in a folder, or of a unit, was there before the role declared the folder and the unit's file", () => {
+it("the simulated node already has the directory and service that earlier applied resources needed", () => {
   const directory = { type: "directory", path: "/etc/shop" };
   const file = { type: "file", path: "/etc/systemd/system/shop.service", content: "[Service]\n" };
   const now = [directory, conf, file, service];

@@ -11,8 +11,8 @@ const compare = (onNode: Side, declared: Side) =>
 const shown = (onNode: Side, declared: Side) => contentLines(compare(onNode, declared), PLAIN);
 const numbered = (count: number, word: string) => Array.from({ length: count }, (_, at) => `${word} ${at}\n`).join("");
 
-describe("the content of a file", () => {
-  it("is a unified diff from the node to what is declared", () => {
+describe("the content diff of a file", () => {
+  it("is a unified diff from the node's content to the declared content", () => {
     expect(shown("a\nb\nc\nd\ne\nf\n", "a\nb\nc\nd\nE\nf\n")).toEqual([
       "│ --- /etc/a\ton the node",
       "│ +++ /etc/a\tdeclared",
@@ -26,7 +26,7 @@ describe("the content of a file", () => {
     ]);
   });
 
-  it("that is not there yet, or is to go, has /dev/null on the other side", () => {
+  it("uses /dev/null for a file that will be created or removed", () => {
     expect(shown(null, "a\n")).toEqual([
       "│ --- /dev/null\ton the node",
       "│ +++ /etc/a\tdeclared",
@@ -36,7 +36,7 @@ describe("the content of a file", () => {
     expect(shown("a\n", null).slice(1)).toEqual(["│ +++ /dev/null\tdeclared", "│ @@ -1,1 +0,0 @@", "│ -a"]);
   });
 
-  it("shows line ends and a missing last one", () => {
+  it("shows carriage returns and a missing final newline", () => {
     expect(shown("a\r\nb", "a\nb\n").slice(3)).toEqual([
       "│ -a\\r",
       "│ -b",
@@ -50,9 +50,11 @@ describe("the content of a file", () => {
     ["NUL", "a\0b", "ab", "│ binary, 3 bytes → 2 bytes"],
     ["bytes that are no UTF-8", new Uint8Array([0xff, 0xfe]), "ab", "│ binary, 2 bytes → 2 bytes"],
     ["bytes declared, nothing there", null, new Uint8Array([0xc3]), "│ binary, nothing → 1 bytes"],
-  ])("is not shown when it is %s", (_what, before, after, line) => expect(shown(before, after)).toEqual([line]));
+  ])("shows only the sizes for binary content: %s", (_what, before, after, line) =>
+    expect(shown(before, after)).toEqual([line]),
+  );
 
-  it("is counted, not shown, when more differs than anybody reads, and quickly so", () => {
+  it("shows only line counts, in linear time, when there are too many differences", () => {
     expect(shown(numbered(20_000, "old"), numbered(10_000, "new"))).toEqual([
       "│ too many differences to show, 20000 lines → 10000 lines",
     ]);
@@ -60,7 +62,7 @@ describe("the content of a file", () => {
     expectLinearGrowth(20_000, (lines) => () => shown(numbered(lines, "old"), numbered(lines / 2, "new")));
   });
 
-  it("is cut for the terminal, and whole in the document", () => {
+  it("is truncated in the terminal, but complete in JSON", () => {
     const lines = shown("", numbered(500, "new"));
     expect([lines.length, lines.at(-1)]).toEqual([401, "│ … 103 more lines; use --json to see all"]);
     const whole = compare("", numbered(500, "new"));
@@ -68,7 +70,7 @@ describe("the content of a file", () => {
   });
 
   const secret = "listen: 80\nDB_PASSWORD: hunter2!\n";
-  it("of the node is withheld when a line looks like a secret; what git shows to everybody is not", () => {
+  it("hides the node's content when a line looks like a secret, but not the content from git", () => {
     const why = "its line 2 looks like a secret: its name contains PASSWORD";
     expect(shown(secret, "listen: 80\n")).toEqual([
       `│ --- /etc/a\ton the node, not shown: ${why}`,
@@ -80,7 +82,7 @@ describe("the content of a file", () => {
     expect(shown("listen: 80\n", secret)).toContain("│ +DB_PASSWORD: hunter2!");
   });
 
-  it("moves no cursor and gives no runner a command", () => {
+  it("escapes terminal control characters, and cannot inject GitHub Actions commands", () => {
     const lines = shown("\u001b[2J\u202egone\n::set-env name=a::b\nx\tok\n", "::set-env name=a::b\n");
     expect(lines).toContain("│ -\\x1b[2J\\u202egone");
     expect(lines).toContain("│  ::set-env name=a::b");

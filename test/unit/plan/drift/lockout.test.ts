@@ -24,17 +24,20 @@ it.each([
   ["/etc/selinux/config", true, []],
   ["/home/ops/.bashrc", true, []],
   ["/etc/motd", false, []],
-])("%s: confirmed %s, followed by %j", (path, isConfirmed, following) => {
-  const step = stepWriting(path);
-  expect(step?.confirm === true).toBe(isConfirmed);
-  expect(step?.operations.map((operation) => operation.do)).toEqual(["write-file", ...following]);
-});
+])(
+  "lockout protection for a write to %s has confirm %s and follow-up operations %j",
+  (path, isConfirmed, following) => {
+    const step = stepWriting(path);
+    expect(step?.confirm === true).toBe(isConfirmed);
+    expect(step?.operations.map((operation) => operation.do)).toEqual(["write-file", ...following]);
+  },
+);
 
 it.each([
   ["0755", "missing"],
   ["0775", "unsafe-path"],
   ["0757", "unsafe-path"],
-])("a file behind a link in a directory of mode %s is %s", (mode, reason) => {
+])("a file behind a symlink in a directory with mode %s is reported as %s", (mode, reason) => {
   const declared = { type: "file", path: "/srv/link/file", content: "x" };
   const facts = caseFacts({
     paths: { "/srv": { type: "directory", mode }, "/srv/link": { type: "link" }, "/srv/link/file": null },

@@ -17,7 +17,10 @@ function install(web: MemoryNode, version: string): void {
   unpackSimulatedPackage(web, found);
 }
 
-/** Ids in the node's record after an apply of one resource to a node that was prepared, next to a file that is new. */
+/**
+ * Applies the resource and a new file to a prepared node, and returns the ids that the node lists as managed, apart
+ * from that file.
+ */
 async function recorded(resource: object, prepare: (web: MemoryNode) => void): Promise<readonly string[]> {
   const web = debianNode({ name: NODE, repository: REPOSITORY, users: ["app"] });
   prepare(web);
@@ -27,7 +30,7 @@ async function recorded(resource: object, prepare: (web: MemoryNode) => void): P
   return web.owned.map(({ id }) => id).filter((id) => id !== "file:/srv/new");
 }
 
-describe("the record of what is rollcall's", () => {
+describe("the node's list of resources that rollcall created", () => {
   const file = { type: "file", path: "/etc/a", content: "x" };
   const env = { type: "env", path: "/etc/env", vars: { A: "1" } };
   const directory = { type: "directory", path: "/etc/app", mode: "0700" };
@@ -41,7 +44,7 @@ describe("the record of what is rollcall's", () => {
     ["a directory", directory],
     ["a package", pinned],
     ["a command that ran", command],
-  ])("has what was not there: %s", async (_what, resource) => {
+  ])("includes a newly created resource: %s", async (_what, resource) => {
     expect(await recorded(resource, () => {})).toHaveLength(1);
   });
 
@@ -54,11 +57,11 @@ describe("the record of what is rollcall's", () => {
     ["a service that was down", unit, (web) => putFile(web, UNIT, TEXT)],
     ["what a command would have made", command, (web) => putFile(web, "/var/it", "")],
   ];
-  it.each(stood)("has nothing that stood there before: %s", async (_what, resource, prepare) => {
+  it.each(stood)("excludes what existed before: %s", async (_what, resource, prepare) => {
     expect(await recorded(resource, prepare)).toEqual([]);
   });
 
-  it("has a service whose file rollcall made, also when the service is declared later", async () => {
+  it("includes a service whose unit file rollcall created, even if the service is declared later", async () => {
     const fleet = new Map([[NODE, debianNode({ name: NODE })]]);
     const unitFile = { type: "file", path: UNIT, content: TEXT };
     await run("apply", smallFleet({ app: { resources: [unitFile] } }), fleet);
@@ -66,7 +69,7 @@ describe("the record of what is rollcall's", () => {
     expect(fleet.get(NODE)?.owned.map(({ id }) => id)).toEqual([`file:${UNIT}`, "systemd_unit:app.service"]);
   });
 
-  it("keeps what was deleted by hand and made again", async () => {
+  it("keeps a file that was deleted by hand and created again", async () => {
     const web = debianNode({ name: NODE });
     const state = smallFleet({ app: { resources: [file] } });
     for (let again = 0; again < 2; again++) {

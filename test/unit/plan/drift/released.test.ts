@@ -22,7 +22,7 @@ const file = (path: string, more: object = {}) => ({ type: "file", path, content
 const directory = (path: string) => ({ type: "directory", path });
 const unit = (more: object) => ({ type: "systemd_unit", name: "app.service", ...more });
 
-describe("what is recorded", () => {
+describe("the removal entry recorded for a resource", () => {
   it.each([
     ["a file", file("/etc/a", { mode: "0600", owner: "www" }), { path: "/etc/a", state: "absent" }],
     [
@@ -39,12 +39,12 @@ describe("what is recorded", () => {
     ["a service that may run at boot", unit({ state: "started" }), { name: "app.service", state: "stopped" }],
     ["a service that may be down", unit({ enabled: "true" }), { name: "app.service", enabled: "false" }],
     ["a command", { type: "command", run: "make it", creates: "/var/it" }, null],
-  ])("is what it takes to remove it, and no more: %s", (_what, resource, removal) => {
+  ])("holds only what is needed to remove %s", (_what, resource, removal) => {
     expect(owned(resource).removal).toEqual(removal);
   });
 });
 
-describe("what is released", () => {
+describe("releasedItems", () => {
   const one: readonly [string, object, object][] = [
     ["itself", file("/etc/a"), file("/etc/a")],
     ["other content and mode", file("/etc/a"), file("/etc/a", { content: "y", mode: "0600" })],
@@ -58,7 +58,7 @@ describe("what is released", () => {
     ["the command", { type: "command", run: "x", creates: "/a" }, { type: "command", run: "y", creates: "/a" }],
     ["a file in it", directory("/etc/app"), file("/etc/app/sub/a")],
   ];
-  it.each(one)("is not what is declared as %s", (_what, was, now) => {
+  it.each(one)("keeps a recorded resource that the new declaration still covers: %s", (_what, was, now) => {
     expect(classifyOwnedResources([owned(was)], rolesWith(now))).toMatchObject({ released: [], rejected: 0 });
   });
 
@@ -71,7 +71,7 @@ describe("what is released", () => {
     ["another command", { type: "command", run: "x", creates: "/a" }, { type: "command", run: "x", creates: "/b" }],
     ["a package that begins alike", { type: "package", name: "libc6" }, { type: "package", name: "libc6-dev" }],
   ];
-  it.each(other)("is what stands beside %s", (_what, was, now) => {
+  it.each(other)("releases a recorded resource when the new declaration only resembles it: %s", (_what, was, now) => {
     const spec = owned(was);
     expect(classifyOwnedResources([spec], rolesWith(now)).released.map((entry) => entry.owned)).toEqual([spec]);
   });

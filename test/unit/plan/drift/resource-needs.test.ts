@@ -25,11 +25,11 @@ const NEEDING = [
 const purge = { type: "directory", path: "/usr/lib/x", purge: "true" };
 
 for (const removal of [purge, { ...purge, state: "absent" }]) {
-  it.each(NEEDING)(`${JSON.stringify(removal)} leaves what %j needs`, async (other) => {
+  it.each(NEEDING)(`applying ${JSON.stringify(removal)} keeps the files that %j needs`, async (other) => {
     expect((await applied(removal, other)).files.get("/usr/lib/x/kept/data")).toBeDefined();
   });
 
-  it(`${JSON.stringify(removal)} removes what nothing needs`, async () => {
+  it(`applying ${JSON.stringify(removal)} removes files that no other resource needs`, async () => {
     expect((await applied(removal, UNRELATED)).files.get("/usr/lib/x/kept/data")).toBeUndefined();
   });
 }
@@ -39,7 +39,7 @@ it.each([
   [{ type: "cron", name: "job", schedule: "0 1 * * *", run: "true", user: "app" }, true],
   [{ type: "cron", name: "job", user: "app", state: "absent" }, false],
   [UNRELATED, false],
-])("with %j, an account that is declared absent stays: %s", async (other, stays) => {
+])("a user declared absent is kept only if another resource needs it (%j, kept: %s)", async (other, stays) => {
   expect((await applied({ type: "user", name: "app", state: "absent" }, other)).users.has("app")).toBe(stays);
 });
 
@@ -47,7 +47,7 @@ it.each([
   [{ type: "link", path: "/usr/lib/current", target: "x/kept/data" }, true],
   [{ type: "user", name: "shop", shell: "/usr/lib/x/kept/data" }, true],
   [UNRELATED, false],
-])("with %j, a file that is declared absent stays: %s", async (other, stays) => {
+])("a file declared absent is kept only if another resource needs it (%j, kept: %s)", async (other, stays) => {
   const node = await applied({ type: "file", path: "/usr/lib/x/kept/data", state: "absent" }, other);
   expect(node.files.get("/usr/lib/x/kept/data") !== undefined).toBe(stays);
 });

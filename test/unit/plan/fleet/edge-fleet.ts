@@ -1,7 +1,7 @@
 import { SimulatedFleet } from "../../../support/plan/fleet/simulated-run.ts";
 import { stateOf } from "../../../support/plan/recorded.ts";
 
-/** One role, `edge`, and three nodes that have it, one of another class. */
+/** A fleet with one role, `edge`, on three nodes, one of which is in another class. */
 export const edge = { edge: { resources: [{ type: "file", path: "/etc/edge", content: "one\n" }] } };
 export const node = (more: object = {}) => ({ roles: ["edge"], ...more });
 export const three = { "web-01": node(), "web-02": node(), "desk-01": node({ class: "desktop" }) };

@@ -9,7 +9,7 @@ import { provedRecord } from "../../../support/engine/predict/proved-record.ts";
 
 const NOW = new Date("2026-11-30T10:00:00Z");
 
-/** Items of all lists that were searched from end to end, at most. */
+/** Returns an upper bound on the array elements that `includes` scans during `work`. */
 function searchedIn(work: () => void): number {
   const { includes } = Array.prototype;
   let searched = 0;
@@ -25,7 +25,7 @@ function searchedIn(work: () => void): number {
   return searched;
 }
 
-test("twice as many nodes make a plan search twice as much", () => {
+test("the planner's array searches grow linearly with the number of nodes", () => {
   const [some = 0, twice = 0] = [400, 800].map((nodes) => {
     const { state } = loadDesired(textFiles(Object.fromEntries(largeFleet(nodes, 4))));
     if (state === null) throw new Error("no state");
@@ -35,7 +35,7 @@ test("twice as many nodes make a plan search twice as much", () => {
   expect(twice).toBeLessThan(2.2 * some);
 });
 
-test("what is recorded of a node is looked up once for all of its units", () => {
+test("the planner looks up a node's observed state at most twice, however many units it has", () => {
   const nodes = 100;
   const { state } = loadDesired(textFiles(Object.fromEntries(largeFleet(nodes, 4))));
   if (state === null) throw new Error("no state");

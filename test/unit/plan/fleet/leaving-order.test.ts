@@ -3,7 +3,7 @@ import { startingPlans } from "../../../../src/plan/fleet/attempts.ts";
 import { planFleet } from "../../../../src/plan/fleet/planner.ts";
 import { heartbeat, MACHINE, marker, NO_RECORD, stateOf } from "../../../support/plan/recorded.ts";
 
-/** In which order they leave a node that nothing is asked of any more; each role with what it required. */
+/** Returns the order in which these roles are released from a node. Each role maps to the roles that it required. */
 function leaving(roles: Readonly<Record<string, readonly string[]>>) {
   const markers = Object.entries(roles).map(([role, requires]) =>
     marker({ unit: `role:${role}`, requires: requires.map((one) => `role:${one}` as const) }),
@@ -21,6 +21,6 @@ it.each([
   ["whatever their names are", { app: ["lib"], lib: [] }, ["role:app", "role:lib"]],
   ["one after the other", { app: ["mid"], base: [], mid: ["base"] }, ["role:app", "role:mid", "role:base"]],
   ["also where each has required the other", { app: ["lib"], lib: ["app"] }, ["role:lib", "role:app"]],
-])("what others required leaves after them, %s", (_what, roles, order) => {
+])("a removed role is released after the roles that required it, %s", (_what, roles, order) => {
   expect(leaving(roles)).toEqual(order);
 });

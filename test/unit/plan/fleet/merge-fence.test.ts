@@ -3,7 +3,7 @@ import { textContent } from "../../../../src/model/text-content.ts";
 import { staleMergeRefusal } from "../../../../src/plan/fleet/merge-fence.ts";
 import type { Lineage } from "../../../../src/ports/repository.ts";
 
-// A history is a line of merges, newest last: what each has for content, and the number in its fleet.yaml.
+// A history is a list of merges, oldest first, each with its content and its generation.
 interface Merge {
   readonly content: string;
   readonly generation: number | null;
@@ -14,7 +14,7 @@ const fleet = ({ generation }: Merge) =>
   textContent(`version: 2\n${generation === null ? "" : `generation: ${generation}\n`}`);
 const is = (content: string, generation: number | null): Merge => ({ content, generation });
 
-/** What git says of the newest commit of such a line, when the one at `recorded` was reconciled last. */
+/** Checks the newest commit of this history, given that the commit at index `recorded` was reconciled last. */
 function fence(line: readonly Merge[], recorded: number | null, over: Partial<Lineage> = {}) {
   const differs = (index: number) => JSON.stringify(line[index]) !== JSON.stringify(line[index - 1]);
   const newest = line.findLastIndex((_merge, index) => index === 0 || differs(index));
@@ -33,7 +33,7 @@ function fence(line: readonly Merge[], recorded: number | null, over: Partial<Li
   return staleMergeRefusal(lineage, { generation: head.generation ?? 1, commit: id(line.length - 1) }, last);
 }
 
-describe("the fence at a merge", () => {
+describe("the generation check before a merge is applied", () => {
   it.each<[string, readonly Merge[], number | null]>([
     ["the first commit of a fleet", [is("a", 1)], null],
     ["the first run on a fleet with a history", [is("a", 1), is("b", 2)], null],
@@ -48,7 +48,7 @@ describe("the fence at a merge", () => {
     ["a scheduled run on what was reconciled", [is("a", 42), is("b", 43)], 1],
     ["a scheduled run on what was let through before it was wrong", [is("a", 43), is("b", 43)], 1],
     ["a commit that touches no desired file", [is("a", 42), is("b", 43), is("b", 43)], 1],
-  ])("lets %s pass", (_what, line, recorded) => {
+  ])("accepts %s", (_what, line, recorded) => {
     expect(fence(line, recorded)).toBeNull();
   });
 
@@ -68,26 +68,26 @@ describe("the fence at a merge", () => {
       0,
       "--generation 43 --above 50",
     ],
-  ])("stops %s", (_what, line, recorded, bump) => {
+  ])("refuses %s", (_what, line, recorded, bump) => {
     const refusal = fence(line, recorded);
     expect(refusal?.code).toBe("stale-generation");
     expect(refusal?.hint).toBe(`Run: rollcall generation bump ${bump}`);
   });
 
-  it("names the merge that did it", () => {
+  it("names the commit that lowered the generation", () => {
     expect(fence([is("a", 42), is("b", 44), is("c", 43)], 0)?.message).toContain(`${id(2).slice(0, 12)} lowered`);
   });
 
-  it("stops what does not descend, even with the same content, and names no commit that main does not have", () => {
+  it("refuses rewritten history even with the same content, without suggesting the lost commit", () => {
     const refusal = fence([is("a", 42), is("a", 42)], 0, { descends: false });
     expect(refusal).toMatchObject({ code: "not-descending", hint: expect.not.stringContaining(id(0)) });
   });
 
-  it("stops where the clone cannot tell, before anything else", () => {
+  it("reports a shallow clone before any other problem", () => {
     expect(fence([is("a", 42), is("b", 43)], 0, { shallow: true, descends: false })?.code).toBe("shallow-clone");
   });
 
-  it("lets a fleet pass that has no desired files yet", () => {
+  it("accepts a repository that has no fleet files yet", () => {
     expect(fence([is("a", 1)], null, { newest: null })).toBeNull();
   });
 });

@@ -38,7 +38,7 @@ function stateFrom({ nodes, risk, content }: FleetSpec) {
   const roles = ROLES.map(
     (role, index) => [role, { resources: resources(role), risk: risk[index], ...requires(role) }] as const,
   );
-  // A role may only be required of nodes that have it.
+  // A node must also have every role that its roles require.
   const whole = roster.map(
     ([name, node]) =>
       [name, node.roles.includes("b") ? { ...node, roles: [...new Set(["a", ...node.roles])] } : node] as const,
@@ -48,7 +48,7 @@ function stateFrom({ nodes, risk, content }: FleetSpec) {
 
 const failing = fc.array(fc.integer({ min: 0, max: 8 }), { maxLength: 3 });
 
-it("a round has each of its targets in exactly one wave, and nobody whom it left out", () => {
+it("the planner puts each target in exactly one wave, and no excluded node in any", () => {
   fc.assert(
     fc.property(fleetSpec, fleetSpec, failing, (first, second, bad) => {
       const fleet = new SimulatedFleet(stateFrom(first));
@@ -67,7 +67,7 @@ it("a round has each of its targets in exactly one wave, and nobody whom it left
   );
 });
 
-it("a plan does not depend on the order in which nodes, roles and records stand", () => {
+it("the planner's result does not depend on the order of nodes, roles or observed state", () => {
   fc.assert(
     fc.property(fleetSpec, fleetSpec, failing, fc.nat({ max: 8 }), (first, second, bad, budget) => {
       const fleet = new SimulatedFleet(stateFrom(first));
