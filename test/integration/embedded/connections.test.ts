@@ -7,8 +7,8 @@ import { NODE_TRANSPORTS, type NodeTarget } from "../../../src/model/node/node.t
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { type EmbeddedFleet, startEmbeddedFleet } from "../../support/embedded/fleet.ts";
 
-/** What keeps a node from answering is an outcome of its own, and of that node alone (DESIGN §7). */
-describe("a connection", () => {
+/** Each reason why a node cannot be reached has its own outcome, which affects only that node. */
+describe("connecting to an embedded demo node with both SSH transports", () => {
   let fleet: EmbeddedFleet;
   let directory: string;
 
@@ -35,7 +35,7 @@ describe("a connection", () => {
     visitTimeoutMs: 600_000,
     ...other,
   });
-  /** Each over both ways: the two tell the same of a node. */
+  /** Observes the node over both transports, which must agree on the outcome. */
   async function outcome(to: NodeTarget): Promise<string> {
     const [first, second] = await Promise.all(NODE_TRANSPORTS.map((transport) => outcomeOver({ ...to, transport })));
     expect(second).toBe(first);
@@ -54,20 +54,20 @@ describe("a connection", () => {
     }
   }
 
-  it("to a known host with the right key is let in", async () => {
+  it("succeeds with a known host key and the right client key", async () => {
     expect(await outcome(target("one"))).toBe("observed");
   });
 
-  it("to a node whose sudo wants a password is told apart from a failed step", async () => {
+  it("reports sudo-refused when sudo wants a password, and succeeds with become: none", async () => {
     expect(await outcome(target("three"))).toBe("sudo-refused");
     expect(await outcome(target("three", { become: "none" }))).toBe("observed");
   });
 
-  it("goes by way of another node", async () => {
+  it("works through another node as jump host", async () => {
     expect(await outcome(target("two", { jump: target("one") }))).toBe("observed");
   });
 
-  it("to a node that was unplugged fails, and stands again when it is back", async () => {
+  it("reports an unplugged node as unreachable, and succeeds once it is back", async () => {
     await fleet.node("two").unplug();
     expect(await outcome(target("two"))).toBe("unreachable");
     await fleet.node("two").plugIn();

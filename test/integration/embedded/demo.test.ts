@@ -11,7 +11,7 @@ import { type EmbeddedFleet, startEmbeddedFleet } from "../../support/embedded/f
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-describe("npm start", () => {
+describe("the npm start demo", () => {
   let temporary: string;
 
   beforeEach(() => {
@@ -19,7 +19,7 @@ describe("npm start", () => {
     return () => rmSync(temporary, { recursive: true });
   });
 
-  /** Plays the demo into pipes; `onOutput` sees all of stdout so far. */
+  /** Runs the demo with piped output. `onOutput` receives all of stdout so far. */
   async function play(
     environment: NodeJS.ProcessEnv,
     onOutput = (_output: string, _stop: () => void) => {},
@@ -48,7 +48,7 @@ describe("npm start", () => {
     expect(readdirSync(temporary)).toEqual([]);
   }, 600_000);
 
-  it("plays the long tour with --full, and leaves nothing behind", async () => {
+  it("runs the long tour with --full, and leaves no temporary files", async () => {
     const { exitCode, stdout, stderr } = await play({}, undefined, ["--full"]);
     expect(stderr).not.toContain("did not come out");
     expect(exitCode).toBe(0);
@@ -70,12 +70,12 @@ describe("npm start", () => {
     ]);
     expect(stderr).toMatch(/web-01 step 1 of \d+/);
     expect(readdirSync(temporary)).toEqual([]);
-    // No cursor is moved and no colour set where nobody watches, and the demo's own lines have room on a screen.
+    // Piped output has no escape codes, and the demo's own lines fit on a screen.
     expect(stdout + stderr).not.toContain("\u001b");
     expect(story().flatMap(({ says }) => says.filter((line) => [...line].length > 100))).toEqual([]);
   }, 600_000);
 
-  it("says what is missing where there is no git", async () => {
+  it("exits 1 with a clear message when git is not installed", async () => {
     const { exitCode, stdout, stderr } = await play({ PATH: temporary });
     expect(stderr).toContain("git is not installed here");
     expect(stdout).not.toContain("$ rollcall");
@@ -83,7 +83,7 @@ describe("npm start", () => {
     expect(readdirSync(temporary)).toEqual([]);
   }, 600_000);
 
-  it("ends at once when it is interrupted, and leaves nothing behind", async () => {
+  it("exits 130 at once on SIGINT, and leaves no temporary files", async () => {
     const { exitCode, stdout } = await play({}, (output, stop) => {
       if (output.includes("$ rollcall reconcile")) stop();
     });
@@ -93,7 +93,7 @@ describe("npm start", () => {
   }, 600_000);
 });
 
-describe("a story that does not come out as told", () => {
+describe("the demo's scene runner", () => {
   let fleet: EmbeddedFleet;
 
   beforeAll(async () => {
@@ -133,7 +133,10 @@ describe("a story that does not come out as told", () => {
       0,
       'scene 1, "Look": on web-01, echo no >&2; false failed: no',
     ],
-  ] satisfies [string, Scene, number, string | null][])("%s", async (_what, scene, exit, trouble) => {
-    expect(await told(scene, exit)).toBe(trouble);
-  });
+  ] satisfies [string, Scene, number, string | null][])(
+    "reports a mismatch with the script, if there is one, for %s",
+    async (_what, scene, exit, trouble) => {
+      expect(await told(scene, exit)).toBe(trouble);
+    },
+  );
 });

@@ -5,11 +5,11 @@ import { EXAMPLE_INSTALLED, EXAMPLE_OUTDATED, EXAMPLE_PACKAGES } from "../../sup
 import { itemsOf, outcomes, startTrial, type Trial } from "../../support/embedded/trial.ts";
 
 const example = fileURLToPath(new URL("../../fixtures/sample-fleet/", import.meta.url));
-/** One of each class; db-02 and web-02 are as db-01 and web-01. */
+/** One node of each class. db-02 and web-02 are the same as db-01 and web-01. */
 const names = ["db-01", "desk-01", "web-01"];
 
-/** What `npm start` plays on the example fleet of this repository is true of its nodes. */
-describe("the example fleet", () => {
+/** These tests check the example fleet that `npm start` uses against its embedded nodes. */
+describe("the example fleet on embedded demo nodes", () => {
   let trial: Trial;
 
   beforeAll(async () => {
@@ -24,7 +24,7 @@ describe("the example fleet", () => {
   }, 60_000);
   afterAll(() => trial.close());
 
-  it("converges in one apply, told of step by step; an upgrade finds its service in a later pass", async () => {
+  it("reports each apply step in order, and converges, with a second apply for the service upgrade", async () => {
     const result = await trial.apply(...names);
     const others = names.filter((name) => !name.startsWith("web-"));
     expect(outcomes(result), JSON.stringify(result.outcomes)).toMatchObject(
@@ -41,14 +41,14 @@ describe("the example fleet", () => {
     expect(outcomes(await trial.apply("web-01"))).toEqual({ "web-01": "converged" });
   });
 
-  it.each(names)("answers over SSH what the model behind %s knows", async (name) => {
+  it.each(names)("returns over SSH the same facts as the in-memory model of %s", async (name) => {
     const { answered, model } = await trial.observe(name);
     expect(answered.kind).toBe("observed");
     if (answered.kind === "observed") expect(comparable(answered.facts)).toEqual(comparable(model));
   });
 });
 
-/** Without what the one side does not model: sizes of directories, numbers of accounts, boots, and time. */
+/** Drops the facts that only one side models: directory sizes, numeric ids, boot ids and times. */
 function comparable(facts: NodeFacts) {
   const paths = [...facts.paths].map(([path, { found }]) => {
     if (found === null) return [path, null];

@@ -7,8 +7,8 @@ import { itemsOf, outcomes, startTrial, type Trial } from "../../support/embedde
 
 const cases = readLoopCases();
 
-/** Every case is a node; the whole fleet is checked, applied and checked at once. */
-describe("the loop, over SSH, on embedded nodes", () => {
+/** Each case is one node. The whole fleet is checked, applied and checked again at once. */
+describe("check, apply and check over SSH on embedded demo nodes", () => {
   const repository = writeCaseRepository(cases);
   let trial: Trial | undefined;
   let first: CheckResult;
@@ -32,7 +32,7 @@ describe("the loop, over SSH, on embedded nodes", () => {
     rmSync(repository, { recursive: true });
   });
 
-  it.each(cases.map((one) => [one.name, one] as const))("%s", async (_name, one) => {
+  it.each(cases.map((one) => [one.name, one] as const))("give the expected results: %s", async (_name, one) => {
     expect(itemsOf(first, one.node)).toEqual(one.check);
     const message = applied.outcomes.find(({ node }) => node === one.node)?.message;
     expect(outcomes(applied)[one.node], message).toBe(one.outcome ?? "converged");

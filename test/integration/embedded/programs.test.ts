@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { adaptScript } from "../../support/embedded/machine/dialect.ts";
 import { Machine } from "../../support/embedded/machine/machine.ts";
 
-/** Each on a fresh node, as root: what Debian 12 prints, where just-bash alone would print something else or nothing. */
+/** Each script runs as root on a fresh node. The output is Debian 12's, which just-bash alone would not produce. */
 const PROGRAMS: readonly (readonly [string, string, string])[] = [
   ["stat does not follow a link", "ln -s /etc /l; stat -c '%F %N' /l", 'symbolic link "/l" -> "/etc"\n'],
   ["stat -L does", "ln -s /etc /l; stat -L -c %F /l", "directory\n"],
@@ -56,15 +56,15 @@ const PROGRAMS: readonly (readonly [string, string, string])[] = [
   ],
 ];
 
-describe("a program of an embedded node", () => {
-  it.each(PROGRAMS)("%s", async (_what, script, printed) => {
+describe("the emulated shell of an embedded demo node", () => {
+  it.each(PROGRAMS)("behaves like Debian: %s", async (_what, script, printed) => {
     const machine = new Machine({ name: "node" }, 0);
     await machine.boot("deploy");
     const { stdout } = await machine.run(script);
     expect(stdout).toBe(printed);
   });
 
-  it("takes a lock that another process waits for", async () => {
+  it("flock makes a second process wait until the lock is released", async () => {
     const machine = new Machine({ name: "node" }, 0);
     await machine.boot("deploy");
     const order: string[] = [];
@@ -79,7 +79,7 @@ describe("a program of an embedded node", () => {
     expect(order).toEqual(["first", "second"]);
   });
 
-  it("does not hang a node: a loop without end is ended", async () => {
+  it("ends an infinite loop instead of hanging", async () => {
     const machine = new Machine({ name: "node" }, 0);
     await machine.boot("deploy");
     const { exitCode, stderr } = await machine.run("while :; do :; done");
@@ -88,7 +88,7 @@ describe("a program of an embedded node", () => {
   });
 });
 
-describe("what is rewritten for just-bash", () => {
+describe("adaptScript", () => {
   it.each([
     ["exec </dev/null", ":"],
     ["exec 3>&- 9>&-", ":"],
@@ -100,7 +100,7 @@ describe("what is rewritten for just-bash", () => {
     ["for rc_path do", 'for rc_path in "$@"; do'],
     ["for x in a b; do", "for x in a b; do"],
     ['s=$(sha256sum <"$2") || return 1', 's=$(sha256sum -- "$2") || return 1'],
-  ])("%s", (line, adapted) => {
+  ])("rewrites a shell line only if just-bash needs it: %s", (line, adapted) => {
     expect(adaptScript(`echo before\n${line}\necho after\n`)).toBe(`echo before\n${adapted}\necho after\n`);
   });
 });

@@ -8,12 +8,12 @@ import { answerOf, closeServers, trial } from "../../support/github/forge-fixtur
 closeServers();
 const GET = "pulls/get";
 
-describe("trouble of the forge", () => {
+describe("the GitHub client", () => {
   it.each([
     ["500", { kind: "answer", status: 500 } as const],
     ["a reset", { kind: "reset" } as const],
     ["half of an answer", { kind: "truncated" } as const],
-  ])("is waited out: %s", async (_what, fault) => {
+  ])("retries a read until it succeeds after %s", async (_what, fault) => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     github.fault({ on: GET, times: 3, ...fault });
@@ -21,7 +21,7 @@ describe("trouble of the forge", () => {
     expect(github.requests).toHaveLength(4);
   });
 
-  it("ends after four tries", async () => {
+  it("gives up after four attempts", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     github.fault({ on: GET, times: 99, kind: "answer", status: 502 });
@@ -29,7 +29,7 @@ describe("trouble of the forge", () => {
     expect(github.requests).toHaveLength(4);
   });
 
-  it("is a network failure when there is no answer in time, or nobody at all", async () => {
+  it("reports a network failure on a timeout or a closed server", async () => {
     const { forge, world, github } = await trial({ timeoutMs: 50 });
     const { number } = world.pull("octocat");
     github.fault({ on: GET, times: 99, kind: "silent" });
@@ -38,7 +38,7 @@ describe("trouble of the forge", () => {
     expect(await forge.pullRequest(number)).toMatchObject({ code: "network" });
   });
 
-  it("keeps words of an answer on one line", async () => {
+  it("joins a multi-line error message into one line", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     github.fault({ on: GET, kind: "answer", status: 404, message: "no\n::add-mask::x" });
@@ -47,10 +47,10 @@ describe("trouble of the forge", () => {
   });
 });
 
-describe("limits", () => {
+describe("the GitHub client at a rate limit", () => {
   const refusal = { kind: "answer", status: 403 } as const;
 
-  it("are waited for, and a write that one refused is repeated, since it was not done", async () => {
+  it("waits for a short limit, and repeats the write that it refused", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     const [on, message] = ["issues/create-comment", "You have exceeded a secondary rate limit."];
@@ -62,7 +62,7 @@ describe("limits", () => {
     expect(github.requests.filter((one) => one === on)).toHaveLength(3);
   });
 
-  it("are not waited for when they last an hour", async () => {
+  it("fails with rate-limited instead of waiting for an hour", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     world.now = Date.now();
@@ -74,8 +74,8 @@ describe("limits", () => {
   });
 });
 
-describe("tokens", () => {
-  it("that expired are read anew once", async () => {
+describe("the GitHub client's token", () => {
+  it("is read again once when it has expired", async () => {
     const trying = await trial();
     const { number } = trying.world.pull("octocat");
     answerOf(await trying.forge.pullRequest(number));
@@ -86,7 +86,7 @@ describe("tokens", () => {
     expect(trying.github.requests).toHaveLength(3);
   });
 
-  it("that expired and have no successor fail with what to do", async () => {
+  it("fails with a hint when it has expired and there is no new one", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     world.now += 3_600_000;
@@ -97,7 +97,7 @@ describe("tokens", () => {
     expect(github.requests).toHaveLength(1);
   });
 
-  it("that may not write are forbidden, which is no limit", async () => {
+  it("fails with forbidden, without a retry, when it lacks write permission", async () => {
     const { forge, world, github } = await trial({ permissions: ["issues:read", "pull_requests:read"] });
     const { number } = world.pull("octocat");
     expect(await forge.createComment(number, "x")).toMatchObject({ code: "forbidden" });
@@ -105,7 +105,7 @@ describe("tokens", () => {
   });
 });
 
-describe("the environment", () => {
+describe("forgeFromEnvironment", () => {
   const given = { GITHUB_REPOSITORY: "acme/fleet", GITHUB_TOKEN: "first-token" };
 
   it.each([
@@ -114,11 +114,11 @@ describe("the environment", () => {
     ["no-token", { ...given, GITHUB_TOKEN: "" }],
     ["api-url", { ...given, GITHUB_API_URL: "http://forge.example.org" }],
     ["api-url", { ...given, GITHUB_API_URL: "nonsense" }],
-  ])("is refused: %s", (code, environment) => {
+  ])("rejects invalid GitHub variables with %s", (code, environment) => {
     expect(forgeFromEnvironment(environment)).toMatchObject({ kind: "problem", code });
   });
 
-  it("reads the token's file again", async () => {
+  it("reads GITHUB_TOKEN_FILE again when the token expires", async () => {
     const { github, world } = await trial();
     const { number } = world.pull("octocat");
     const directory = await mkdtemp(join(tmpdir(), "token-"));

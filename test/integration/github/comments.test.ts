@@ -6,8 +6,8 @@ const BOT = "github-actions[bot]";
 
 closeServers();
 
-describe("our comment", () => {
-  it("is made, found again and edited in place", async () => {
+describe("rollcall's marked GitHub comment", () => {
+  it("is created, found by its marker and edited in place", async () => {
     const { forge, world } = await trial();
     const { number } = world.pull("octocat");
     const made = answerOf(await forge.createComment(number, `${MARK}\nfirst`));
@@ -17,7 +17,7 @@ describe("our comment", () => {
     expect([...world.comments.values()].map((one) => one.body)).toEqual([`${MARK}\nsecond`]);
   });
 
-  it("is not the same mark by another author", async () => {
+  it("is not confused with another author's comment that has the same marker", async () => {
     const { forge, world } = await trial();
     world.person("mallory", "read");
     const { number } = world.pull("mallory");
@@ -25,7 +25,7 @@ describe("our comment", () => {
     expect(answerOf(await forge.findComment(number, MARK))).toBeNull();
   });
 
-  it("is not a quotation of the mark, nor a longer mark", async () => {
+  it("is not confused with a quoted marker or a longer one", async () => {
     const { forge, world } = await trial();
     const { number } = world.pull("octocat");
     world.comment(number, BOT, `answer\n${MARK}\nquoted`);
@@ -33,7 +33,7 @@ describe("our comment", () => {
     expect(answerOf(await forge.findComment(number, MARK))).toBeNull();
   });
 
-  it("is found past a hundred comments, and the oldest of two counts", async () => {
+  it("is found beyond the first page of comments, and the oldest of two is used", async () => {
     const { forge, world } = await trial();
     const { number } = world.pull("octocat");
     for (let index = 0; index < 205; index++) world.comment(number, "octocat", `talk ${index}`);
@@ -42,7 +42,7 @@ describe("our comment", () => {
     expect(answerOf(await forge.findComment(number, MARK))?.id).toBe(oldest.id);
   });
 
-  it("is a person's where the token is", async () => {
+  it("is the token owner's comment when a personal token is used", async () => {
     const { forge, world } = await trial({ login: "octocat" });
     const { number } = world.pull("octocat");
     world.comment(number, BOT, MARK);
@@ -50,7 +50,7 @@ describe("our comment", () => {
     expect(answerOf(await forge.findComment(number, MARK))?.id).toBe(mine.id);
   });
 
-  it("tells when somebody deleted it", async () => {
+  it("fails to update with not-found after it was deleted", async () => {
     const { forge, world } = await trial();
     const { number } = world.pull("octocat");
     const made = answerOf(await forge.createComment(number, MARK));
@@ -58,7 +58,7 @@ describe("our comment", () => {
     expect(await forge.updateComment(made.id, "again")).toMatchObject({ kind: "failed", code: "not-found" });
   });
 
-  it("is told on a closed pull request too, and not on a deleted or locked issue", async () => {
+  it("can be posted on a closed pull request, but not on a deleted or locked issue", async () => {
     const { forge, world } = await trial();
     const closed = world.pull("octocat", { merged: true }, { state: "closed" });
     answerOf(await forge.createComment(closed.number, MARK));
@@ -68,7 +68,7 @@ describe("our comment", () => {
     expect(await forge.createComment(locked.number, MARK)).toMatchObject({ code: "forbidden" });
   });
 
-  it("holds 65,536 characters and no more", async () => {
+  it("is refused without a request when it exceeds 65,536 characters", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     const made = answerOf(await forge.createComment(number, "x".repeat(65_536)));
@@ -78,7 +78,7 @@ describe("our comment", () => {
     expect(github.requests).toHaveLength(before);
   });
 
-  it("gets a reaction, once", async () => {
+  it("a reaction to a command comment is added only once", async () => {
     const { forge, world } = await trial();
     const { number } = world.pull("octocat");
     const { id } = world.comment(number, "octocat", "/rollcall plan --live");
@@ -89,8 +89,8 @@ describe("our comment", () => {
   });
 });
 
-describe("a comment whose answer was lost", () => {
-  it.each(["lost", "truncated"] as const)("is not made twice (%s)", async (kind) => {
+describe("creating a GitHub comment when the response is lost", () => {
+  it.each(["lost", "truncated"] as const)("does not post it twice (%s)", async (kind) => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     github.fault({ on: "issues/create-comment", kind });
@@ -98,7 +98,7 @@ describe("a comment whose answer was lost", () => {
     expect([...world.comments.keys()]).toEqual([made.id]);
   });
 
-  it("is not made twice when the answer was a 502", async () => {
+  it("does not post it twice after a 502", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     github.fault({ on: "issues/create-comment", kind: "answer", status: 502, done: true });
@@ -106,7 +106,7 @@ describe("a comment whose answer was lost", () => {
     expect(world.comments.size).toBe(1);
   });
 
-  it("is made again when it surely is not there, though one like it is from before", async () => {
+  it("retries when the comment is missing, even though an identical older one exists", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     world.comment(number, BOT, MARK);
@@ -117,7 +117,7 @@ describe("a comment whose answer was lost", () => {
     expect(world.comments.size).toBe(3);
   });
 
-  it("is left when nobody can say", async () => {
+  it("fails without a retry when the comments cannot be listed either", async () => {
     const { forge, world, github } = await trial();
     const { number } = world.pull("octocat");
     github.fault({ on: "issues/create-comment", kind: "lost" });

@@ -24,7 +24,7 @@ const generation = (number: number | string) => ({
   "roster/fleet.yaml": files["roster/fleet.yaml"].replace("42", String(number)),
 });
 
-/** main at generation 42, and a branch of it checked out. */
+/** Creates main at generation 42 and checks out a branch of it. */
 function branched(): GitFleet {
   const fleet = gitFleet();
   fleet.commit(files);
@@ -62,9 +62,9 @@ const CHANGES: Record<string, Record<string, string | null>> = {
   "a policy of the fleet changed": { "roster/fleet.yaml": `${files["roster/fleet.yaml"]}observed_branch: seen\n` },
 };
 
-describe("the generation fence", () => {
+describe("the generation check of validate", () => {
   it.each(Object.entries(CHANGES))(
-    "%s, without a bump: stale, exit 2, and the line that mends it",
+    "exits 2 and prints the fix for %s without a generation bump",
     async (_name, change) => {
       const fleet = branched();
       fleet.commit(change);
@@ -86,13 +86,13 @@ describe("the generation fence", () => {
     },
   );
 
-  it("counts the working tree, not only commits", async () => {
+  it("also counts uncommitted changes", async () => {
     const fleet = branched();
     fleet.write({ "roster/nodes/b.yaml": node("b") });
     expect(await validate(fleet)).toMatchObject({ exitCode: 2, codes: ["stale-generation"] });
   });
 
-  it("has nothing to say of what lies elsewhere, and compares with main by itself", async () => {
+  it("ignores files outside the fleet, and compares with main by default", async () => {
     const fleet = branched();
     fleet.commit({ "README.md": "x", "host-roles-notes.md": "y" });
     expect(await validate(fleet)).toMatchObject({ exitCode: 0, codes: [] });
@@ -100,7 +100,7 @@ describe("the generation fence", () => {
     expect(await validate(fleet, null)).toMatchObject({ exitCode: 2, codes: ["stale-generation"] });
   });
 
-  it("takes a gap and several bumps, but not a number that falls", async () => {
+  it("accepts a generation that skips numbers, but not one that decreases", async () => {
     const fleet = branched();
     fleet.commit({ ...generation(57), "roster/nodes/b.yaml": node("b") });
     expect(await validate(fleet)).toMatchObject({ exitCode: 0, generation: 57 });
@@ -110,7 +110,7 @@ describe("the generation fence", () => {
     expect(stale.diagnostics[0]?.hint).toBe("Run: rollcall generation bump --generation 41 --above 42");
   });
 
-  it("accepts the second of two branches that both say 43, and not a third that starts from there", async () => {
+  it("accepts two parallel branches with the same new generation, but not a later one that reuses it", async () => {
     const fleet = branched();
     fleet.commit({ ...generation(43), "roster/nodes/b.yaml": node("b") });
     fleet.git("switch", "--quiet", "--create", "other", "main");
@@ -127,7 +127,7 @@ describe("the generation fence", () => {
     expect(await validate(fleet)).toMatchObject({ exitCode: 0 });
   });
 
-  it("asks for main's newer changes first, and takes none of them for one of this branch", async () => {
+  it("reports behind-main, and does not count main's newer changes as the branch's own", async () => {
     const fleet = branched();
     fleet.write({ ...generation(43), "host-roles/edge.yaml": FILE.replace("version: 1", "version: 2") });
     fleet.git("switch", "--quiet", "main");
@@ -144,7 +144,7 @@ describe("the generation fence", () => {
     expect(await validate(fleet, null)).toMatchObject({ exitCode: 0, codes: [] });
   });
 
-  it("is incremented once per branch, and by every edit that names it", async () => {
+  it("generation bump increments once per branch, or each time when --generation is given", async () => {
     const fleet = branched();
     const bump = async (expected: number | null) => {
       const ports = { editor: desiredEditor(fleet.root), repository: gitRepository(fleet.root) };
@@ -160,7 +160,7 @@ describe("the generation fence", () => {
     expect(await bump(43)).toMatchObject({ ok: false });
   });
 
-  it("lets the first fleet of a repository in, and a base whose number cannot be read be mended", async () => {
+  it("accepts the first fleet in a repository, and a fix for an unreadable base generation", async () => {
     const fleet = gitFleet();
     fleet.commit({ "README.md": "x" });
     fleet.git("switch", "--quiet", "--create", "work");
@@ -172,7 +172,7 @@ describe("the generation fence", () => {
     expect(await validate(fleet, "work")).toMatchObject({ exitCode: 0, codes: [] });
   });
 
-  it("refuses a base that is not here, as in a clone without its history", async () => {
+  it("exits 64 when the base ref does not exist locally", async () => {
     const fleet = branched();
     const { exitCode, document } = await runValidate(
       { repository: gitRepository(fleet.root), signatures: parcelVerifier },
@@ -182,20 +182,20 @@ describe("the generation fence", () => {
     expect(document).toMatchObject({ ok: false, error: { code: "unknown-base" } });
   });
 
-  it("says 1, not 2, when the number is not all that is wrong", async () => {
+  it("exits 1 instead of 2 when there are other errors too", async () => {
     const fleet = branched();
     fleet.commit({ "roster/nodes/b.yaml": "name: b\nclass: server\n" });
     expect(await validate(fleet)).toMatchObject({ exitCode: 1, codes: ["stale-generation", "missing-key"] });
   });
 
-  it("costs one git process for ignored files and one for commits", async () => {
+  it("starts only two git processes", async () => {
     const fleet = branched();
     expect(await countGit(async () => void (await validate(fleet)))).toEqual(["ls-files", "cat-file"]);
   });
 });
 
 // host-state/2.version-bump
-describe("the version of a changed role", () => {
+describe("the role version check of validate", () => {
   const bumped = generation(43);
   const manifest = (text: string) => ({ ...bumped, "host-roles/edge.yaml": text });
 
@@ -203,7 +203,7 @@ describe("the version of a changed role", () => {
     ["a shipped file", { ...bumped, "host-roles/edge/files/motd": "goodbye\n" }],
     ["a resource", manifest(FILE.replace("/etc/motd", "/etc/issue"))],
     ["the description", manifest(FILE.replace("Test.", "Other."))],
-  ])("%s", async (_name, change) => {
+  ])("requires a higher version when %s changes", async (_name, change) => {
     const fleet = branched();
     fleet.commit(change);
     const { exitCode, codes, diagnostics } = await validate(fleet);
@@ -219,7 +219,7 @@ describe("the version of a changed role", () => {
     expect(await validate(fleet)).toMatchObject({ exitCode: 0, codes: [] });
   });
 
-  it("may not fall, even when nothing else changed", async () => {
+  it("rejects a lower version even when nothing else changed", async () => {
     const fleet = gitFleet();
     fleet.commit({ ...files, "host-roles/edge.yaml": FILE.replace("version: 1", "version: 5") });
     fleet.git("switch", "--quiet", "--create", "work");
@@ -229,7 +229,7 @@ describe("the version of a changed role", () => {
     expect(diagnostics[0]?.hint).toBe("Write version: 6, or run: rollcall generation bump");
   });
 
-  it("need not rise for comments, key order and spelling, or for a new or removed role", async () => {
+  it("needs no new version for comments, key order or quoting, or for an added or removed role", async () => {
     const fleet = branched();
     const respelled = `# hello\nversion: "1"\nrole: edge\ndescription: 'Test.'\nresources:\n  - path: /etc/motd\n    source: motd\n    type: file\n    mode: '644'\n`;
     fleet.commit({ ...manifest(respelled), "host-roles/new.yaml": role("new") });
@@ -240,7 +240,7 @@ describe("the version of a changed role", () => {
   });
 });
 
-it("parcels that were signed for the fleet that it was a copy of must be signed again", async () => {
+it("validate requires parcels to be signed again after the fleet id changes", async () => {
   const fleet = gitFleet();
   const identified = (id: string, generation: number) => ({
     "roster/fleet.yaml": `version: 2\nfleet: { id: ${id} }\ngeneration: ${generation}\n`,

@@ -36,7 +36,7 @@ interface Logged {
   readonly bodies?: readonly RolloutEventBody[];
 }
 
-/** Adds a rollout's log to what is there. */
+/** Adds a rollout's log to the existing files. */
 const logged = ({ digest, generation, at = OLD, bodies = DONE }: Logged, files: ObservedFiles): ObservedWrites => {
   const begun = created([["a"]], { digest, generation });
   const events = [begun, ...bodies].map((body) => ({ ...unplaced(body), at }));
@@ -46,7 +46,10 @@ const logged = ({ digest, generation, at = OLD, bodies = DONE }: Logged, files: 
 const state = (node: string) => nodeStateText({ v: 1, node, machine_id: null, markers: [] });
 const directoryOf = (digest: string) => rolloutDirectory("role:edge", digest);
 
-/** A fleet with this on its record, and the doors of a controller to it. `remote` is null where the record lives in the checkout. */
+/**
+ * Creates a fleet with these rollouts in observed state, and a controller's ports for it. `remote` is null for local
+ * state.
+ */
 async function fleet(where: "remote" | "local", rollouts: readonly Logged[]) {
   const remote = where === "remote" ? bareRemote() : null;
   const directory = fleetCheckout(remote, FLEET);
@@ -55,7 +58,7 @@ async function fleet(where: "remote" | "local", rollouts: readonly Logged[]) {
   const ports = { repository: gitRepository(directory), store: () => storeIn(directory, clock), clock };
   const at = remote?.path ?? directory;
   const git = (...words: string[]) => gitIn(at, ...words);
-  /** Path and blob of each file of the record. */
+  /** Lists the path and blob of each file of observed state. */
   const listed = () => git("ls-tree", "-r", "refs/heads/observed").split("\n").filter(Boolean);
   return { remote, directory, clock, doors: ports, git, listed };
 }
@@ -63,7 +66,7 @@ async function fleet(where: "remote" | "local", rollouts: readonly Logged[]) {
 const oldOnes = [1, 2, 3].map((generation) => ({ digest: digestOf(`${generation}`), generation }));
 
 describe.each(["remote", "local"] as const)("observed compact (%s)", (where) => {
-  it("says what it drops, and keeps the rest byte for byte under a new root", async () => {
+  it("lists the dropped files, and keeps the others unchanged in a single new root commit", async () => {
     const { doors, directory, clock, git, listed } = await fleet(where, oldOnes);
     const odd = "not UTF-16 \u{1f600}, not JSON {\r\n";
     const nodes = { [nodeStatePath("a")]: state("a"), [nodeStatePath("b")]: state("b"), [nodeReportPath("gone")]: odd };
@@ -80,21 +83,21 @@ describe.each(["remote", "local"] as const)("observed compact (%s)", (where) => 
     expect(before).toHaveLength(listed().length + 3);
     expect(git("rev-list", "--count", "refs/heads/observed")).toBe("1");
 
-    // Once more there is nothing to do, and nothing is written.
+    // A second compaction has nothing to do and writes nothing.
     const tip = git("rev-parse", "refs/heads/observed");
     const again = await runCompact(doors, { ...OPTIONS, runId: "compact-2" });
     expect(again).toMatchObject({ exitCode: 0, document: { compacted: false, rollouts: [], paths: [] } });
     expect(git("rev-parse", "refs/heads/observed")).toBe(tip);
   });
 
-  it("does nothing where there is no record yet", async () => {
+  it("does nothing when there is no observed state yet", async () => {
     const { doors, git } = await fleet(where, []);
     const result = await runCompact(doors, OPTIONS);
     expect(result).toMatchObject({ exitCode: 0, document: { compacted: false, commit: null } });
     expect(git("for-each-ref", "--format=%(refname)", "refs/heads/observed", "refs/heads/observed-live")).toBe("");
   });
 
-  it("is refused while somebody else holds the lock, and frees its own", async () => {
+  it("is refused while another run holds the lock, and releases its own lock", async () => {
     const { doors, directory, clock, git } = await fleet(where, oldOnes);
     const lock = await held(storeIn(directory, clock), "reconcile-1");
     const tip = git("rev-parse", "refs/heads/observed");
@@ -107,7 +110,7 @@ describe.each(["remote", "local"] as const)("observed compact (%s)", (where) => 
     expect(byHand.document).toMatchObject({ ok: true, took_over: expect.stringMatching(/reconcile-2.*it hangs/) });
   });
 
-  it("writes nothing once the lock was taken from it", async () => {
+  it("writes nothing after another run takes over its lock", async () => {
     const { doors, directory, clock, git } = await fleet(where, oldOnes);
     const tip = git("rev-parse", "refs/heads/observed");
     const store = storeIn(directory, clock);
@@ -125,7 +128,7 @@ describe.each(["remote", "local"] as const)("observed compact (%s)", (where) => 
 });
 
 describe("observed compact", () => {
-  it("keeps to the retention it was given, to the millisecond", async () => {
+  it("applies the retention period to the millisecond", async () => {
     const moments = ["2026-11-29T12:00:00.000Z", "2026-11-30T11:00:00.000Z", "2026-11-30T11:00:00.000Z"];
     const edge = oldOnes.map((one, index) => ({ ...one, at: moments[index] ?? NOW }));
     const { doors } = await fleet("local", edge);
@@ -134,7 +137,7 @@ describe("observed compact", () => {
     expect(shorter).toMatchObject({ document: { rollouts: [`role:edge@${digestOf("1").slice(0, 12)}`] } });
   });
 
-  it("keeps a log of which a line cannot be read", async () => {
+  it("keeps a rollout log that has an unreadable line", async () => {
     const { doors, directory, clock, listed } = await fleet("local", oldOnes);
     const path = `${directoryOf(digestOf("1"))}/run-1.jsonl`;
     await record(storeIn(directory, clock), (files) => new Map([[path, `${files.read(path)}{"event":\n`]]));
@@ -144,11 +147,11 @@ describe("observed compact", () => {
   });
 });
 
-describe("a signal that meets a compaction", () => {
+describe("a rollout signal that races with observed compact", () => {
   const STOPPED: Logged = { digest: CURRENT, generation: 4, bodies: [wave(1), begin("a"), fail("a")] };
   const word = { unit: "role:edge", nodes: [], reason: "seen to it", acceptAlreadyTrue: false, by: "hubot" };
 
-  it("first loses nothing: its rollout is spoken of again, and stays", async () => {
+  it("is kept with its rollout when it lands first", async () => {
     const ended = { ...STOPPED, bodies: [...(STOPPED.bodies ?? []), { event: "superseded", by: "x" } as const] };
     const newer = { digest: digestOf("f"), generation: 5 };
     const { doors, directory, clock, remote } = await fleet("remote", [...oldOnes, ended, newer]);
@@ -157,7 +160,7 @@ describe("a signal that meets a compaction", () => {
     const store = storeIn(directory, clock);
     let said: Promise<{ readonly exitCode: number }> | undefined;
     const asked: string[][] = [];
-    // The signal lands after the compaction has decided what goes, and before its push.
+    // The signal lands after the compaction has chosen what to drop, and before its push.
     const met: typeof store = {
       ...store,
       async reroot(edit, options) {
@@ -184,7 +187,7 @@ describe("a signal that meets a compaction", () => {
     expect(remote.git("rev-list", "--count", "observed")).toBe("1");
   });
 
-  it("second is said on the new root, by one who knew the old history", async () => {
+  it("is written on top of the compacted history when it lands second", async () => {
     const { doors, clock, remote } = await fleet("remote", [...oldOnes, STOPPED]);
     if (remote === null) throw new Error("it has a remote");
     const other = clone(remote);

@@ -53,7 +53,7 @@ function recordOf(texts: Record<string, string>): ObservedStore {
   };
 }
 
-/** What was prepared is what a pull request could carry. */
+/** Expects the working tree to pass validation against main, as a pull request must. */
 export async function validated(fleet: GitFleet): Promise<void> {
   expect(
     await runValidate({ repository: gitRepository(fleet.root), signatures: parcelVerifier }, { base: "main" }),

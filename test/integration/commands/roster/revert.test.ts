@@ -10,7 +10,7 @@ import { marker } from "../../../support/plan/recorded.ts";
 import { fleetText, repository, revert, roleText, validated } from "./revert-fleet.ts";
 
 describe("revert COMMIT", () => {
-  it("undoes what the newest commit changed, bumps, raises the role's version, and commits nothing", async () => {
+  it("undoes the newest commit in the working tree, and increments the generation and role version", async () => {
     const fleet = repository();
     const bad = fleet.commit({
       "roster/fleet.yaml": fleetText(2),
@@ -35,7 +35,7 @@ describe("revert COMMIT", () => {
     await validated(fleet);
   });
 
-  it("brings back what was removed, whatever bytes it has", async () => {
+  it("restores a deleted binary file byte for byte", async () => {
     const fleet = repository();
     const bytes = Uint8Array.of(0, 255, 254, 10);
     fleet.commit({ "roster/fleet.yaml": fleetText(2), "roster/known_hosts": bytes });
@@ -44,7 +44,7 @@ describe("revert COMMIT", () => {
     expect(new Uint8Array(readFileSync(join(fleet.root, "roster/known_hosts")))).toEqual(bytes);
   });
 
-  it("undoes an older commit on top of what came since, line by line", async () => {
+  it("undoes an older commit line by line, keeping later changes", async () => {
     const fleet = repository();
     const end = "\n# what follows\n# is further down\n";
     fleet.commit({ "roster/fleet.yaml": fleetText(2, end) });
@@ -63,7 +63,7 @@ describe("revert COMMIT", () => {
     await validated(fleet);
   });
 
-  it("refuses by name what has been changed on the same lines since, and writes nothing", async () => {
+  it("names the file and writes nothing when later commits changed the same lines", async () => {
     const fleet = repository();
     const older = fleet.commit({ "roster/fleet.yaml": fleetText(2), "host-roles/web.yaml": roleText(2, "two") });
     fleet.commit({ "roster/fleet.yaml": fleetText(3), "host-roles/web.yaml": roleText(3, "three") });
@@ -73,7 +73,7 @@ describe("revert COMMIT", () => {
     expect(fleet.git("status", "--porcelain")).toBe("");
   });
 
-  it("takes a merge against its first parent, and works on what is not committed yet", async () => {
+  it("undoes a merge relative to its first parent, and keeps uncommitted changes", async () => {
     const fleet = repository();
     fleet.git("switch", "--quiet", "-c", "side");
     fleet.commit({ "roster/fleet.yaml": fleetText(2), "roster/nodes/b.yaml": node("b") });
@@ -87,7 +87,7 @@ describe("revert COMMIT", () => {
     expect(await revert(fleet, "HEAD", 3)).toMatchObject({ exitCode: 0, document: { changed: [], generation: 3 } });
   });
 
-  it("says what cannot be: another generation, no such commit, nothing of ours, a parcel, what others still need", async () => {
+  it("refuses a stale generation, an unknown or unrelated commit, a parcel and a role still in use", async () => {
     const fleet = repository();
     const role = fleet.commit({
       "roster/fleet.yaml": fleetText(2),
@@ -113,7 +113,7 @@ describe("revert COMMIT", () => {
 });
 
 describe("revert UNIT", () => {
-  it("brings back an agent on each node that had it, and nothing else in their files", async () => {
+  it("restores an agent's previous definition on each node, and leaves other keys alone", async () => {
     const agents = (model: string) => `agents: [{ name: x, model: ${model}, launch: { command: sh } }]\n`;
     const fleet = repository();
     fleet.commit({ "roster/fleet.yaml": fleetText(2), "roster/nodes/b.yaml": node("b", agents("m-1")) });
@@ -128,7 +128,7 @@ describe("revert UNIT", () => {
     expect(await revert(fleet, "agent:y", 4)).toMatchObject({ exitCode: 64 });
   });
 
-  it("without a record goes to what stood before the newest change of the role", async () => {
+  it("restores the role as it was before its newest change when there is no observed state", async () => {
     const fleet = repository();
     fleet.commit({ "roster/fleet.yaml": fleetText(2), "host-roles/web.yaml": roleText(5, "two") });
     fleet.commit({ "roster/fleet.yaml": fleetText(3), "roster/nodes/b.yaml": node("b") });
@@ -138,7 +138,7 @@ describe("revert UNIT", () => {
     await validated(fleet);
   });
 
-  it("with a record goes to what the last completed rollout before had, files and all", async () => {
+  it("restores the role and its files from the last completed rollout", async () => {
     const fleet = repository();
     const good = fleet.commit({
       "roster/fleet.yaml": fleetText(2),
@@ -168,7 +168,7 @@ describe("revert UNIT", () => {
     await validated(fleet);
   });
 
-  it("of a role that was retired names what gives it back to its nodes", async () => {
+  it("restores a deleted role, and prints the command that assigns it to its nodes again", async () => {
     const fleet = repository();
     fleet.commit({
       "roster/fleet.yaml": fleetText(2),
@@ -180,7 +180,7 @@ describe("revert UNIT", () => {
     expect((document as { next: string[] }).next[0]).toBe("rollcall node set a roles+=web");
   });
 
-  it("brings back what it required, where that went with it", async () => {
+  it("also restores a required role that was deleted together with the role", async () => {
     const fleet = repository();
     const base = roleText(1, "x").replace("role: web", "role: base").replace("/etc/site", "/etc/base");
     const roles = { "host-roles/base.yaml": base, "host-roles/web.yaml": `${roleText(2, "two")}requires: [base]\n` };
@@ -193,7 +193,7 @@ describe("revert UNIT", () => {
     await validated(fleet);
   });
 
-  it("of a new role takes it away again, from its nodes too", async () => {
+  it("deletes a newly added role, and removes it from its nodes", async () => {
     const fleet = repository();
     const nodes = { "roster/nodes/a.yaml": node("a", "roles: [web, new]\n"), "roster/nodes/b.yaml": node("b") };
     const text = roleText(1, "x").replace("role: web", "role: new").replace("/etc/site", "/etc/new");
@@ -203,13 +203,13 @@ describe("revert UNIT", () => {
     expect(added).toMatchObject({ exitCode: 0, document: { changed } });
     expect(fleet.read("roster/nodes/a.yaml")).toBe(node("a", "roles: [web]\n"));
     await validated(fleet);
-    // Its first commit is that of the repository.
+    // This role was added in the repository's first commit.
     expect(await revert(fleet, "role:web", 3)).toMatchObject({ exitCode: 0 });
     expect(fleet.read("roster/nodes/a.yaml")).not.toContain("web");
     await validated(fleet);
   });
 
-  it("of a new role gives each node back what it had replaced there, and nothing that left later", async () => {
+  it("gives each node back the role that a new role replaced, but not roles removed later", async () => {
     const fleet = repository();
     const named = (name: string) =>
       roleText(1, name).replace("role: web", `role: ${name}`).replace("/site", `/${name}`);
@@ -238,7 +238,7 @@ describe("revert UNIT", () => {
   it.each([
     ["a role", "role:new", "roles: [new]\n"],
     ["an agent", "agent:x", "agents: [{ name: x, model: m, launch: { command: sh } }]\n"],
-  ])("of %s that is new keeps what is still there, since it waits for it", async (_what, unit, having) => {
+  ])("of %s that is new keeps the old roles that are still applied on the node", async (_what, unit, having) => {
     const fleet = repository();
     const manifest = roleText(1, "new").replace("role: web", "role: new").replace("/site", "/new");
     fleet.commit({ "roster/fleet.yaml": fleetText(2), "roster/nodes/a.yaml": node("a", "aliases: [was-a]\n") });
@@ -252,7 +252,7 @@ describe("revert UNIT", () => {
     await validated(fleet);
   });
 
-  it("says when there is no such role", async () => {
+  it("suggests a similar name for an unknown role", async () => {
     const fleet = repository();
     expect(await revert(fleet, "role:wbe", 1)).toMatchObject({
       exitCode: 64,
@@ -286,7 +286,7 @@ function completedRollout(of: { digest: string; generation: number; commit: stri
   return { [segmentPath("role:web", of.digest, "run-1")]: lines.join("") };
 }
 
-describe("revert UNIT refuses and names the commits", () => {
+describe("revert UNIT fails as ambiguous and lists the commits", () => {
   const manifests = (...names: string[]) =>
     Object.fromEntries(
       names.map((name) => [

@@ -5,7 +5,7 @@ import type { Board } from "../../../../src/model/document/board.ts";
 import { ClonedFleet } from "../../../compatibility/releases/cloned-fleet.ts";
 import { fixturePath } from "../../../compatibility/releases/fixture.ts";
 
-it("--enabled and --state are hidden, warn, and keep every command away from the node", () => {
+it("the deprecated node set --enabled and --state still work, warn, and keep commands off the node", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   expect(fleet.rollcall("node", "set", "--help").said).not.toMatch(/--enabled|--state/);
   for (const words of ["n1 --enabled false", "n2 --state retired", "n3 --enabled false"])
@@ -40,7 +40,7 @@ it("agent logs does not connect to a node with enabled: false", () => {
   });
 });
 
-it("workflows --write replaces the first release's workflows, unless more than their pin was changed", () => {
+it("workflows --write replaces the first release's workflows unless more than the action pin was edited", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   const write = ["workflows", "--write", "--action", `owner/rollcall@${"a".repeat(40)}`];
   cpSync(fixturePath("6bb5089", "workflows"), `${fleet.directory}/.github/workflows`, { recursive: true });
@@ -53,7 +53,7 @@ it("workflows --write replaces the first release's workflows, unless more than t
   for (const path of paths) expect(fleet.read(path)).toMatch(/^# Written by rollcall/);
 });
 
-it("the first release's action runs, and passes on ROLLCALL_TAKE_OVER_LOCK", () => {
+it("the first release's GitHub action still runs, and honours ROLLCALL_TAKE_OVER_LOCK", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   // A new generation gives the run something to record, without work on a node.
   for (const node of ["n1", "n2", "n3"]) fleet.rollcall("node", "set", node, "enabled=false");

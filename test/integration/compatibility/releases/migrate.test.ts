@@ -13,7 +13,7 @@ function starting(fleet: ClonedFleet): readonly string[] {
   return (fleet.json("board") as Board).units.filter(({ next }) => next.kind === "start").map(({ unit }) => unit);
 }
 
-it("until then validate passes, other commands name migrate, and a dry run writes nothing", () => {
+it("before migrate, validate passes, other commands ask for it, and migrate --dry-run writes nothing", () => {
   const fleet = new ClonedFleet("6bb5089");
   const refs = fleet.remote.refs();
   expect(fleet.rollcall("validate")).toEqual({ code: 0, said: NAMES_MIGRATE });
@@ -35,7 +35,7 @@ it("until then validate passes, other commands name migrate, and a dry run write
   expect([fleet.remote.refs(), fleet.git("status", "--porcelain")]).toEqual([refs, ""]);
 });
 
-it("keeps the old refs, the history and the old defaults, and does nothing the second time", () => {
+it("migrate keeps the old refs, history and defaults, and does nothing when run again", () => {
   const fleet = new ClonedFleet("6bb5089");
   const old = fleet.remote.refs();
   expect(fleet.rollcall("migrate").code).toBe(0);
@@ -64,7 +64,7 @@ it("keeps the old refs, the history and the old defaults, and does nothing the s
 });
 
 it.each(["refs/rollcall/before-migration/lock", "refs/rollcall/lock", "refs/heads/observed-live"])(
-  "continues after it was interrupted at %s",
+  "migrate continues after it was interrupted while pushing %s",
   (ref) => {
     const fleet = new ClonedFleet("6bb5089");
     const old = fleet.remote.refs();
@@ -80,7 +80,7 @@ it.each(["refs/rollcall/before-migration/lock", "refs/rollcall/lock", "refs/head
   },
 );
 
-it("converts the files again if their changes were lost", () => {
+it("migrate converts the fleet files again if the first conversion was never committed", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.rollcall("migrate");
   fleet.directory = clone(fleet.remote);
@@ -90,7 +90,7 @@ it("converts the files again if their changes were lost", () => {
   expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
 });
 
-it("converts what an old audit published afterwards, and keeps the first backup", () => {
+it("migrate converts heartbeats that an old audit published afterwards, and keeps the first backup", () => {
   const fleet = new ClonedFleet("6bb5089");
   const old = fleet.remote.refs();
   fleet.rollcall("migrate");
@@ -114,7 +114,7 @@ function listSigningKey(fleet: ClonedFleet): string {
   return key;
 }
 
-it.each(["before", "with"])("keeps all state when a signing key reaches main %s the migration", (when) => {
+it.each(["before", "with"])("migrate keeps all state when a signing key reaches main %s the migration", (when) => {
   const fleet = new ClonedFleet("6bb5089");
   const key = listSigningKey(fleet);
   if (when === "before") fleet.push();
@@ -133,7 +133,7 @@ it.each(["before", "with"])("keeps all state when a signing key reaches main %s 
   expect(fleet.rollcall("rollout", "status", "role:failing").said).toContain("before the merge");
 });
 
-it("keeps signed state if the converted files were lost", () => {
+it("migrate keeps signed state when it is repeated because the converted files were lost", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.environment.ROLLCALL_SIGNING_KEY_FILE = listSigningKey(fleet);
   fleet.push();
@@ -144,7 +144,7 @@ it("keeps signed state if the converted files were lost", () => {
   expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
 });
 
-it("keeps a rollout completed that passed over a node which was down", () => {
+it("migrate keeps a rollout completed that skipped a node marked down", () => {
   const fleet = new ClonedFleet("6bb5089");
   const skipped = '"detail":"moved","event":"node-skipped","node":"n3","reason":"down"';
   fleet.editStored("observed", /role\/app/, /.*"node-started","node":"n3".*\n/, "");
@@ -156,20 +156,20 @@ it("keeps a rollout completed that passed over a node which was down", () => {
   expect(fleet.remote.git("grep", "-h", "left_out", "observed", "--", "rollouts/role/app")).toContain("down: moved");
 });
 
-it("validate works outside a git repository, as it did in the first release", () => {
+it("validate works on a first-release fleet outside a git repository", () => {
   const fleet = new ClonedFleet("6bb5089");
   rmSync(`${fleet.directory}/.git`, { recursive: true });
   expect(fleet.rollcall("validate")).toEqual({ code: 0, said: NAMES_MIGRATE });
 });
 
-it("pauses a rollout that had stopped for a reason that no longer stops one", () => {
+it("migrate pauses a rollout that had stopped for a reason that no longer stops rollouts", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.editStored("observed", /role\/failing/, /"outcome":"failed"/, '"outcome":"unreachable"');
   expect(fleet.json("migrate")).toMatchObject({ observed: { paused: ["role:failing"] } });
   expect(starting(fleet)).toEqual([]);
 });
 
-it("keeps an event that it cannot read, which blocks the unit", () => {
+it("migrate keeps an event that it cannot read, and the unit stays blocked", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.editStored("observed", /role\/paused/, /"signal":"pause"/, '$&,"later":1');
   fleet.rollcall("migrate");
@@ -177,7 +177,7 @@ it("keeps an event that it cannot read, which blocks the unit", () => {
   expect(starting(fleet)).toEqual([]);
 });
 
-it("refuses a shallow clone, and a fleet with a run in progress", () => {
+it("migrate refuses a shallow clone, and a fleet with a run in progress", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.directory = clone(fleet.remote, "--depth=1");
   expect(fleet.json("migrate").error.code).toBe("shallow-clone");
@@ -188,7 +188,7 @@ it("refuses a shallow clone, and a fleet with a run in progress", () => {
   expect(fleet.git("status", "--porcelain")).toBe("");
 });
 
-it("makes absolute secret files relative, and replaces a shell recheck", () => {
+it("migrate makes absolute secret file paths relative, and replaces a shell recheck", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.edit(
     "host-roles/app.yaml",
@@ -206,7 +206,7 @@ it("makes absolute secret files relative, and replaces a shell recheck", () => {
   expect(fleet.read("roster/nodes/n3.yaml")).toContain("recheck: reachable");
 });
 
-it("leaves a fleet of c8a4ab4a alone, whose errors stay errors", () => {
+it("migrate leaves a fleet of release c8a4ab4a alone, and validate still reports its errors", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   const refs = fleet.remote.refs();
   expect(fleet.rollcall("migrate")).toEqual({ code: 0, said: "There is nothing to migrate.\n" });

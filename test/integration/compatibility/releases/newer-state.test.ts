@@ -11,18 +11,21 @@ it.each([
   ["a resource type", "observed", /state\.json/, /"type": "file"/, '"type": "teleporter"'],
   ["an event of a newer format", "observed", /jsonl/, /"signal":"pause"/, '$&,"v":99'],
   ["newer heartbeats", "observed-live", /heartbeats/, /"v":1/, '"v":99'],
-])("%s that this build does not know stops every run, and stays", (_what, branch, name, from, to) => {
-  const fleet = new ClonedFleet("c8a4ab4a");
-  fleet.editStored(branch, name, from, to);
-  const before = fleet.remote.git("rev-parse", "observed", "observed-live");
-  const refusal = { code: 2, said: expect.stringContaining("update rollcall") };
-  for (const command of ["reconcile", "audit"]) expect(fleet.rollcall(command), command).toEqual(refusal);
-  fleet.edit("host-roles/extra.yaml", "one", "two");
-  expect(fleet.rollcall("apply", "--allow-unmerged", "--reason", "urgent")).toEqual(refusal);
-  expect(fleet.remote.git("rev-parse", "observed", "observed-live")).toBe(before);
-});
+])(
+  "observed state with %s from a newer rollcall stops every run and is not modified",
+  (_what, branch, name, from, to) => {
+    const fleet = new ClonedFleet("c8a4ab4a");
+    fleet.editStored(branch, name, from, to);
+    const before = fleet.remote.git("rev-parse", "observed", "observed-live");
+    const refusal = { code: 2, said: expect.stringContaining("update rollcall") };
+    for (const command of ["reconcile", "audit"]) expect(fleet.rollcall(command), command).toEqual(refusal);
+    fleet.edit("host-roles/extra.yaml", "one", "two");
+    expect(fleet.rollcall("apply", "--allow-unmerged", "--reason", "urgent")).toEqual(refusal);
+    expect(fleet.remote.git("rev-parse", "observed", "observed-live")).toBe(before);
+  },
+);
 
-it("a pause with an unknown field still blocks the next version of its unit, and no other unit", () => {
+it("a pause event with an unknown field still blocks its unit's next version, and no other unit", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   fleet.editStored("observed", /jsonl/, /"signal":"pause"/, '$&,"later":1');
   for (const role of ["paused", "extra"]) fleet.edit(`host-roles/${role}.yaml`, /content: \w+/, "content: next");
@@ -32,7 +35,7 @@ it("a pause with an unknown field still blocks the next version of its unit, and
   expect(Object.fromEntries(next)).toMatchObject({ "role:paused": "stopped", "role:extra": "start" });
 });
 
-it("the first event that format 1 cannot hold raises the format of fleet.json and the lock for good", async () => {
+it("the first event that format 1 cannot hold moves fleet.json and the lock to format 2 permanently", async () => {
   const remote = bareRemote();
   const store = storeIn(fleetCheckout(remote));
   const formats = (): readonly unknown[] =>
@@ -75,14 +78,14 @@ it("the first event that format 1 cannot hold raises the format of fleet.json an
   expect(formats()).toEqual([2, 2]);
 });
 
-it("the store itself neither replaces nor deletes a newer file", async () => {
+it("the observed state store neither replaces nor deletes a file from a newer rollcall", async () => {
   const store = storeIn(fleetCheckout(bareRemote()));
   await store.publish(put({ "heartbeats.json": '{"v":1,"nodes":{},"later":1}' }));
   for (const text of ['{"v":1,"nodes":{}}', null])
     expect(await store.publish(put({ "heartbeats.json": text }))).toMatchObject({ code: "record-newer" });
 });
 
-it("a newer fleet.yaml or workflow asks for an update", () => {
+it("a fleet.yaml or workflow from a newer release is refused with a request to update rollcall", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   const write = ["workflows", "--write", "--action", `owner/rollcall@${"a".repeat(40)}`];
   fleet.rollcall(...write);

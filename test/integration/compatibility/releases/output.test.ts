@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { ClonedFleet } from "../../../compatibility/releases/cloned-fleet.ts";
 
-it("the HTML board does not say that apply would write what a node declines or claims", () => {
+it("the HTML board shows no pending write for a role that a node declines or claims", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   fleet.rollcall("board", "--html", "board.html");
   const rows = fleet.read("board.html").matchAll(/<td>role:(manual|edited)<td><code>.*?<td>.*?<td>(.*?)<td>/g);
@@ -12,7 +12,7 @@ it("the HTML board does not say that apply would write what a node declines or c
   ]);
 });
 
-it("the plan does not call an unchanged non-idempotent command newly declared", () => {
+it("plan does not label an unchanged non-idempotent command as newly declared", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   fleet.edit("host-roles/hotfix.yaml", "content: one", "content: two");
   fleet.rollcall("generation", "bump");
