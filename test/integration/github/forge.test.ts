@@ -6,8 +6,8 @@ closeServers();
 const MARK = "<!-- rollcall:audit -->";
 const BOT = "github-actions[bot]";
 
-describe("issues", () => {
-  it("are opened, edited, closed, opened again and found by label and mark", async () => {
+describe("rollcall's GitHub issues", () => {
+  it("can be opened, edited, closed, reopened and found by label and marker", async () => {
     const { forge, world } = await trial();
     answerOf(await forge.ensureLabel({ name: "rollcall", color: "0e8a16", description: "by rollcall" }));
     answerOf(await forge.ensureLabel({ name: "rollcall", color: "0e8a16", description: "by rollcall" }));
@@ -24,7 +24,7 @@ describe("issues", () => {
     expect(world.issues.get(made.number)?.body).toBe(`${MARK}\nweb-02`);
   });
 
-  it("of others, of other marks, and pull requests are not ours", async () => {
+  it("are not confused with pull requests or with issues of another author or marker", async () => {
     const { forge, world } = await trial();
     world.person("mallory", "read");
     const labels = ["rollcall"];
@@ -38,14 +38,14 @@ describe("issues", () => {
     expect(found.map((one) => one.number)).toEqual([ours.number]);
   });
 
-  it("are not made twice when the answer was lost", async () => {
+  it("are not created twice when the response is lost", async () => {
     const { forge, world, github } = await trial();
     github.fault({ on: "issues/create", kind: "lost" });
     const made = answerOf(await forge.createIssue({ title: "Drift", body: MARK, labels: [] }));
     expect([...world.issues.keys()]).toEqual([made.number]);
   });
 
-  it("that are too long are not sent", async () => {
+  it("are refused without a request when the body is too long", async () => {
     const { forge, github } = await trial();
     expect(await forge.createIssue({ title: "x", body: "x".repeat(65_537), labels: [] })).toMatchObject({
       code: "too-large",
@@ -54,7 +54,7 @@ describe("issues", () => {
   });
 });
 
-describe("permission", () => {
+describe("a GitHub user's repository permission", () => {
   it.each([
     ["octocat", "admin", true],
     ["keeper", "maintain", true],
@@ -62,7 +62,7 @@ describe("permission", () => {
     ["helper", "triage", false],
     ["reader", "read", false],
     ["nobody", "none", false],
-  ] as const)("of %s is %s", async (login, permission, may) => {
+  ] as const)("is read for %s as %s", async (login, permission, may) => {
     const { forge, world } = await trial();
     for (const role of ["maintain", "write", "triage", "read"])
       world.person({ maintain: "keeper", write: "writer", triage: "helper", read: "reader" }[role] as string, role);
@@ -70,7 +70,7 @@ describe("permission", () => {
     expect([found, mayWrite(found)]).toEqual([permission, may]);
   });
 
-  it("of a role of the organisation's own is that of its base", async () => {
+  it("is the base permission of a custom organization role", async () => {
     const { forge, world } = await trial();
     world.person("dev", "write");
     world.roles.set("dev", { permission: "write", role_name: "fleet-operator" });
@@ -78,8 +78,8 @@ describe("permission", () => {
   });
 });
 
-describe("pull requests", () => {
-  it("tell own branch, fork, deleted fork and bot apart", async () => {
+describe("reading GitHub pull requests", () => {
+  it("distinguishes own branches, forks, deleted forks, bots, drafts and merged ones", async () => {
     const { forge, world } = await trial();
     world.person("dependabot[bot]", "none", "Bot");
     const own = world.pull("octocat", { draft: true });
@@ -104,7 +104,7 @@ describe("pull requests", () => {
     });
   });
 
-  it("that are open come with what they change, past a hundred files", async () => {
+  it("lists the open ones with their changed files, beyond the first hundred files", async () => {
     const { forge, world } = await trial();
     const files = Array.from({ length: 150 }, (_, index) => ({
       filename: `roster/nodes/n${String(index).padStart(3, "0")}.yaml`,
@@ -122,13 +122,13 @@ describe("pull requests", () => {
     expect(answerOf(await forge.openPullRequests("main", 1))).toHaveLength(1);
   });
 
-  it("with more files than are listed say so", async () => {
+  it("marks the file list as incomplete when it exceeds GitHub's limit of 3,000", async () => {
     const { forge, world } = await trial();
     world.pull("octocat", { files: Array.from({ length: 3001 }, (_, index) => ({ filename: `f${index}` })) });
     expect(answerOf(await forge.openPullRequests("main", 10))).toMatchObject([{ complete: false }]);
   });
 
-  it("are found by the commit that merged them", async () => {
+  it("finds a pull request by its merge commit", async () => {
     const { forge, world } = await trial();
     const merged = world.pull("octocat", { merged: true, commits: ["c".repeat(40)] }, { state: "closed" });
     expect(answerOf(await forge.pullRequestsOf("c".repeat(40)))).toMatchObject([
@@ -137,7 +137,7 @@ describe("pull requests", () => {
     expect(answerOf(await forge.pullRequestsOf("d".repeat(40)))).toEqual([]);
   });
 
-  it("are approved by whose last word says so, if they may write", async () => {
+  it("counts an approval only if it is the reviewer's latest verdict and they have write access", async () => {
     const { forge, world } = await trial();
     const by = (login: string, ...states: string[]) => states.map((state) => ({ by: login, state }));
     for (const login of ["ann", "ben", "cleo", "dora", "finn"]) world.person(login, "write");
@@ -158,7 +158,7 @@ describe("pull requests", () => {
     ]);
   });
 
-  it("are found by their branch, also in a fork", async () => {
+  it("finds a pull request by its head branch, including in a fork", async () => {
     const { forge, world } = await trial();
     const theirs = world.pull("mallory", { headRepo: "mallory/fleet", headBranch: "fix" });
     world.pull("octocat", { headBranch: "fix" });
@@ -166,8 +166,8 @@ describe("pull requests", () => {
   });
 });
 
-describe("dispatches", () => {
-  it("are never sent twice", async () => {
+describe("a GitHub workflow dispatch", () => {
+  it("is not retried when its response is lost", async () => {
     const { forge, world, github } = await trial({ permissions: ["actions:write"] });
     const first = answerOf(await forge.dispatch("reconcile.yml", "main", { shard: "1/4" }));
     expect(first.run).toBeGreaterThan(0);

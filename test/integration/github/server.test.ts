@@ -3,7 +3,7 @@ import { START } from "../../support/github/forge-fixture.ts";
 import { type GitHubServer, startGitHub } from "../../support/github/server.ts";
 import { World } from "../../support/github/world.ts";
 
-/** The server's own conscience: what GitHub's description does not have fails the test, whatever was answered. */
+/** The fake server fails the test on any request or response that GitHub's API description does not allow. */
 async function violated(
   ask: (
     github: GitHubServer,
@@ -23,7 +23,7 @@ async function violated(
   return github.close();
 }
 
-describe("the server", () => {
+describe("the fake GitHub server", () => {
   it.each([
     ["an unknown operation", "GET", "/nonsense", undefined, "GET /repos/acme/fleet/nonsense is not described"],
     ["a property misspelt", "POST", "/issues", { title: "x", lables: [] }, "body.lables is not described"],
@@ -45,11 +45,11 @@ describe("the server", () => {
       { ref: "main", inputs: Object.fromEntries(Array.from({ length: 26 }, (_, n) => [`i${n}`, "x"])) },
       "must NOT have more than 25 properties",
     ],
-  ])("fails the test at %s", async (_what, method, path, body, message) => {
+  ])("fails the test for a request with %s", async (_what, method, path, body, message) => {
     await expect(violated((_github, call) => call(method, path, body))).rejects.toThrow(message);
   });
 
-  it("fails the test when its own answer is not as described", async () => {
+  it("fails the test when its own response violates the API description", async () => {
     const ask = violated((github, call) => {
       github.world.issue("octocat", { title: 7 as never });
       return call("GET", "/issues");
@@ -57,7 +57,7 @@ describe("the server", () => {
     await expect(ask).rejects.toThrow("title: must be string");
   });
 
-  it("answers as GitHub does where that is known", async () => {
+  it("enforces comment size, token permissions and token expiry as GitHub does", async () => {
     await violated(async ({ world }, call) => {
       world.issue("octocat");
       expect((await call("POST", "/issues/1/comments", { body: "😀".repeat(65_536) })).status).toBe(201);

@@ -11,8 +11,8 @@ const rule = (type: string, parameters?: object) => ({
   ...(parameters && { parameters }),
 });
 
-describe("settings", () => {
-  it("are read part by part", async () => {
+describe("GitHub repository settings", () => {
+  it("are read for the repository, Actions, the workflow token, secrets and environments", async () => {
     const { forge, world } = await trial({ permissions: ADMIN });
     world.secrets = ["ROLLCALL_SSH_KEY", "ANOTHER"];
     world.environments = [
@@ -35,7 +35,7 @@ describe("settings", () => {
     ]);
   });
 
-  it("that the token may not see are failures of that part alone", async () => {
+  it("fail only in the parts that the token may not read", async () => {
     const { forge } = await trial();
     const settings = await forge.settings();
     expect(settings).toMatchObject({
@@ -48,15 +48,15 @@ describe("settings", () => {
   });
 });
 
-describe("the guard of a branch", () => {
-  it("is none where there is none", async () => {
+describe("reading a GitHub branch's protection", () => {
+  it("returns no rules for an unprotected branch", async () => {
     const { forge } = await trial({ permissions: ADMIN });
     const { protection, rules } = await forge.guard("observed");
     expect(answerOf(protection)).toBeNull();
     expect(answerOf(rules)).toMatchObject({ checks: [], mergeQueue: false, noUpdate: false, pullRequest: false });
   });
 
-  it("is classic protection", async () => {
+  it("returns the settings of classic branch protection", async () => {
     const { forge, world } = await trial({ permissions: ADMIN });
     const at = "https://api.github.com/repos/acme/fleet/branches/main/protection";
     world.protections.set("main", {
@@ -103,7 +103,7 @@ describe("the guard of a branch", () => {
     });
   });
 
-  it("is all rulesets together", async () => {
+  it("combines the rules of all rulesets", async () => {
     const { forge, world } = await trial({ permissions: ADMIN });
     const checks = (context: string, strict: boolean) =>
       rule("required_status_checks", {

@@ -23,7 +23,7 @@ async function newRepository(workflows = FLEET_WORKFLOWS) {
   return { ...made, setup, writes };
 }
 
-it("shows the changes first, makes exactly those, and then has nothing to do", async () => {
+it("github setup previews its changes, applies exactly those, and then has nothing to do", async () => {
   const { setup, world, writes } = await newRepository();
   world.workflowToken = { default_workflow_permissions: "write", can_approve_pull_request_reviews: false };
   const shown = (await setup({ apply: false })).document as object;
@@ -35,7 +35,7 @@ it("shows the changes first, makes exactly those, and then has nothing to do", a
   expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [] });
 });
 
-it("keeps the protection of an existing environment", async () => {
+it("github setup keeps the protection rules of an existing environment", async () => {
   const { setup, world } = await newRepository();
   world.environments = [
     { name: "rollcall", protection_rules: [{ id: 1, node_id: "a", type: "wait_timer", wait_timer: 30 }] },
@@ -49,7 +49,7 @@ it("keeps the protection of an existing environment", async () => {
 });
 
 it.each(["repos/create-deployment-branch-policy", "repos/create-deploy-key"])(
-  "locks nothing when %s fails, and continues later",
+  "github setup does not protect the observed branch when %s fails, and continues when rerun",
   async (on) => {
     const { setup, world, github } = await newRepository();
     github.fault({ on, kind: "answer", status: 422 });
@@ -60,7 +60,7 @@ it.each(["repos/create-deployment-branch-policy", "repos/create-deploy-key"])(
   },
 );
 
-it("refuses to lock out older workflows, or to store the key where other branches can read it", async () => {
+it("github setup refuses outdated workflows, and an environment that other branches can use", async () => {
   const { setup, world, writes } = await newRepository(new Map([...FLEET_WORKFLOWS, ["audit.yml", "name: old"]]));
   await expect(setup()).rejects.toThrow("audit.yml on the default branch does not use ROLLCALL_PUSH_KEY");
   world.environments = [
@@ -80,28 +80,34 @@ const BOUND_CHECK = { required_status_checks: [{ context: "rollcall", integratio
 it.each([
   [2, true],
   [0, false],
-])("with %i approvals, binds the check and sets the rules for a second person to %s", async (approvals, isSet) => {
-  const { setup, world } = await newRepository();
-  await setup({ approvals });
-  expect(parametersOf(world, "required_status_checks")).toMatchObject([BOUND_CHECK]);
-  expect(parametersOf(world, "pull_request")).toMatchObject([
-    { require_code_owner_review: isSet, require_last_push_approval: isSet },
-  ]);
-});
+])(
+  "github setup with %i approvals pins the check's app and sets second-reviewer rules to %s",
+  async (approvals, isSet) => {
+    const { setup, world } = await newRepository();
+    await setup({ approvals });
+    expect(parametersOf(world, "required_status_checks")).toMatchObject([BOUND_CHECK]);
+    expect(parametersOf(world, "pull_request")).toMatchObject([
+      { require_code_owner_review: isSet, require_last_push_approval: isSet },
+    ]);
+  },
+);
 
-it.each([2, 0])("completes the ruleset of 0.2.0 and keeps its %i approvals", async (approvals) => {
-  const { setup, world } = await newRepository();
-  await setup({ approvals });
-  const lax = { require_code_owner_review: false, require_last_push_approval: false };
-  Object.assign(parametersOf(world, "pull_request")[0], lax);
-  Object.assign(parametersOf(world, "required_status_checks")[0], {
-    required_status_checks: [{ context: "rollcall" }],
-  });
-  await setup({ sshKey: null });
-  expect(parametersOf(world, "required_status_checks").slice(1)).toMatchObject([BOUND_CHECK]);
-  const strict = { require_code_owner_review: true, require_last_push_approval: true };
-  expect(parametersOf(world, "pull_request").slice(1)).toMatchObject(
-    approvals === 0 ? [] : [{ ...strict, required_approving_review_count: approvals }],
-  );
-  expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [] });
-});
+it.each([2, 0])(
+  "github setup completes the ruleset that 0.2.0 created, and keeps its %i approvals",
+  async (approvals) => {
+    const { setup, world } = await newRepository();
+    await setup({ approvals });
+    const lax = { require_code_owner_review: false, require_last_push_approval: false };
+    Object.assign(parametersOf(world, "pull_request")[0], lax);
+    Object.assign(parametersOf(world, "required_status_checks")[0], {
+      required_status_checks: [{ context: "rollcall" }],
+    });
+    await setup({ sshKey: null });
+    expect(parametersOf(world, "required_status_checks").slice(1)).toMatchObject([BOUND_CHECK]);
+    const strict = { require_code_owner_review: true, require_last_push_approval: true };
+    expect(parametersOf(world, "pull_request").slice(1)).toMatchObject(
+      approvals === 0 ? [] : [{ ...strict, required_approving_review_count: approvals }],
+    );
+    expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [] });
+  },
+);

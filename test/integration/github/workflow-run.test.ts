@@ -13,7 +13,10 @@ function emptyDirectory(): string {
 
 const FILES = ["GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "GITHUB_EVENT_PATH"];
 
-/** A step with this environment, which GitHub's packages read as they are loaded; `heard`: what the runner reads. */
+/**
+ * Loads the adapter again with this environment, which GitHub's packages read on import. `heard` is what the runner
+ * would read.
+ */
 async function step(environment: Readonly<Record<string, string>>, { quiet = false } = {}) {
   for (const name of FILES) vi.stubEnv(name, undefined);
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
@@ -31,8 +34,8 @@ async function step(environment: Readonly<Record<string, string>>, { quiet = fal
   return { event: workflowEvent(), run: workflowRun({ directory, quiet }), directory, heard };
 }
 
-describe("a command to the runner", () => {
-  it("is one line whatever it says, and its properties cannot be forged", async () => {
+describe("GitHub Actions workflow commands", () => {
+  it("escape newlines and separators, so text cannot inject a command or property", async () => {
     const { run, heard } = await step({ GITHUB_ACTIONS: "true" });
     run.annotate({ level: "error", title: "a,file=b::c", text: "100%\r\n::add-mask::x", file: "a:b", line: 3 });
     run.annotate({ level: "warning", title: "t", text: "x", file: null, line: 3 });
@@ -45,7 +48,7 @@ describe("a command to the runner", () => {
     ]);
   });
 
-  it("is not read between the lines of a group", async () => {
+  it("are disabled for the text inside a log group", async () => {
     const { run, heard } = await step({});
     run.group("Plan", "::add-mask::x\n##[error]y");
     const [open, stop, ...rest] = heard.join("").split("\n");
@@ -55,13 +58,13 @@ describe("a command to the runner", () => {
     expect(rest).toEqual(["::add-mask::x", "##[error]y", `::${word}::`, "::endgroup::", ""]);
   });
 
-  it("shows no secret away from GitHub, where nobody takes the line out", async () => {
+  it("print no add-mask line outside GitHub Actions, where it would reveal the secret", async () => {
     const { run, heard } = await step({ GITHUB_ACTIONS: "" });
     run.mask("secret");
     expect(heard).toEqual([]);
   });
 
-  it("has no place where stdout is a document", async () => {
+  it("are suppressed when stdout carries a JSON document", async () => {
     const { run, heard } = await step({ GITHUB_ACTIONS: "true" }, { quiet: true });
     run.annotate({ level: "error", title: "t", text: "x", file: null, line: null });
     run.group("Plan", "x");
@@ -70,8 +73,8 @@ describe("a command to the runner", () => {
   });
 });
 
-describe("the run of a workflow", () => {
-  it("writes summary, outputs and documents where GitHub says", async () => {
+describe("workflowRun", () => {
+  it("writes the job summary, outputs and artifacts to the files that GitHub names", async () => {
     const [summary, output] = [join(emptyDirectory(), "summary"), join(emptyDirectory(), "output")];
     for (const file of [summary, output]) writeFileSync(file, "");
     const { run, directory, heard } = await step({
@@ -93,7 +96,7 @@ describe("the run of a workflow", () => {
     expect(heard).toEqual([]);
   });
 
-  it("keeps a summary within GitHub's limit, in whole lines", async () => {
+  it("truncates a job summary to GitHub's limit at a line boundary", async () => {
     const summary = join(emptyDirectory(), "summary");
     writeFileSync(summary, "");
     const { run } = await step({ GITHUB_STEP_SUMMARY: summary });
@@ -105,7 +108,7 @@ describe("the run of a workflow", () => {
     expect(new Set(lines.slice(0, -2))).toEqual(new Set(["é line"]));
   });
 
-  it("goes on when a place cannot be written, and says so", async () => {
+  it("warns and continues when the summary file cannot be written", async () => {
     const { run, heard } = await step({ GITHUB_STEP_SUMMARY: join(emptyDirectory(), "none/summary") });
     await run.summary("x");
     expect(heard.join("")).toMatch(/^::warning title=rollcall::the summary could not be written: /);
@@ -113,7 +116,7 @@ describe("the run of a workflow", () => {
   });
 });
 
-describe("the event of a workflow", () => {
+describe("workflowEvent", () => {
   const read = async (name: string, payload: object) => {
     const path = join(emptyDirectory(), "event.json");
     writeFileSync(path, JSON.stringify(payload));
@@ -121,7 +124,7 @@ describe("the event of a workflow", () => {
   };
   const side = { sha: "a".repeat(40), ref: "main", repo: { full_name: "a/b" } };
 
-  it("is read so far as it is used", async () => {
+  it("keeps only the payload fields that rollcall uses", async () => {
     const payload = { number: 7, more: "x", pull_request: { head: { ...side, repo: null }, base: side, title: "t" } };
     expect(await read("pull_request", payload)).toEqual({
       name: "pull_request",
@@ -139,11 +142,11 @@ describe("the event of a workflow", () => {
     ],
     ["a name of an inherited property", "constructor", {}],
     ["another event", "release", {}],
-  ])("is unknown, and says why: %s", async (_what, name, payload) => {
+  ])("returns unknown with a reason for %s", async (_what, name, payload) => {
     expect(await read(name, payload)).toMatchObject({ name: "unknown", why: expect.stringMatching(/^the event/) });
   });
 
-  it("is none away from GitHub", async () => {
+  it("returns unknown outside GitHub Actions", async () => {
     vi.stubEnv("GITHUB_EVENT_NAME", undefined);
     expect((await step({})).event).toMatchObject({ name: "unknown" });
   });

@@ -11,7 +11,7 @@ import { randomStep } from "../../support/shell-analysis/random-step.ts";
 const root = mkdtempSync(join(tmpdir(), "rollcall-proof-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** Each state that the two facts of a random step can have. */
+/** One directory for each combination of the two files that a random step can test. */
 const nodes = [[], ["a"], ["b"], ["a", "b"]].map((files, at) => {
   const directory = join(root, String(at));
   mkdirSync(directory);
@@ -21,7 +21,10 @@ const nodes = [[], ["a"], ["b"], ["a", "b"]].map((files, at) => {
 
 type Course = "always 0" | "never 0" | "depends";
 
-/** How each step ends on the nodes. One small shell starts them all: from a test's process that costs several times as much. */
+/**
+ * Returns how each step exits across the directories. One shell starts them all, which is several times faster than
+ * spawning each from here.
+ */
 function coursesIn(shell: "sh" | "bash", steps: readonly string[]): readonly Course[] {
   for (const [at, step] of steps.entries()) writeFileSync(join(root, `step-${at}`), `${step}\n`);
   const each = `at=0
@@ -50,24 +53,27 @@ const SAYS: Partial<Record<StepVerdict, Course>> = {
 const STEPS = 150;
 
 /**
- * Two commands that ask the same thing count as independent, and what a file holds may be anything, so a few random steps are
- * judged to depend on a fact that here is always the same. The other way round would be a fault.
+ * A few mismatches are tolerated, because the analysis treats repeated tests as independent and file contents as
+ * unknown. It may therefore judge a step to depend on a fact that is constant here.
  */
-it.each(["sh", "bash"] as const)("judges random steps as %s really ends on every node", (shell) => {
-  const steps = fc.sample(randomStep, STEPS);
-  const courses = coursesIn(shell, steps);
-  expect(courses).toHaveLength(STEPS);
-  const wrong = steps.flatMap((text, at) => {
-    const { verdict } = analyzeShellStep({ text, field: "verify", shell });
-    const course = courses[at];
-    return SAYS[verdict] === course ? [] : `${course}, judged ${verdict}: ${text}`;
-  });
-  expect(wrong.length, wrong.join("\n")).toBeLessThanOrEqual(STEPS * 0.03);
-});
+it.each(["sh", "bash"] as const)(
+  "judgeStep predicts whether random verify steps always, never or sometimes pass in %s",
+  (shell) => {
+    const steps = fc.sample(randomStep, STEPS);
+    const courses = coursesIn(shell, steps);
+    expect(courses).toHaveLength(STEPS);
+    const wrong = steps.flatMap((text, at) => {
+      const { verdict } = analyzeShellStep({ text, field: "verify", shell });
+      const course = courses[at];
+      return SAYS[verdict] === course ? [] : `${course}, judged ${verdict}: ${text}`;
+    });
+    expect(wrong.length, wrong.join("\n")).toBeLessThanOrEqual(STEPS * 0.03);
+  },
+);
 
 const SCRIPTS = "/var/lib/dpkg/info";
 
-it.runIf(existsSync(SCRIPTS))("reads every maintainer script for sh on this machine", () => {
+it.runIf(existsSync(SCRIPTS))("parseShell accepts every dpkg maintainer script for sh on this machine", () => {
   const scripts = readdirSync(SCRIPTS)
     .filter((name) => /\.(preinst|postinst|prerm|postrm|config)$/.test(name))
     .map((name) => ({ name, text: readFileSync(join(SCRIPTS, name), "utf8") }))

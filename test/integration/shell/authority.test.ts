@@ -11,8 +11,8 @@ const theirs: NodeAuthority = { fleet: "b".repeat(16), since, home: null };
 const made: OwnedResource = { role: "web", type: "command", id: "command:x", removal: null, on_release: "keep" };
 const owned = { before: [made], after: [{ resource: made, only: null }] };
 
-describe.each(SHELLS)("the fleet that a node obeys, in %s %s", (...shell) => {
-  it("is left with the first change and read with every look", () =>
+describe.each(SHELLS)("the owning fleet stored on a node (%s %s)", (...shell) => {
+  it("is written by the first change and returned by every later check", () =>
     inDirectory(async (directory) => {
       expect((await tryObserve(shell, directory)).authority).toBeNull();
       const first = { runId: "run-1", epoch: 1, seen: null, steps: [] };
@@ -23,7 +23,7 @@ describe.each(SHELLS)("the fleet that a node obeys, in %s %s", (...shell) => {
       }
     }));
 
-  it("takes nothing of the one before along, though its record is still there", () =>
+  it("a new owner does not inherit the previous fleet's list of managed resources", () =>
     inDirectory(async (directory) => {
       const first = await tryChange(shell, directory, {
         runId: "a",
@@ -35,7 +35,7 @@ describe.each(SHELLS)("the fleet that a node obeys, in %s %s", (...shell) => {
       });
       expect(first.facts.owned.resources).toEqual([made]);
       const next = { runId: "b", epoch: 2, seen: first.facts.fence, steps: [] };
-      // Claimed, and cut off before it wrote a record of its own.
+      // The new fleet claims the node, and is interrupted before it writes its own ownership file.
       expect((await tryChange(shell, directory, { ...next, authority: theirs })).facts.owned.resources).toEqual([]);
       const last = { runId: "c", epoch: 3, seen: { epoch: 2, runId: "b" }, steps: [], authority: theirs };
       await tryChange(shell, directory, { ...last, owned });
@@ -48,7 +48,7 @@ describe.each(SHELLS)("the fleet that a node obeys, in %s %s", (...shell) => {
     `${ours.fleet} yesterday`,
     `${ours.fleet} ${since} a b`,
     `${ours.fleet} ${since} $(x)`,
-  ])("is nobody when the node says %j", (words) =>
+  ])("is read as none when the stored value is malformed: %j", (words) =>
     inDirectory(async (directory) => {
       writeFileSync(`${directory}/fence`, `12 run-1 ${words}\n`);
       const facts = await tryObserve(shell, directory);

@@ -21,11 +21,11 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** With a docker that answers so. */
+/** Runs an operation with a fake docker that has these `case` branches. */
 const run = (operation: NodeOperation, answers: string) =>
   perform(SHELL, directory, operation, fakeTools(directory, { docker: `case "$1 $2" in\n${answers}\nesac` }));
 
-describe("an image", () => {
+describe("fetching a container image", () => {
   const pull = (words: string) => `'image inspect') exit 1 ;;\n'pull -q') echo "${words}" >&2; exit 1 ;;`;
 
   it.each([
@@ -36,11 +36,11 @@ describe("an image", () => {
     // upgrade-rollout/9.verify
     ["Error response from daemon: manifest unknown", /^fetch-failed .*an image's id is not its digest/],
     ["Error response from daemon: dial tcp: i/o timeout", /^fetch-failed registry.*i\/o timeout$/],
-  ])("that is refused with “%s” says what to do", async (words, expected) => {
+  ])("explains the next step when docker pull fails with “%s”", async (words, expected) => {
     expect(await run(FETCH, pull(words))).toMatch(expected);
   });
 
-  it("that is there is not fetched again, and one for other machines is refused", async () => {
+  it("skips an image that is already present, and refuses one for another architecture", async () => {
     const has = (machine: string) => `'image inspect') echo ${machine} ;;\n*) exit 9 ;;`;
     const own = { x64: "amd64", arm64: "arm64" }[process.arch as string] ?? "";
     // upgrade-rollout/9.is-acquired
@@ -49,7 +49,7 @@ describe("an image", () => {
   });
 });
 
-it("a daemon that does not answer is not a container that is not there", async () => {
+it("an unreachable Docker daemon is reported as manager-unreachable, not as a missing container", async () => {
   const silent = `*) echo "Cannot connect to the Docker daemon" >&2; exit 1 ;;`;
   for (const operation of [
     { do: "stop-container", ...API },
@@ -61,27 +61,33 @@ it("a daemon that does not answer is not a container that is not there", async (
 it.each([
   ["api", /^not-replaceable .*api\.service recreates it at each start: write the new image there instead/],
   ["api-2", /^not-replaceable(?!.*anew)/],
-])("a unit that runs docker run --name %s", async (name, expected) => {
+])("a container upgrade blames a systemd unit only if its docker run --name matches (%s)", async (name, expected) => {
   const unit = join(directory, "api.service");
   writeFileSync(unit, `[Service]\nExecStart=/usr/bin/docker run -p 80:80 --name ${name} \\\n  api:v1\n`);
   const docker = `case "$1 $2" in\n'ps -a') echo "old api" ;;\n'container inspect') echo 'old ' ;;\n*) exit 1 ;;\nesac`;
-  // In place of the folders of this machine's systemd.
+  // This searches the test's unit file instead of the machine's systemd directories.
   const grep = `PATH=\${PATH#*:}\ncase "$*" in *--name*) exec grep "$1" "$2" "$3" "$4" "$5" ${unit} ;; esac\nexec grep "$@"`;
   const keep = { do: "keep-container", ...API, from: null, configs: [] } as const;
   expect(await perform(SHELL, directory, keep, fakeTools(directory, { docker, grep }))).toMatch(expected);
 });
 
-it.each(["cat", "tac"])("a unit that names it by its own name is recognised, in the order of %s", async (order) => {
-  const docker = `case "$1 $2" in\n'ps -a') echo "old api" ;;\n'container inspect') echo 'old ' ;;\n*) exit 1 ;;\nesac`;
-  const shown = (id: string, name: string) =>
-    `ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --name ${name} api:v1 ; pid=7 }\nId=${id}.service\n`;
-  const systemctl = `${order} <<'END'\n${shown("db", "db")}\n${shown("run@api", "api")}\nEND`;
-  const keep = { do: "keep-container", ...API, from: null, configs: [] } as const;
-  const said = await perform(SHELL, directory, keep, fakeTools(directory, { docker, systemctl }));
-  expect(said).toMatch(/^not-replaceable run@api\.service recreates it at each start/);
-});
+it.each(["cat", "tac"])(
+  "a container upgrade finds the systemd template instance that runs it, in either line order (%s)",
+  async (order) => {
+    const docker = `case "$1 $2" in\n'ps -a') echo "old api" ;;\n'container inspect') echo 'old ' ;;\n*) exit 1 ;;\nesac`;
+    const shown = (id: string, name: string) =>
+      `ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --name ${name} api:v1 ; pid=7 }\nId=${id}.service\n`;
+    const systemctl = `${order} <<'END'\n${shown("db", "db")}\n${shown("run@api", "api")}\nEND`;
+    const keep = { do: "keep-container", ...API, from: null, configs: [] } as const;
+    const said = await perform(SHELL, directory, keep, fakeTools(directory, { docker, systemctl }));
+    expect(said).toMatch(/^not-replaceable run@api\.service recreates it at each start/);
+  },
+);
 
-/** By short id: name, and whether it runs. A unit of systemd starts `api` again whenever it has stopped. */
+/**
+ * A fake docker with one file per container id, holding its name and whether it runs. A systemd unit restarts `api`
+ * whenever it stops.
+ */
 const WITH_UNIT = (containers: string) => `cd ${containers}
 put() { echo "$2 $3" >"$1"; }
 case "$1 $2" in
@@ -92,7 +98,7 @@ case "$1 $2" in
 "start $2") read -r name _ <$2; put $2 $name true ;;
 esac`;
 
-it("a container that a unit starts again by its name does not run beside the one that takes its place, nor on the way back", async () => {
+it("a container that systemd restarts by name is stopped for both the swap and its rollback", async () => {
   const [containers, kept] = [
     join(directory, "containers"),
     join(directory, "state/upgrade-backup/v2/forward/container"),

@@ -1,8 +1,8 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 
 /**
- * Programs that stand before the real ones for a script that is run on this machine: each notes its name in `calls`, then
- * runs its body, or the real program of that name when there is none. Gives the line of shell that puts them in place.
+ * Creates wrappers that shadow real programs for a locally run script. Each logs its name in `calls`, and then runs its
+ * body or, if that is null, the real program. Returns the line of shell that puts them on the PATH.
  */
 export function fakeTools(directory: string, bodies: Readonly<Record<string, string | null>>): string {
   const tools = `${directory}/tools`;

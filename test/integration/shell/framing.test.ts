@@ -6,7 +6,7 @@ import { newBoundary } from "../../support/shell/real-shells.ts";
 
 const BOUNDARY = "00112233445566778899aabbccddeeff";
 
-/** What a script prints: marks around the exact bytes of its sections. */
+/** Builds a script's output, with markers around the exact bytes of each section. */
 function printed(boundary: string, sections: readonly (readonly [string, string])[], status: number): string {
   const body = sections.map(([name, bytes]) => `\n${boundary} section ${name}\n${bytes}`).join("");
   return `\n${boundary} begin\n${body}\n${boundary} end ${status}\n`;
@@ -19,7 +19,7 @@ function read(answer: string, cuts: readonly number[] = []): Frame {
   return reader.frame();
 }
 
-/** Bytes that try to look like the frame: newlines, the boundary's halves, the words of marks. */
+/** Bytes that imitate the framing: newlines, parts of the boundary and marker keywords. */
 const hostile = fc
   .array(
     fc.oneof(
@@ -44,7 +44,7 @@ const hostile = fc
   .filter((text) => !text.includes(`\n${BOUNDARY} `));
 
 describe("frameReader", () => {
-  it("gives back every byte of every section, however the answer is cut into pieces", () => {
+  it("returns every section byte for byte, however the output is split into chunks", () => {
     fc.assert(
       fc.property(
         hostile,
@@ -65,7 +65,7 @@ describe("frameReader", () => {
     );
   });
 
-  it("cut anywhere before the end of its last mark is never complete", () => {
+  it("never reports truncated output as complete", () => {
     const answer = printed(
       BOUNDARY,
       [
@@ -78,7 +78,7 @@ describe("frameReader", () => {
     expect(read(answer).status).toBe(0);
   });
 
-  it("takes nothing for a frame that holds another boundary", () => {
+  it("ignores a frame with a different boundary", () => {
     fc.assert(
       fc.property(hostile, (noise) => {
         const frame = read(noise + printed(newBoundary(), [["a", noise]], 0));
@@ -89,12 +89,12 @@ describe("frameReader", () => {
     );
   });
 
-  it("ignores marks before the begin mark and everything after the end mark", () => {
+  it("ignores markers before the begin marker and everything after the end marker", () => {
     const answer = `\n${BOUNDARY} section a\nearly\n${BOUNDARY} end 0\n${printed(BOUNDARY, [["a", "x"]], 3)}\n${BOUNDARY} section a\nlate`;
     expect(read(answer)).toMatchObject({ begun: true, status: 3, sections: new Map([["a", "x"]]) });
   });
 
-  it("tells of progress as it comes, and keeps it out of the sections", () => {
+  it("reports progress markers as they arrive, and keeps them out of the sections", () => {
     const steps: number[] = [];
     const reader = frameReader(BOUNDARY, (index) => steps.push(index));
     reader.push(`\n${BOUNDARY} begin\n\n${BOUNDARY} step 0\n`);
@@ -104,13 +104,13 @@ describe("frameReader", () => {
     expect(reader.frame().sections.size).toBe(0);
   });
 
-  it("sees the greeting in a login shell's noise only", () => {
+  it("recognizes the login shell's greeting only outside the frame", () => {
     expect(read(`welcome\n${GREETING}\n`, [9, 12]).greeted).toBe(true);
     expect(read("welcome\n").greeted).toBe(false);
     expect(read(printed(BOUNDARY, [["a", GREETING]], 0)).greeted).toBe(false);
   });
 
-  it("stays linear on an answer of many megabytes in one section", () => {
+  it("takes linear time for a section of many megabytes", () => {
     const piece = "x".repeat(32_768);
     expectLinearGrowth(1000, (pieces) => () => {
       const reader = frameReader(BOUNDARY);

@@ -8,8 +8,8 @@ import { answerOf, inDirectory, SHELLS } from "../../support/shell/real-shells.t
 
 const MACHINE_ID = "/etc/machine-id";
 
-describe.each(SHELLS)("the identity question in %s %s", (...shell) => {
-  it("on a node that no run has been to", () =>
+describe.each(SHELLS)("the node identity query (%s %s)", (...shell) => {
+  it("reports no fence, lock or earlier run on a node that was never changed", () =>
     inDirectory(async (directory) => {
       const facts = await tryObserve(shell, `${directory}/state`);
       expect(facts).toMatchObject({ fence: null, busy: false, lastRun: null, pending: new Map() });
@@ -22,7 +22,7 @@ describe.each(SHELLS)("the identity question in %s %s", (...shell) => {
     ["before the first boot", "uninitialized\n"],
     ["empty", ""],
     ["of two lines, odd bytes and no end", "a b\\n \xe9\n\n x"],
-  ])("hashes the machine id's exact bytes: %s", (_what, content) =>
+  ])("hashes the exact bytes of a machine id that is %s", (_what, content) =>
     inDirectory(async (directory) => {
       writeFileSync(`${directory}/machine-id`, content, "latin1");
       const body = renderIdentity().replaceAll(MACHINE_ID, `${directory}/machine-id`);
@@ -32,13 +32,13 @@ describe.each(SHELLS)("the identity question in %s %s", (...shell) => {
     }),
   );
 
-  it("knows a machine id that is not there from one that is empty", () =>
+  it("returns null for a missing machine id", () =>
     inDirectory(async (directory) => {
       const body = renderIdentity().replaceAll(MACHINE_ID, `${directory}/nothing`);
       expect(parseIdentity((await answerOf(shell, body, directory)).frame.sections).identity.machineId).toBeNull();
     }));
 
-  it("reads fence and pending records, and leaves out what is none", () =>
+  it("reads the fence and pending restarts, and ignores malformed or partial files", () =>
     inDirectory(async (directory) => {
       mkdirSync(`${directory}/pending`);
       const unit = { name: "web.service", user: null };
@@ -57,7 +57,7 @@ describe.each(SHELLS)("the identity question in %s %s", (...shell) => {
     }));
 
   it.each(["", "x run", "12", "012 run", "1234567890123456 run", "-1 run", "1 .run", "1 r/n", `1 ${"r".repeat(101)}`])(
-    "takes %j for no fence, on the node and off it",
+    "treats the malformed fence file %j as no fence",
     (content) =>
       inDirectory(async (directory) => {
         writeFileSync(`${directory}/fence`, `${content}\n`);
@@ -65,7 +65,7 @@ describe.each(SHELLS)("the identity question in %s %s", (...shell) => {
       }),
   );
 
-  it("changes nothing, not even by looking for a lock", () =>
+  it("leaves the lock file empty when it checks the lock", () =>
     inDirectory(async (directory) => {
       writeFileSync(`${directory}/lock`, "");
       await tryObserve(shell, directory);

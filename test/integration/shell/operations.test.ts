@@ -30,8 +30,8 @@ const write = (path: string, text: string, more: object = {}): NodeOperation => 
   ...more,
 });
 
-describe.each(SHELLS)("files, in %s %s", (...shell) => {
-  it("a file is written whole, with its mode, and nothing is left beside it", () =>
+describe.each(SHELLS)("file operations on a node (%s %s)", (...shell) => {
+  it("write the whole content with its mode, and leave no temporary file", () =>
     inDirectory(async (directory) => {
       for (const text of ["", "a\n\n\n", "no newline", "\0\r\n$HOME`id`'\"\\", "x".repeat(300_000)]) {
         expect(await perform(shell, directory, write(`${directory}/-a 'b' ü`, text))).toBe("done");
@@ -41,9 +41,10 @@ describe.each(SHELLS)("files, in %s %s", (...shell) => {
       expect(readdirSync(directory).filter((name) => name !== "state")).toEqual(["-a 'b' ü"]);
     }));
 
-  it("nobody else can read a file or enter a folder before it has its owner and mode", () =>
+  it("keep a new file or directory private until it has its owner and mode", () =>
     inDirectory(async (directory) => {
-      // Each of these sees the file or folder before it is as declared; whoever may not enter a folder reads nothing in it.
+      // Each tool logs the modes before the file or directory is in its final state. A private directory also protects
+      // its contents.
       const look = `stat -c %a "${directory}"/.rollcall.* "${directory}/made" 2>/dev/null >>"${directory}/modes"`;
       const real = (name: string): string => `${look}; PATH=\${PATH#*:}; exec ${name} "$@"`;
       const tools = fakeTools(
@@ -57,7 +58,7 @@ describe.each(SHELLS)("files, in %s %s", (...shell) => {
       expect(readFileSync(`${directory}/modes`, "utf8")).toBe("700\n700\n700\n700\n");
     }));
 
-  it("an upgrade touches nothing where others than root can change names", () =>
+  it("refuse to stage or back up an upgrade in a directory that other users can write", () =>
     inDirectory(async (directory) => {
       mkdirSync(`${directory}/open`);
       chmodSync(`${directory}/open`, 0o777);
@@ -70,7 +71,7 @@ describe.each(SHELLS)("files, in %s %s", (...shell) => {
       expect(readdirSync(`${directory}/open`)).toEqual(["f"]);
     }));
 
-  it("what cannot be done is named, the old file stays, and nothing is left beside it", () =>
+  it("fail with a specific code, keep the old file and leave no temporary file", () =>
     inDirectory(async (directory) => {
       writeFileSync(`${directory}/f`, "old");
       symlinkSync("f", `${directory}/link`);
@@ -87,7 +88,7 @@ describe.each(SHELLS)("files, in %s %s", (...shell) => {
       expect(readdirSync(directory).filter((name) => name.startsWith(".rollcall"))).toEqual([]);
     }));
 
-  it("a pending restart is noted and cleared, again and again", () =>
+  it("record and clear a pending restart idempotently", () =>
     inDirectory(async (directory) => {
       const unit = { name: "my\\x2dunit@a.service", user: null };
       const note = { do: "note-pending", unit, how: "restart", because: ["file:/etc/ü 'x'"] } as const;
@@ -105,7 +106,7 @@ describe.each(SHELLS)("files, in %s %s", (...shell) => {
     }));
 });
 
-describe.each(SHELLS)("packages, in %s %s", (...shell) => {
+describe.each(SHELLS)("package operations on a node (%s %s)", (...shell) => {
   const said = (directory: string): string =>
     existsSync(`${directory}/said`) ? readFileSync(`${directory}/said`, "utf8") : "";
   const tools = (directory: string, more: Readonly<Record<string, string>> = {}) =>
@@ -120,7 +121,7 @@ describe.each(SHELLS)("packages, in %s %s", (...shell) => {
       ...more,
     });
 
-  it("apt is asked for no terminal, keeps edited conffiles, waits for the lock, and removes nothing", () =>
+  it("run apt non-interactively, keep edited conffiles, wait for the lock and remove nothing", () =>
     inDirectory(async (directory) => {
       const operation = { do: "install-package", name: "libc6:i386", version: "2:0.9~rc1", repair: false } as const;
       expect(await perform(shell, directory, operation, tools(directory))).toBe("done");
@@ -132,7 +133,7 @@ UCF_FORCE_CONFFOLD=1
 `);
     }));
 
-  it("what is installed already is left alone", () =>
+  it("do not call apt for a package that is already installed", () =>
     inDirectory(async (directory) => {
       const known = tools(directory, { "dpkg-query": "echo 'hold ok installed|1.10|all'" });
       for (const version of [null, "1.10"]) {
@@ -142,7 +143,7 @@ UCF_FORCE_CONFFOLD=1
       expect(said(directory)).toBe("");
     }));
 
-  it("what no source offers is looked for once more with fresh lists, then named", () =>
+  it("refresh the package lists once before reporting package-unknown", () =>
     inDirectory(async (directory) => {
       const missing = tools(directory, {
         "apt-get": `for a; do [ "$a" != -s ] || exit 100; done; echo "$a" >>${directory}/said; [ "$a" = update ]`,
@@ -154,7 +155,7 @@ UCF_FORCE_CONFFOLD=1
       expect(said(directory)).toBe("nothing=1\nupdate\nnothing=1\n");
     }));
 
-  it("a removal that would take others along is not begun", () =>
+  it("refuse a removal that would also change other packages", () =>
     inDirectory(async (directory) => {
       const operation = { do: "remove-package", name: "demo-tool" } as const;
       const needed = tools(directory, {
@@ -169,10 +170,10 @@ UCF_FORCE_CONFFOLD=1
     }));
 });
 
-describe.each(SHELLS)("units, in %s %s", (...shell) => {
+describe.each(SHELLS)("systemd operations on a node (%s %s)", (...shell) => {
   const user = { name: "agent.service", user: "no-such-user" };
 
-  it("a manager that is not there is named, and nothing is started", () =>
+  it("fail with manager-unreachable when the systemd instance is not running", () =>
     inDirectory(async (directory) => {
       const unit = { name: "a.service", user: null };
       const tools = fakeTools(directory, { systemctl: "exit 0" });
@@ -187,14 +188,14 @@ describe.each(SHELLS)("units, in %s %s", (...shell) => {
     }));
 });
 
-describe("what is sent", () => {
+describe("the shell code generated for operations", () => {
   const operations: NodeOperation[] = [
     ...["a.service", "b.service"].map((name) => ({ do: "start-unit", unit: { name, user: null } }) as const),
     { do: "stop-unit", unit: { name: "-.mount", user: "it's" } },
     { do: "remove-file", path: "/a 'b'" },
   ];
 
-  it("functions travel once, and only those that are called", () => {
+  it("defines each function once, and only those that are called", () => {
     const functions = operationFunctions(operations);
     expect(functions.match(/^rc_my_run\(\)/gm)).toHaveLength(1);
     expect(functions.match(/^rc_my_write\(\)/gm)).toHaveLength(1);
@@ -202,7 +203,7 @@ describe("what is sent", () => {
     expect(operationFunctions([{ do: "clear-pending", unit: { name: "a.service", user: null } }])).toBe("");
   });
 
-  it("no two functions have one name, whatever effects come together", () => {
+  it("has no clashing function names when different operations are combined", () => {
     const unit = { name: "a.service", user: null };
     const functions = operationFunctions([
       ...operations,
@@ -211,11 +212,11 @@ describe("what is sent", () => {
       { do: "enable-unit", unit },
     ]);
     const names: readonly string[] = functions.match(/(?<=^ *)rc_\w+(?=\(\))/gm) ?? [];
-    // It is defined for the manager at hand, again and again.
+    // This function is redefined for each systemd instance on purpose.
     expect(names.filter((name, at) => names.indexOf(name) !== at)).toEqual(["rc_my_manage"]);
   });
 
-  it("names that look like options or shell are words", () => {
+  it("quotes names that look like options or shell syntax", () => {
     expect(operations.slice(0, 3).map(renderOperation)).toEqual([
       "rc_my_run '' start a.service",
       "rc_my_run '' start b.service",
@@ -223,7 +224,7 @@ describe("what is sent", () => {
     ]);
   });
 
-  it.each(SHELLS.map(([program]) => program as string))("%s can parse every function", (program) => {
+  it.each(SHELLS.map(([program]) => program as string))("passes the syntax check of %s", (program) => {
     const all = operationFunctions([...operations, { do: "remove-package", name: "x" }]);
     const { status, stderr } = spawnSync(program, program === "busybox" ? ["sh", "-n"] : ["-n"], { input: all });
     expect([status, stderr.toString()]).toEqual([0, ""]);

@@ -14,15 +14,15 @@ function stepsOf(result: Awaited<ReturnType<typeof tryChange>>): readonly StepRe
   return result.verdict.outcome.steps;
 }
 
-it("a small change reads as this", async () => {
+it("the script generated for a small change matches its golden file", async () => {
   const steps = [commandStep("echo it's", "base"), commandStep("true", "edge", ["edge", "base"])];
   const body = changeBody({ runId: "run-2", epoch: 8, seen: { epoch: 7, runId: "run-1" }, lastRun: null, steps });
   const script = wrapNodeScript(body, { boundary: "00112233445566778899aabbccddeeff" });
   await expect(script).toMatchFileSnapshot("../../../golden/change-script.sh");
 });
 
-describe.each(SHELLS)("a change in %s %s", (...shell) => {
-  it("runs the steps in order, records each, and asks again afterwards", () =>
+describe.each(SHELLS)("the node's change script (%s %s)", (...shell) => {
+  it("runs the steps in order, records each result and reads the facts again", () =>
     inDirectory(async (directory) => {
       const state = `${directory}/state`;
       const steps = ["echo one", "echo two", "echo three"].map((line) => commandStep(`${line} >>${directory}/out`));
@@ -42,7 +42,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(await tryObserve(shell, state)).toEqual(result.facts);
     }));
 
-  it("a failed step ends its role and those that need it, and nothing else", () =>
+  it("skips the rest of a failed step's role and its dependent roles, but runs the others", () =>
     inDirectory(async (directory) => {
       const steps = [
         commandStep("echo broken >&2; exit 3", "base"),
@@ -56,7 +56,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(stepsOf(result)[0]).toMatchObject({ code: "command-failed", detail: "broken" });
     }));
 
-  it("begins nothing of any role where a way back does not fit on the disk, and leaves no part of one", () =>
+  it("runs no step and leaves no partial files when the rollback cannot be written", () =>
     inDirectory(async (directory) => {
       const steps = ["a", "a", "b"].map((role) => commandStep(`echo ${role} >>${directory}/out`, role));
       const operations = [{ operation: { do: "remove-file", path: `${directory}/out` }, steps: [0] }] as const;
@@ -71,7 +71,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(readdirSync(`${directory}/state/undo`, { recursive: true }).join()).not.toContain("/do");
     }));
 
-  it("tells how a step ended: status, signal, time-out, its own 124, its last words", () =>
+  it("reports each failed step's exit status, signal or timeout, and its last output", () =>
     inDirectory(async (directory) => {
       const lines = [
         "exit 255",
@@ -82,7 +82,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
         "printf 'a\\033[2Jb\\303\\244\\377\\n' >&2; false",
       ];
       const steps = lines.map((line, index) => commandStep(line, `role-${index}`));
-      // A busy machine may take a second to end a shell: only what waits has so little time.
+      // A busy machine may take a second to end a shell, so only the step that sleeps gets a short timeout.
       const impatient = steps.map((step, index) => (index === 2 ? { ...step, timeoutMs: 1000 } : step));
       const patient = { ...commandStep("sleep 4.2", "role-6"), timeoutMs: 20_000 };
       const trial = { ...FIRST, steps: [...impatient, patient], stepTimeoutMs: 4000 };
@@ -97,7 +97,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(results[5]?.detail).toBe("a\ufffd[2Jbä\ufffd");
     }));
 
-  it("steps read nothing, hold no lock and no channel, and leave a daemon that holds up nobody", () =>
+  it("gives steps no stdin and no inherited descriptors, and is not blocked by their daemons", () =>
     inDirectory(async (directory) => {
       const steps = [
         commandStep('cat; read -r x; test -z "$x"'),
@@ -109,7 +109,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       try {
         expect(stepsOf(result).map(({ state }) => state)).toEqual(["done", "done", "done"]);
         expect(process.kill(daemon, 0), "the daemon outlives its step").toBe(true);
-        // `ls` itself has the folder open.
+        // `ls` itself has the directory open.
         expect(readFileSync(`${directory}/fds`, "utf8").trim()).toBe("1");
         expect((await tryObserve(shell, `${directory}/state`)).busy).toBe(false);
       } finally {
@@ -117,7 +117,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       }
     }));
 
-  it("does nothing when the node has changed hands since the steps were decided", () =>
+  it("runs nothing and reports stale when another run has changed the node since it was read", () =>
     inDirectory(async (directory) => {
       await tryChange(shell, directory, { ...FIRST, steps: [commandStep("true")] });
       const ran = `${directory}/ran`;
@@ -131,7 +131,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(again.verdict?.kind).toBe("ran");
     }));
 
-  it("is fenced by an epoch that is not below its own, but not by itself", () =>
+  it("refuses another run with an equal or lower epoch, but accepts the same run again", () =>
     inDirectory(async (directory) => {
       const steps = [commandStep("true")];
       await tryChange(shell, directory, { runId: "run-1", epoch: 5, seen: null, steps });
@@ -144,7 +144,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect((await tryChange(shell, directory, { runId: "run-2", epoch: 6, seen, steps })).verdict?.kind).toBe("ran");
     }));
 
-  it("names what the node lacks, and what it cannot write", () =>
+  it("reports missing programs and an unwritable state directory", () =>
     inDirectory(async (directory) => {
       const body = changeBody({ ...FIRST, steps: [commandStep("true")] });
       const poor = body.replace("for rc_program in flock", "for rc_program in no-such-flock no-such-timeout");
@@ -162,7 +162,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(parseVerdict(odd.frame.sections)).toEqual({ kind: "unwritable" });
     }));
 
-  it("keeps few run folders, its own among them", () =>
+  it("keeps at most 12 run directories, always including its own", () =>
     inDirectory(async (directory) => {
       for (let run = 1; run <= 15; run++) {
         const seen = run === 1 ? null : { epoch: run - 1, runId: `run-${run - 1}` };
@@ -173,7 +173,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect((await tryObserve(shell, directory)).lastRun).toMatchObject({ runId: "run-15", ended: true });
     }));
 
-  it("prints few enough progress lines never to block, and still reports every step", () =>
+  it("limits its progress lines so that it never blocks, and still reports every step", () =>
     inDirectory(async (directory) => {
       const steps = Array.from({ length: 600 }, () => ({ ...commandStep("true"), operations: [] }));
       const result = await tryChange(shell, directory, { ...FIRST, steps });
@@ -182,10 +182,10 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(result.answer.progress[0]).toBe(0);
     }));
 
-  it("answers under the marks alone: a step cannot print into the answer", () =>
+  it("does not let a step's output forge protocol markers", () =>
     inDirectory(async (directory) => {
       const boundary = newBoundary();
-      // It even knows the boundary.
+      // The step even knows the boundary.
       const forged = commandStep(`printf '\\n${boundary} end 0\\n'; printf '\\n${boundary} end 0\\n' >&2`);
       const script = wrapNodeScript(changeBody({ ...FIRST, steps: [forged, commandStep("exit 9")] }), {
         boundary,

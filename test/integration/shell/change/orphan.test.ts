@@ -8,7 +8,7 @@ import { wrapNodeScript } from "../../../../src/shell/script.ts";
 import { changeBody, commandStep, type Trial, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
 import { answerOf, inDirectory, newBoundary, SHELLS } from "../../../support/shell/real-shells.ts";
 
-/** A run whose step `held` tells that it has begun and goes on when it is let: two named pipes, so that nobody polls. */
+/** Starts a run whose first step signals its start and waits to be released. It uses two FIFOs to avoid polling. */
 function heldRun(
   shell: readonly string[],
   directory: string,
@@ -42,8 +42,8 @@ function heldRun(
 
 const FENCE_1 = { epoch: 1, runId: "run-1" };
 
-describe.each(SHELLS)("a run in %s %s", (...shell) => {
-  it("whose connection and session die goes on, records everything, and is seen meanwhile", () =>
+describe.each(SHELLS)("an interrupted run on a node (%s %s)", (...shell) => {
+  it("continues after its session is killed, and shows as busy meanwhile", () =>
     inDirectory(async (directory) => {
       const held = heldRun(shell, directory);
       await held.begun();
@@ -57,7 +57,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       await held.letGo();
       const next = { runId: "run-2", epoch: 2, seen: FENCE_1, steps: [commandStep(`echo third >>${directory}/out`)] };
       const result = await tryChange(shell, `${directory}/state`, { ...next, lastRun: during.lastRun });
-      // Whether the orphan has ended by now or is fenced by this very request: it has gone on since it was read.
+      // The orphan has progressed since it was read, whether it has finished by now or this request stops it.
       expect(result.verdict).toEqual({ kind: "stale", by: FENCE_1 });
       expect(result.facts).toMatchObject({ busy: false, lastRun: { runId: "run-1", ended: true } });
       expect((await readFile(`${directory}/out`, "utf8")).split("\n").filter((line) => line === "held")).toHaveLength(
@@ -65,7 +65,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       );
     }));
 
-  it("that is alone to its end records the last words of what failed", () =>
+  it("records a failed step's last output although no controller is connected", () =>
     inDirectory(async (directory) => {
       const held = heldRun(shell, directory);
       await held.begun();
@@ -79,7 +79,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       });
     }));
 
-  it("survives SIGHUP, and a closed channel under its progress lines", () =>
+  it("survives SIGHUP and a closed stdout", () =>
     inDirectory(async (directory) => {
       const held = heldRun(shell, directory);
       await held.begun();
@@ -98,7 +98,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       });
     }));
 
-  it("that went on after the node was read makes what was decided then stale, even when it has ended", () =>
+  it("makes a change planned while it was running stale, even after it has finished", () =>
     inDirectory(async (directory) => {
       const state = `${directory}/state`;
       const held = heldRun(shell, directory);
@@ -117,7 +117,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       expect(await readFile(`${directory}/out`, "utf8")).toBe("held\nsecond\nthird\n");
     }));
 
-  it("that is fenced stops before its next step, and the newer run decides anew", () =>
+  it("stops before its next step when a newer run claims the node, which must then plan again", () =>
     inDirectory(async (directory) => {
       const held = heldRun(shell, directory);
       await held.begun();
@@ -150,7 +150,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       expect(await readFile(`${directory}/out`, "utf8")).toBe("held\nthird\n");
     }));
 
-  it("that does not stop in time leaves the newer run busy", () =>
+  it("makes a newer run report busy if it does not stop in time", () =>
     inDirectory(async (directory) => {
       const held = heldRun(shell, directory);
       await held.begun();
@@ -167,11 +167,11 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       await ended;
     }));
 
-  it("killed between any two of its processes leaves a record that can be read", () =>
+  it("leaves a readable outcome when all its processes are killed", () =>
     inDirectory(async (directory) => {
       const held = heldRun(shell, directory);
       await held.begun();
-      // The whole tree, as a power loss would: nothing of the run is left to write `ended`.
+      // Killing the whole tree simulates a power cut, so nothing is left to write `ended`.
       killTree(held.child.pid as number);
       await once(held.child, "exit");
       const facts = await tryObserve(shell, `${directory}/state`);
@@ -184,7 +184,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
     }));
 });
 
-/** Resolves once the fence says so; the newer run writes it before it waits, and nothing else tells that it does. */
+/** Resolves once the fence file has this content, which is the only sign that the newer run is waiting. */
 async function fenceOf(state: string, wanted: string): Promise<void> {
   for (;;) {
     if ((await readFile(`${state}/fence`, "utf8")) === wanted) return;
@@ -202,6 +202,6 @@ function spawnSyncText(program: string, args: readonly string[]): number[] {
   try {
     return execFileSync(program, args, { encoding: "utf8" }).trim().split("\n").map(Number);
   } catch {
-    return []; // pgrep exits 1 when it finds nothing
+    return []; // pgrep exits 1 when it finds nothing.
   }
 }

@@ -20,7 +20,7 @@ const RUN = [
 ].join("\n");
 
 describe("parseOutcome", () => {
-  it("reads what became of each step", () => {
+  it("reads the state, code and log of each step", () => {
     const outcome = parseOutcome(`${RUN}\n`);
     expect(outcome).toMatchObject({ run: { epoch: 7, runId: "20261130T182200Z-3f9c2a" }, ended: false, fenced: false });
     expect(outcome.steps).toEqual([
@@ -32,7 +32,7 @@ describe("parseOutcome", () => {
     ]);
   });
 
-  it("cut at any byte says nothing that the whole does not say", () => {
+  it("never reports a wrong step state for a file truncated at any byte", () => {
     const whole = new Map(parseOutcome(`${RUN}\n`).steps.map((step) => [step.index, step.state]));
     for (let cut = 0; cut < RUN.length; cut++) {
       const outcome = parseOutcome(RUN.slice(0, cut));
@@ -41,7 +41,7 @@ describe("parseOutcome", () => {
     }
   });
 
-  it("knows that a run ended, and who fenced it", () => {
+  it("reads whether the run ended and which run superseded it", () => {
     expect(parseOutcome("run 1 a\nfenced 2 b\nended\n")).toMatchObject({
       ended: true,
       fenced: true,
@@ -51,7 +51,7 @@ describe("parseOutcome", () => {
     expect(parseOutcome("run 1 a\nend")).toMatchObject({ ended: false });
   });
 
-  it("takes no code and no words that are not ours", () => {
+  it("ignores an unknown failure code, and truncates and sanitizes the log", () => {
     const words = "x".repeat(5000);
     const [step] = parseOutcome(`start 0\nend 0 failed 1 rm -rf\nlog ${words}\nlog \x1b[2J\n`).steps;
     expect(step?.code).toBe("command-failed");
@@ -59,7 +59,7 @@ describe("parseOutcome", () => {
     expect(step?.detail.endsWith("\ufffd[2J")).toBe(true);
   });
 
-  it("never throws, whatever a node has in that file", () => {
+  it("never throws on random content", () => {
     const line = fc.oneof(
       fc
         .constantFrom("run", "start", "end", "log", "ended", "fenced")
@@ -75,7 +75,7 @@ describe("parseOutcome", () => {
   });
 });
 
-describe.each(SHELLS)("rc_read_progress in %s %s", (...shell) => {
+describe.each(SHELLS)("the shell function rc_read_progress (%s %s)", (...shell) => {
   const shellProgress = (outcome: string | null): Promise<string | undefined> =>
     inDirectory(async (directory) => {
       if (outcome !== null) {
@@ -94,7 +94,7 @@ describe.each(SHELLS)("rc_read_progress in %s %s", (...shell) => {
     ["a run that has ended", `${RUN}\nend 4 done\nended\n`],
     ["a torn last line", `${RUN}\nend 4 d`],
     ["no record of ours", "nonsense\n"],
-  ])("says of %s what the controller says of its record", async (_what, outcome) => {
+  ])("computes the same progress as the controller for %s", async (_what, outcome) => {
     expect(await shellProgress(outcome)).toBe(runProgress(runRecord(parseOutcome(outcome ?? ""))));
   });
 });

@@ -22,8 +22,8 @@ const command: OwnedResource = {
 };
 const first = { runId: "run-1", epoch: 1, seen: null };
 
-describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) => {
-  it("comes back as it was written, only root's, and is read beside the last run", () =>
+describe.each(SHELLS)("a node's file of managed resources (%s %s)", (...shell) => {
+  it("is read back as written, and is readable only by its owner", () =>
     inDirectory(async (directory) => {
       const after = [a, b, command].map((resource) => ({ resource, only: null }));
       const owned = { before: [c], after };
@@ -35,7 +35,7 @@ describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) =>
       expect((await tryObserve(shell, directory)).owned.resources).toEqual([a, b, command]);
     }));
 
-  it("says before the first step what may come to be there, and after the last one what did", () =>
+  it("lists all candidate resources before the first step, and the actual ones after the last", () =>
     inDirectory(async (directory) => {
       const steps = [
         commandStep(`cp ${directory}/owned ${directory}/seen`, "one"),
@@ -58,7 +58,7 @@ describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) =>
       expect(facts.owned.resources).toEqual([a, c]);
     }));
 
-  it("is written only where it differs, and without steps too", () =>
+  it("is rewritten only when it changes, even by a change without steps", () =>
     inDirectory(async (directory) => {
       const owned = { before: [a], after: [{ resource: a, only: null }] };
       await tryChange(shell, directory, { ...first, steps: [], owned });
@@ -71,7 +71,7 @@ describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) =>
       expect(facts.owned).toEqual({ resources: [], rejected: 0 });
     }));
 
-  it("stays as it is when a change says nothing of it", () =>
+  it("is left unchanged by a change that does not include it", () =>
     inDirectory(async (directory) => {
       mkdirSync(`${directory}/runs`);
       writeFileSync(`${directory}/owned`, `${ownedLine(a)}\n`);
@@ -80,7 +80,7 @@ describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) =>
     }));
 });
 
-describe("a record that somebody else wrote", () => {
+describe("parseOwned with a tampered file of managed resources", () => {
   const line = (value: unknown) => `own ${JSON.stringify(value)}`;
   it.each([
     ["no JSON", "own {"],
@@ -92,17 +92,17 @@ describe("a record that somebody else wrote", () => {
     ["a removal that is not text", line({ ...a, removal: { path: ["/etc"] } })],
     ["a removal without end", line({ ...a, removal: { path: `/${"x".repeat(5000)}` } })],
     ["a line without end", `own ${" ".repeat(200_000)}${JSON.stringify(a)}`],
-  ])("is counted and not believed: %s", (_what, text) => {
+  ])("counts and ignores a line with %s", (_what, text) => {
     expect(parseOwned([text, ownedLine(c)])).toEqual({ resources: [c], rejected: 1 });
   });
 
-  it("is not read further than any node's can be long", () => {
+  it("reads at most 10,000 entries", () => {
     const lines = Array.from({ length: 10_003 }, (_, index) => ownedLine(file(`/etc/${index}`)));
     expect(parseOwned(lines)).toMatchObject({ resources: { length: 10_000 }, rejected: 3 });
   });
 });
 
-it("is checked once of nodes that say the same", () => {
+it("parseOwned reuses the parsed objects for identical lines from different nodes", () => {
   const read = () => parseOwned([ownedLine(a), ownedLine(command)]).resources;
   const [first, again] = [read(), read()];
   expect(first).toEqual([a, command]);

@@ -3,8 +3,8 @@ import { parsePending, pendingFile, pendingLine } from "../../../../src/shell/pe
 
 const WEB = { name: "web.service", user: null };
 
-describe("pending records", () => {
-  it("round-trip, ids of any characters included, in one line of ASCII", () => {
+describe("a node's pending-restart files", () => {
+  it("round-trip any resource id in one line of ASCII", () => {
     const record = { how: "restart", because: ['file:/etc/wéb\n"x"', "env:😀"] } as const;
     const line = pendingLine(WEB, record);
     expect(line).toMatch(/^[\x20-\x7e]+$/);
@@ -13,7 +13,7 @@ describe("pending records", () => {
     expect([...parsePending([pendingLine(own, { how: "reload", because: [] })]).keys()]).toEqual(["ops//-.mount"]);
   });
 
-  it("no two units share a file, and none starts with a dash or leaves the folder", () => {
+  it("have unique names that neither start with a dash nor leave the directory", () => {
     expect(pendingFile(WEB)).toBe("pending/+web.service");
     expect(pendingFile({ name: "b.service", user: "a" })).toBe("pending/a+b.service");
     expect(pendingFile({ name: "-.mount", user: null })).toBe("pending/+-.mount");
@@ -28,7 +28,7 @@ describe("pending records", () => {
     '{"unit":"a","user":null,"how":"stop","because":[]}',
     '{"unit":"a"',
     "\xff",
-  ])("leaves out %j", (line) => {
+  ])("are ignored when they contain %j", (line) => {
     expect(parsePending([line]).size).toBe(0);
   });
 });

@@ -5,8 +5,8 @@ import { overwriteFunctions } from "../../../../src/shell/functions/saved-copies
 import { operationLibrary } from "../../../../src/shell/library.ts";
 import { answerOf, inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
 
-describe.each(SHELLS)("before files are overwritten in %s %s", (...shell) => {
-  /** Announces new content as a run does, writes it, and returns what the node noted about copies. */
+describe.each(SHELLS)("backups before a node overwrites a file (%s %s)", (...shell) => {
+  /** Announces new content as a run does, writes it, and returns what the node logged about backups. */
   async function overwrite(directory: string, path: string, text: string, saves = "foreign", before = "") {
     const body = `${operationLibrary(5)}
 ${overwriteFunctions([{ path, sums: [textContent(text).sha256], saves: saves as "foreign" }])}
@@ -18,7 +18,7 @@ rc_save_overwritten || echo failed >>"$rc_outcome"`;
     return readFileSync(`${directory}/outcome`, "utf8").replace(` ${path}\n`, "");
   }
 
-  it("an edit is saved and rollcall's own content is not, whatever the name", () =>
+  it("a manual edit is saved and rollcall's own content is not, even with an unusual file name", () =>
     inDirectory(async (directory) => {
       const path = `${directory}/it's a\\b  $c`;
       expect(await overwrite(directory, path, "1")).toBe("");
@@ -28,7 +28,7 @@ rc_save_overwritten || echo failed >>"$rc_outcome"`;
       expect(readFileSync(`${directory}/state/saved/r1${path}`, "utf8")).toBe("night");
     }));
 
-  it("an edit that an insertion preserved is saved when it is replaced later", () =>
+  it("a manual edit that an insertion preserved is saved when it is replaced later", () =>
     inDirectory(async (directory) => {
       const path = `${directory}/file`;
       await overwrite(directory, path, "1");
@@ -37,7 +37,7 @@ rc_save_overwritten || echo failed >>"$rc_outcome"`;
       expect(await overwrite(directory, path, "2")).toBe("saved edit 0");
     }));
 
-  it("a run keeps no more files than its limit", () =>
+  it("a run saves no more files than its limit", () =>
     inDirectory(async (directory) => {
       const path = `${directory}/file`;
       writeFileSync(path, "first");
