@@ -25,7 +25,7 @@ it.each([
   "wait for the sync",
   "will be picked up by the next git pull",
   "arrives with the next deploy",
-])("promises a delivery: %s", (text) => expect(blocks(text)).toBe(true));
+])("the promised-delivery check blocks the parcel title: %s", (text) => expect(blocks(text)).toBe(true));
 
 it.each([
   "Restart nginx when the certificate comes by certbot",
@@ -46,4 +46,4 @@ it.each([
   "Make the network come up by itself after boot",
   "Deliver mail through the new relay",
   "Route that appears automatically in the table by DHCP",
-])("promises none: %s", (text) => expect(blocks(text)).toBe(false));
+])("the promised-delivery check allows the parcel title: %s", (text) => expect(blocks(text)).toBe(false));

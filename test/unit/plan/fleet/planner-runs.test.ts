@@ -4,7 +4,7 @@ import { NOW } from "../../../support/plan/fleet/simulated-run.ts";
 import { heartbeat, item, NO_RECORD, report, stateOf } from "../../../support/plan/recorded.ts";
 import { edge, fleet, node, three } from "./edge-fleet.ts";
 
-it("a unit waits for those that it requires, and they for theirs", () => {
+it("the planner makes a role wait for the roles that it requires, transitively", () => {
   const roles = { a: { resources: [] }, b: { requires: ["a"], resources: [] }, c: { requires: ["b"], resources: [] } };
   const nodes = { "web-01": node({ roles: ["a", "b"] }), "web-02": node({ roles: ["a", "b", "c"] }) };
   const one = fleet(nodes, roles);
@@ -15,19 +15,19 @@ it("a unit waits for those that it requires, and they for theirs", () => {
   expect(units.map(({ unit, next }) => [unit.id, next.kind])).toEqual([["role:b", "waiting"]]);
 });
 
-it("a unit that is only observed is never acted on", () => {
+it("the planner never applies a role with mode: observe", () => {
   const one = fleet(three, { edge: { ...edge.edge, mode: "observe" } });
   one.run();
   expect([one.next("role:edge"), one.attempts]).toEqual([{ kind: "observe" }, []]);
 });
 
-it("nodes of an OS that cannot be acted on are left out, with the reason", () => {
+it("the planner leaves out nodes with an unsupported OS, and gives the reason", () => {
   const { next } = fleet({ "a-01": node(), "e-01": node({ os: "windows" }) }).planOf("role:edge");
   const leftOut = [{ node: "e-01", reason: "unsupported-os", detail: expect.any(String) }];
   expect(next).toMatchObject({ kind: "start", waves: [["a-01"]], leftOut });
 });
 
-it("where the rest may have been cut off, no node that joins gets the change before these were asked", () => {
+it("a new node does not get a change until the nodes that it may have cut off have been checked", () => {
   const some = { ...three, "web-03": node(), "web-04": node() };
   const one = fleet(some);
   const cutOff = (_unit: string, name: string) => !["web-01", "desk-01"].includes(name);
@@ -39,7 +39,7 @@ it("where the rest may have been cut off, no node that joins gets the change bef
   expect(one.attempts).not.toContain("role:edge web-05");
 });
 
-it("a variable that a role writes out needs a canary when it changes", () => {
+it("changing a variable that a template uses starts a rollout with a canary", () => {
   const roles = {
     edge: { resources: [{ type: "file", path: "/e", content: "{{ node.vars.n }}\n", template: "true" }] },
   };
@@ -50,7 +50,7 @@ it("a variable that a role writes out needs a canary when it changes", () => {
   expect(one.next("role:edge")).toMatchObject({ because: "changed", waves: [["a"], ["b", "c"]] });
 });
 
-it("a risky unit whose nodes all go at once is not called safe: each knows why", () => {
+it("the planner explains why a risky role has no canary: a manual apply, or a return to a known version", () => {
   const changed = { edge: { ...edge.edge, description: "Other.", resources: [{ type: "directory", path: "/other" }] } };
   const one = fleet(three);
   one.run();
@@ -70,7 +70,7 @@ it("a risky unit whose nodes all go at once is not called safe: each knows why",
   });
 });
 
-it("what an apply does nothing about is told with its reason, and no apply is advised", () => {
+it("for drift that apply cannot fix, the status gives the reason and suggests check instead", () => {
   const one = fleet(three);
   one.run();
   const digest = one.planOf("role:edge").unit.targets[0]?.digest ?? "";
@@ -85,7 +85,7 @@ it("what an apply does nothing about is told with its reason, and no apply is ad
   });
 });
 
-it("a log that lies in the place of another one says nothing", () => {
+it("the planner ignores a rollout log that is stored under the wrong digest", () => {
   const one = fleet(three);
   one.run({ budget: 1 });
   const [log] = [...one.observedState.rollouts.values()];
@@ -93,7 +93,7 @@ it("a log that lies in the place of another one says nothing", () => {
   expect(planFleet(one.state, observedState, NOW).units[0]).toMatchObject({ rollout: null, supersedes: [] });
 });
 
-/** How often the record is asked while a fleet of so many nodes with five roles is planned. */
+/** Counts the lookups in the observed state while planning `count` nodes with five roles. */
 function queries(count: number): number {
   const names = Array.from({ length: count }, (_, index) => `web-${String(index).padStart(5, "0")}`);
   const path = (role: string) => ({ resources: [{ type: "file", path: `/${role}`, content: "x" }] });
@@ -117,7 +117,7 @@ function queries(count: number): number {
   return asked;
 }
 
-it("10,000 nodes with five roles cost ten times what 1,000 do", { timeout: 60_000 }, () => {
+it("planning 10,000 nodes takes exactly ten times the state lookups of 1,000 nodes", { timeout: 60_000 }, () => {
   const thousand = queries(1000);
   expect(queries(10_000)).toBe(10 * thousand);
 });

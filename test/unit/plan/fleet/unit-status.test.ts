@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { buildNodeListCommand } from "../../../../src/plan/fleet/unit-status.ts";
 
-it("one command is for as many nodes as its verb takes", () => {
+it("commandFor names only as many nodes as the command accepts, and uses the unit for long lists", () => {
   const many = Array.from({ length: 9 }, (_, index) => `n${index}`);
   const commands = ["rollcall apply", "rollcall node show"].map((head) =>
     buildNodeListCommand(head, ["a", "b"], "role:x"),

@@ -8,7 +8,7 @@ import { describeUnreachable } from "../../../../src/render/board/board-view.ts"
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { heartbeat, NO_RECORD } from "../../../support/plan/recorded.ts";
 
-/** `inner` is behind `gate`, and `deep` behind `inner`; `web` is reached directly. */
+/** `inner` and `other` are behind the jump host `gate`, and `deep` is behind `inner`. `web` is reached directly. */
 const state = loadDesired(
   textFiles({
     "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
@@ -37,7 +37,7 @@ function findings(failing: readonly string[], never: readonly string[] = []) {
   return unreachableNodes(nodes, new Map(heartbeats), state, [], NOW);
 }
 
-it("one dead jump host is one finding, with all that is behind it", () => {
+it("an unreachable jump host is reported once, together with the nodes behind it", () => {
   const [one, ...others] = findings(["gate", "inner", "deep", "other"]);
   expect(others).toEqual([]);
   expect(one).toMatchObject({ node: "gate", reason: "unreachable", behind: ["deep", "inner", "other"] });
@@ -46,7 +46,7 @@ it("one dead jump host is one finding, with all that is behind it", () => {
   );
 });
 
-it("what is due behind it sends to it, and to no other", () => {
+it("the hint for a node behind an unreachable jump host points to that jump host", () => {
   const away = new Set(["gate", "inner", "deep"]);
   const heartbeats = new Map(nodes.map(({ name }) => [name, heartbeat(away.has(name) ? AWAY : {})]));
   const named = new Map(nodes.map((node) => [node.name, node]));
@@ -63,11 +63,11 @@ it("what is due behind it sends to it, and to no other", () => {
   expect(units[0]?.cells).toMatchObject([{ node: "deep", hint: "rollcall audit gate" }, {}, {}, {}, {}]);
 });
 
-it("a node behind a jump host that answers is a finding of its own", () => {
+it("an unreachable node behind a working jump host is reported separately", () => {
   expect(findings(["inner", "web"]).map(({ node, behind }) => [node, ...behind])).toEqual([["inner"], ["web"]]);
   expect(findings(["inner", "deep"]).map(({ node, behind }) => [node, ...behind])).toEqual([["inner", "deep"]]);
 });
 
-it("is as grave as the worst behind it", () => {
+it("an unreachable jump host is reported with the worst reason among the nodes behind it", () => {
   expect(findings(["gate", "other"], ["other"])).toMatchObject([{ node: "gate", reason: "never-reported" }]);
 });

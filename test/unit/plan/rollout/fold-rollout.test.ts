@@ -19,7 +19,7 @@ const CLONE = "ab".repeat(6);
 const FAILED = [...BEGUN, fail("a")];
 const RESTART: RolloutEventBody = { event: "start-requested", reason: null };
 
-/** What decides: signals in force, failures, and visits whose end is not known. */
+/** Lists what controls the rollout: active signals, failed nodes, and visits with an unknown result (marked `?`). */
 const inForce = ({ hold, forced, skipped, failures, openVisits }: Rollout) =>
   [
     hold?.signal,
@@ -31,7 +31,7 @@ const inForce = ({ hold, forced, skipped, failures, openVisits }: Rollout) =>
     .filter((word) => word !== undefined && word !== false)
     .join(" ");
 
-describe("what stands in the way", () => {
+describe("foldRollout's holds, failures and open visits", () => {
   it.each<[string, readonly RolloutEventBody[], string, Rollout["state"]]>([
     ["nothing before it begins", [WAVES], "", "pending"],
     ["a visit that has not ended", BEGUN, "a?", "running"],
@@ -60,12 +60,12 @@ describe("what stands in the way", () => {
     ["a failure after resume", [...FAILED, signal("pause"), signal("resume")], "a", "failed"],
     ["a cancel after a pause", [WAVES, signal("pause"), signal("cancel")], "cancel", "canceled"],
     ["nothing after start", [...FAILED, signal("cancel"), RESTART], "", "running"],
-  ])("%s", (_what, log, expected, state) => {
+  ])("reflect %s", (_what, log, expected, state) => {
     const rollout = folded(...log);
     expect([inForce(rollout), rollout.state]).toEqual([expected, state]);
   });
 
-  it("a visit that was cut off, though the next run does not reach the node either", () => {
+  it("keep an interrupted visit open until a later run reaches the node", () => {
     const silent = logOf([wave(1), fail("a", "unreachable")], 5).map((event) => ({ ...event, run_id: "run-2" }));
     const log = [...logOf([...BEGUN, fail("a", "unknown")]), ...silent];
     expect([...(foldRollout(log)?.openVisits ?? [])]).toMatchObject([["a:22", { node: "a" }]]);
@@ -74,8 +74,8 @@ describe("what stands in the way", () => {
   });
 });
 
-describe("for people", () => {
-  it("it is completed when all nodes of its waves are, and says how each came to it", () => {
+describe("foldRollout", () => {
+  it("completes when all nodes have succeeded, and records each node's attempts and outcome", () => {
     const visits = ["a", "b", "c", "d"].flatMap((node) => [begin(node), succeed(node)]);
     const rollout = folded(WAVES, wave(3), ...visits);
     expect([rollout.state, rollout.wave, rollout.reason]).toEqual(["completed", 3, null]);
@@ -85,13 +85,13 @@ describe("for people", () => {
   it.each([
     ["retry", [signal("retry")]],
     ["start", [signal("cancel"), RESTART]],
-  ] as const)("it is not completed after %s of a node that the last waves did not have", (_what, again) => {
+  ] as const)("keeps running after %s until a failed node from earlier waves has succeeded", (_what, again) => {
     const log = [...FAILED, created([["b"]]), wave(1), begin("b"), succeed("b"), ...again];
     expect(folded(...log).state).toBe("running");
     expect(folded(...log, created([["a"]]), wave(1), begin("a"), succeed("a")).state).toBe("completed");
   });
 
-  it("it says why it stands still", () => {
+  it("gives the reason for a failed, paused or superseded rollout", () => {
     expect(folded(...FAILED).reason).toEqual({ code: "failed", detail: "a failed: it broke" });
     expect(folded(WAVES, signal("pause")).reason).toEqual({ code: "signal", detail: "paused by octocat: because" });
     expect(folded(WAVES, { event: "superseded", by: "x" })).toMatchObject({
@@ -104,17 +104,17 @@ describe("for people", () => {
     ["a target in no wave", created([["a"]], { waves: [["b"]] })],
     ["a node twice", created([["a"], ["a"]])],
     ["no targets", created([])],
-  ])("waves with %s are none", (_what, waves) => {
+  ])("ignores a created event whose waves have %s", (_what, waves) => {
     expect(foldRollout(logOf([waves, wave(1)]))).toBeNull();
     expect(folded(WAVES, waves).waves).toEqual(WAVES.event === "created" && WAVES.waves);
   });
 });
 
-describe("a bypass", () => {
+describe("a skip or force override in a rollout log", () => {
   const UPGRADE = { unit: "parcel:2026-11", digest: "ef".repeat(32) };
   const log = [created([["a"], ["b"]], UPGRADE), wave(1), begin("a"), fail("a")];
 
-  it("stays on the record for ever, though start ends its effect", () => {
+  it("stays recorded after start has ended its effect", () => {
     const said = [signal("skip", { nodes: ["a"], reason: "psu dead" }), signal("force", { reason: "tonight" })];
     expect(inForce(folded(...log, ...said))).toBe("force a a");
     const restarted = folded(...log, ...said, RESTART);
@@ -125,7 +125,7 @@ describe("a bypass", () => {
     ]);
   });
 
-  it("does nothing without a reason", () => {
+  it("is ignored when it has no reason", () => {
     for (const word of [signal("force", { reason: null }), signal("skip", { nodes: ["a"], reason: " " })]) {
       const rollout = folded(...log, word);
       expect([inForce(rollout), rollout.escapes, rollout.ignored[0]?.why]).toEqual(["a", [], "it needs a reason"]);
@@ -157,7 +157,7 @@ describe("signalAnswer", () => {
     ["force where nothing failed", ask(upgrade, "force"), "no-gate"],
   ])("refuses %s", (_what, answer, code) => expect(answer).toMatchObject({ allowed: false, code }));
 
-  it("names the command that helps", () => {
+  it("suggests the right command when it refuses a signal", () => {
     expect(ask(failed, "rollback")).toMatchObject({ hint: "rollcall revert role:edge" });
     expect(ask(paused, "pause")).toMatchObject({ hint: "rollcall rollout resume role:edge" });
     expect(ask(failed, "resume")).toMatchObject({ hint: "rollcall rollout retry role:edge" });

@@ -4,7 +4,7 @@ import { lastCompletedBefore } from "../../../../src/plan/rollout/last-completed
 import { digestOf } from "../../../support/plan/recorded.ts";
 import { created, logOf, UNIT } from "../../../support/plan/rollout/rollout-log.ts";
 
-/** A version that asks `text` of its node, or to release it, and whether that came to an end. */
+/** Returns the log of a version whose node digest is derived from `text`. `ends` says whether it completed. */
 function log(version: number, text: string, { ends = true, action = "converge" as "converge" | "release" } = {}) {
   const digest = digestOf(String(version));
   const targets = [{ node: "a", action, digest: digestOf(text) }];
@@ -18,7 +18,7 @@ function log(version: number, text: string, { ends = true, action = "converge" a
 const before = (version: number, ...logs: readonly (readonly [string, RolloutEvent[]])[]) =>
   lastCompletedBefore(new Map(logs), UNIT, digestOf(String(version)));
 
-it("goes back to what asked for something else, and past a revert that failed itself", () => {
+it("lastCompletedBefore finds the last completed version with different content, even after a failed revert", () => {
   const [one, two, bad] = [log(1, "1"), log(2, "2"), log(3, "3", { ends: false })];
   expect(before(3, one, two, bad)).toMatchObject({ generation: 2, isSame: false });
   const back = log(4, "2", { ends: false });
@@ -26,6 +26,6 @@ it("goes back to what asked for something else, and past a revert that failed it
   expect(before(4, two, bad, back)).toMatchObject({ generation: 2, isSame: true });
 });
 
-it("never goes back to a release", () => {
+it("lastCompletedBefore never returns a rollout that released the unit", () => {
   expect(before(2, log(1, "1", { action: "release" }), log(2, "2", { ends: false }))).toBeNull();
 });

@@ -9,7 +9,7 @@ const DONE: readonly RolloutEventBody[] = [wave(1), begin("a"), succeed("a"), { 
 const FAILED: readonly RolloutEventBody[] = [wave(1), begin("a"), fail("a")];
 const SUPERSEDED: readonly RolloutEventBody[] = [...FAILED, { event: "superseded", by: "a fix" }];
 
-/** A rollout of the digest of this figure, whose last event was at `at`. */
+/** Returns the log of a rollout whose digest repeats `figure`, and whose events all have the time `at`. */
 function log(figure: string, at: string, bodies = DONE, more: { unit?: string; generation?: number } = {}) {
   const digest = digestOf(figure);
   const unit = more.unit ?? "role:edge";
@@ -21,18 +21,18 @@ const logs = (...all: readonly (readonly [string, readonly RolloutEvent[]])[]) =
 const OLD = "2026-08-01T00:00:00Z";
 const id = (figure: string, unit = "role:edge") => `${unit}@${digestOf(figure).slice(0, 12)}`;
 
-describe("what may go of the rollouts", () => {
-  it("is what ended long ago; the newest of a unit and what it would be taken back to stay", () => {
+describe("pruning old rollout logs", () => {
+  it("drops old finished rollouts, but keeps a unit's newest one and its revert target", () => {
     expect(expiredRollouts(logs(log("1", OLD), log("2", OLD), log("3", OLD)), BEFORE)).toEqual([id("1")]);
   });
 
-  it("is of each unit on its own", () => {
+  it("treats each unit separately", () => {
     const other = { unit: "role:web" };
     const all = logs(log("1", OLD), log("2", OLD, DONE, other), log("3", OLD, DONE, other), log("4", OLD, DONE, other));
     expect(expiredRollouts(all, BEFORE)).toEqual([id("2", "role:web")]);
   });
 
-  it("stays up to the very moment of the retention, whatever zone that is written in", () => {
+  it("keeps a rollout until exactly the cutoff, in any time zone", () => {
     const newer = ["4", "5"].map((figure) => log(figure, "2026-10-01T00:00:00Z"));
     const at = (moment: string) => expiredRollouts(logs(log("1", moment), ...newer), BEFORE);
     expect(at("2026-09-01T00:00:00Z")).toEqual([]);
@@ -41,7 +41,7 @@ describe("what may go of the rollouts", () => {
     expect(at("2026-08-31T22:00:00-02:00")).toEqual([]);
   });
 
-  it("stays while any of its events is young, even when the last one was written by a clock that is late", () => {
+  it("keeps a rollout with any recent event, even if its last event has an older timestamp", () => {
     const [name, events] = log("1", OLD);
     const young = events.map((event, index) => (index === 1 ? { ...event, at: "2026-10-01T00:00:00Z" } : event));
     const newer = ["4", "5"].map((figure) => log(figure, "2026-10-02T00:00:00Z"));
@@ -53,16 +53,16 @@ describe("what may go of the rollouts", () => {
     ["never began", []],
     ["runs", [wave(1), begin("a")]],
     ["has failed", FAILED],
-  ])("is no rollout that %s", (_what, bodies) => {
+  ])("keeps an unfinished rollout that %s", (_what, bodies) => {
     expect(expiredRollouts(logs(log("1", OLD, bodies), log("4", OLD), log("5", OLD)), BEFORE)).toEqual([]);
   });
 
-  it("is one that another took the place of, but not what completed before the newest one", () => {
+  it("drops superseded rollouts, but keeps the last completed one before the newest", () => {
     const all = logs(log("1", OLD), log("2", OLD, SUPERSEDED), log("3", OLD, SUPERSEDED), log("4", OLD));
     expect(expiredRollouts(all, BEFORE)).toEqual([id("2"), id("3")]);
   });
 
-  it("is not the newest by generation, even when an older one was spoken of later", () => {
+  it("picks the newest rollouts by generation, not by the time of their last event", () => {
     const canceled = [wave(1), signal("cancel")];
     const all = logs(log("1", OLD), log("2", "2026-08-20T00:00:00Z", canceled), log("3", OLD), log("4", OLD));
     expect(expiredRollouts(all, BEFORE)).toEqual([]);
@@ -70,7 +70,7 @@ describe("what may go of the rollouts", () => {
     expect(expiredRollouts(more, BEFORE)).toEqual([id("3")]);
   });
 
-  it("is no log that begins no rollout", () => {
+  it("keeps a log that has no created event", () => {
     const [name, events] = log("1", OLD);
     expect(expiredRollouts(logs([name, events.slice(1)], log("4", OLD), log("5", OLD)), BEFORE)).toEqual([]);
   });

@@ -9,7 +9,7 @@ const asked = (at: string, passed: boolean): Partial<Heartbeat> => ({
   recheck: { at, passed, message: "" },
 });
 
-describe("a down verdict", () => {
+describe("the status of a node that is marked down", () => {
   it.each<[string, { since: string; recheck?: string }, Partial<Heartbeat> | null, string]>([
     ["of today", { since: "2026-11-30T09:00:00Z" }, null, "down until 2026-12-30T09:00:00.000Z"],
     ["a second before its 30 days end", { since: "2026-10-31T10:00:01Z" }, null, "down until 2026-11-30T10:00:01.000Z"],
@@ -68,13 +68,13 @@ describe("a down verdict", () => {
       {},
       "down until 2026-12-30T08:00:00.000Z",
     ],
-  ])("%s", (_what, verdict, beat, expected) => {
+  ])("is down, expired or recovered as expected for an entry %s", (_what, verdict, beat, expected) => {
     const down = { reason: "psu dead", recheck: "reachable", by: "octocat", ...verdict };
     const standing = downStatus(down, beat === null ? undefined : heartbeat(beat), NOW);
     expect("until" in standing ? `${standing.standing} until ${standing.until}` : standing.standing).toBe(expected);
   });
 
-  it("is none where nobody has said so", () => {
+  it("is none when the node has no down entry", () => {
     expect(downStatus(null, heartbeat(), NOW)).toEqual({ standing: "none" });
   });
 });

@@ -6,7 +6,7 @@ it.each([
   ["nobody has met it there", "192.0.2.9:22", "unread"],
   ["it is that machine", "192.0.2.1:22", "valid"],
 ])(
-  "what happened once on a node at another address counts only once a look was made there: %s",
+  "a parcel applied at a node's old address counts only once the new address has been checked: %s",
   (_what, address, kind) => {
     const unit = "parcel:2026-11";
     const markers = [marker({ unit, address: "192.0.2.9:22" })];

@@ -11,7 +11,7 @@ const failing = {
   failing_since: "2026-11-29T00:00:00Z",
 } as const;
 
-describe("silence", () => {
+describe("unreachabilityOf", () => {
   it.each<[string, Partial<Heartbeat> | undefined, string | null, string | null]>([
     ["no heartbeat at all", undefined, "never-reported", null],
     ["attempted without an answer, ever", { observed_at: null, ...failing }, "unreachable", "2026-11-29T00:00:00Z"],
@@ -22,12 +22,12 @@ describe("silence", () => {
     ["read a second too long ago", { observed_at: "2026-11-29T09:59:59Z" }, "stale", "2026-11-29T09:59:59Z"],
     ["a clock a little ahead", { observed_at: "2026-11-30T11:00:00+00:00" }, null, null],
     ["a clock a year ahead", { observed_at: "2027-11-30T10:00:00Z" }, "stale", "2027-11-30T10:00:00Z"],
-  ])("%s", (_what, over, reason, since) => {
+  ])("derives the reason and start time from a heartbeat: %s", (_what, over, reason, since) => {
     const silence = unreachabilityOf(over === undefined ? undefined : heartbeat(over), NOW, 24 * HOUR);
     expect(silence === null ? [null, null] : [silence.reason, silence.since]).toEqual([reason, since]);
   });
 
-  it("says what the last attempt came to", () => {
+  it("includes the outcome and message of the last attempt", () => {
     expect(unreachabilityOf(heartbeat(failing), NOW, HOUR)?.detail).toBe("unreachable: connection refused");
   });
 });

@@ -38,7 +38,9 @@ const NODE: Node = {
 
 const over = z.record(z.string(), z.unknown());
 
-/** A case is data (test/fixtures/cases/status/*.yaml): what is known of `role:edge` on web-01, and the cell that follows. */
+/**
+ * A case in test/fixtures/cases/status/*.yaml: what is known about `role:edge` on web-01, and the expected board cell.
+ */
 export const statusCase = z.strictObject({
   name: z.string(),
   provable: z.boolean().default(true),
@@ -49,14 +51,14 @@ export const statusCase = z.strictObject({
   heal: z.boolean().default(false),
   release: z.boolean().default(false),
   node: over.default({}),
-  /** Left out: the node proved nothing. */
+  /** Omit this for a node that has no marker. */
   marker: over.optional(),
-  /** null: there is none. */
+  /** Use null for a node that has no report. */
   report: z
     .strictObject({
       machine_id: z.string().nullable().optional(),
       digests: z.record(z.string(), z.string()).optional(),
-      /** Id of the marker that it was held against; left out: of the one that stands. */
+      /** The id of the marker that the report was compared with. It defaults to the current marker. */
       against: z.string().optional(),
       items: z
         .array(
@@ -73,13 +75,15 @@ export const statusCase = z.strictObject({
     .nullable()
     .prefault({}),
   heartbeat: over.nullable().default({}),
-  /** `begin web-01`, `fail web-01`, `pause`, …: what its rollout's log says, after its three waves of one node each. */
+  /**
+   * The events in the rollout's log, such as `begin web-01` or `pause`. The rollout has three waves of one node each.
+   */
   log: z.array(z.string()).optional(),
   /** Secrets that the last run did not have. */
   missing: z.array(z.string()).default([]),
-  /** As which node its machine was visited since. */
+  /** The node name under which the machine has since been visited. */
   visited_as: z.string().optional(),
-  /** Part of the cell. */
+  /** The expected fields of the cell. */
   cell: over,
 });
 export type StatusCase = z.output<typeof statusCase>;
@@ -196,7 +200,7 @@ function rolloutOf(words: readonly string[]): Rollout {
   return rollout;
 }
 
-/** One hex digit stands for a whole digest. */
+/** Expands each single hex digit to a whole digest. */
 function spelled(given: object): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(given).map(([key, value]) => [

@@ -21,25 +21,25 @@ function cellOf(given: StatusCase): BoardCell {
   return cell;
 }
 
-describe.each(suites)("$name", ({ cases }) => {
+describe.each(suites)("a unit's status on a node ($name)", ({ cases }) => {
   it.each(cases)("$name", (given) => {
     expect(cellOf(given)).toMatchObject({ node: "web-01", unit: "role:edge", ...given.cell });
   });
 });
 
-it("every reason has a case, so that none can go unsaid", () => {
-  // These only upgrades have: test/unit/units/ shows them.
+it("every reason for a pending status has a test case", () => {
+  // Only upgrades have these reasons, and test/unit/units/ covers them.
   const ofUpgrades = ["health-unknown", "not-qualified", "rolled-back"];
   const said = [...ofUpgrades, ...suites.flatMap(({ cases }) => cases.map(({ cell }) => cell.reason))];
   expect(PENDING_REASONS.filter((reason) => !said.includes(reason))).toEqual([]);
 });
 
-it("a target that is no node is a fault of ours", () => {
+it("cellsOf throws for a target that is not a known node", () => {
   const given = statusCase.parse({ name: "", cell: {} });
   expect(() => boardCellsOf(unitOf(given), { ...contextOf(given), nodes: new Map() })).toThrow("no node");
 });
 
-/** Mostly what fits, so that cells of every state come up often enough to judge. */
+/** These generators favour matching values, so that every state occurs often enough. */
 const digit = fc.constantFrom("1", "1", "1", "9");
 const machine = fc.constantFrom("a", "a", "a", "b");
 const mostly = fc.constantFrom(true, true, true, false);
@@ -61,7 +61,7 @@ const items = fc.array(
 const EVENTS = ["begin", "fail", "lose", "succeed"].flatMap((verb) => [`${verb} web-01`, `${verb} db-01`]);
 EVENTS.push("wave 1", "wave 3", "pause", "cancel", "retry", "restart", "supersede");
 
-/** Anything that may be known of a unit on a node, likely or not. */
+/** Generates any combination of knowledge about a unit on a node, however unlikely. */
 const anything: fc.Arbitrary<StatusCase> = fc.record({
   name: fc.constant(""),
   cell: fc.constant({}),
@@ -113,9 +113,9 @@ const anything: fc.Arbitrary<StatusCase> = fc.record({
   visited_as: mostly.map((usual) => (usual ? undefined : "db-01")),
 });
 
-describe("the four states", () => {
+describe("the status of a unit on a node", () => {
   // rollout-model/1.four-states
-  it("are exclusive and exhaustive, and each says all that it must", () => {
+  it("is always exactly one of applied, claimed, not-for-me and pending, with that state's fields", () => {
     fc.assert(
       fc.property(anything, (given) => {
         const { node: _node, unit: _unit, ...cell } = cellOf(given);
@@ -135,7 +135,7 @@ describe("the four states", () => {
   });
 
   // rollout-model/1.applied
-  it("are applied only by a marker of this digest and machine that nothing contradicts, whatever else is said", () => {
+  it("is applied only with an uncontradicted marker for this digest and machine", () => {
     let applied = 0;
     fc.assert(
       fc.property(anything, (given) => {
@@ -161,7 +161,7 @@ describe("the four states", () => {
     expect(applied, "random cases that are applied").toBeGreaterThan(10);
   });
 
-  it("do not depend on the order of targets or nodes, nor on what other nodes do", () => {
+  it("does not depend on the order of nodes, or on other nodes", () => {
     fc.assert(
       fc.property(fc.array(anything, { minLength: 1, maxLength: 5 }), fc.gen(), (all, gen) => {
         const named = all.map((given, index) => ({ given, name: `n${index}` }));
@@ -226,8 +226,8 @@ describe("the four states", () => {
     );
   });
 
-  it("are the same when the record has gone through its files", () => {
-    // A record that nobody wrote is pending everywhere, never green.
+  it("is pending when the observed state is empty", () => {
+    // Empty observed state must never look applied.
     const empty = { commit: null, paths: [], read: () => undefined };
     const given = statusCase.parse({ name: "", marker: {}, cell: {} });
     const [cell] = boardCellsOf(unitOf(given), { ...contextOf(given), observedState: readObservedState(empty, empty) });

@@ -23,7 +23,7 @@ const EDGE = { edge: role("Edge proxy", "one\n", { version: "8" }) };
 const has = (more: object = {}) => ({ roles: ["edge"], ...more });
 const FOUR = { "web-01": has(), "web-02": has(), "web-03": has(), "desk-01": has({ class: "desktop" }) };
 
-/** All answered at ten past nine, but those that are named otherwise. */
+/** Gives every node a heartbeat from 09:10, except for the overrides in `others`. */
 function answering(
   fleet: SimulatedFleet,
   others: Readonly<Record<string, Parameters<typeof heartbeat>[0] | null>> = {},
@@ -167,13 +167,16 @@ function drawn(fleet: SimulatedFleet, desired: Parameters<typeof boardOf>[3] = M
 }
 
 describe("the board", () => {
-  it.each(Object.entries(SCENES))("%s", async (name, scene) => {
-    const { board, text, page } = drawn(scene());
-    expect(boardSchema.parse(board)).toEqual(board);
-    await expect(text).toMatchFileSnapshot(`../../../golden/board/${name}.txt`);
-    await expect(page).toMatchFileSnapshot(`../../../golden/board/${name}.md`);
-    expect(valid(board)).toEqual([]);
-  });
+  it.each(Object.entries(SCENES))(
+    "matches its golden text and Markdown, and its JSON schema, in the scenario %s",
+    async (name, scene) => {
+      const { board, text, page } = drawn(scene());
+      expect(boardSchema.parse(board)).toEqual(board);
+      await expect(text).toMatchFileSnapshot(`../../../golden/board/${name}.txt`);
+      await expect(page).toMatchFileSnapshot(`../../../golden/board/${name}.md`);
+      expect(valid(board)).toEqual([]);
+    },
+  );
 
   it.each([
     // rollout-model/7.board-1-pending, rollout-model/7.board-mid-rollout
@@ -188,7 +191,7 @@ describe("the board", () => {
     ["observe-mode", 0],
     ["nothing-enforced", 1],
     ["removed-role", 1],
-  ])("%s ends with exit %d", (name, exit) => {
+  ])("in the scenario %s exits %d", (name, exit) => {
     expect(SCENES[name] && drawn(SCENES[name]()).exit).toBe(exit);
   });
 
@@ -202,7 +205,7 @@ describe("the board", () => {
   });
 
   // rollout-model/1.status-computed, rollout-model/1.pending-no-marker
-  it("follows the record at once: a node without its marker is pending", () => {
+  it("shows a node as pending as soon as its marker is missing from the observed state", () => {
     const fleet = fleetOf(FOUR);
     fleet.run();
     expect(drawn(fleet).board.units).toMatchObject([{ applied: Object.keys(FOUR).sort(), pending: [] }]);
@@ -212,7 +215,7 @@ describe("the board", () => {
   });
 
   // rollout-model/6.decline-clears, rollout-model/7.board-0
-  it("is green when one declined and all others have it", () => {
+  it("exits 0 when one node declined a role and all others applied it", () => {
     const declines = [{ unit: "role:edge", reason: "no desktop session", ...SAID }];
     const fleet = fleetOf({ ...FOUR, "desk-02": has({ declines }) });
     fleet.run();
@@ -221,7 +224,7 @@ describe("the board", () => {
   });
 
   // rollout-model/1.four-states
-  it("has each target in exactly one of the four lists", () => {
+  it("lists each target as exactly one of applied, claimed, pending and not for me", () => {
     for (const scene of Object.values(SCENES)) {
       for (const unit of drawn(scene()).board.units) {
         const { applied, claimed, pending, not_for_me } = unit;
@@ -236,7 +239,7 @@ describe("the board", () => {
     }
   });
 
-  it("as a page is byte-equal when nodes were merely read again, or failed again with other words", () => {
+  it("renders identical Markdown when only heartbeat times or error messages change", () => {
     const fleet = SCENES.down?.() as SimulatedFleet;
     const before = drawn(fleet);
     const failing = (message: string) =>
@@ -254,7 +257,7 @@ describe("the board", () => {
     expect(after.text).not.toBe(before.text);
   });
 
-  it("says whose wishes it is about", () => {
+  it("notes when local changes are left out, or when it shows the working tree", () => {
     const fleet = SCENES["all-in"]?.() as SimulatedFleet;
     expect(drawn(fleet, { ...MAIN, unmerged: true }).text).toContain(
       "local changes that are not on origin/main are not shown",
@@ -263,7 +266,7 @@ describe("the board", () => {
     expect(drawn(fleet, tree).text).toContain("unreviewed working tree");
   });
 
-  it("sends nothing of what others wrote to the terminal, and makes no mention, link or table of it on a page", () => {
+  it("escapes user text, so that it cannot control the terminal or inject Markdown", () => {
     const evil = "x\u001b[2J @octocat [a](http://evil.example) | `<img src=x>` #12";
     const declines = [{ unit: "role:edge", reason: evil, ...SAID }];
     const { text, page } = drawn(fleetOf({ "web-01": has({ declines }), "web-02": has() }));
@@ -273,7 +276,7 @@ describe("the board", () => {
     expect(page).toContain("@\u200boctocat \\[a\\](http:\u200b//evil.example) \\| \\`\\<img src=x\\>\\` #\u200b12");
   });
 
-  it("paints, and says the same", () => {
+  it("prints the same text with and without colour", () => {
     const { board, exit, text } = drawn(SCENES["escapes-and-lost-proof"]?.() as SimulatedFleet);
     const wrap = (inner: string) => `<${inner}>`;
     const painted = renderBoard(board, exit, {
@@ -289,7 +292,7 @@ describe("the board", () => {
   });
 });
 
-it("each golden file is of a scene", () => {
+it("every golden board file belongs to a test scenario", () => {
   const files = readdirSync("test/golden/board").sort();
   expect(files).toEqual(
     Object.keys(SCENES)
@@ -300,7 +303,7 @@ it("each golden file is of a scene", () => {
 
 const schema = JSON.parse(readFileSync("schemas/board.v1.json", "utf8"));
 
-/** By the schema that other languages' tools use. */
+/** Validates against the published JSON Schema that external tools use. */
 function valid(board: unknown): unknown {
   const ajv = new Ajv({ allErrors: true, strict: false });
   (addFormats as unknown as (target: Ajv) => void)(ajv);

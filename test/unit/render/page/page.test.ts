@@ -7,7 +7,7 @@ import { SimulatedFleet } from "../../../support/plan/fleet/simulated-run.ts";
 import { stateOf } from "../../../support/plan/recorded.ts";
 import { largeView, troubledFleet, viewOf } from "../../../support/render/page/page-fleet.ts";
 
-/** What a reader has without style and script. */
+/** Returns the text that a reader sees without styles and scripts. */
 function textOf(markup: string): string {
   const body = markup.replace(/<(style|script|title)>.*?<\/\1>/gs, "").replace(/<(li|tr|p|h\d|article)\b/g, "\n$&");
   return body
@@ -16,8 +16,8 @@ function textOf(markup: string): string {
     .replace(/[ \n]*\n/g, "\n");
 }
 
-describe("the page", () => {
-  it("begins with what to do: one entry a cause, with the command that the board prints", () => {
+describe("the board's HTML page", () => {
+  it("starts with one entry per problem, each with the command that the text board suggests", () => {
     const view = viewOf(troubledFleet());
     const causes = todoItemsOf(view);
     expect(causes.map(({ subject, what, units, hint }) => [subject, what, units, hint])).toEqual([
@@ -32,7 +32,7 @@ describe("the page", () => {
     expect(text.indexOf(`rollcall node down db-02 --reason "…"`)).toBeLessThan(text.indexOf("What is where"));
   });
 
-  it("has the four states as four numbers, and a word beside each mark", () => {
+  it("shows a count for each of the four states, and a word next to each symbol", () => {
     const rows = renderBoardPage(viewOf(troubledFleet()))
       .split("\n")
       .filter((line) => line.startsWith("<tr class=f><th scope=row><a"));
@@ -48,7 +48,7 @@ describe("the page", () => {
     ]);
   });
 
-  it("names the unit, and who stopped it, where its nodes only wait", () => {
+  it("names a paused unit, who paused it and why", () => {
     const fleet = troubledFleet();
     fleet.signal("role:edge", { signal: "retry" });
     fleet.signal("role:edge", { signal: "pause", reason: "wait for the vendor" });
@@ -62,7 +62,7 @@ describe("the page", () => {
     });
   });
 
-  it("says one thing of a site without power, however many units wait for it", () => {
+  it("groups hundreds of unreachable nodes into one entry, however many units wait for them", () => {
     const causes = todoItemsOf(largeView());
     expect(causes.filter(({ what }) => what === "do not answer")).toMatchObject([
       { subject: "396 nodes", hint: "rollcall check api-waw-0481" },
@@ -70,7 +70,7 @@ describe("the page", () => {
     expect(causes).toHaveLength(4);
   });
 
-  it("has every name of ten thousand nodes with thirty units in 600 KB", () => {
+  it("fits 10,000 nodes with 30 units into 600 kB, with every node name", () => {
     const view = largeView();
     const text = renderBoardPage(view);
     expect(new TextEncoder().encode(text).length).toBeLessThanOrEqual(600_000);
@@ -78,7 +78,7 @@ describe("the page", () => {
     expect(view.nodes.filter(({ node }) => !words.has(node))).toEqual([]);
   });
 
-  it("is not green where nothing was applied", () => {
+  it("shows success only after units have been applied", () => {
     const edge = { edge: { resources: [{ type: "file", path: "/etc/edge", content: "x" }] } };
     const fleet = new SimulatedFleet(stateOf({ "web-01": { roles: ["edge"] } }, edge));
     expect(renderBoardPage(viewOf(fleet))).toContain(
@@ -91,18 +91,18 @@ describe("the page", () => {
     );
   });
 
-  it("shows what nodes and people wrote as text, with its invisible characters", () => {
+  it("escapes HTML and invisible characters in text from nodes and users", () => {
     const text = renderBoardPage(
       viewOf(troubledFleet(`"><img src=x onerror=alert(1)>\u202e</style></script><script>alert(2)</script>`)),
     );
     expect(text.match(/<(script|img|style)\b/g)).toEqual(["<style", "<script"]);
     expect(text).not.toContain("\u202e");
-    // In what a node said, in a person's reason and in the name of a resource.
+    // The text appears in a node's output, in an operator's reason and in a resource name.
     expect(text.match(/onerror=alert\(1\)&gt;\\u202e/g)?.length).toBeGreaterThan(3);
   });
 });
 
-it("gives a failure's message once", () => {
+it("the board's HTML page shows a failure's message only once", () => {
   const view = viewOf(troubledFleet());
   const [message] = todoItemsOf(view).find(({ subject }) => subject === "role:edge").why;
   expect(textOf(renderBoardPage(view)).split(message.split(": ").at(-1))).toHaveLength(2);

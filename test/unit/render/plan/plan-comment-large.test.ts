@@ -4,8 +4,8 @@ import { planComment } from "../../../../src/render/plan/plan-comment.ts";
 import { planSummary } from "../../../../src/render/plan/plan-summary.ts";
 import { documentOf, FRAME, largeStory, storyOf } from "../../../support/render/plan/plan-comment-story.ts";
 
-describe("a plan of a thousand nodes", () => {
-  it("is over the limit of a comment, which keeps what is to be decided; the summary has more", async () => {
+describe("the plan comment for a thousand nodes", () => {
+  it("is shortened to GitHub's limit, but keeps the totals and the removals", async () => {
     const document = await documentOf(largeStory(1000));
     expect(planComment(document, FRAME, 10_000_000).length).toBeGreaterThan(FORGE_BODY_LIMIT);
     const text = planComment(document, FRAME, FORGE_BODY_LIMIT);
@@ -18,7 +18,7 @@ describe("a plan of a thousand nodes", () => {
   });
 });
 
-it("a diff that does not fit ends with a whole hunk", async () => {
+it("a shortened plan comment cuts a diff at a hunk boundary", async () => {
   const document = await documentOf(storyOf("plan-comment/role-on-three-nodes"));
   const hunk = (name: string) =>
     `@@ -1,0 +1,40 @@\n${Array.from({ length: 40 }, (_all, at) => `+${name} ${at}\n`).join("")}`;

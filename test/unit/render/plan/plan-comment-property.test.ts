@@ -17,7 +17,7 @@ import { PLAN_MARK, readPlanMark } from "../../../../src/render/plan/plan-mark.t
 import { planSummary } from "../../../../src/render/plan/plan-summary.ts";
 import { FRAME } from "../../../support/render/plan/plan-comment-story.ts";
 
-/** Whatever somebody could write; much of it is what a comment is made of. */
+/** Generates arbitrary user text, much of which is significant in a GitHub comment. */
 const text = fc.oneof(
   fc.string({ maxLength: 80, unit: "binary" }),
   fc.constantFrom(
@@ -146,7 +146,7 @@ const trustChange = fc.record({
   to: fc.option(text),
 });
 
-/** Some parts many times over, so that whole comments do not fit. */
+/** Repeats generated parts many times, so that some comments exceed the limit. */
 const many = <T>(one: fc.Arbitrary<T>, max: number) =>
   fc
     .tuple(fc.array(one, { maxLength: 6 }), fc.integer({ min: 1, max }))
@@ -192,13 +192,13 @@ const document: fc.Arbitrary<PlanDocument> = fc.record({
 
 const RUNS = { numRuns: Number(process.env.ROLLCALL_RUNS ?? 8), endOnFailure: true };
 
-describe("any plan as a comment", () => {
-  it("is made of documents that the schema accepts", () => {
+describe("the pull request comment for a random plan", () => {
+  it("is tested with generated plans that satisfy the plan schema", () => {
     for (const one of fc.sample(document, { numRuns: 5, seed: 1 }))
       expect(planDocumentSchema.safeParse(one).error).toBeUndefined();
   });
 
-  it("fits, says each decision or how many more, has no mark or line but its own, and pings nobody outside of code", () => {
+  it("fits the limit, accounts for every decision, and lets no user text inject HTML or mentions", () => {
     fc.assert(
       fc.property(document, (plan) => {
         const body = planComment(plan, FRAME, FORGE_BODY_LIMIT);
@@ -221,7 +221,7 @@ describe("any plan as a comment", () => {
     );
   });
 
-  it("is within the limit of a summary in bytes, and of annotations in number", () => {
+  it("has a job summary and annotations within GitHub's limits", () => {
     fc.assert(
       fc.property(document, fc.array(text, { maxLength: 3 }), (plan, trouble) => {
         expect(new TextEncoder().encode(planSummary(plan, FRAME, trouble)).length).toBeLessThanOrEqual(SUMMARY_LIMIT);
@@ -234,7 +234,7 @@ describe("any plan as a comment", () => {
   });
 });
 
-/** List items of the section that begins so, those that are only counted included. */
+/** Counts the list items in the section with this title, including those summarized as "N more". */
 function countedIn(body: string, title: string): number {
   const lines = body.split("\n");
   const start = lines.findIndex((line) => line.startsWith(title));
@@ -246,7 +246,7 @@ function countedIn(body: string, title: string): number {
     .reduce((sum, line) => sum + Number(/^- … and \*\*(\d+) more[^*]*\*\*/.exec(line)?.[1] ?? 1), 0);
 }
 
-/** Fenced blocks and code spans out, as GitHub reads them: a fence closes by one of its length, a span by as many ticks. */
+/** Removes code blocks and code spans as GitHub parses them, where each closes with as many backticks as opened it. */
 function withoutCode(markdown: string): string {
   const kept: string[] = [];
   let fence: string | null = null;

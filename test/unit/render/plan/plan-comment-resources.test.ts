@@ -20,7 +20,7 @@ it.each([
   ],
   ["**Removes** `package:db` (purge)", { type: "package", name: "db", purge: true, state: "absent" }],
   ["role `edge` `cron:backup` as root", { type: "cron", name: "backup", schedule: "@daily", run: "dump" }],
-])("says above the summary: %s", async (expected, resource) => {
+])("the plan comment highlights above its summary table: %s", async (expected, resource) => {
   const [top] = (await commentWith(resource)).split("| unit |");
   expect(top).toContain(expected);
 });
@@ -28,11 +28,11 @@ it.each([
 it.each([
   ["line:/etc/a ^(a|b)=", { type: "line", path: "/etc/a", match: "^(a|b)=", line: "a=1" }],
   ["→ /a|`b`|&lt;i&gt; @octocat :x:", { type: "link", path: "/srv/link", target: "/a|`b`|<i> @octocat :x:" }],
-])("renders %s as code in one cell", async (expected, resource) => {
+])("the plan comment renders %s as code in one table cell", async (expected, resource) => {
   expect(marked.parse(await commentWith(resource))).toContain(`<code>${expected}</code></td>`);
 });
 
-it("keeps emoji out of addresses and records, and leaves times and labels alone", () => {
+it("markdownText prevents emoji shortcodes in addresses, and leaves times and unit ids unchanged", () => {
   const text = markdownText("root:x:0 fd00::a:b:100:1 :white_circle: 10:05:22 role:web: due");
   expect(text.replaceAll("\u200b", "^")).toBe("root:^x:0 fd00::^a:^b:^100:1 :^white\\_circle: 10:05:22 role:web: due");
 });

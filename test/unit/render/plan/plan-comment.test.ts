@@ -74,8 +74,8 @@ const STORIES: readonly (readonly [string, () => Promise<readonly [PlanDocument,
   ],
 ];
 
-describe("a plan comment tells the story as it was accepted", () => {
-  it.each(STORIES)("%s", async (name, tell) => {
+describe("the plan comment", () => {
+  it.each(STORIES)("matches its golden file in the scenario %s", async (name, tell) => {
     const [document, frame] = await tell();
     const text = planComment(document, { ...FRAME, ...frame }, FORGE_BODY_LIMIT);
     expectGolden(name, text);
@@ -83,7 +83,7 @@ describe("a plan comment tells the story as it was accepted", () => {
   });
 });
 
-it("shows a rollback of several lines as a code block, so that it can be pasted", async () => {
+it("the plan comment shows a multi-line rollback command as a code block", async () => {
   const document = await documentOf(storyOf("plan-comment/role-on-three-nodes"));
   const units = document.units.map((unit) => ({ ...unit, rollback: { ...unit.rollback, how: "cd /srv\nrm flag\n" } }));
   expect(planComment({ ...document, units }, FRAME)).toContain("\n  ```sh\n  cd /srv\n  rm flag\n  ```\n");

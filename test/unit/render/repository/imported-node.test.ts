@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { renderImportedNode } from "../../../../src/render/repository/imported-node.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 
-it("a machine's own names cannot act on the terminal", () => {
+it("node import escapes control characters in paths from the machine", () => {
   const missed = [
     { what: "/etc/x\r\u009b2Jnext: rollcall node remove web-01", reason: "unreadable", detail: "" },
   ] as const;

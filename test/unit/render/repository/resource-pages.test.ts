@@ -20,12 +20,12 @@ import { declare, readCases } from "../../../support/resources/resource-case.ts"
 const pages = resourcePages();
 const parcels = new Map([...parcelPages(), ...rosterPages()]);
 
-describe("docs/resources/", () => {
-  it.each([...pages, ...parcels])("%s is what the code says; `npm run docs` writes it anew", (file, text) => {
+describe("the generated reference pages", () => {
+  it.each([...pages, ...parcels])("docs/%s is up to date; `npm run docs` regenerates it", (file, text) => {
     expect(readFileSync(`docs/${file}`, "utf8")).toBe(text);
   });
 
-  it("has no page of a type that is gone", () => {
+  it("include none for a resource type that no longer exists", () => {
     expect(
       readdirSync("docs/resources")
         .map((name) => `resources/${name}`)
@@ -33,13 +33,13 @@ describe("docs/resources/", () => {
     ).toEqual([...pages.keys()].sort());
   });
 
-  it("is written by the verb, each once", async () => {
+  it("are all written by the docs command", async () => {
     const written = new Map<string, string>();
     const { exitCode } = await runDocs(async (file, text) => void written.set(file, text));
     expect([exitCode, [...written]]).toEqual([0, [...pages, ...parcels]]);
   });
 
-  it("has tables that hold together: as many cells in each row, and no bare <", () => {
+  it("have tables with equal cell counts and no unescaped <", () => {
     for (const [file, text] of [...pages, ...parcels]) {
       const lines = text.split("\n");
       lines.forEach((line, index) => {
@@ -51,7 +51,7 @@ describe("docs/resources/", () => {
   });
 });
 
-describe("the example of each kind of file", () => {
+describe("the documented example file", () => {
   const SCHEMAS: Readonly<Record<ExampleFile, z.ZodType>> = {
     "roster/fleet.yaml": fleetSchema,
     "roster/nodes/web-01.yaml": nodeSchema,
@@ -60,7 +60,7 @@ describe("the example of each kind of file", () => {
     "roster/profiles/api.yaml": profileSchema,
     "parcels/api-v1.5.0/parcel.yaml": upgradeSchema,
   };
-  it.each(Object.entries(SCHEMAS))("%s is valid and has every key, each of which has a meaning", (path, schema) => {
+  it.each(Object.entries(SCHEMAS))("%s is valid and uses every key, and every key is described", (path, schema) => {
     const written = parse(EXAMPLE_FILES[path as ExampleFile], { schema: "failsafe" });
     expect(schema.safeParse(written).error?.issues).toBeUndefined();
     const fields = fileFields(schema);
@@ -70,17 +70,17 @@ describe("the example of each kind of file", () => {
   });
 });
 
-describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the page of %s", (name) => {
+describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the reference page of the resource type %s", (name) => {
   const type = resourceType(name);
 
-  it("has an example that the schema takes and that has no problems", () => {
+  it("has a valid example", () => {
     const [written] = parse(type.docs.example, { schema: "failsafe" });
     const resource = declare(written);
     const owner = declare({ type: "file", id: "file:/etc/caddy/Caddyfile", path: "/etc/caddy/Caddyfile", content: "" });
     expect(type.problems(resource, [owner, resource])).toEqual([]);
   });
 
-  it("says of each field what it means", () => {
+  it("describes every field, with its real default", () => {
     const fields = resourceFields(type);
     expect(fields.length).toBeGreaterThan(3);
     for (const field of fields)
@@ -94,19 +94,19 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the page of %s", (nam
     }
   });
 
-  it("knows every reason, verb and param that a case of the type has", () => {
+  it("documents every reason, action and parameter that the type's test cases produce", () => {
     for (const { severity, verb, reasons, params } of findingsOf(name)) {
       const row = type.docs.verbs.find((one) => one.verb === verb);
       if (verb !== "noop" || Object.keys(params).length > 0) expect(row, verb).toBeDefined();
       expect(Object.keys(row?.params ?? {})).toEqual(expect.arrayContaining(Object.keys(params)));
       expect(reasonsOf(type, severity), `${severity} ${reasons[0]}`).toContain(reasons[0]);
-      // A path says where, and is no code.
+      // A reason that starts with a slash is a path, not a code.
       const codes = reasons.filter((reason) => !reason.startsWith("/"));
       expect(reasonsOf(type)).toEqual(expect.arrayContaining(codes));
     }
   });
 
-  it("names no reason that the code does not know", () => {
+  it("documents no reason that the code cannot produce", () => {
     const directory = "src/resources";
     const sources = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((file) =>
       /(?<!-docs)\.ts$/.test(file),
@@ -118,7 +118,7 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the page of %s", (nam
   });
 });
 
-it("every reason in the code is on some page", () => {
+it("every drift reason in src/resources is documented on a reference page", () => {
   const further = (["facts", "health", "patch", "procedure", "session", "upgrade", "upgrade_config"] as const).map(
     resourceType,
   );
@@ -135,7 +135,7 @@ it("every reason in the code is on some page", () => {
   expect(written.filter((code) => !documented.has(code))).toEqual([]);
 });
 
-/** What dpkg and systemd say, passed on as it is (dpkg-query(1), systemctl(1), systemd.service(5)). */
+/** States that come unchanged from dpkg and systemd (see dpkg-query(1), systemctl(1) and systemd.service(5)). */
 const WORDS_OF_TOOLS = new Set(
   `half-installed unpacked half-configured triggers-awaited triggers-pending deactivating maintenance exit-code signal
   core-dump timeout watchdog start-limit-hit oom-kill resources protocol disabled indirect linked linked-runtime
@@ -155,7 +155,9 @@ interface CaseFinding {
   readonly params: Record<string, unknown>;
 }
 
-/** `error noop: a b` or `{ "write: a": params }`, as test/unit/resources/cases.test.ts writes them. */
+/**
+ * Parses findings in the notation of test/unit/resources/cases.test.ts: `error noop: a b` or `{ "write: a": params }`.
+ */
 function findingsOf(name: string): readonly CaseFinding[] {
   return readCases(name).flatMap(({ finding }) => {
     if (finding === undefined || finding === null) return [];
@@ -173,6 +175,6 @@ function cells(line: string): number {
   return line.replaceAll("\\|", "").split("|").length;
 }
 
-it("docs/parcels.md lists the gates as they are", () => {
+it("docs/parcels.md has the current table of registration checks", () => {
   expect(readFileSync("docs/parcels.md", "utf8")).toContain(gateTable());
 });
