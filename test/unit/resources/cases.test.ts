@@ -11,18 +11,21 @@ import {
   readCases,
 } from "../../support/resources/resource-case.ts";
 
-// Every type has a case in the contract test on real nodes. These are for the comparisons that have many branches.
-describe.each(RESOURCE_CATALOGUE.map(({ type }) => type).filter((type) => readCases(type).length > 0))("%s", (name) => {
-  const cases = readCases(name);
+// The contract test on real nodes covers every type. These cases cover comparisons that have many branches.
+describe.each(RESOURCE_CATALOGUE.map(({ type }) => type).filter((type) => readCases(type).length > 0))(
+  "the resource type %s",
+  (name) => {
+    const cases = readCases(name);
 
-  it("has a case of every verb, each with a name of its own", () => {
-    const verbs = cases.flatMap(({ finding }) => /(\w+):/.exec(JSON.stringify(finding ?? ""))?.[1] ?? []);
-    expect(verbs).toEqual(expect.arrayContaining(resourceType(name).docs.verbs.map(({ verb }) => verb)));
-    expect(new Set(cases.map((one) => one.name)).size).toBe(cases.length);
-  });
+    it("has a test case for every action, and the case names are unique", () => {
+      const verbs = cases.flatMap(({ finding }) => /(\w+):/.exec(JSON.stringify(finding ?? ""))?.[1] ?? []);
+      expect(verbs).toEqual(expect.arrayContaining(resourceType(name).docs.verbs.map(({ verb }) => verb)));
+      expect(new Set(cases.map((one) => one.name)).size).toBe(cases.length);
+    });
 
-  it.each(cases.map((one) => [one.name, one] as const))("%s", (_name, one) => check(name, one));
-});
+    it.each(cases.map((one) => [one.name, one] as const))("%s", (_name, one) => check(name, one));
+  },
+);
 
 function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceCase): void {
   const type = resourceType(name);
@@ -40,7 +43,7 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
   if (one.problems !== undefined) return;
   const finding = type.compare(resource, facts, context);
   expect(brief(finding)).toEqual(one.finding ?? null);
-  // Same answers, same finding: a comparison keeps nothing from one call to the next.
+  // A comparison keeps no state, so the same facts must give the same finding.
   expect(type.compare(resource, facts, context)).toEqual(finding);
   if (finding === null) return;
   expect(finding.reasons.length).toBeGreaterThan(0);
@@ -51,7 +54,7 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
     );
 }
 
-/** `error noop: reasons` or `drift verb: reasons`, then the params that are not empty. */
+/** Formats a finding as `error noop: reasons` or `verb: reasons`, with its params if there are any. */
 function brief(finding: ResourceFinding | null): unknown {
   if (finding === null) return null;
   const { severity, verb, reasons, params } = finding;
@@ -59,7 +62,7 @@ function brief(finding: ResourceFinding | null): unknown {
   return Object.keys(params).length === 0 ? head : { [head]: params };
 }
 
-/** An effect in one line: `write-file /etc/a 0644 root:root "text"`, `start-unit a.service`. */
+/** Formats an operation as one line, such as `start-unit a.service`. */
 function line(operation: NodeOperation): string {
   if (operation.do === "own") return `${operation.name} ${Object.values(operation.input)[0]}`;
   const { do: kind, ...rest } = operation as NodeOperation & Record<string, unknown>;

@@ -26,7 +26,7 @@ const RECORD: UpgradeSpec = {
   health: { waitMs: 60_000, restarts: 3, application: null, sync: null },
 };
 
-/** As the report of the container prints it (container-report.ts). */
+/** Builds facts from a report in the format of container-report.ts. */
 function facts(report: string, version = "v1.4.2", config = "old\n"): NodeFacts {
   const said = (output: string) => ({ kind: "ran", exit: 0, output: `current\n${output}` });
   return {
@@ -38,7 +38,7 @@ function facts(report: string, version = "v1.4.2", config = "old\n"): NodeFacts 
   } as unknown as NodeFacts;
 }
 
-describe("how a container stands", () => {
+describe("docker.status", () => {
   it.each([
     // upgrade-rollout/9.is-installed
     [
@@ -60,13 +60,13 @@ describe("how a container stands", () => {
     ["is unknown, since the answer broke off", facts("", ""), { obstacle: "not-observed" }],
     ["runs a version that it does not start from", facts("running - null", "v1.0.0"), { obstacle: "other-version" }],
     ["has something to say", facts("running - null\n\nports change"), { notes: ["ports change"] }],
-  ])("%s", (_name, seen, expected) => {
+  ])("reports the differences or obstacle for a container that %s", (_name, seen, expected) => {
     expect(docker.status(RECORD, seen)).toMatchObject(expected);
   });
 });
 
-describe("the actions for a container", () => {
-  it("reload nothing, and wait as long as the container's own stop time-out", () => {
+describe("the upgrade actions for a container", () => {
+  it("skip the daemon reload, and allow for the container's own stop timeout", () => {
     const actions = new Map(buildUpgradeActions(docker, RECORD, facts("running - 600")).map((one) => [one.name, one]));
     // upgrade-rollout/2.same-actions
     expect([...actions.keys()]).toEqual([...ACTION_NAMES, "watch_health"]);

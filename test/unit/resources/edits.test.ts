@@ -42,23 +42,26 @@ it.each([
   [{ type: "line", line: "x", before: "^z" }, `${managed}z\n`, `${managed}x\nz\n`],
   [{ type: "line", line: "x", before: "^", occurrence: "last" }, "a\nb\n", "x\na\nb\n"],
   [{ type: "line", line: "a1", match: "a", occurrence: "last", state: "absent" }, "a0\na1\n", "a0\n"],
-])("%j turns %j into %j, once", (keys, before, after) => {
+])("the file edit %j turns %j into %j, and is idempotent", (keys, before, after) => {
   expect([edited(keys, before), edited(keys, after)]).toEqual([after, after]);
 });
 
-it.each(["BEGIN\na\n", "END\nBEGIN\n", "BEGIN\nEND\nBEGIN\nEND\n"])("a block in %j is refused", (text) => {
-  expect(edited(block, text)).toBe("broken-markers");
-});
+it.each(["BEGIN\na\n", "END\nBEGIN\n", "BEGIN\nEND\nBEGIN\nEND\n"])(
+  "a block edit refuses the broken markers in %j",
+  (text) => {
+    expect(edited(block, text)).toBe("broken-markers");
+  },
+);
 
-it("a UTF-16 file is refused", () => {
+it("a block edit refuses a UTF-16 file", () => {
   expect(edited(block, "a\0\n\0")).toBe("not-text");
 });
 
-it.each([{ before: "BOF" }, { after: "EOF" }])("Ansible's %j is refused", (keys) => {
+it.each([{ before: "BOF" }, { after: "EOF" }])("a block edit rejects Ansible's special position %j", (keys) => {
   expect(() => edited({ ...block, ...keys }, "")).toThrow("of the file");
 });
 
-it("a schedule that cron would ignore is refused", () => {
+it("isCronSchedule rejects schedules that cron would ignore", () => {
   const valid = ["*/5 0-6/2 1,15 jan mon-fri", "@reboot"];
   const invalid = ["60 * * * *", "* * 0 * *", "* * * *", "* * * * fry", "*/0 * * * *", "@often"];
   expect([...valid, ...invalid].filter(isCronSchedule)).toEqual(valid);

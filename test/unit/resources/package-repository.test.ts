@@ -4,7 +4,7 @@ import { driftFinding } from "../../../src/resources/drift-finding.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { caseFacts, declare } from "../../support/resources/resource-case.ts";
 
-it("a key that was saved on Windows is written as apt reads it", () => {
+it("package_repository strips the BOM and CRLF line endings from a signing key", () => {
   const key = "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nAAAA\n-----END PGP PUBLIC KEY BLOCK-----\n";
   const declared = declare({ type: "package_repository", name: "v", url: "file:/a", suites: ["./"] });
   const resource = { ...declared, content: textContent(`\ufeff${key.replaceAll("\n", "\r\n")}`) };

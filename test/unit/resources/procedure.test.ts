@@ -34,9 +34,9 @@ function judged(verify: BuiltinCheck, facts: Parameters<typeof caseFacts>[0]) {
   return { finding: type.compare(resource, answered, context), evidence: type.evidence?.(resource, answered) };
 }
 
-describe("a verify that names a fact", () => {
+describe("a parcel's declarative verify", () => {
   // rollout-model/2.read-file-hash
-  it("holds a file against its hash", () => {
+  it("check_file compares a file with its expected hash", () => {
     const verify = { check_file: { path: "/etc/x", sha256: SHA } };
     expect(judged(verify, { paths: { "/etc/x": { sha256: SHA } } })).toEqual({
       finding: null,
@@ -54,7 +54,7 @@ describe("a verify that names a fact", () => {
     expect(evidence).toBe(path.slice(0, 400));
   });
 
-  it("reads a service and the version of a package", () => {
+  it("service_active and package_version compare the node's facts", () => {
     const service = { service_active: "nginx" };
     expect(judged(service, { units: { "nginx.service": { activeState: "active" } } }).finding).toBeNull();
     expect(judged(service, { units: { "nginx.service": { activeState: "failed" } } }).finding).not.toBeNull();
@@ -64,7 +64,7 @@ describe("a verify that names a fact", () => {
     expect(judged(version, installed("2.9")).finding).not.toBeNull();
   });
 
-  it("asks a URL or compares an output in the node's own shell", () => {
+  it("http_ok and command_output run as shell commands on the node", () => {
     for (const verify of [{ http_ok: "http://127.0.0.1/" }, { command_output: { run: "uname", equals: "Linux" } }]) {
       const spec = {
         type: "procedure",

@@ -36,11 +36,11 @@ it.each([
     { isApplied: true, text: "pw=value\n" },
     "warn, readable-by-others, mode 0644",
   ],
-])("a line with a secret: %s", (_title, file, options, expected) => {
+])("file permissions for a line resource with a secret: %s", (_title, file, options, expected) => {
   expect(outcome(file, options)).toBe(expected);
 });
 
-it("reports neither the hash nor the size of a file with a secret", () => {
+it("a drift report omits the hash and size of a file that contains a secret", () => {
   const file = { type: "file", path: "/f", content: "pw=value" };
   const observed = { exists: true, mode: "0600", sha256: "abc", size: 8 };
   expect(omitSecretRevealingFields(marked(file), observed)).toEqual({ exists: true, mode: "0600" });

@@ -23,7 +23,7 @@ interface Seen {
   readonly changing?: readonly string[];
 }
 
-/** What is said of `scribe`, which runs as declared but for what a case says. */
+/** Summarizes the finding for the agent `scribe`, which runs as declared unless the case overrides something. */
 function judged({ name = "scribe", state = "started", unit = UP, sessions = [OWN], server = "on", ...seen }: Seen) {
   const spec = type.schema.parse({ type: "session", name, state, fleet: "f", projection: "p" });
   const units = { [SERVICE]: unit, [TERMINALS_SERVICE]: { activeState: "active", invocation: "holder" } };
@@ -54,7 +54,7 @@ function judged({ name = "scribe", state = "started", unit = UP, sessions = [OWN
 const RESTART = "→ restart-unit → clear-pending";
 const LINK = { type: "link", target: "/tmp" } as const;
 
-describe("an agent's session", () => {
+describe("drift detection for a terminal agent's tmux session", () => {
   it.each<readonly [string, Seen, string]>([
     ["that runs", {}, "as declared"],
     ["that is gone while its service runs", { sessions: [] }, `drift missing-session ${RESTART}`],
@@ -114,14 +114,18 @@ describe("an agent's session", () => {
       { paths: { "/etc/rollcall/agents/x.env.generated": { owner: "x" } } },
       "error unsafe-path /etc/rollcall/agents/x.env.generated",
     ],
-  ])("%s", (_name, seen, expected) => expect(judged(seen)).toBe(expected));
+  ])("gives the expected finding and fix for a session %s", (_name, seen, expected) =>
+    expect(judged(seen)).toBe(expected),
+  );
 });
 
-describe("the server", () => {
+describe("drift detection for the agents' tmux server", () => {
   it.each<readonly [string, Seen, string]>([
     ["with its agents alone", {}, "as declared"],
     ["with a session that nobody declared", { sessions: [OWN, { name: "mine", fleet: "" }] }, "warn unmanaged"],
     ["with a foreign session of an agent's name, which the agent tells", { sessions: [{ fleet: "" }] }, "as declared"],
     ["without its socket", { server: "silent", sessions: [] }, "drift missing-session server-silent → reload-unit"],
-  ])("%s", (_name, seen, expected) => expect(judged({ ...seen, name: HOLDER_SESSION })).toBe(expected));
+  ])("gives the expected finding and fix for a server %s", (_name, seen, expected) =>
+    expect(judged({ ...seen, name: HOLDER_SESSION })).toBe(expected),
+  );
 });

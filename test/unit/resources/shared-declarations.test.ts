@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 
-/** The errors of a node that has one role for each resource. */
+/** Returns the validation errors of a node that has one role for each resource. */
 function errors(...resources: readonly object[]): string {
   const vars = { token: { secret_ref: "env:T" } };
   const roles = resources.map((one, at) => ({
@@ -36,7 +36,7 @@ it.each([
     { type: "line", path: "/a", line: "x" },
     { create: true, after: "y" },
   ],
-])("%j may have %j in another role", (resource, more) => {
+])("the resource %j may be declared again in another role with %j", (resource, more) => {
   expect(errors(resource, { ...resource, ...more })).toBe("");
 });
 
@@ -52,7 +52,7 @@ it.each([
     { type: "line", path: "/a", match: "^x", line: "x1" },
     { match: "^x.", line: "x2" },
   ],
-])("%j conflicts with %j in another role", (resource, more) => {
+])("the resource %j conflicts with a copy in another role that sets %j", (resource, more) => {
   expect(errors(resource, { ...resource, ...more })).toMatch(/declared differently|would replace/);
 });
 
@@ -60,11 +60,11 @@ it.each([
   [{ type: "line", path: "/a", line: "x={{ token }}" }, "needs match"],
   [{ type: "package_repository", name: "v", url: "file:/a", source: "page" }, "not an OpenPGP public key"],
   [{ type: "command", run: "x", env: { A: "1" }, unless: 'test -n "$A"' }, "cannot be a check"],
-])("%j is refused", (resource, message) => {
+])("validation rejects the resource %j", (resource, message) => {
   expect(errors(resource)).toContain(message);
 });
 
-it("the analysis of unless knows the declared environment", () => {
+it("a command's unless check may use the variables in its env", () => {
   const env = { FILE: "/srv/a", T: { secret_ref: "env:T" } };
   expect(errors({ type: "command", run: "x", env, unless: 'test -n "$T" && test -s "$FILE"' })).toBe("");
 });

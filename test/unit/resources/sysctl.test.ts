@@ -13,7 +13,7 @@ it.each([
   ["kernel.core_pattern", "|/bin/false", "|/bin/false %p", false],
   ["kernel.core_pattern", "", "core", false],
   ["net.ipv4.ip_local_reserved_ports", "3,1", "1-3", false],
-])("%s: %j is satisfied by %j: %s", (name, wanted, live, expected) => {
+])("for the sysctl %s, the declared value %j matches the live value %j: %s", (name, wanted, live, expected) => {
   expect(isSameValue(name, wanted, live)).toBe(expected);
 });
 

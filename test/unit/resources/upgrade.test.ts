@@ -55,11 +55,11 @@ function facts(said: string, { sha256 = "1".repeat(64), stopTimeoutMs = 90_000 }
   } as unknown as NodeFacts;
 }
 
-describe("an upgrade's actions", () => {
+describe("the actions of a service upgrade", () => {
   // upgrade-rollout/2.same-actions upgrade-rollout/5.sequence upgrade-rollout/5.timeout-per-action
   // upgrade-rollout/4.stop-does upgrade-rollout/4.backup-does upgrade-rollout/6.preparing upgrade-rollout/6.stopped
   // upgrade-rollout/6.mutating upgrade-rollout/6.starting upgrade-rollout/6.verifying
-  it("are eight, in one order, each with its own time-out", () => {
+  it("run in a fixed order of phases, each with its own timeout", () => {
     const actions = buildUpgradeActions(systemd, RECORD, facts("current \nv1.4.2", { stopTimeoutMs: 600_000 }));
     expect(actions.map(({ name }) => name)).toEqual([...NAMES, "watch_health"]);
     const limits = Object.fromEntries(actions.map(({ name, timeoutMs }) => [name, timeoutMs]));
@@ -70,14 +70,14 @@ describe("an upgrade's actions", () => {
   });
 
   // upgrade-rollout/5.total-budget
-  it("take ten minutes at most after the stop, beside what the service itself may take", () => {
+  it("have timeouts of at most ten minutes in total from the stop on, plus the service's own", () => {
     const actions = buildUpgradeActions(systemd, RECORD, facts("current \nv1.4.2", { stopTimeoutMs: 0 }));
     const after = actions.slice(NAMES.indexOf("stop_node")).map(({ timeoutMs }) => timeoutMs ?? Number.NaN);
     expect(after.reduce((sum, one) => sum + one, 0)).toBeLessThanOrEqual(600_000);
   });
 
   // upgrade-rollout/15.one-wait upgrade-rollout/12.previous-address
-  it("on the way back fetch nothing, and watch no longer than it takes to see a program end", () => {
+  it("download nothing and wait only three seconds for health during a rollback", () => {
     const back = upgrade.forVisit?.(RECORD, { undoes: true, isCanary: false }) as UpgradeSpec;
     const operations = buildUpgradeActions(systemd, back, facts("current \nv2.0.0")).flatMap(
       (action) => action.operations,
@@ -90,14 +90,14 @@ describe("an upgrade's actions", () => {
 
   // upgrade-rollout/5.reverse upgrade-rollout/4.start-undo upgrade-rollout/4.verify-undo upgrade-rollout/17.configs-first
   // upgrade-rollout/17.reload-second upgrade-rollout/17.start-last upgrade-rollout/4.reload-undo
-  it("are taken back in the order that works: stop, files, then definitions and start", () => {
+  it("are undone in reverse: stop the new version, restore the files, start the old one", () => {
     const actions = buildUpgradeActions(systemd, RECORD, facts("current \nv1.4.2"));
     const back = actions.toReversed().flatMap(({ undo }) => (undo ?? []).map((operation) => operation.do));
     expect(back).toEqual(["undo-start", "undo-files", "undo-files", "undo-stop", "drop-staged"]);
   });
 
   // upgrade-rollout/2.runtime-port upgrade-rollout/2.new-runtime upgrade-rollout/2.by-profile
-  it("run on a runtime of which they know nothing", () => {
+  it("work with any runtime that implements the Runtime interface", () => {
     const one = (path: string) => () => [{ do: "remove-file", path }] as const;
     const jail: ServiceRuntime = {
       type: "jail",
@@ -134,7 +134,7 @@ describe("an upgrade's actions", () => {
   });
 });
 
-describe("how a service stands", () => {
+describe("systemd.status for an upgrade", () => {
   const target = { sha256: "2".repeat(64) };
 
   // upgrade-rollout/8.is-installed upgrade-rollout/15.version upgrade-rollout/12.running-version
@@ -145,12 +145,12 @@ describe("how a service stands", () => {
     ["has it", facts("current \napi, version 2.0.0 (branch: HEAD)", target), { obstacle: null, differs: [] }],
     ["still runs the old file", facts("old \nv1.4.2", target), { differs: ["old-process"] }],
     ["has the bytes and says another version", facts("current \nv1.9.9", target), { differs: ["version"] }],
-  ])("%s", (_name, seen, expected) => {
+  ])("reports the differences or obstacle for a service that %s", (_name, seen, expected) => {
     expect(systemd.status(RECORD, seen)).toMatchObject(expected);
   });
 });
 
-describe("the version in what a program prints", () => {
+describe("finding a version in a program's output", () => {
   it.each([
     ["api, version 1.5.0 (branch: HEAD)", "v1.5.0", true],
     ["v1.5.0", "1.5.0", true],
@@ -158,18 +158,18 @@ describe("the version in what a program prints", () => {
     ["1.5.0-rc1", "1.5.0", false],
     ["1.5.0.1", "1.5.0", false],
     ["It is 1.5.0.", "1.5.0", true],
-  ])("%s is %s: %s", (printed, version, expected) => {
+  ])("the output '%s' contains the version %s: %s", (printed, version, expected) => {
     expect(outputHasVersion(printed, version)).toBe(expected);
   });
 
-  it("is unknown where there is none", () => {
+  it("returns null unless the output contains a plausible version", () => {
     expect(extractVersion("usage: api [options]")).toBeNull();
     expect(extractVersion(`api 1.${"0".repeat(390)}`)).toBeNull();
     expect(extractVersion("go version go1.22 api/v2.0.1-beta.3")).toBe("v2.0.1-beta.3");
   });
 });
 
-describe("a program that was replaced after the upgrade", () => {
+describe("a binary that was replaced by hand after an upgrade", () => {
   const back = { ...RECORD, direction: "back" } as const;
   const manifest = new TextEncoder().encode(JSON.stringify({ [RECORD.program]: "1".repeat(64) }));
   const withProgram = (digit: string): NodeFacts => ({
@@ -178,7 +178,7 @@ describe("a program that was replaced after the upgrade", () => {
     probes: new Map([[`owningpackage ${RECORD.program}`, ["other-api"]]]),
   });
 
-  it("does not count as rolled back, unlike the program of the backup", () => {
+  it("does not count as rolled back, unlike the binary from the backup", () => {
     expect(systemd.status(back, withProgram("9")).differs).toEqual(["upgraded"]);
     expect(systemd.status(back, withProgram("1")).differs).toEqual([]);
   });

@@ -10,7 +10,7 @@ const CASES = CASE_FILES.flatMap(readStepCases);
 const field = fc.constantFrom<AnalysedStep["field"]>("apply", "verify", "rollback");
 const shell = fc.constantFrom<AnalysedStep["shell"]>("sh", "bash", "powershell");
 
-/** A known step with a part cut out, or put into the middle of another one. */
+/** Generates the start of one known step joined to the end of another. */
 const damaged = fc
   .tuple(fc.constantFrom(...CASES), fc.constantFrom(...CASES), fc.nat(80), fc.nat(80))
   .map(([one, other, from, to]) => `${one.text.slice(0, from)}${other.text.slice(to)}`);
@@ -20,7 +20,7 @@ const noise = fc.string({
   maxLength: 40,
 });
 
-it("judges any text without an exception", () => {
+it("shell analysis never throws on mutated or random input", () => {
   fc.assert(
     fc.property(fc.oneof(damaged, noise, randomStep), field, shell, (text, where, by) => {
       const step = { text, field: where, shell: by };
@@ -31,10 +31,10 @@ it("judges any text without an exception", () => {
   );
 });
 
-/** Steps of the judge's loop. Known steps need fewer than 40; each takes a few microseconds. */
+/** The limit on iterations of the analysis. Known steps need fewer than 40, and each takes a few microseconds. */
 const MAX_WORK = 25_000;
 
-it("stays within bounds however many branches a step has", () => {
+it("shell analysis does bounded work on many branches, nested loops and recursion", () => {
   const branches = Array.from({ length: 40 }, (_, at) => `test -f /a${at} || x${at}=$(cat /b${at})`).join("; ");
   const loops = `${"for i in 1 2 3 4; do ".repeat(9)} test -f $i ${"; done".repeat(9)}`;
   const calls = `f() { test -f a && f; f; }; f`;
@@ -49,7 +49,7 @@ it("stays within bounds however many branches a step has", () => {
     expect(judgeShell(text, "verify", "sh").work.steps).toBeLessThan(MAX_WORK);
 });
 
-it("needs little work for the steps that people write", () => {
+it("shell analysis needs fewer than 200 iterations for realistic steps", () => {
   const work = CASES.filter((one) => one.shell === "sh").map((one) => judgeShell(one.text, "verify", "sh").work.steps);
   expect(Math.max(...work)).toBeLessThan(200);
 });

@@ -4,7 +4,7 @@ import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis
 const verdictOf = (text: string, field: AnalysedStep["field"] = "verify") =>
   analyzeShellStep({ text, field, shell: "sh" }).verdict;
 
-it("steps are judged as the source asks", () => {
+it("judgeStep classifies read-only, mutating, empty, prose and no-op steps", () => {
   // rollout-model/2.apply-delivers
   expect(verdictOf("systemctl is-active nginx", "apply")).toBe("reads-only");
   // rollout-model/2.verify-reads

@@ -13,7 +13,7 @@ export const CASE_FILES = readdirSync(DIRECTORY).filter((name) => name.endsWith(
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "0": "\0", "\\": "\\" };
 
-/** The step's text is escaped, so that a row is one line: `\n \r \t \0 \\`. */
+/** Reads a case file. Steps use the escapes `\r \t \0 \\` and one for a newline, so that each row is one line. */
 export function readStepCases(file: string): StepCase[] {
   const [, ...rows] = readFileSync(`${DIRECTORY}/${file}`, "utf8").trimEnd().split("\n");
   return rows.map((row) => {

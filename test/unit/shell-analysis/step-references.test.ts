@@ -25,11 +25,11 @@ const CASES: readonly (readonly [string, Partial<StepReferences>])[] = [
   ["test -f 'unclosed", {}],
 ];
 
-it.each(CASES)("%s", (text, expected) => {
+it.each(CASES)("referencesOf lists the payload files, paths and programs in: %s", (text, expected) => {
   expect(referencesOf({ text, field: "apply", shell: "sh" })).toEqual({ ...NONE, ...expected });
 });
 
-it("reads PowerShell too", () => {
+it("referencesOf lists the payload files, paths and programs in a PowerShell step", () => {
   const text = "Copy-Item $env:PAYLOAD\\w.exe C:\\Users\\alice\\w.exe; if (Test-Path .\\x.txt) { exit 0 }";
   expect(referencesOf({ text, field: "apply", shell: "powershell" })).toEqual({
     payload: ["w.exe"],

@@ -28,10 +28,10 @@ function node(name: string, more: Partial<WaveCandidate> = {}): WaveCandidate {
 
 const db = (name: string, more: Partial<WaveCandidate> = {}) => node(name, { class: "database", ...more });
 
-describe("the canary", () => {
+describe("the choice of canary", () => {
   // rollout-model/4.wave-canary, rollout-model/4.canary-same-class, rollout-model/4.canary-default,
   // rollout-model/4.wave-other-class, rollout-model/4.wave-rest
-  it("is of the majority class and OS; a node of another class follows, then the rest", () => {
+  it("picks a node of the majority class and OS, then one of another class, then the rest", () => {
     const { waves: list, reasons } = wavesOf([node("web-03"), db("db-01"), node("web-02"), node("web-04")]);
     expect(list).toEqual([["web-02"], ["db-01"], ["web-03", "web-04"]]);
     expect(reasons).toEqual({
@@ -58,7 +58,7 @@ describe("the canary", () => {
     ["that answered lately", [node("a", silent), node("b", { observedAt: null }), node("c")], null, "c", /^c/],
     ["of the class that answers, where two are as large", [node("a"), db("z", silent)], null, "a", /answered lately/],
     ["of the class that is first by name, else", [node("a"), db("z")], null, "z", /tied with server .* by name/],
-  ])("is one %s", (_what, candidates, canary, first, why) => {
+  ])("picks a node %s", (_what, candidates, canary, first, why) => {
     const { waves: list, reasons } = wavesOf(candidates, { canary });
     expect(list[0]).toEqual([first]);
     expect(reasons.canary).toMatch(why);
@@ -68,23 +68,23 @@ describe("the canary", () => {
     ["it is not due", "q", "q does not change now"],
     ["it is down", "b", "b is down or does not answer"],
     ["it failed", "c", "c failed before"],
-  ])("is another one than the author names when %s, and the plan says so", (_what, canary, why) => {
+  ])("replaces the declared canary, with a warning, when %s", (_what, canary, why) => {
     const { reasons } = wavesOf([node("a"), node("b", { unavailable: true }), node("c", { unfit: true })], { canary });
     expect(reasons.warnings).toEqual([`the declared canary ${why}; a goes first`]);
   });
 
-  it("that has been silent is warned of", () => {
+  it("warns when the canary missed its last contact", () => {
     const { reasons } = wavesOf([node("a", silent)]);
     expect(reasons.warnings).toEqual(["the canary a last answered 2026-11-29 06:00 UTC"]);
   });
 
-  it("is the same when another node answered an hour later", () => {
+  it("does not change when another node merely answered more recently", () => {
     const later = [node("a"), node("b", { observedAt: "2026-11-29T07:00:00Z" }), db("z")];
     expect(wavesOf(later).waves).toEqual(wavesOf([node("a"), node("b"), db("z")]).waves);
   });
 
   // rollout-model/4.concurrent
-  it("has a second one of its kind beside it when changes are concurrent", () => {
+  it("picks two nodes of the same class with concurrent: true, and warns if it cannot", () => {
     const { waves: list, reasons } = wavesOf([node("a"), db("d"), node("b"), node("c")], { concurrent: true });
     expect([list, reasons.warnings]).toEqual([[["a", "b"], ["d"], ["c"]], []]);
     expect(reasons.canary).toContain("; and b at the same time");
@@ -97,7 +97,7 @@ describe("the canary", () => {
   });
 });
 
-it("who did not answer the last time comes last, so that the others need not wait for it", () => {
+it("a node that missed its last contact goes in the last wave, so that it delays no others", () => {
   const all = [node("a"), node("b", { missedLastContact: true }), node("c"), node("d")];
   expect(wavesOf(all).waves).toEqual([["a"], ["c", "d"], ["b"]]);
   expect(wavesOf(all, {}, { proved: [node("e")] }).waves).toEqual([["a", "c", "d"], ["b"]]);
@@ -114,7 +114,9 @@ describe("the second canary", () => {
       "m",
     ],
     ["a node that has not failed", [node("a"), node("b"), mac, db("z", { unfit: true })], "m"],
-  ])("is of %s", (_what, candidates, second) => expect(wavesOf(candidates).waves[1]).toEqual([second]));
+  ])("is chosen by preferring %s", (_what, candidates, second) =>
+    expect(wavesOf(candidates).waves[1]).toEqual([second]),
+  );
 
   const kin = (name: string): NodeTraits => ({ node: name, class: "database", os: "linux" });
   it.each<[string, readonly WaveCandidate[], readonly NodeTraits[], string]>([
@@ -133,27 +135,27 @@ describe("the second canary", () => {
       "nodes of another class or OS failed, are claimed or declined: y, z",
     ],
     // rollout-model/4.wave-other-mandatory
-  ])("is missed loudly when %s", (_what, candidates, others, why) => {
+  ])("is reported as missing, with the reason, when %s", (_what, candidates, others, why) => {
     expect(wavesOf(candidates, {}, { others }).reasons.second_canary).toEqual({ missing: true, why });
-    // The same words once the canary has it.
+    // The reason stays the same after the first canary has succeeded.
     const [first, ...rest] = candidates;
     if (first === undefined || rest.every(({ unavailable }) => unavailable)) return;
     expect(wavesOf(rest, {}, { others, proved: [first] }).reasons.second_canary).toEqual({ missing: true, why });
   });
 });
 
-describe("what is proved", () => {
+describe("the remaining waves of a rollout", () => {
   it.each<[string, readonly WaveCandidate[], Partial<WavePolicy>, readonly (readonly string[])[]]>([
     ["on nobody", [], {}, [["b"], ["y"], ["c"]]],
     ["on one kind: only the second canary is still due", [node("a")], {}, [["y"], ["b", "c"]]],
     ["on two kinds: the rest follows", [node("a"), db("z")], {}, [["b", "c", "y"]]],
     ["on one node, where two go at once", [node("a")], { concurrent: true }, [["b", "c"], ["y"]]],
-  ])("%s", (_what, proved, policy, expected) => {
+  ])("depend on where the change has already succeeded: %s", (_what, proved, policy, expected) => {
     expect(wavesOf([db("y"), node("b"), node("c")], policy, { proved }).waves).toEqual(expected);
   });
 });
 
-describe("a failure", () => {
+describe("whether failed nodes halt a rollout", () => {
   const nodes = (count: number) => Array.from({ length: count }, (_, index) => node(`n${index}`));
   it.each<[string, readonly NodeTraits[], readonly NodeTraits[], Partial<WavePolicy>, HoldReason | null]>([
     ["holds all before the canary's proof", nodes(1), [], {}, "unproved"],
@@ -171,11 +173,11 @@ describe("a failure", () => {
       { failureThreshold: 0 },
       "threshold",
     ],
-  ])("%s", (_what, failed, proved, policy, expected) => {
+  ])("with the waves strategy, a failure %s", (_what, failed, proved, policy, expected) => {
     expect(holds(failed, proved, { ...PLAIN, ...policy })).toBe(expected);
   });
 
-  it("holds back a safe change only while it has worked nowhere", () => {
+  it("with the safe strategy, failures halt it only until one node has succeeded", () => {
     expect(strategy("safe").holds(nodes(5), nodes(1), PLAIN)).toBeNull();
     expect(strategy("safe").holds(nodes(5), [], PLAIN)).toBe("unproved");
   });
@@ -194,7 +196,7 @@ const candidate = (name: string): fc.Arbitrary<WaveCandidate> =>
     })
     .map((facts) => node(name, facts));
 
-/** Some of them can be visited. */
+/** Generates candidates of which at least one is available. */
 const fleet = fc
   .uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { minLength: 1, maxLength: 12 })
   .chain((names) => fc.tuple(...names.map(candidate)))
@@ -207,7 +209,7 @@ const policy = fc.record({
 const proved = fc.constantFrom<readonly NodeTraits[]>([], [node("1")], [node("1"), db("2")]);
 
 // rollout-model/4.wave-other-mandatory
-it("whatever the author sets, the rest follows only after a node of another class or OS", () => {
+it("under any policy, the bulk of the nodes follows only after a canary of a second class or OS", () => {
   fc.assert(
     fc.property(fleet, policy, (all, wanted) => {
       const candidates = all.map((one) => ({ ...one, unavailable: false, missedLastContact: false, unfit: false }));
@@ -224,7 +226,7 @@ it("whatever the author sets, the rest follows only after a node of another clas
 });
 
 // upgrade-rollout/16.rolling-threshold
-it("rolling goes on as long as no more than the threshold of those attempted failed", () => {
+it("the rolling strategy continues while failures stay within failure_threshold", () => {
   const rolling = strategy("rolling");
   const of = (failed: number, proved: number) => {
     const some = (count: number) => Array.from({ length: count }, (_, index) => node(String(index)));
@@ -233,9 +235,9 @@ it("rolling goes on as long as no more than the threshold of those attempted fai
   expect([of(1, 3), of(2, 2), of(1, 2)]).toEqual([null, "threshold", "threshold"]);
 });
 
-describe.each(STRATEGIES.map((one) => [one.name, one] as const))("%s, of any fleet", (_name, one) => {
+describe.each(STRATEGIES.map((one) => [one.name, one] as const))("the %s strategy on random fleets", (_name, one) => {
   // rollout-model/4.wave-rest
-  it("has each node that can be visited in exactly one wave, in whatever order they stand", () => {
+  it("puts each available node in exactly one wave, whatever the input order", () => {
     fc.assert(
       fc.property(fleet, policy, proved, fc.gen(), (candidates, wanted, done, gen) => {
         const input = { policy: wanted, proved: done, others: [] };

@@ -12,7 +12,7 @@ function failureOf(text, values) {
 }
 
 // Rendered bytes are part of digests. If an upgrade of the engine changes one, it would change users' nodes.
-it("renders the same bytes as before", async () => {
+it("Jinja templates render the same bytes as in the golden file", async () => {
   const lines = TEMPLATES.map((text) => `${JSON.stringify(text)}\n  ${JSON.stringify(failureOf(text))}\n`);
   await expect(lines.join("")).toMatchFileSnapshot("jinja.golden");
 });
@@ -38,7 +38,7 @@ it.each([
   "{{ sites | selectattr('typo') | list }}",
   "{{ sites | sort(attribute='typo') }}",
   "{{ sites[0].constructor.typo }}",
-])("names the undefined value and its line in %s", (text) => {
+])("Jinja reports the undefined name and its line in %s", (text) => {
   expect(failureOf(`{{ name\n}}\n${text}`)).toEqual({
     code: "undefined-variable",
     line: 3,
@@ -64,12 +64,12 @@ it.each([
   ["{% macro f() %}{{ f() }}{% endmacro %}{{ f() }}", "template-limit"],
   ["{{ ('a' * 60 ~ '!') is match('(a+)+$') }}", "template-limit"],
   ["{{ ('a' * 99999) | replace('a', 'b' * 99999) }}", "template-limit"],
-])("refuses %s, and works afterwards", (text, code) => {
+])("Jinja rejects %s, and still renders afterwards", (text, code) => {
   expect(failureOf(text)).toMatchObject({ code });
   expect(render("{{ name }}")).toBe("shop");
 });
 
-it("does not keep a value for the next rendering", () => {
+it("Jinja does not leak variables from one rendering to the next", () => {
   expect([VALUES, {}].map((values) => render("{{ name | default('none') }}", values))).toEqual(["shop", "none"]);
 });
 
@@ -85,7 +85,7 @@ it.each([
   "token | b64encode | b64decode",
   "token | trim | indent(2, first=true)",
   "[token, 1] | join(':')",
-])("defers %s until the secret is known", (expression) => {
+])("Jinja evaluates %s correctly when the secret is inserted later", (expression) => {
   const value = ' it\'s\n"é" $& ';
   const marked = render(`{{ ${expression} }}`, SECRET);
   expect(displaySecretMarks(marked)).toContain("<secret env:TOKEN>");
@@ -102,6 +102,6 @@ it.each([
   "token.strip()",
   "token is match('a')",
   "[token] | map('lower') | join",
-])("refuses %s of a secret", (expression) => {
+])("Jinja rejects the expression %s on a secret", (expression) => {
   expect(failureOf(`{{ ${expression} }}`, SECRET)).toMatchObject({ code: "secret-misuse" });
 });

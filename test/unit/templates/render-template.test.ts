@@ -40,7 +40,7 @@ describe("renderTemplate", () => {
     expect(renderTemplate(bytes(text), scope)).toEqual(rendered(expected));
   });
 
-  it("keeps a byte-order mark and NUL", () => {
+  it("preserves a byte-order mark and NUL bytes", () => {
     expect(renderTemplate(bytes(0xef, 0xbb, 0xbf, "a\0{{ node.os }}"), scope)).toEqual(rendered("\ufeffa\0linux"));
   });
 
@@ -51,7 +51,7 @@ describe("renderTemplate", () => {
     ["a prototype's key", "{{ node.vars.constructor }}", 1, 1, "node.vars.constructor", "Known: node.vars.workers"],
     ["the prototype", "{{ __proto__ }}", 1, 1, "__proto__", "Correct the name"],
     ["a property of a text", "{{ node.name.length }}", 1, 1, "node.name.length", "Correct the name"],
-  ])("names an undefined variable: %s", (_what, text, line, column, name, hint) => {
+  ])("reports an undefined variable with its position and a hint: %s", (_what, text, line, column, name, hint) => {
     expect(renderTemplate(text, scope)).toEqual({
       kind: "problems",
       problems: [
@@ -84,7 +84,7 @@ describe("renderTemplate", () => {
     });
   });
 
-  it("names everything that is wrong at once, in the order of the text", () => {
+  it("reports all problems at once, in text order", () => {
     const text = "{{ a }}{{ node.os }}{{ b }}\n{{ | }} {{ c\n{{ a }}";
     const answer = renderTemplate(text, scope);
     expect(answer.kind === "problems" && answer.problems.map(({ code, line, column }) => [code, line, column])).toEqual(
@@ -104,20 +104,20 @@ describe("renderTemplate", () => {
     ["a character cut off", bytes("\u{1f600}\n", 0xf0, 0x9f), 2, 1],
     ["a real replacement character before", bytes("\ufffd", 0x80), 1, 2],
     ["a surrogate", bytes("x", 0xed, 0xa0, 0x80), 1, 2],
-  ])("refuses what is not UTF-8: %s", (_what, content, line, column) => {
+  ])("rejects invalid UTF-8 with its position: %s", (_what, content, line, column) => {
     expect(renderTemplate(content, scope)).toMatchObject({
       kind: "problems",
       problems: [{ code: "not-text", line, column }],
     });
   });
 
-  it("takes time linear in the text, however hostile", () => {
+  it("finishes quickly on long pathological input", () => {
     for (const hostile of ["{{", '{{ "', "{{ a", "{{ a }", "{{ | }}", "{{\t", "}}", "{{ 'a\n"]) {
       expect(["rendered", "problems"]).toContain(renderTemplate(hostile.repeat(100_000), scope).kind);
     }
   }, 20_000);
 
-  it("is the identity on texts without tags, and puts back whatever is quoted", () => {
+  it("reproduces any text whose opening braces are quoted", () => {
     const piece = fc.string({ unit: fc.constantFrom("{", "}", '"', "a", ".", "\n", "\r", "é", "\u{1f600}", " ") });
     fc.assert(
       fc.property(fc.array(piece), (pieces) => {
@@ -129,7 +129,7 @@ describe("renderTemplate", () => {
     );
   });
 
-  it("puts each value where its name stands", () => {
+  it("substitutes arbitrary variable values unchanged", () => {
     const value = fc.string({ unit: "binary" });
     fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,8}$/), value), (vars) => {

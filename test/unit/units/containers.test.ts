@@ -22,9 +22,9 @@ function deskWithContainers(): FleetDesk {
 
 const standing = (desk: FleetDesk) => [...desk.nodes.values()].map(({ containers }) => containers.get("api"));
 
-describe("an upgrade of a container", () => {
+describe("a container upgrade", () => {
   // upgrade-rollout/9.control
-  it("is planned, done, not repeated, and rolled back like any other", async () => {
+  it("is planned, applied only once, and can be rolled back", async () => {
     const desk = deskWithContainers();
     expect((await desk.plan()).text).toContain("api restart on n1");
     expect(await desk.reconcile()).toMatchObject({ exit: 0 });

@@ -4,7 +4,7 @@ import { runs, upgradeFiles } from "../../support/units/upgrade-files.ts";
 export const NAMES = ["n1", "n2", "n3"];
 export const DB = { name: "db.service", user: null };
 
-/** The same of the service `db`. */
+/** Returns the same files for the service `db` instead of `api`. */
 function ofDb(files: Readonly<Record<string, string>>) {
   return Object.entries(files).map((file) => file.map((text) => text.replaceAll("api", "db")) as [string, string]);
 }

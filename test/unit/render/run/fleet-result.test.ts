@@ -40,8 +40,8 @@ const start = item("systemd_unit:a.service", "start", {
   action_to_apply: { verb: "start", params: { restart: true, enable: true, reasons: ["trigger-changes"] } },
 });
 
-describe("check", () => {
-  test("says per node what differs, then adds it up without mixing the kinds", () => {
+describe("the text output of check", () => {
+  test("lists each node's drift, then totals the nodes by outcome", () => {
     const text = renderCheck(
       {
         reports: [report("web-01", [write, start]), report("web-02", [])],
@@ -70,13 +70,13 @@ describe("check", () => {
     );
   });
 
-  test("text from a node cannot move the cursor", () => {
+  test("escapes terminal control sequences from a node", () => {
     const outcome = { node: "web-01", outcome: "failed", message: "\u001b[2Jgone" } as const;
     expect(renderCheck({ reports: [], outcomes: [outcome] }, VIEW, PLAIN)).toContain("\\x1b[2Jgone");
   });
 });
 
-describe("more than three nodes of a class that would print the same", () => {
+describe("text output for more than three nodes of a class with identical results", () => {
   const nodes = (count: number) => Array.from({ length: count }, (_, index) => `web-${index + 1}`);
   const result = (names: readonly string[], itemsOf: (name: string) => DriftItem[]) => ({
     reports: names.map((name) => report(name, itemsOf(name))),
@@ -84,7 +84,7 @@ describe("more than three nodes of a class that would print the same", () => {
   });
   const view = { ...VIEW, classOf: (node: string) => (node === "web-5" ? "desktop" : "headless-server") };
 
-  test("are one block, at the place of the first; the others stay as they are", () => {
+  test("groups them into one block, and prints the other nodes separately", () => {
     const other = { ...write, role: "other" };
     const text = renderCheck(
       result(nodes(6), (name) => (name === "web-2" ? [other] : [write, start])),
@@ -103,7 +103,7 @@ describe("more than three nodes of a class that would print the same", () => {
     ]);
   });
 
-  test("three are too few, and a diff that differs keeps them apart", () => {
+  test("does not group only three nodes, or nodes whose diffs differ", () => {
     const text = renderCheck(
       result(nodes(3), () => [write]),
       view,
@@ -126,7 +126,7 @@ describe("more than three nodes of a class that would print the same", () => {
     ]);
   });
 
-  test("of many, the first are named", () => {
+  test("names the first twelve nodes and counts the rest", () => {
     const text = renderCheck(
       result(
         nodes(40).filter((name) => name !== "web-5"),
@@ -142,7 +142,7 @@ describe("more than three nodes of a class that would print the same", () => {
     );
   });
 
-  test("apply says it once too", () => {
+  test("is grouped by apply too", () => {
     const names = nodes(4);
     const text = renderApply(
       {
@@ -159,13 +159,13 @@ describe("more than three nodes of a class that would print the same", () => {
   });
 });
 
-test("a partial run ends with what it left out", () => {
+test("check on a subset of the fleet ends with the nodes and roles that were not selected", () => {
   const leftOut = { nodes: ["a", "b", "c", "d", "e", "f"], roles: ["host"] };
   const text = renderCheck({ reports: [], outcomes: [] }, { ...VIEW, leftOut }, PLAIN);
   expect(text.split("\n").at(-2)).toBe("not selected: 6 nodes (a, b, c, d, e, …), 1 role (host)");
 });
 
-test("apply lists what was done and what still differs", () => {
+test("the text output of apply lists what was done and what still differs", () => {
   const text = renderApply(
     {
       reports: [report("web-01", [write, start], "before"), report("web-01", [start], "after")],

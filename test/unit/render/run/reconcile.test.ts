@@ -33,7 +33,10 @@ const view = (more: Partial<ReconcileView>): ReconcileView => ({
 });
 const text = (more: Partial<ReconcileView>) => renderReconcile(view(more), PLAIN);
 
-/** `db-01 desk-01!not-converged db-02?`: each word a wave of its own, `!` with the outcome of a failure, `?` for what is to come. */
+/**
+ * Parses waves such as `db-01 desk-01!not-converged db-02?`. Each word is a wave, `!` precedes a failure's outcome, and
+ * `?` marks a pending node.
+ */
 function course(waves: string, more: Partial<RolloutSummary> = {}): RolloutSummary {
   const wave = (names: string): RolloutSummary["waves"][number] =>
     names.split(",").map((name) => {
@@ -55,8 +58,8 @@ function course(waves: string, more: Partial<RolloutSummary> = {}): RolloutSumma
   };
 }
 
-describe("reconcile, as text", () => {
-  it("tells the course of a rollout wave by wave, and folds what was applied already", () => {
+describe("the text output of reconcile", () => {
+  it("shows a rollout wave by wave, and summarizes units that were already applied", () => {
     const units = [unit("role:host"), unit("role:edge"), unit("role:db"), unit("role:seen", { standing: "observed" })];
     const warnings = ["the canary db-01 has never answered"];
     expect(
@@ -72,7 +75,7 @@ generation 42 at cccccccccccc: nothing to do
 `);
   });
 
-  it("tells once of units that fared alike", () => {
+  it("prints the waves once for units with identical rollouts", () => {
     const names = ["role:one", "role:two", "role:six"];
     const courses = names.map((name) => course(name === "role:six" ? "db-01" : "web-01", { unit: name }));
     const told = text({ units: names.map((name) => unit(name)), courses });
@@ -84,7 +87,7 @@ generation 42 at cccccccccccc: nothing to do
     ]);
   });
 
-  it("names once what failed with a message of several parts", () => {
+  it("prints a failure message with several parts only once", () => {
     const message = "it is in a crash loop; its log ends with: no such port";
     const outcome = { unit: "role:edge", node: "db-01", outcome: "not-converged" as const, message };
     const stopped = unit("role:edge", { standing: "failed", detail: `db-01 not-converged: ${message}` });
@@ -92,7 +95,7 @@ generation 42 at cccccccccccc: nothing to do
     expect(told.split("no such port")).toHaveLength(2);
   });
 
-  it("tells of a role that was released everywhere, of which no unit is left", () => {
+  it("reports a role that was released from all nodes", () => {
     const outcomes = ["web-01", "db-01"].map((node) => ({
       unit: "role:edge",
       node,
@@ -102,7 +105,7 @@ generation 42 at cccccccccccc: nothing to do
     expect(text({ units: [unit("role:host")], outcomes })).toContain("released: role:edge from db-01 web-01\n");
   });
 
-  it("is silent about a role that no node has, and says where an audit knows more", () => {
+  it("omits a role that no node has, and suggests audit when there is nothing to do", () => {
     const none = { standing: "no-targets", applied: 0 } as const;
     const units = [unit("role:host"), unit("role:spare", { ...none, targets: 0 }), unit("role:no", none)];
     expect(text({ units })).toBe(`up to date: role:host
@@ -112,7 +115,7 @@ generation 42 at cccccccccccc: nothing to do (rollcall audit finds what was chan
 `);
   });
 
-  it("names what failed once, and ends with the next command", () => {
+  it("names a failed node once, and ends with the next command", () => {
     const outcome = {
       unit: "role:edge",
       node: "desk-01",
@@ -138,7 +141,7 @@ next: rollcall rollout retry role:edge
 `);
   });
 
-  it("says once what several nodes failed of", () => {
+  it("prints a failure that several nodes share only once", () => {
     const message = "no route to host";
     const outcomes = ["web-01", "db-01"].map((node) => ({
       unit: "role:edge",
@@ -152,19 +155,19 @@ next: rollcall rollout retry role:edge
     expect(told).toContain("    db-01 web-01 unreachable: no route to host\n");
   });
 
-  it("names who did not answer", () => {
+  it("names the unreachable nodes", () => {
     const silent = ["desk-01", "web-01"];
     expect(text({ silent })).toContain("nothing to do; no answer from desk-01, web-01\n");
   });
 
-  it("says loudly that a second canary is missing", () => {
+  it("warns when there is no second canary", () => {
     const courses = [course("db-01 db-02", { second_canary_missing: "all 2 targets are server on linux" })];
     expect(text({ units: [unit("role:edge")], courses })).toContain(
       "\n  ! no second canary: all 2 targets are server on linux\n",
     );
   });
 
-  it("keeps to 120 columns with a thousand nodes and a long reason, and sends no control to the terminal", () => {
+  it("stays within 120 columns for 1,000 nodes and a long reason, and escapes control characters", () => {
     const many = Array.from({ length: 1000 }, (_, index) => `n-${String(index * 7).padStart(4, "0")}`);
     const waves = `desk-01 ${many.map((name) => (name.endsWith("1") ? `${name}!failed` : name)).join(",")}`;
     const detail = `wave 3: ${"a reason with\u001b[2J words ".repeat(40)}`;
@@ -183,7 +186,7 @@ next: rollcall rollout retry role:edge
       { reason: "unrecorded" as const, code: "x", message: "no push", hint: "look at the remote" },
       "next: look at the remote",
     ],
-  ])("ends with what to do next when it was stopped: %s", (_what, stopped, last) => {
+  ])("ends with the next step when the run stopped early: %s", (_what, stopped, last) => {
     expect(text({ stopped }).trimEnd().split("\n").at(-1)).toBe(last);
   });
 });

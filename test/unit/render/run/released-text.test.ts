@@ -7,11 +7,11 @@ import { NODE, smallFleet } from "../../engine/small-fleet.ts";
 
 const VIEW: FleetView = { classOf: () => "server", leftOut: { nodes: [], roles: [] } };
 
-describe("what is released, for people", () => {
+describe("the output of check and apply for a released resource", () => {
   it.each([
     ["keep", /warn +noop +file:\/etc\/a +app · released$/m, /^ +kept +noop +file:\/etc\/a$/m],
     ["remove", /drift +remove +file:\/etc\/a +app · released, exists$/m, /^ +done +remove +file:\/etc\/a$/m],
-  ] as const)("says what becomes of it with on_release: %s", async (on_release, checked, applied) => {
+  ] as const)("shows whether it is kept or removed with on_release: %s", async (on_release, checked, applied) => {
     const app = { on_release, resources: [{ type: "file", path: "/etc/a", content: "a" }] };
     const fleet = new Map([[NODE, debianNode({ name: NODE })]]);
     await run("apply", smallFleet({ app }), fleet);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { alignColumns } from "../../../../src/render/text/columns.ts";
 
 describe("columns", () => {
-  it("stand two spaces apart, and nothing follows the last one", () => {
+  it("separates cells by two spaces, without trailing whitespace", () => {
     const rows = [
       ["write", "file:/etc/a", "content"],
       ["start", "systemd_unit:b.service", ""],
@@ -13,7 +13,7 @@ describe("columns", () => {
     ]);
   });
 
-  it("one very long cell does not push away what stands beside the others", () => {
+  it("does not widen other rows for one very long cell", () => {
     const long = `file:/srv/${"x".repeat(300)}`;
     const rows = [
       [long, "content"],

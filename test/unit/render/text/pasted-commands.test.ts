@@ -10,7 +10,7 @@ it.each([
   "sh /var/lib/rollcall/undo/role:web/*-run/do",
   'rollcall rollout skip role:web web-01 web-02 --reason "disk; later"',
   "git log -p observed -- fleet.json",
-])("%s stays on one line at every width", (command) => {
+])("line wrapping never splits the command %s", (command) => {
   const text = `the change failed on the node, so run: ${command}; then try again`;
   for (let width = 10; width < text.length; width++) {
     expect(wrapWords(text, width).join("\n")).toContain(command);
@@ -18,9 +18,12 @@ it.each([
   }
 });
 
-it.each(["my fleet's $(x)", "-fleet", "a*b"])("the cd that init prints enters %s", (directory) => {
-  const cwd = emptyDirectory();
-  mkdirSync(`${cwd}/${directory}`);
-  const [command] = /cd .*/.exec(renderInit(directory, [], false, PLAIN)) ?? [];
-  expect(execFileSync("sh", ["-c", `${command} && pwd`], { cwd, encoding: "utf8" })).toContain(`/${directory}\n`);
-});
+it.each(["my fleet's $(x)", "-fleet", "a*b"])(
+  "the cd command that init prints works for the directory %s",
+  (directory) => {
+    const cwd = emptyDirectory();
+    mkdirSync(`${cwd}/${directory}`);
+    const [command] = /cd .*/.exec(renderInit(directory, [], false, PLAIN)) ?? [];
+    expect(execFileSync("sh", ["-c", `${command} && pwd`], { cwd, encoding: "utf8" })).toContain(`/${directory}\n`);
+  },
+);

@@ -4,7 +4,7 @@ import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { alignColumns } from "../../../../src/render/text/columns.ts";
 import { escapeUnprintable, terminalSafeJson } from "../../../../src/render/text/printable.ts";
 
-test("control characters, escape sequences and bidi controls of a node never reach the terminal", () => {
+test("visible escapes control characters, escape sequences and bidi controls", () => {
   expect(escapeUnprintable("a\u001b[31mred\u001b[0m\r\n\tb\u0000\u009b\u202e")).toBe(
     "a\\x1b[31mred\\x1b[0m\\r\\n\\tb\\x00\\x9b\\u202e",
   );
@@ -19,14 +19,16 @@ test.each([
   ["of another script", "/etc/p\u0430sswd", "/etc/p\\u0430sswd"],
   ["all of another script", "/\u0435\u0441/x", "/\\u0435\\u0441/x"],
   ["that passes for a slash", "a\u2215b", "a\\u2215b"],
-])("a character %s is seen", (_what, text, shown) => expect(escapeUnprintable(text)).toBe(shown));
+])("visible escapes a deceptive Unicode character: %s", (_what, text, shown) =>
+  expect(escapeUnprintable(text)).toBe(shown),
+);
 
-test("what people write in their language stays as it is", () => {
+test("visible leaves ordinary non-English text unchanged", () => {
   for (const text of ["für die Grüße – „gut“ …", "сервер базы данных", "ο διακομιστής", "サーバー", "web 日本"])
     expect(escapeUnprintable(text)).toBe(text);
 });
 
-test("a document has the same meaning and nothing that a terminal acts on", () => {
+test("visibleJson escapes terminal control characters without changing the parsed value", () => {
   const document = { message: "\u009b31mred\u202e\u061c\u007f\u001b[0m größe" };
   const text = terminalSafeJson(document);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what must not be there
@@ -35,12 +37,12 @@ test("a document has the same meaning and nothing that a terminal acts on", () =
   expect(JSON.parse(text)).toEqual(document);
 });
 
-test("what a hook of the remote said cannot colour a refusal", () => {
+test("a refusal escapes control characters in a git hook's message", () => {
   const { text } = refused({ code: "push-declined", message: "no\u001b[2J", hint: "ask\u009b\nthem" }, 2);
   expect(text(PLAIN)).toBe("error push-declined: no\\x1b[2J\n  ask\\x9b\nthem\n");
 });
 
-test("columns align all but the last cell and keep ragged rows", () => {
+test("columns aligns all but the last cell, and keeps rows with fewer cells", () => {
   expect(alignColumns([["a", "bb", "c"], ["aaa", "b", "dd"], ["x"]], "  ")).toEqual([
     "  a    bb  c",
     "  aaa  b   dd",

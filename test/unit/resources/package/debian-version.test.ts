@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareDebianVersions } from "../../../../src/resources/package/debian-version.ts";
 
-describe("the order of Debian versions", () => {
+describe("compareDebianVersions", () => {
   it.each([
     ["1.2", "1.10"],
     ["1.10", "2:0.9~rc1"],
@@ -26,9 +26,9 @@ describe("the order of Debian versions", () => {
     ["0:1.0", "1.0"],
     ["1.0-0", "1.0"],
     ["1.01", "1.1"],
-  ])("%s and %s are the same", (one, other) => expect(compareDebianVersions(one, other)).toBe(0));
+  ])("%s equals %s", (one, other) => expect(compareDebianVersions(one, other)).toBe(0));
 
-  it("is an order", () => {
+  it("is antisymmetric and transitive", () => {
     const version = fc.stringMatching(/^([0-9]:)?[0-9][0-9a-z.+~-]{0,6}$/);
     fc.assert(
       fc.property(version, version, version, (a, b, c) => {
