@@ -5,7 +5,10 @@ import { operationFunctions, renderOperation } from "../../../src/shell/operatio
 import { uploadsOf } from "../../../src/shell/upload.ts";
 import { answerOf } from "../../support/shell/real-shells.ts";
 
-/** Runs effects on this machine as a step does, up to the first that fails. Gives `done`, or the code and what it says. */
+/**
+ * Runs operations on this machine as a step does, until the first failure. Returns `done`, or the failure code and its
+ * detail.
+ */
 export async function perform(
   shell: readonly string[],
   directory: string,

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { quote } from "../../../src/shell/text.ts";
 import { pipeInto, SHELLS } from "../../support/shell/real-shells.ts";
 
-describe.each(SHELLS)("quote in %s %s", (...shell) => {
-  it("stands for exactly the text", () =>
+describe.each(SHELLS)("shell quoting (%s %s)", (...shell) => {
+  it("passes random text through unchanged", () =>
     fc.assert(
       fc.asyncProperty(
         fc.array(
@@ -26,6 +26,6 @@ describe.each(SHELLS)("quote in %s %s", (...shell) => {
     ));
 });
 
-it("refuses what no argument can hold", () => {
+it("shell quoting throws on a NUL byte", () => {
   expect(() => quote("a\0b")).toThrow("NUL");
 });

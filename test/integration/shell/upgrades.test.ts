@@ -24,7 +24,7 @@ import { perform } from "./perform.ts";
 const SHELL = ["sh", "-s"];
 const BACKUP = "v2/forward";
 const PROGRAM = "#!/bin/sh\necho api 2.0.0\n";
-/** The header alone, of the kind of machine that this one is not. */
+/** An ELF header for a different architecture than this machine's. */
 const ELF_FOR_ARM = `\x7fELF\x02\x01\x01${"\0".repeat(9)}\x02\0${process.arch === "arm64" ? "\x3e" : "\xb7"}\0${"\0".repeat(40)}`;
 const hash = (text: string) => createHash("sha256").update(text, "latin1").digest("hex");
 const artifacts = (url: string, text = PROGRAM) => [{ architecture: "any", url, sha256: hash(text) }] as const;
@@ -37,7 +37,7 @@ let server: Server;
 let base: string;
 let requests: string[] = [];
 
-/** What the server answers, by path. */
+/** The server's responses, by path. */
 const ANSWERS: Readonly<Record<string, readonly [status: number, type: string, text: string, to?: string]>> = {
   "/api": [200, "application/octet-stream", PROGRAM],
   "/moved": [302, "text/html", "<p>elsewhere</p>", "/api"],
@@ -69,7 +69,7 @@ afterAll(() => server.close());
 
 beforeEach(() => {
   if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
-  // Names under /tmp could be changed by anybody.
+  // An upgrade refuses paths under /tmp, which any user can write.
   directory = mkdtempSync(isRoot ? "/root/rollcall-upgrade-" : join(tmpdir(), "rollcall-upgrade-"));
   api = join(directory, "bin/api");
   config = join(directory, "etc/api.conf");
@@ -105,15 +105,15 @@ const check = (text?: string): NodeOperation => ({
 });
 const place = (...paths: string[]): NodeOperation => ({ do: "place-staged", paths });
 const saved = (...parts: string[]) => join(directory, "state/upgrade-backup", BACKUP, ...parts);
-/** Without the program that is installed, and what was fetched beside it. */
+/** Lists the files in the program's directory, except the program itself. */
 const beside = () => readdirSync(join(directory, "bin")).filter((name) => name !== "api");
 const inode = (path: string) => statSync(path).ino;
 
-// Only root can keep others out.
-describe.runIf(isRoot)("an upgrade on a node", () => {
+// The path safety checks need directories that root owns.
+describe.runIf(isRoot)("a service upgrade on a node", () => {
   // upgrade-rollout/4.backup-does upgrade-rollout/17.backup-program upgrade-rollout/17.backup-configs
   // upgrade-rollout/17.backup-place upgrade-rollout/12.previous-checksum upgrade-rollout/4.backup-done
-  it("keeps program and configs by their whole paths, with their checksums, and does so once", async () => {
+  it("backs up the binary and configs with their checksums, and only once", async () => {
     expect(await run(keep())).toBe("done");
     expect(readFileSync(saved("files", api), "utf8")).toContain("1.0.0");
     expect(statSync(saved("files", config)).mode & 0o777).toBe(0o640);
@@ -127,7 +127,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 
   // upgrade-rollout/17.backup-list upgrade-rollout/8.is-backed-up
-  it("writes the list last, and makes copies without it anew", async () => {
+  it("writes the backup's manifest last, and repeats a backup that has none", async () => {
     const tools = fakeTools(directory, {
       cp: `case "$*" in *api.conf*) exit 1 ;; esac\nPATH=\${PATH#*:}; exec cp "$@"`,
     });
@@ -139,7 +139,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 
   // upgrade-rollout/17.checksums
-  it("never puts back a backup that was changed, not even the part that is whole", async () => {
+  it("restores nothing from a backup in which any file was modified", async () => {
     expect(await run(keep())).toBe("done");
     writeFileSync(saved("stopped"), "");
     writeFileSync(api, "new");
@@ -151,8 +151,8 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 
   // upgrade-rollout/4.acquire-done upgrade-rollout/4.install-done
-  it("fetches a program once, places it once, with the mode of the one before", async () => {
-    // Field case 114: what is written under such a umask could be run by nobody else.
+  it("downloads and installs the binary only once, with the previous binary's mode", async () => {
+    // Field case 114: with this umask, a new file would not be executable by other users.
     expect(await run([fetch("/moved"), fetch("/moved"), check(), place(api)], "umask 077\n")).toBe("done");
     expect([readFileSync(api, "utf8"), statSync(api).mode & 0o777, beside()]).toEqual([PROGRAM, 0o750, []]);
     const before = inode(api);
@@ -161,7 +161,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 
   // upgrade-rollout/8.is-acquired upgrade-rollout/7.step
-  it("fetches anew what is half there, or is another parcel's", async () => {
+  it("downloads again when the staged file is partial or from another parcel", async () => {
     for (const left of [PROGRAM.slice(0, 9), "#!/bin/sh\necho api 3.0.0, which is longer than this one\n"]) {
       writeFileSync(join(directory, "bin/.download-api"), left);
       expect(await run(fetch("/api"))).toBe("done");
@@ -170,7 +170,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 
   // upgrade-rollout/4.verify-does upgrade-rollout/4.verify-done
-  it("looks at the bytes each time, however right they were before", async () => {
+  it("verifies the staged binary's checksum again on every check", async () => {
     expect(await run([fetch("/api"), check()])).toBe("done");
     writeFileSync(join(directory, "bin/.download-api"), "#!/bin/sh\necho api 2.0.0, changed since\n");
     expect(await run(check())).toMatch(/^content-mismatch its sha256 is/);
@@ -182,21 +182,21 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
     ["curl", () => ""],
     ["wget", () => NO_CURL],
     ["busybox's wget", () => fakeTools(directory, { wget: 'exec busybox wget "$@"' }) + NO_CURL],
-  ])("with %s", (_name, setup) => {
+  ])("downloading with %s", (_name, setup) => {
     it.each([
       ["/login", "content-mismatch", /got a web page.* its sha256 is [0-9a-f]{64}, not [0-9a-f]{64}/],
       ["/gone", "fetch-failed", /404/],
       ["/busy", "fetch-later", /429/],
       ["/api.tar", "content-mismatch", /got a gzip archive/],
       ["/other", "content-mismatch", /gives another file than the one that was registered/],
-    ])("%s is %s, and nothing stays", async (path, code, words) => {
+    ])("fails for %s with %s and leaves no download behind", async (path, code, words) => {
       const said = await run(fetch(path), setup());
       expect(said).toMatch(new RegExp(`^${code} `));
       expect(said).toMatch(words);
       expect(beside().filter((name) => statSync(join(directory, "bin", name)).size > 20)).toEqual([]);
     });
 
-    it("follows to another address", async () => {
+    it("follows a redirect", async () => {
       expect(await run([fetch("/moved"), check()], setup())).toBe("done");
     });
   });
@@ -217,16 +217,16 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
       "/old",
       /^wrong-program it says: api 1\.9\.0/,
     ],
-  ])("refuses before the stop what is %s", async (_name, text, path, expected) => {
+  ])("refuses a download before stopping the service: %s", async (_name, text, path, expected) => {
     expect(await run([fetch(path, text), check(text)])).toMatch(expected);
   });
 
-  it("refuses before the stop what a package of the system has brought", async () => {
+  it("refuses to replace a binary that belongs to a system package", async () => {
     const tools = fakeTools(directory, { "dpkg-query": `echo "api-server: ${api}"` });
     expect(await run([fetch("/api"), check()], tools)).toMatch(/^package-owned .* belongs to the package api-server,/);
   });
 
-  it("takes a link for what it leads to, and leaves the link", async () => {
+  it("replaces a symlink's target and keeps the symlink", async () => {
     mkdirSync(join(directory, "opt"));
     writeFileSync(join(directory, "opt/real"), "old");
     rmSync(api);
@@ -237,7 +237,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 
   // upgrade-rollout/8.write-config upgrade-rollout/4.configs-done
-  it("writes a config with mode and owner of the one before, a new one with 0644, and a right one not at all", async () => {
+  it("keeps a config's mode, creates a new one with 0644, and skips an unchanged one", async () => {
     const fresh = join(directory, "etc/new.conf");
     const stage = (path: string): NodeOperation => ({ do: "stage-file", path, content: textContent("new\n") });
     const all = [stage(config), stage(fresh), place(config, fresh)];
@@ -252,7 +252,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 });
 
-describe("a service that was just started", () => {
+describe("the health check after a service upgrade", () => {
   const unit = { name: "api.service", user: null };
   const watch = (application: string | null, sync: string | null = null): NodeOperation => ({
     do: "watch-service",
@@ -281,7 +281,7 @@ describe("a service that was just started", () => {
     ["", null, /^no-health-data health\.application says nothing/],
     ["ok", "starting", /^no-health-data health\.sync says starting/],
     ["what", "stalled", /^unhealthy /],
-  ])("and says %s and %s of itself", async (application, sync, expected) => {
+  ])("gives the expected verdict for application status %s and sync status %s", async (application, sync, expected) => {
     const line = (word: string | null) => (word === null ? null : `echo noise; echo ${word}`);
     const operation = watch(application === "" ? "true" : line(application), line(sync));
     expect(await run(operation, on(systemctl("active")))).toMatch(expected);
@@ -292,7 +292,7 @@ describe("a service that was just started", () => {
     ["is started again for ever", systemctl("activating", "0", "2"), /it is still activating/],
     ["is another process each time", `${systemctl("active", "$$")}`, /its process does not last/],
     ["was restarted too often", systemctl("active", "7", "3"), /it was restarted 3 times/],
-  ])("and %s is not healthy", async (_name, script, expected) => {
+  ])("fails when the service %s", async (_name, script, expected) => {
     expect(await run(watch(null), on(script))).toMatch(expected);
   });
 });

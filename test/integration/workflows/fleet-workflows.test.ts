@@ -16,7 +16,7 @@ import {
   type WorkflowName,
 } from "../../support/workflows/written-workflows.ts";
 
-/** In the place of the action's bundle: says how it was called, and ends as the trial wants. */
+/** Replaces the action's bundle. It prints how it was called, and exits with the code that the test sets. */
 const STAND_IN = `
 import { appendFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -39,7 +39,7 @@ function writeAction(directory: string, whose: string): void {
   writeFileSync(join(directory, "main.mjs"), STAND_IN.replace("WHOSE", whose));
 }
 
-/** Builds such an action where this repository's own workflows build the real one; nothing is downloaded. */
+/** Builds that stub where this repository's workflows build the real action, without any download. */
 const BUILD = "import { cpSync } from 'node:fs'; cpSync('built', 'action', { recursive: true });";
 
 let remote: string;
@@ -63,7 +63,7 @@ beforeAll(() => {
   git("commit", "--quiet", "-m", "main");
   main = git("rev-parse", "HEAD");
   git("checkout", "--quiet", "-b", "topic");
-  // The pull request brings a controller of its own.
+  // The pull request contains its own version of the action.
   writeAction(join(remote, "built"), "pull request");
   writeAction(join(remote, "action"), "pull request");
   mkdirSync(join(remote, "roster"));
@@ -82,7 +82,7 @@ afterAll(() => {
 
 const shaOf = (event: WorkflowEvent) => (event.name === "pull_request" || event.name === "merge_group" ? merge : main);
 
-/** By their texts: GitHub's parser takes its time. */
+/** Parsed workflows are cached by their text, because GitHub's parser is slow. */
 const read = new Map<string, Workflow>();
 
 function play(
@@ -109,12 +109,12 @@ function callOf(run: RunResult, job: string): Record<string, unknown> {
   return JSON.parse(line.slice("call ".length));
 }
 
-describe("pull-request.yml", () => {
+describe("the generated pull-request.yml workflow", () => {
   it.each([
     ["a pull request", EVENTS.pullRequest],
     ["a fork's", EVENTS.forkPullRequest],
     ["a merge queue", EVENTS.mergeGroup],
-  ])("plans %s with main's code and without the key", async (_what, event) => {
+  ])("plans %s with the pinned action and without the SSH key", async (_what, event) => {
     const run = await play("pull-request", event);
     expect(conclusions(run)).toEqual({ plan: "success", rollcall: "success" });
     expect(callOf(run, "plan")).toEqual({
@@ -129,31 +129,31 @@ describe("pull-request.yml", () => {
     });
   });
 
-  it.each(["2", "1", "70"])("ends red with the required job when the plan ends with %s", async (code) => {
+  it.each(["2", "1", "70"])("fails the required check when the plan exits with %s", async (code) => {
     const run = await play("pull-request", EVENTS.pullRequest, { environment: { TRIAL_EXIT: code } });
     expect(conclusions(run)).toEqual({ plan: "failure", rollcall: "failure" });
     expect(run.jobs.rollcall?.log).toContain('see the job "plan"');
     expect(run.jobs.plan?.steps.at(-1)).toMatchObject({ name: "Keep the full plan", conclusion: "success" });
   });
 
-  it("ends red when the plan was skipped, which GitHub itself counts as passed", async () => {
+  it("fails the required check when the plan job is skipped, which GitHub would count as passed", async () => {
     const text = textOf(FLEET_WORKFLOWS, "pull-request").replace("  plan:\n", `  plan:\n    if: \${{ false }}\n`);
     const run = await play("pull-request", EVENTS.pullRequest, { text });
     expect(conclusions(run)).toEqual({ plan: "skipped", rollcall: "failure" });
   });
 
-  it("gives way to a newer push of the same pull request alone", async () => {
+  it("is cancelled only by a newer push to the same pull request", async () => {
     const { concurrency } = await play("pull-request", EVENTS.pullRequest);
     expect(concurrency).toEqual({ group: "rollcall-pull-request-7", "cancel-in-progress": true });
   });
 
-  it("runs for nothing else", async () => {
+  it("does not run on push, comment or schedule events", async () => {
     for (const event of [EVENTS.push, EVENTS.issueComment, EVENTS.schedule])
       expect((await play("pull-request", event)).started).toBe(false);
   });
 });
 
-describe("reconcile.yml", () => {
+describe("the generated reconcile.yml workflow", () => {
   const { workflowDispatch } = EVENTS;
   const dispatched = (inputs: object) => ({ ...workflowDispatch, payload: { ...workflowDispatch.payload, inputs } });
 
@@ -161,7 +161,7 @@ describe("reconcile.yml", () => {
     ["a push", EVENTS.push],
     ["the clock", EVENTS.schedule],
     ["a dispatch", EVENTS.workflowDispatch],
-  ])("runs for %s, with the key", async (_what, event) => {
+  ])("runs with the SSH key when started by %s", async (_what, event) => {
     const run = await play("reconcile", event);
     expect(conclusions(run)).toEqual({ reconcile: "success" });
     expect(callOf(run, "reconcile")).toMatchObject({
@@ -174,32 +174,32 @@ describe("reconcile.yml", () => {
     expect(run.concurrency).toEqual({ group: "rollcall-reconcile", queue: "max" });
   });
 
-  it("takes a person's reason as data", async () => {
+  it("passes a dispatch input to the action without shell expansion", async () => {
     const accept_escalation = '"; touch /pwned; $(id) `id`';
     const event = dispatched({ accept_escalation });
     expect(callOf(await play("reconcile", event), "reconcile")).toMatchObject({ accept: accept_escalation });
   });
 
-  it("takes over a lock as often as somebody says so, not whenever the run is repeated", async () => {
+  it("drops the take_over_lock and main_rewritten inputs when a run is re-run", async () => {
     const event = dispatched({ take_over_lock: "it is dead", main_rewritten: ", and so is main" });
     expect(callOf(await play("reconcile", event), "reconcile")).toMatchObject({ accept: "it is dead, and so is main" });
     expect(callOf(await play("reconcile", { ...event, attempt: 2 }), "reconcile")).toMatchObject({ accept: "" });
   });
 
-  it("is red as the run was, and keeps the reports all the same", async () => {
+  it("fails when reconcile fails, and still uploads the reports", async () => {
     const run = await play("reconcile", EVENTS.push, { environment: { TRIAL_EXIT: "1" } });
     expect(conclusions(run)).toEqual({ reconcile: "failure" });
     expect(run.jobs.reconcile?.steps.at(-1)).toMatchObject({ name: "Keep the full reports", conclusion: "success" });
   });
 
-  it("is not started by a pull request or another branch", async () => {
+  it("does not run for a pull request or a push to another branch", async () => {
     expect((await play("reconcile", EVENTS.pullRequest)).started).toBe(false);
     expect((await play("reconcile", { ...EVENTS.push, ref: "refs/heads/topic" })).started).toBe(false);
   });
 });
 
-describe("audit.yml", () => {
-  it("publishes the board on GitHub Pages where a variable of the repository says so, also after it found something", async () => {
+describe("the generated audit.yml workflow", () => {
+  it("publishes the board on GitHub Pages if ROLLCALL_PAGES is set, even when the audit fails", async () => {
     for (const [TRIAL_EXIT, audit] of [
       ["0", "success"],
       ["1", "failure"],
@@ -216,20 +216,20 @@ describe("audit.yml", () => {
     expect(conclusions(await play("audit", EVENTS.schedule))).toEqual({ audit: "success", pages: "skipped" });
   });
 
-  it.each([EVENTS.schedule, EVENTS.workflowDispatch])("runs for $name, with the key", async (event) => {
+  it.each([EVENTS.schedule, EVENTS.workflowDispatch])("runs with the SSH key on $name", async (event) => {
     const run = await play("audit", event, { environment: { TRIAL_EXIT: "4" } });
     expect(conclusions(run)).toEqual({ audit: "failure", pages: "skipped" });
     expect(callOf(run, "audit")).toMatchObject({ command: "audit", words: [], key: true });
   });
 });
 
-describe("comment.yml", () => {
+describe("the generated comment.yml workflow", () => {
   const comment = (body: string): WorkflowEvent => ({
     ...EVENTS.issueComment,
     payload: { ...EVENTS.issueComment.payload, comment: { id: 1001, body, user: { login: "octocat" } } },
   });
 
-  it("hears a command without the key", async () => {
+  it("handles a /rollcall command without the SSH key", async () => {
     const run = await play("comment", comment("/rollcall pause role:edge; $(id) `id`"));
     expect(conclusions(run)).toEqual({ command: "success", live: "skipped", fork: "skipped" });
     expect(callOf(run, "command")).toMatchObject({
@@ -241,7 +241,7 @@ describe("comment.yml", () => {
     expect(run.concurrency).toEqual({ group: "rollcall-comment-7", queue: "max" });
   });
 
-  it("reads nodes only after the first job has allowed it", async () => {
+  it("starts the live job with the SSH key only after the command job has authorized it", async () => {
     const asked = comment("/rollcall plan --live");
     const live = await play("comment", asked, { environment: { TRIAL_LIVE: "true" } });
     expect(conclusions(live)).toEqual({ command: "success", live: "success", fork: "skipped" });
@@ -257,7 +257,7 @@ describe("comment.yml", () => {
     expect(conclusions(failed)).toEqual({ command: "failure", live: "skipped", fork: "skipped" });
   });
 
-  it("does nothing for talk, or for an edited comment", async () => {
+  it("does nothing for an ordinary or edited comment", async () => {
     expect(conclusions(await play("comment", comment("what does /rollcall do?")))).toEqual({
       command: "skipped",
       live: "skipped",
@@ -269,7 +269,7 @@ describe("comment.yml", () => {
     );
   });
 
-  it("posts for forks and bots, after their run, without the key", async () => {
+  it("posts the plan for forks and bots after their run, without the SSH key", async () => {
     const run = await play("comment", EVENTS.workflowRun);
     expect(conclusions(run)).toEqual({ command: "skipped", live: "skipped", fork: "success" });
     expect(callOf(run, "fork")).toMatchObject({
@@ -303,7 +303,7 @@ it.each([
 });
 
 describe("this repository's own workflows", () => {
-  it.each(WORKFLOW_NAMES)("%s.yml is what fleets get, with the action built from main", async (name) => {
+  it.each(WORKFLOW_NAMES)("%s.yml matches the generated workflow, and builds the action from main", async (name) => {
     const text = textOf(OWN_WORKFLOWS, name);
     await expect(text).toMatchFileSnapshot(`../../../.github/workflows/${name}.yml`);
     const events = {
@@ -326,6 +326,6 @@ describe("this repository's own workflows", () => {
   });
 });
 
-it.each(WORKFLOW_NAMES)("GitHub's own checks and actionlint accept %s.yml of a fleet", async (name) => {
+it.each(WORKFLOW_NAMES)("the generated %s.yml passes GitHub's parser and actionlint", async (name) => {
   expect(await staticProblems(`fleet/.github/workflows/${name}.yml`, textOf(FLEET_WORKFLOWS, name))).toEqual([]);
 });

@@ -11,13 +11,13 @@ import { workflowOf } from "../../support/workflows/workflow-file.ts";
 const directory = mkdtempSync(join(tmpdir(), "release-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }), 60_000);
 
-/** Packages are there already; everything else of npm is npm's. */
+/** An npm wrapper that replaces `npm ci` with a link to the installed packages. */
 const NPM = `#!/bin/sh
 [ "$1" = ci ] && exec ln -s '${resolve("node_modules")}' node_modules
 PATH=\${PATH#*:} exec npm "$@"
 `;
 
-it("a release is an action at a commit, and a package that installs offline and writes workflows for that commit", async () => {
+it("release.yml publishes the action and a package that installs offline and pins that action", async () => {
   const remote = join(directory, "remote");
   copyPackageSources(remote);
   const git = (...words: string[]) =>

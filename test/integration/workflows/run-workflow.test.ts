@@ -43,8 +43,8 @@ console.log("a word");
 });
 afterAll(() => rmSync(remote, { recursive: true }));
 
-describe("the runner", () => {
-  it("hands outputs, environment, path and summary on", async () => {
+describe("the test workflow runner", () => {
+  it("passes outputs, environment, PATH and summary to later steps and jobs", async () => {
     const run = await play(`
 one:
   runs-on: x
@@ -69,7 +69,7 @@ two:
     expect(run.jobs.two?.log).toContain("got hello success");
   });
 
-  it("decides by if, after failures too", async () => {
+  it("evaluates if conditions, including after a failure", async () => {
     const run = await play(`
 bad: { runs-on: x, steps: [{ run: exit 3 }, { run: echo never }, { if: failure(), run: echo mended }, { if: always(), run: echo always }] }
 after: { needs: bad, runs-on: x, steps: [{ run: echo never }] }
@@ -98,7 +98,7 @@ never: { if: "github.event_name == 'schedule'", runs-on: x, steps: [{ run: echo 
     ).not.toContain("never");
   });
 
-  it("runs a matrix made by an earlier job", async () => {
+  it("runs a matrix that an earlier job computed", async () => {
     const run = await play(`
 plan: { runs-on: x, outputs: { shards: "${X("steps.p.outputs.shards")}" }, steps: [{ id: p, run: 'echo shards=[1,2] >> $GITHUB_OUTPUT' }] }
 work: { needs: plan, runs-on: x, strategy: { matrix: { shard: "${X("fromJSON(needs.plan.outputs.shards)")}", os: [a] } }, steps: [{ run: 'echo shard ${X("matrix.shard")}' }] }
@@ -107,7 +107,7 @@ work: { needs: plan, runs-on: x, strategy: { matrix: { shard: "${X("fromJSON(nee
     expect(run.jobs["work (2, a)"]?.log).toContain("shard 2");
   });
 
-  it("shows secrets only where the workflow gives them, masked, and to no fork", async () => {
+  it("gives secrets only to the steps that ask for them, masks them, and withholds them from forks", async () => {
     const jobs = `
 one: { runs-on: x, steps: [{ env: { KEY: "${X("secrets.KEY")}" }, run: 'echo "key:$KEY \${#KEY}"' }, { run: 'echo "key:\${KEY-none}"; echo ::add-mask::veiled; echo veiled' }] }
 `;
@@ -120,7 +120,7 @@ one: { runs-on: x, steps: [{ env: { KEY: "${X("secrets.KEY")}" }, run: 'echo "ke
     expect(fork.jobs.one?.permissions).toEqual({ contents: "read", issues: "read" });
   });
 
-  it("checks out really, shallow or deep, and plays a JavaScript action", async () => {
+  it("makes shallow and full checkouts, runs a JavaScript action and passes artifacts", async () => {
     const run = await play(
       `
 one:
@@ -144,7 +144,7 @@ two: { needs: one, runs-on: x, steps: [{ uses: actions/checkout@v1 }, { run: git
     expect(run.jobs.two?.steps[1]?.log).toBe("1\n");
   });
 
-  it("starts for its events only", async () => {
+  it("starts a workflow only for its trigger events", async () => {
     const one = (on: string) => workflow("a: { runs-on: x, steps: [{ run: 'true' }] }", `on: ${on}\n`);
     const started = async (on: string, event: (typeof EVENTS)[keyof typeof EVENTS]) =>
       (await runWorkflow(one(on), { event })).started;
@@ -159,12 +159,12 @@ two: { needs: one, runs-on: x, steps: [{ uses: actions/checkout@v1 }, { run: git
     await expect(started("{ push: { paths: [a] } }", EVENTS.push)).rejects.toThrow("filters by path");
   });
 
-  it("refuses what GitHub refuses and what it cannot play", () => {
+  it("rejects invalid workflows and features that it does not support", () => {
     expect(() => workflow("a: { runs-on: x, stepps: [] }")).toThrow(/stepps/);
     expect(() => workflow("a: { runs-on: x, container: y, steps: [{ run: z }] }")).toThrow("does not play");
   });
 
-  it("fails a step whose action it does not know, or that gives an unknown input", async () => {
+  it("fails a step that uses an unknown action", async () => {
     const run = await play("a: { runs-on: x, steps: [{ uses: other/action@v1 }] }");
     expect(run.jobs.a).toMatchObject({
       conclusion: "failure",

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parseHashedLines, renderHashedLines } from "../../../../src/shell/queries/hashed-lines.ts";
 
-it("secret lines in a file saved on Windows are recognised, and stay on the node", () => {
+it("secret lines in a file with a BOM and CRLF are matched by hash, without leaving the node", () => {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-lines-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, "app.ini");

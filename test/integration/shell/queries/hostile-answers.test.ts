@@ -24,7 +24,7 @@ const QUERIES: NodeQueries = {
   ],
 };
 
-/** Lines that mean something to a reader, by section. */
+/** Lines that the parser recognizes, by section. */
 const LINES: Readonly<Record<string, readonly string[]>> = {
   identity: [
     "kernel Linux",
@@ -102,9 +102,9 @@ function repeated(text: string, bytes: number): string {
   return text.repeat(Math.ceil(bytes / Math.max(1, text.length)));
 }
 
-describe("2 MB from a hostile node are parsed in linear time", () => {
+describe("2 MB of output from a hostile node is parsed in linear time", () => {
   for (const [section, lines] of Object.entries(LINES)) {
-    it(`alike lines in ${section}`, () => {
+    it(`with repeated lines in the ${section} section`, () => {
       const verdict = section === "outcome" ? `${mark("section verdict")}ran` : "";
       for (const end of ["\n", ""]) {
         expectLinearGrowth(MEGABYTES, (bytes) => {
@@ -115,7 +115,7 @@ describe("2 MB from a hostile node are parsed in linear time", () => {
     });
   }
 
-  it("marks, whole and broken", () => {
+  it("with repeated or unterminated protocol markers", () => {
     const begun = mark("begin");
     const names = (length: number) => Array.from({ length }, (_, index) => mark(`section s${index}`)).join("");
     expectLinearGrowth(MEGABYTES, (bytes) => reading(begun + repeated(mark("section paths"), bytes)));
@@ -125,7 +125,7 @@ describe("2 MB from a hostile node are parsed in linear time", () => {
   });
 });
 
-it("any mixture of lines is read without an exception", () => {
+it("parsing a node's output never throws on a random mixture of sections and lines", () => {
   const section = fc.constantFrom(...Object.keys(LINES));
   const line = fc.oneof(fc.constantFrom(...Object.values(LINES).flat()), fc.string({ unit: "binary", maxLength: 40 }));
   const body = fc.tuple(section, fc.array(line, { maxLength: 12 }));

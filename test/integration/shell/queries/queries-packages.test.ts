@@ -7,7 +7,7 @@ import { parseQueries, renderQueries } from "../../../../src/shell/queries/index
 import { answerOf, inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
 import { fakeTools } from "../fake-tools.ts";
 
-/** Status as dpkg 1.21 prints it: of the names asked, then of all packages with what they provide. */
+/** A package database in dpkg 1.21's format, with the virtual names that each package provides. */
 const DATABASE = `
 dpkg|install ok installed|amd64|1.21.23|
 curl|install ok installed|amd64|7.88.1-10+deb12u15|
@@ -20,7 +20,7 @@ exim|install ok installed|amd64|4.96|mail-transport-agent, demo-mta (= 4.96), de
 gone-mta|deinstall ok config-files|amd64|1|demo-mta
 `.trim();
 
-/** dpkg-query over that database: names it does not know are errors, as with the real one. */
+/** A fake dpkg-query over that database. Like the real one, it fails for unknown names. */
 function dpkgQuery(directory: string): string {
   const rows = DATABASE.split("\n").map((row) => row.split("|"));
   const cases = rows.map(
@@ -64,8 +64,8 @@ const instance = (words: string) => {
   return { want, flag, status, version, architecture, native: foreign === undefined };
 };
 
-describe.each(SHELLS)("packages, asked by %s %s", (...shell) => {
-  it("known names cost one process, each instance is one", async () => {
+describe.each(SHELLS)("the package query on a node (%s %s)", (...shell) => {
+  it("reads known packages with one process, and lists each architecture separately", async () => {
     const { facts, calls } = await ask(shell, ["curl", "libc6", "libc6:i386", "old", "half"]);
     expect(calls).toBe("dpkg-query\n");
     const libc = [instance("install ok installed 2.36-9 amd64"), instance("hold ok installed 2.36-9 i386 foreign")];
@@ -78,7 +78,7 @@ describe.each(SHELLS)("packages, asked by %s %s", (...shell) => {
     });
   });
 
-  it("unknown names cost two more, however many there are", async () => {
+  it("uses two more processes for any number of unknown or virtual names", async () => {
     const unknown = Array.from({ length: 100 }, (_all, index) => `no-such-${index}`);
     for (const names of [["demo-mta"], ["curl", "mail-transport-agent", "default-mta", "demo-mta", ...unknown]]) {
       const { facts, calls } = await ask(shell, names);
@@ -91,7 +91,7 @@ describe.each(SHELLS)("packages, asked by %s %s", (...shell) => {
     }
   });
 
-  it("without a dpkg nothing is known", () =>
+  it("returns no facts when dpkg-query fails", () =>
     inDirectory(async (directory) => {
       const queries = { ...NO_QUERIES, packages: ["curl"] };
       const before = fakeTools(directory, { "dpkg-query": "exit 2" });
@@ -100,7 +100,7 @@ describe.each(SHELLS)("packages, asked by %s %s", (...shell) => {
     }));
 });
 
-it("nothing that a node prints makes the reader fail", () => {
+it("parsing the package query's output never throws on random input", () => {
   const piece = fc.oneof(
     fc.constantFrom("dpkg|install ok installed|amd64|1\n", "curl|", "=", "|", "\n", ",", "("),
     fc.string(),

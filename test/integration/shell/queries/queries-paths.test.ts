@@ -23,8 +23,8 @@ async function ask(
   return parseQueries(frame.sections, queries).paths;
 }
 
-describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
-  it("names are only names", () =>
+describe.each(SHELLS)("the path query on a node (%s %s)", (...shell) => {
+  it("treats shell syntax and special characters in names literally", () =>
     inDirectory(async (directory) => {
       const names = [
         "a b",
@@ -50,7 +50,7 @@ describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
       }
     }));
 
-  it("links, directories, modes, and what is not there", () =>
+  it("reports symlinks, directories, modes and missing paths", () =>
     inDirectory(async (directory) => {
       mkdirSync(`${directory}/empty`);
       mkdirSync(`${directory}/full/x`, { recursive: true });
@@ -72,7 +72,7 @@ describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
       expect([found("none"), found("none/x")]).toEqual([null, null]);
     }));
 
-  it("thousands cost a few processes, and a handful no more than one does", () =>
+  it("uses three processes for up to 200 paths, and at most 30 for 3,000", () =>
     inDirectory(async (directory) => {
       const counting = fakeTools(directory, { stat: null, sha256sum: null, find: null });
       const calls = (): string[] => readFileSync(`${directory}/calls`, "utf8").split("\n").slice(0, -1).sort();
@@ -89,7 +89,7 @@ describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
       expect(paths.filter((path) => facts.get(path)?.found?.sha256 !== sha256(path))).toEqual([]);
     }));
 
-  it("(34) where a tool does not do its work there is no fact, and never an empty hash", () =>
+  it("(34) reports unknown instead of an empty hash when a tool fails", () =>
     inDirectory(async (directory) => {
       const path = `${directory}/f`;
       writeFileSync(path, "x");
@@ -105,14 +105,14 @@ describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
       expect(found.get(directory)?.found).toMatchObject({ type: "directory", empty: null });
     }));
 
-  it("an ACL is told, with what it says where getfacl is there", () =>
+  it("detects an ACL, and lists its entries if getfacl is installed", () =>
     inDirectory(async (directory) => {
       const paths = [`${directory}/a\\b @ /c`, `${directory}/plain`];
       for (const path of paths) {
         mkdirSync(path.replace(/\/[^/]*$/, ""), { recursive: true });
         writeFileSync(path, "x");
       }
-      // As they answer where there is one; no file system needs to have any for this.
+      // These fakes print what the tools would for a file with an ACL, so the file system needs no ACL support.
       const ls = `for a; do :; done; printf '%s\\n' '-rw-r--r--+ 1 1 @ ${paths[0]}' "-rw-r--r-- 1 1 @ $a"`;
       const getfacl = `printf '# file: %s\\n' '${paths[0]?.replaceAll("\\", "\\\\")}'
 printf '%s\\n' '# owner: 0' user::rw- 'user:7:rwx #effective:r--' group::r-- mask::r-- other::r-- default:user:8:rwx ''`;
@@ -123,7 +123,7 @@ printf '%s\\n' '# owner: 0' user::rw- 'user:7:rwx #effective:r--' group::r-- mas
       expect(await Promise.all(await acls(`command() { return 1; }\n${read}`))).toEqual([[], undefined]);
     }));
 
-  it("asking for a file to be hashed never opens anything else", () =>
+  it("hashes only regular files, never symlinks or directories", () =>
     inDirectory(async (directory) => {
       writeFileSync(`${directory}/f`, "x");
       symlinkSync("f", `${directory}/link`);
@@ -141,12 +141,12 @@ printf '%s\\n' '# owner: 0' user::rw- 'user:7:rwx #effective:r--' group::r-- mas
     }));
 });
 
-describe("what a node prints", () => {
+describe("parsing the path query's output", () => {
   const parse = (section: string, ...paths: string[]) =>
     parseQueries(new Map([["paths", section]]), { ...NO_QUERIES, paths: paths.map(query) }).paths;
   const root = '41ed:4096:0:0:root:root:/\n"/"\n';
 
-  it("owners without a name are numbers", () => {
+  it("uses the numeric id for an owner without a name", () => {
     const facts = parse(
       `stat\n${root}81a4:1:4711:4712:UNKNOWN:UNKNOWN:/f\n"/f"\n81a4:1:0:0:domain user:\xc3\xbc:/g\n"/g"\n`,
       "/f",
@@ -156,7 +156,7 @@ describe("what a node prints", () => {
     expect(facts.get("/g")?.found).toMatchObject({ owner: "domain user", group: "ü" });
   });
 
-  it("(35) a hash is 64 digits, whether its name is escaped or not", () => {
+  it("(35) reads the hash whether or not sha256sum escaped the file name", () => {
     const sum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
     const stats = `stat\n${root}81a4:0:0:0:root:root:/a\\b\n"/a\\\\b"\n`;
     for (const line of [`\\${sum}  /a\\\\b`, `${sum}  /a\\b`, `${sum} */a\\b`]) {
@@ -164,7 +164,7 @@ describe("what a node prints", () => {
     }
   });
 
-  it("devices, pipes and sockets are other", () => {
+  it("gives devices, FIFOs and sockets the type other", () => {
     const facts = parse(
       `stat\n${root}21b6:0:0:0:root:root:/c\n"/c"\n11a4:0:0:0:root:root:/p\n"/p"\nc1ed:0:0:0:root:root:/s\n"/s"\n61b0:0:0:0:root:root:/b\n"/b"\n`,
       "/c",
@@ -175,7 +175,7 @@ describe("what a node prints", () => {
     expect([...facts.values()].map((fact) => fact.found?.type)).toEqual(["other", "other", "other", "other"]);
   });
 
-  it("nothing that a node prints makes the reader fail, or makes up a hash", () => {
+  it("never throws or returns a malformed hash on random input", () => {
     const piece = fc.oneof(
       fc.constantFrom(
         "stat\n",

@@ -13,7 +13,7 @@ const EVERYTHING = {
   units: [{ name: "ssh.service", user: null }],
 };
 
-/** A line of shell after which every program of this machine notes its name and arguments before it runs. */
+/** Returns a line of shell after which every program on the PATH logs its name and arguments before it runs. */
 function watched(directory: string): string {
   const names = (process.env.PATH ?? "").split(":").flatMap((place) => {
     try {
@@ -33,12 +33,12 @@ function watched(directory: string): string {
   return `PATH=${directory}/all:$PATH\n`;
 }
 
-/** All of them only read: what the page of each resource type names, and the log of units that failed. */
+/** The read-only commands that the resource types' docs name, plus reading the log of failed units. */
 const READERS =
   /^(dpkg-query -W|stat -c|ls -ld|getfacl -s|sha256sum|find .* -maxdepth 0 -type d -empty$|systemctl (show|is-enabled)|journalctl|head|grep -F|sed s\/\^\$\/\.\/$) ?/;
 
 // host-state/3.closed-queries
-it.each(SHELLS)("the questions of all resource types run readers only: %s %s", (...shell) =>
+it.each(SHELLS)("the queries of all resource types run only read-only commands (%s %s)", (...shell) =>
   inDirectory(async (directory) => {
     await answerOf(shell, watched(directory) + renderQueries(EVERYTHING), `${directory}/state`);
     const calls = readFileSync(`${directory}/calls`, "utf8").split("\n--end\n").slice(0, -1);

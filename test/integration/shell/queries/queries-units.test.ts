@@ -8,7 +8,7 @@ import runningServices from "../../../../src/shell/services/running-services.sh"
 import { answerOf, inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
 import { fakeTools } from "../fake-tools.ts";
 
-/** `systemctl show` of a unit, as systemd 252 prints it: its own order, repeated keys, Names quoted. */
+/** The output of `systemctl show` as in systemd 252, with its own property order and repeated keys. */
 const block = (id: string, more: readonly string[]): string =>
   [
     "Type=simple",
@@ -48,7 +48,10 @@ const ENABLED: Readonly<Record<string, string>> = {
   "b.service": "disabled",
 };
 
-/** Prints blocks in the order asked; is-enabled stops at the first unit that has no file, as systemd does before 253. */
+/**
+ * A fake systemctl that prints blocks in the requested order. As before systemd 253, is-enabled stops at the first unit
+ * without a file.
+ */
 const SYSTEMCTL = `verb=; for a; do shift; case $a in show | is-enabled) verb=$a ;; --) break ;; esac; done
 first=yes
 for u; do case $verb/$u in
@@ -77,8 +80,8 @@ async function ask(
 
 const system = (...names: string[]): UnitName[] => names.map((name) => ({ name, user: null }));
 
-describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
-  it("each answer finds its unit, two processes for all of them", async () => {
+describe.each(SHELLS)("the systemd unit query on a node (%s %s)", (...shell) => {
+  it("matches each result to its unit, with two systemctl calls in total", async () => {
     const names = ["a.service", "gone.service", "alias.service", "made.service", "b.service"];
     const { facts, calls } = await ask(shell, system(...names));
     expect(calls).toEqual(["systemctl", "systemctl"]);
@@ -106,7 +109,7 @@ describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
     expect(facts.get("gone.service")).toMatchObject({ reachable: true, id: "gone.service", loadState: "not-found" });
   });
 
-  it("(15) one that is asked alone costs the same as many", async () => {
+  it("(15) uses two systemctl calls for one unit or for many", async () => {
     expect((await ask(shell, system("a.service"))).calls).toEqual(["systemctl", "systemctl"]);
     const many = Array.from({ length: 60 }, () => ["a.service", "b.service"]).flat();
     const { facts, calls } = await ask(shell, system(...many));
@@ -114,7 +117,7 @@ describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
     expect([...facts.keys()]).toEqual(["a.service", "b.service"]);
   });
 
-  it("the log is read of those that failed or keep dying, and only of those", async () => {
+  it("reads the journal only for units that failed or are in a restart loop", async () => {
     const unit = (name: string, state: string, restarts: number, up: string, digit: string) =>
       `echo "Result=exit-code\nNRestarts=${restarts}\nId=${name}\n${state}\nFragmentPath=\nActiveEnterTimestampMonotonic=${up}\nInvocationID=${digit.repeat(32)}\n"`;
     const running = "ActiveState=active\nSubState=running";
@@ -138,7 +141,7 @@ describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
     ).toEqual(["dead.service", "loops.service", "", ""]);
   });
 
-  it("the order of properties changes no fact, log or watched service", async () => {
+  it("gives the same results for any order of systemctl's properties", async () => {
     const properties = (id: string, state: string, digit: string, ...more: string[]): string[] => [
       `Id=${id}`,
       `ActiveState=${state === "failed" ? state : "active"}`,
@@ -171,7 +174,7 @@ describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
     }
   });
 
-  it("(16) a manager that does not answer is not known, and neither is a user who is not there", async () => {
+  it("(16) marks a unit unreachable when systemd does not respond or its user does not exist", async () => {
     const refused = "echo 'Failed to connect to bus' >&2; exit 1";
     const units = [...system("a.service"), { name: "a.service", user: "no-such-user" }];
     const { facts } = await ask(shell, units, { systemctl: refused });
@@ -181,7 +184,7 @@ describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
     ]);
   });
 
-  it("(16) a user's manager is asked as that user, with three processes", async () => {
+  it("(16) queries a user's systemd instance as that user", async () => {
     const units = [
       ...system("b.service"),
       { name: "a.service", user: "scribe" },
@@ -203,7 +206,7 @@ while [ "$1" != env ]; do shift; done; exec "$@"`,
     expect(facts.get("b.service")).toMatchObject({ unitFileState: "disabled" });
   });
 
-  it("(11, 14) names that look like options or hold a backslash are names", () =>
+  it("(11, 14) passes unit names with a leading dash or a backslash literally", () =>
     inDirectory(async (directory) => {
       const systemctl = `for a; do printf '%s\\n' "$a"; done >>${directory}/words`;
       const queries = { ...NO_QUERIES, units: system("-.mount", "my\\x2dunit.service", "--help.service") };
@@ -214,7 +217,7 @@ while [ "$1" != env ]; do shift; done; exec "$@"`,
     }));
 });
 
-it("states after the first unit without a file stay as the manager remembers them", () => {
+it("units after the one at which is-enabled stopped keep the state from systemctl show", () => {
   const shown = `${BLOCKS["a.service"]}\n\n${BLOCKS["b.service"]}\n\n${BLOCKS["alias.service"]}\n`;
   const section = `manager 0 10.5 3\n${shown}shown 3\nenabled 1 2\ndisabled\n`;
   const { units } = parseQueries(new Map([["units", section]]), {
@@ -224,7 +227,7 @@ it("states after the first unit without a file stay as the manager remembers the
   expect([...units.values()].map(({ unitFileState }) => unitFileState)).toEqual(["disabled", "enabled", "disabled"]);
 });
 
-it("nothing that a node prints makes the reader fail, or an unknown unit known", () => {
+it("parsing the unit query's output never throws or invents a unit on random input", () => {
   const piece = fc.oneof(
     fc.constantFrom("manager 0 1 1\n", "Id=a.service\n", "=", "\n\n", "shown\n", "enabled 1\n", "enabled 9 x\n"),
     fc.string(),

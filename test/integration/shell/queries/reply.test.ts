@@ -11,14 +11,14 @@ function reply(parts: Partial<ScriptReply>): ScriptReply {
 }
 
 describe("loginCommand", () => {
-  it("is what any login shell understands", () => {
+  it("uses only syntax that any login shell accepts, with or without sudo", () => {
     expect(loginCommand("none")).toBe("echo rollcall-login-shell; exec /bin/sh -s");
     expect(loginCommand("sudo")).toBe("echo rollcall-login-shell; exec sudo -n -- /bin/sh -s");
   });
 });
 
 describe("replyFailure", () => {
-  it("a complete answer is none, however the process ended after it", () => {
+  it("returns no failure for complete output, even if the connection is lost afterwards", () => {
     const frame = { ...BEGUN, status: 0 };
     expect(replyFailure(reply({ end: "complete", frame }), "sudo", true)).toBeUndefined();
     expect(replyFailure(reply({ end: "lost", frame, exit: null }), "sudo", true)).toBeUndefined();
@@ -36,12 +36,12 @@ describe("replyFailure", () => {
     ["the link was lost", { end: "lost", frame: BEGUN, exit: null }, "none", "unknown"],
     ["the link was lost before a mark", { end: "lost", frame: NOTHING, exit: null }, "sudo", "unknown"],
     ["too much", { end: "overflow", frame: BEGUN, exit: null }, "none", "unknown"],
-  ] as const)("%s", (_what, parts, become, outcome) => {
+  ] as const)("classifies an incomplete SSH reply: %s", (_what, parts, become, outcome) => {
     expect(replyFailure(reply(parts), become, true)?.outcome).toBe(outcome);
     expect(replyFailure(reply(parts), become, false)?.outcome).toBe(outcome);
   });
 
-  it("silence is a time-out where nothing was to be done, and unknown where something was", () => {
+  it("reports a node that stops responding as timed-out in a query, and as unknown in a change", () => {
     const silent = reply({ end: "silent", frame: BEGUN, exit: null });
     expect(replyFailure(silent, "none", false)?.outcome).toBe("timed-out");
     expect(replyFailure(silent, "none", true)).toEqual({
@@ -50,7 +50,7 @@ describe("replyFailure", () => {
     });
   });
 
-  it("says what to do, in one line without control characters", () => {
+  it("reports sudo's error and the fix in one line without control characters", () => {
     const stderr = "motd\n\x1b[31msudo: a password is required\x07\r\n\n";
     const failure = replyFailure(reply({ frame: GREETED, stderr }), "sudo", false);
     expect(failure?.message).toBe(

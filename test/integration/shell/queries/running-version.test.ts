@@ -17,7 +17,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** What the node says of the process `pid`; the version command tells as whom it runs. */
+/** Runs the version check for the process `pid`. The version command prints the uid that it runs as. */
 function said(pid: number): string[] {
   const systemctl = join(directory, "systemctl");
   writeFileSync(systemctl, `#!/bin/sh\necho ${pid}\n`, { mode: 0o755 });
@@ -40,29 +40,32 @@ async function whileRunning(words: readonly string[], look: (pid: number) => voi
 
 const WAITS = "echo up; read -r line";
 
-// Only root can run something as somebody else.
-describe.runIf(process.getuid?.() === 0 && existsSync("/proc/self/exe"))("the version of a running program", () => {
-  it("is that of the file on the disk, while the process runs it", () =>
-    whileRunning([program, "-c", WAITS], (pid) => expect(said(pid)).toEqual(["current", "0"])));
+// Only root can run a program as another user.
+describe.runIf(process.getuid?.() === 0 && existsSync("/proc/self/exe"))(
+  "the version check of a running service",
+  () => {
+    it("runs the binary on disk while the process still uses that file", () =>
+      whileRunning([program, "-c", WAITS], (pid) => expect(said(pid)).toEqual(["current", "0"])));
 
-  it("is asked as the owner of the file, where that is not root", () =>
-    whileRunning([program, "-c", WAITS], (pid) => {
-      chownSync(program, NOBODY, NOBODY);
-      expect(said(pid)).toEqual(["current", String(NOBODY)]);
-      chownSync(program, 0, 0);
-    }));
+    it("runs as the binary's owner when that is not root", () =>
+      whileRunning([program, "-c", WAITS], (pid) => {
+        chownSync(program, NOBODY, NOBODY);
+        expect(said(pid)).toEqual(["current", String(NOBODY)]);
+        chownSync(program, 0, 0);
+      }));
 
-  it("is asked as the process's own login once the file was replaced", () =>
-    whileRunning([program, "-c", WAITS], (pid) => {
-      rmSync(program);
-      copyFileSync("/bin/sh", program);
-      expect(said(pid)).toEqual(["old", String(NOBODY)]);
-    }));
+    it("runs as the process's user after the binary was replaced", () =>
+      whileRunning([program, "-c", WAITS], (pid) => {
+        rmSync(program);
+        copyFileSync("/bin/sh", program);
+        expect(said(pid)).toEqual(["old", String(NOBODY)]);
+      }));
 
-  it("never makes root run what a process of somebody else only calls by that name", async () => {
-    copyFileSync("/bin/sh", join(directory, "evil"));
-    const disguise = `mount --bind ${directory}/evil ${program} && exec ${program} -c '${WAITS}'`;
-    const words = ["unshare", "--user", "--map-root-user", "--mount", "/bin/sh", "-c", disguise];
-    await whileRunning(words, (pid) => expect(said(pid)).toEqual(["old", String(NOBODY)]));
-  });
-});
+    it("never runs as root a binary that another user bind-mounted over the program's path", async () => {
+      copyFileSync("/bin/sh", join(directory, "evil"));
+      const disguise = `mount --bind ${directory}/evil ${program} && exec ${program} -c '${WAITS}'`;
+      const words = ["unshare", "--user", "--map-root-user", "--mount", "/bin/sh", "-c", disguise];
+      await whileRunning(words, (pid) => expect(said(pid)).toEqual(["old", String(NOBODY)]));
+    });
+  },
+);

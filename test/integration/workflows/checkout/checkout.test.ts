@@ -19,7 +19,7 @@ async function afterCheckout(inputs: object, script: string, event = EVENTS.push
   return { lines: jobs.one?.log.trim().split("\n"), url: remote.url };
 }
 
-it("with depth 0 and a ref, leaves every branch and tag, a tracking branch and no origin/HEAD", async () => {
+it("the test checkout action with depth 0 fetches all branches and tags, without origin/HEAD", async () => {
   const { lines } = await afterCheckout({ ref: "main", "fetch-depth": 0 }, `${REFS}; git config gc.auto`);
   expect(lines).toEqual([
     "refs/heads/main refs/remotes/origin/main refs/remotes/origin/main refs/remotes/origin/observed refs/tags/v1",
@@ -27,7 +27,7 @@ it("with depth 0 and a ref, leaves every branch and tag, a tracking branch and n
   ]);
 });
 
-it("for a pull request, detaches HEAD at the merge ref and is not shallow", async () => {
+it("the test checkout action detaches HEAD at a pull request's merge ref, with full history", async () => {
   const script = `${REFS}; git rev-parse --abbrev-ref HEAD --is-shallow-repository`;
   const { lines } = await afterCheckout({ "fetch-depth": 0 }, script, EVENTS.pullRequest);
   expect(lines).toEqual([
@@ -37,12 +37,12 @@ it("for a pull request, detaches HEAD at the merge ref and is not shallow", asyn
   ]);
 });
 
-it("without a depth, leaves one commit of one branch", async () => {
+it("the test checkout action fetches one commit of one branch by default", async () => {
   const { lines } = await afterCheckout({ ref: "main" }, `${REFS}; git rev-list --count HEAD`);
   expect(lines).toEqual(["refs/heads/main refs/remotes/origin/main refs/remotes/origin/main", "1"]);
 });
 
-it("keeps the token in a file in RUNNER_TEMP, for the server's address only", async () => {
+it("the test checkout action stores the token in RUNNER_TEMP, for the server's address only", async () => {
   const script = `git config --show-origin --get-regexp extraheader | sed "s|$RUNNER_TEMP/git-credentials-[^.]*|FILE|"`;
   const { lines, url } = await afterCheckout({}, script);
   const basic = btoa("x-access-token:trial-token");

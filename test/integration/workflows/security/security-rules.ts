@@ -2,7 +2,7 @@ import { WORKFLOW_EVENTS } from "../../../support/workflows/events.ts";
 import type { Job, Workflow } from "../../../support/workflows/workflow-file.ts";
 import { type Exposure, exposures } from "./security-walk.ts";
 
-/** What each job may write, whatever starts it; nothing that is not here. */
+/** The only write permissions that each job may have, for any event. */
 const WRITES: Readonly<Record<string, readonly string[]>> = {
   plan: ["checks: write", "pull-requests: write"],
   rollcall: [],
@@ -16,7 +16,7 @@ const WRITES: Readonly<Record<string, readonly string[]>> = {
   fork: ["checks: write", "pull-requests: write"],
 };
 
-/** Which secrets a job has, each in an environment for the default branch alone. */
+/** The secrets of each job, all in environments that only the default branch can use. */
 const SECRETS: Readonly<Record<string, readonly string[]>> = {
   reconcile: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY", "ROLLCALL_SSH_KEY"],
   shard: ["ROLLCALL_SSH_KEY"],
@@ -26,21 +26,24 @@ const SECRETS: Readonly<Record<string, readonly string[]>> = {
   command: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY"],
 };
 
-/** Where a signer lets runs in, no key is kept, and these jobs may prove who they are instead. */
+/** The jobs that connect to nodes. With an SSH signer, they get an OIDC token instead of a stored key. */
 const REACHING = ["reconcile", "shard", "audit", "live"];
 
-/** What roles reference is for those that look at nodes and change them, on what is merged. */
+/** The jobs that get the secrets which roles reference. They run only on merged code. */
 const ACTING = ["reconcile", "shard", "audit"];
 
-/** The one with the key to the nodes may have reviewers; who only writes the record cannot wait for them. */
+/**
+ * The environment with the SSH key may require reviewers. Jobs that only write observed state cannot wait for them, so
+ * they use another.
+ */
 function environmentOf(job: string): string | undefined {
   if (job === "pages") return "github-pages";
   return REACHING.includes(job) ? "rollcall" : SECRETS[job] === undefined ? undefined : "rollcall-record";
 }
 
 /**
- * DESIGN §6: nothing that a pull request wrote runs with keys before it is merged. What is wrong with a workflow over all
- * events that can start it; empty: nothing. `roles`: secrets that roles reference, for the jobs that carry them out.
+ * Lists a workflow's security problems over all events that can start it. No code from a pull request may run with keys
+ * before it is merged. `roles` names the secrets that roles reference.
  */
 export function securityProblems(workflow: Workflow, roles: readonly string[] = [], isSigned = false): string[] {
   const secretsOf = (job: string): readonly string[] => {
@@ -92,7 +95,7 @@ function jobProblems(id: string, job: Job, given: readonly string[]): string[] {
   ].map((problem) => `${id}: ${problem}`);
 }
 
-/** An action of the repository is what the last checkout over its folder brought: that must be the default branch. */
+/** A local action comes from the last checkout of its directory, which must be of the default branch. */
 function localActions({ steps }: Job): string[] {
   const refs = new Map<string, string>();
   return steps.flatMap(({ uses = "", with: inputs }) => {

@@ -22,10 +22,10 @@ jobs:
         env: { KEY: "${X("secrets['SSH_KEY']")}" }
 `;
 
-describe("the security walk", () => {
+describe("the workflow security analyzer", () => {
   const walk = (event: Parameters<typeof exposures>[1]) => exposures(workflowOf("bad.yml", BAD), event);
 
-  it("sees a pull request's code that runs with keys", () => {
+  it("detects pull request code that runs with secrets", () => {
     const target = { ...EVENTS.forkPullRequest, name: "pull_request_target" as const };
     const [found] = walk(target);
     expect(found).toMatchObject({
@@ -38,14 +38,14 @@ describe("the security walk", () => {
     expect(found?.writes).toContain("contents: write");
   });
 
-  it("knows that a fork's pull_request gets neither secrets nor writes", () => {
+  it("finds that a fork's pull_request run gets neither secrets nor write permissions", () => {
     const [found] = walk(EVENTS.forkPullRequest);
     expect(found).toMatchObject({ secrets: [], writes: [], runs: ["pull-request", "unpinned-action"] });
     const [own] = walk(EVENTS.pullRequest);
     expect(own?.secrets).toEqual(["*", "SSH_KEY"]);
   });
 
-  it("knows whose code a comment runs", async () => {
+  it("finds that an issue_comment run uses the default branch's code", async () => {
     const tame = `
 on: issue_comment
 permissions: {}
@@ -72,7 +72,7 @@ jobs:
     expect(exposures(workflowOf("tame.yml", tame), EVENTS.push)).toEqual([]);
   });
 
-  it("finds nothing amiss in our own ci.yml", async () => {
+  it("finds no problems in this repository's ci.yml", async () => {
     const ci = await readWorkflow(".github/workflows/ci.yml");
     for (const event of [EVENTS.push, EVENTS.pullRequest, EVENTS.forkPullRequest, EVENTS.workflowDispatch]) {
       const found = exposures(ci, event);
@@ -85,8 +85,8 @@ jobs:
   });
 });
 
-describe("static checks", () => {
-  it("find what GitHub would refuse and what actionlint warns of", async () => {
+describe("the static workflow checks", () => {
+  it("report GitHub syntax errors and actionlint warnings", async () => {
     const problems = await staticProblems(
       "bad-one.yml",
       `${BAD}      - run: echo "${X("github.nonsense")} ${X("steps.none.outputs.x")}"\n        shel: bash\n`,
@@ -95,7 +95,7 @@ describe("static checks", () => {
     expect(problems).toContainEqual(expect.stringMatching(/actionlint.*github\.event\.issue\.title.*untrusted/));
   });
 
-  it("check actions as actions", async () => {
+  it("validate an action.yml against the action schema", async () => {
     const action = (steps: string) => `name: a\ndescription: b\nruns:\n  using: composite\n  steps:\n    - ${steps}\n`;
     expect(await staticProblems("good/action.yml", action("{ run: 'true', shell: bash }"))).toEqual([]);
     expect(await staticProblems("bad/action.yml", action("{ run: 'true' }"))).not.toEqual([]);
