@@ -24,11 +24,11 @@ async function readBy(reader: string, format?: string): Promise<string> {
   return code === 0 ? stdout.trim() : "refused";
 }
 
-it("the default is valid in both formats", async () => {
+it("the default metrics output is valid for both promtool and the OpenMetrics parser", async () => {
   expect([await readBy(PROMTOOL), await readBy(OPENMETRICS)]).toEqual(["", "unknown unknown"]);
 });
 
-it("each format has typed counters, and the same samples", async () => {
+it("metrics --format prometheus and openmetrics have typed counters and the same samples", async () => {
   expect(await readBy(`tee /run/m | ${PROMTOOL} && </run/m ${counterTypes("parser")}`, "prometheus")).toBe(
     "counter counter",
   );
@@ -37,7 +37,7 @@ it("each format has typed counters, and the same samples", async () => {
   for (const format of ["prometheus", "openmetrics"]) expect(await samples(format)).toBe(await samples());
 });
 
-it("neither typed form could be the default", async () => {
+it("each typed metrics format is rejected by the other's parser, so neither can be the default", async () => {
   expect([await readBy(PROMTOOL, "openmetrics"), await readBy(OPENMETRICS, "prometheus")]).toEqual([
     "refused",
     "refused",

@@ -26,7 +26,7 @@ function generatedScripts() {
   };
 }
 
-it("ShellCheck has no warning about the shell that runs on nodes", ({ skip }) => {
+it("ShellCheck has no warnings for the shell scripts that run on nodes", ({ skip }) => {
   if (spawnSync("shellcheck", ["--version"]).status !== 0) {
     skip(process.getuid?.() !== 0, "needs ShellCheck on the PATH, or root on Debian to install it");
     execFileSync("sh", ["-c", "apt-get -qq update; apt-get -qq -o DPkg::Lock::Timeout=240 install shellcheck"]);

@@ -88,36 +88,39 @@ function generate(seed: number): Record<string, string> {
   return files;
 }
 
-it.each([1, 2, 3, 4, 5])("reads the inventory of seed %i as ansible-inventory does, and its JSON too", async (seed) => {
-  const directory = mkdtempSync(join(tmpdir(), "rollcall-inventory-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  writeFiles(directory, generate(seed));
-  const text = await ansible(directory, "inventory", "-i", "inventory", "--playbook-dir", ".", "--list");
-  const { _meta, all: _all, ungrouped: _ungrouped, ...groups } = JSON.parse(text);
-  const contains = (group: string, host: string): boolean =>
-    groups[group]?.hosts?.includes(host) || groups[group]?.children?.some((child) => contains(child, host));
-  const expected = Object.entries(_meta.hostvars).map(([host, vars]) => [
-    host,
-    {
-      vars,
-      groups: Object.keys(groups)
-        .filter((group) => contains(group, host))
-        .sort(),
-    },
-  ]);
-  expect(expected.length).toBeGreaterThan(100);
-  for (const files of [
-    readInventoryFiles([join(directory, "inventory")], [directory]).files,
-    [{ path: "list.json", text, about: null }],
-  ]) {
-    const { hosts, unread } = importInventory(files, {}, []);
-    expect(unread).toEqual([]);
-    const found = hosts.map((host) => {
-      const vars = [...host.variables]
-        .filter(([key]) => key !== "ansible_group_priority")
-        .map(([key, { value }]) => [key, value]);
-      return [host.name, { vars: Object.fromEntries(vars), groups: host.groups.toSorted() }];
-    });
-    expect(Object.fromEntries(found)).toEqual(Object.fromEntries(expected));
-  }
-});
+it.each([1, 2, 3, 4, 5])(
+  "the inventory importer agrees with ansible-inventory on files and on its JSON (seed %i)",
+  async (seed) => {
+    const directory = mkdtempSync(join(tmpdir(), "rollcall-inventory-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    writeFiles(directory, generate(seed));
+    const text = await ansible(directory, "inventory", "-i", "inventory", "--playbook-dir", ".", "--list");
+    const { _meta, all: _all, ungrouped: _ungrouped, ...groups } = JSON.parse(text);
+    const contains = (group: string, host: string): boolean =>
+      groups[group]?.hosts?.includes(host) || groups[group]?.children?.some((child) => contains(child, host));
+    const expected = Object.entries(_meta.hostvars).map(([host, vars]) => [
+      host,
+      {
+        vars,
+        groups: Object.keys(groups)
+          .filter((group) => contains(group, host))
+          .sort(),
+      },
+    ]);
+    expect(expected.length).toBeGreaterThan(100);
+    for (const files of [
+      readInventoryFiles([join(directory, "inventory")], [directory]).files,
+      [{ path: "list.json", text, about: null }],
+    ]) {
+      const { hosts, unread } = importInventory(files, {}, []);
+      expect(unread).toEqual([]);
+      const found = hosts.map((host) => {
+        const vars = [...host.variables]
+          .filter(([key]) => key !== "ansible_group_priority")
+          .map(([key, { value }]) => [key, value]);
+        return [host.name, { vars: Object.fromEntries(vars), groups: host.groups.toSorted() }];
+      });
+      expect(Object.fromEntries(found)).toEqual(Object.fromEntries(expected));
+    }
+  },
+);

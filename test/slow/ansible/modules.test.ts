@@ -49,14 +49,14 @@ afterAll(async () => {
   rmSync(project, { recursive: true });
 });
 
-it("the imported tasks build the same machine as Ansible's modules", async () => {
+it("tasks imported from Ansible build the same machine as Ansible's modules", async () => {
   const [, fresh] = fleet.nodes;
   const rollcall = await importEnforced(fleet, project, fresh);
   await rollcall("reconcile");
   expect(await differencesFromAnsible(fresh)).toEqual([]);
 }, 900_000);
 
-it("the imported tasks find nothing to change where Ansible ran them", async () => {
+it("tasks imported from Ansible show no drift on a machine that Ansible configured", async () => {
   const [configured] = fleet.nodes;
   await byAnsible;
   const rollcall = await importEnforced(fleet, project, configured);

@@ -10,7 +10,7 @@ import { offerDebianPackages } from "../debian-packages.ts";
 
 const END_OF_BLOCK = "--- end of block ---";
 
-/** What a reader does with a block. A command must exit 0 unless its comment names another code. */
+/** Turns a code block into what a reader would run. A command must exit 0 unless its comment names another code. */
 function asShell({ language, text, path }: CodeBlock): string {
   if (language === "yaml") return `cat >${path} <<'YAML'\n${text}YAML`;
   if (language !== "sh") return "";

@@ -27,7 +27,9 @@ async function installAct(): Promise<boolean> {
   return isInstalled();
 }
 
-it("a team moves to GitHub and merges five pull requests, under act", { timeout: 1_800_000 }, async ({ skip }) => {
+it("under act, the generated workflows take a fleet from GitHub setup through five merged pull requests", {
+  timeout: 1_800_000,
+}, async ({ skip }) => {
   skip(process.platform !== "linux" || process.getuid?.() !== 0, "real nodes need root on Linux");
   skip(!(await installAct()), "act could not be installed from conda-forge");
   expect(await runProcess("test/fleet/fleet.sh", ["image"], LONG)).toMatchObject({ code: 0 });

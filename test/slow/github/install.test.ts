@@ -5,7 +5,7 @@ import { bareRemote, emptyDirectory, fleetCheckout } from "../../support/git-rem
 import { gitIn } from "../../support/git-remote/git-in.ts";
 import { copyPackageSources } from "../../support/workflows/package-sources.ts";
 
-it("installs globally from a git URL, and then writes workflows without a release", async () => {
+it("rollcall installs globally from a git URL, and can then write workflows without a release", async () => {
   const [source, prefix] = [emptyDirectory(), emptyDirectory()];
   const succeeds = async (file: string, ...words: string[]): Promise<void> => {
     const { code, stdout, stderr } = await runProcess(file, words, { timeoutMs: 500_000 });

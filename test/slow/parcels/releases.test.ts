@@ -66,7 +66,7 @@ async function upgrade(id: string, file: string, more: object = {}) {
 }
 
 it.each(["redis.tar.gz", "redis.tar.xz", "redis.zip"])(
-  "upgrades Redis from %s and rolls it back with its data",
+  "an upgrade parcel installs Redis from %s, and a rollback keeps its data",
   async (file) => {
     await ask(`redis-cli rpush ${file} before`);
     const run = await upgrade(file, file);
@@ -79,13 +79,13 @@ it.each(["redis.tar.gz", "redis.tar.xz", "redis.zip"])(
   },
 );
 
-it("lists the archive's files and leaves the service alone when the binary is not in it", async () => {
+it("an upgrade whose archive lacks the binary lists the archive's files and leaves the service running", async () => {
   const pid = await ask("systemctl show -p MainPID store");
   expect((await upgrade("typo", "redis.zip", { archive_member: "reddis" })).text).toContain("redis/bin/redis-server");
   expect(await ask("systemctl show -p MainPID store; ls -A /opt/redis")).toBe(`${pid} redis-server`);
 });
 
-it("leaves compose no second container, and brings back the old one's own files with a rollback", async () => {
+it("upgrading a Compose container leaves no duplicate, and a rollback restores the old one's files", async () => {
   fleet.repository.write({ "roster/nodes/n1.yaml": plainNode });
   const images = await bringContainers(fleet, [
     `mkdir /srv/shop && cd /srv/shop

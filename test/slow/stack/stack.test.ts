@@ -1,4 +1,5 @@
-// The example fleet with Debian's own haproxy, nginx and PostgreSQL. What is true comes from curl, psql and the nodes' files.
+// Runs the example fleet with Debian's haproxy, nginx and PostgreSQL. Results are verified with curl, psql and the
+// nodes' files.
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
@@ -26,7 +27,7 @@ async function expectApplied(files) {
   return outcomes;
 }
 
-it("brings up the stack on fresh nodes with one reconcile", async () => {
+it("one reconcile brings up the example haproxy, nginx and PostgreSQL stack on fresh nodes", async () => {
   await stack.succeed("reconcile");
   await expectWorkingStack();
   await stack.succeed("audit");
@@ -50,7 +51,7 @@ it.each([
     /invalid authentication method "scram-sha256"/,
   ],
   ["a valid config that answers 502", "web/files/nginx.conf.j2", "127.0.0.1:8000", "127.0.0.1:8001", /unhealthy.* 502/],
-])("stops %s at the canary, rolls it back and names the cause", async (_what, file, right, wrong, cause) => {
+])("the example stack rolls back %s at the canary and names the cause", async (_what, file, right, wrong, cause) => {
   const path = `host-roles/${file}`;
   const outcomes = await stack.merge({ [path]: repository.read(path).replace(right, wrong) });
   try {
@@ -63,7 +64,7 @@ it.each([
   }
 });
 
-it("serves the old version again when a release is reverted", async () => {
+it("the example stack serves the previous version after a release is reverted", async () => {
   const group = repository.read("roster/groups/web.yaml");
   for (const version of ["1.1", "1.2"]) {
     await stack.output(
@@ -85,7 +86,7 @@ it("serves the old version again when a release is reverted", async () => {
   await expectWorkingStack("1.1");
 });
 
-it("rotates the database password and the API token", async () => {
+it("the example stack keeps working after its database password and API token are rotated", async () => {
   stack.setSecret("db_password", "zq-new password");
   stack.setSecret("api_token", "zq-new-token");
   expect((await expectApplied()).join()).not.toContain("staging");
@@ -110,7 +111,7 @@ async function lostRequests(change) {
 
 const onWebNodes = (command) => Promise.all(["web-01", "web-02"].map((node) => stack.output(node, command)));
 
-it("loses no request in a deploy with restarts", async () => {
+it("the example stack loses no request during a deploy with restarts", async () => {
   const path = "host-roles/web/files/shop.service";
   const slowStart = repository.read(path).replace("User=", "ExecStartPre=/bin/sleep 1\nUser=");
   const before = await onWebNodes("systemctl show -p MainPID shop");
@@ -119,7 +120,7 @@ it("loses no request in a deploy with restarts", async () => {
     expect(process).not.toBe(before[index]);
 });
 
-it("loses no request in a deploy that only fails in production", async () => {
+it("the example stack loses no request during a deploy that fails only in production", async () => {
   const path = "host-roles/web/files/nginx.conf.j2";
   const original = repository.read(path);
   const broken = original.replace("8000", "{{ 8000 if node.labels.env == 'staging' else 8001 }}");
@@ -130,7 +131,7 @@ it("loses no request in a deploy that only fails in production", async () => {
   await expectApplied({ [path]: original });
 });
 
-it("loses no request in a patch with reboots", async () => {
+it("the example stack loses no request during a patch with reboots", async () => {
   const bootId = "cat /proc/sys/kernel/random/boot_id";
   const before = await onWebNodes(
     `apt-get -qq install demo-tool=1.2 >/dev/null; touch /run/reboot-required; ${bootId}`,
@@ -144,7 +145,7 @@ it("loses no request in a patch with reboots", async () => {
   await expectWorkingStack("1.1");
 });
 
-it("puts a new node into haproxy after it is healthy", async () => {
+it("the example stack adds a new web node to haproxy after it is healthy", async () => {
   stack.writeNode("web-03", "web-01");
   await stack.succeed("node", "facts", "web-03", "--write");
   expect(await expectApplied()).toEqual(
@@ -153,6 +154,6 @@ it("puts a new node into haproxy after it is healthy", async () => {
   await expectWorkingStack("1.1", ["web-01", "web-02", "web-03"]);
 });
 
-it("shows no secret in any output or git object", () => {
+it("the example stack's secrets appear in no output or git object", () => {
   expect((stack.printed + repository.git("cat-file", "--batch-all-objects", "--batch")).match(/.*zq-.*/g)).toBeNull();
 });

@@ -14,14 +14,14 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
 
   catalogueContract(() => host, "dnf");
 
-  it("dnf removes nothing else, and a failed scriptlet is a failure", async () => {
+  it("a removal fails if dnf would remove other packages, and a failed scriptlet is rolled back", async () => {
     await host.applies([of("demo", { version: "1.0-1" }), of("needs-demo"), of("demo-virtual")]);
     await host.fails([of("demo", { state: "absent" })], /would-remove-others.*needs-demo/);
     await host.fails([of("bad-post")], /rolled-back.*scriptlet/);
     expect(await host.sh("rpm -qa '*demo' 'bad*' | sort | xargs")).toBe("demo-1.0-1.noarch needs-demo-1-1.noarch");
   });
 
-  it("a lockout is rolled back", async () => {
+  it("an sshd change that locks rollcall out is rolled back", async () => {
     await host.fails([sshd("AllowUsers ana\n")], "n1 rolled-back");
     await host.applies([]);
   });
@@ -74,7 +74,7 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
     expect(accepted).toMatchObject({ code: 0 });
   });
 
-  it("requiretty, an expired password and noexec get advice that helps", async () => {
+  it("requiretty, an expired password and a noexec mount each get a hint with the fix", async () => {
     await host.sh("echo 'Defaults requiretty' >/etc/sudoers.d/tty");
     expect((await host.rollcall("check")).text).toContain("!requiretty");
     await host.sh("rm /etc/sudoers.d/tty; chage -d 0 ops");
@@ -93,7 +93,7 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
     expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
   });
 
-  it("a patch parcel updates with dnf and reboots behind ufw limit", async () => {
+  it("a patch parcel updates with dnf and reboots despite a ufw rate limit on SSH", async () => {
     await host.sh(`set -e; dnf -qy install glibc-1.0-1; touch /run/old-boot
 sed -i 's/^IPV6=.*/IPV6=no/; s/^IPT_SYSCTL=/#&/' /etc/default/ufw; ufw logging off; ufw limit 22/tcp; ufw --force enable
 mkdir /etc/systemd/system/sshd.service.d; printf '[Service]\\nExecStartPre=/bin/sleep 5\\n' >/etc/systemd/system/sshd.service.d/late.conf`);

@@ -23,7 +23,7 @@ beforeAll(async () => {
 });
 afterAll(() => host?.fleet.stop());
 
-it("a changed zone is loaded", async () => {
+it("a changed firewalld zone file is loaded", async () => {
   await host.applies([zone(SSH + HTTP)]);
   expect(await allowed()).toBe("http ssh");
 });
@@ -33,7 +33,7 @@ it.each([
   ["closes port 22 with a declared reload", [{ ...zone(HTTP), reloads: [RUNNING.name] }, RUNNING]],
   ["is invalid", [zone(`${SSH}<service name="no-such-service"/>`)]],
   ["is malformed, with a declared reload", [{ ...zone("<service"), reloads: [RUNNING.name] }, RUNNING]],
-])("a zone that %s is rolled back", async (_fault, resources) => {
+])("a firewalld zone that %s is rolled back", async (_fault, resources) => {
   await host.fails(resources, "n1 rolled-back");
   expect(await allowed()).toBe("http ssh");
 });

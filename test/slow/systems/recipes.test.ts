@@ -38,7 +38,7 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-it("every recipe of the docs works", async () => {
+it("the recipes in docs/recipes.md apply and work on a real node", async () => {
   const blocks = [...readFileSync("docs/recipes.md", "utf8").matchAll(/^```yaml\n(.*?)^```/gms)];
   const resources = blocks.flatMap(([, text]) => parse(text, { schema: "failsafe" }));
   repository.writeFleet({ host: JSON.stringify({ role: "host", version: "1", description: "Recipes.", resources }) });
@@ -52,14 +52,14 @@ it("every recipe of the docs works", async () => {
   await expect.poll(() => sh("docker ps --format '{{.Image}}'"), { timeout: 60_000, interval: 500 }).toBe("shop:1.0");
 });
 
-it("a rotated password really changes", async () => {
+it("the PostgreSQL recipe changes the database password when its secret is rotated", async () => {
   const old = environment.DB_PASSWORD;
   environment.DB_PASSWORD = "second-password";
   await succeeds("reconcile");
   expect([await login(old), await login(environment.DB_PASSWORD)]).toEqual(["", "shop"]);
 });
 
-it("flushed firewall rules are found and restored", async () => {
+it("audit detects flushed rules of the nftables recipe, and apply restores them", async () => {
   await sh("nft delete table inet host");
   expect(await repository.rollcall("audit")).toMatchObject({ code: 1 });
   await succeeds("apply", "n1");

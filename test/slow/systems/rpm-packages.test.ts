@@ -24,7 +24,7 @@ rm -rf /etc/conf /etc/yum.repos.d/vendor* /etc/pki/rpm-gpg/* /var/lib/rollcall/r
 });
 afterAll(() => host?.fleet.stop());
 
-describe("versions", () => {
+describe("RPM packages with dnf", () => {
   it("a downgrade and its rollback include a dependency with an epoch", async () => {
     await preinstall("app-2", "lib-2");
     await rollsBack(of("app", "1-1"));
@@ -33,13 +33,13 @@ describe("versions", () => {
     expect(await installed()).toBe("app-1 lib-1");
   });
 
-  it("an unknown or incomplete version is named, and nothing is installed", async () => {
+  it("an unknown or incomplete version is reported, and nothing is installed", async () => {
     await host.fails([of("demo"), of("app", "7-1")], /package-unknown.*app in version 7-1/);
     await host.fails([of("lib", "1-1")], /package-unknown.*lib in version 1-1.*3:1-1/);
     expect(await installed()).toBe("");
   });
 
-  it("a package may bring the repository of the next one", async () => {
+  it("a package can add the repository that the next package needs", async () => {
     await host.applies([of("vendor-release"), of("unsigned")]);
     expect(await installed()).toBe("unsigned-1 vendor-release-1");
   });
@@ -59,13 +59,13 @@ describe("versions", () => {
     expect(await installed()).toBe("demo-2.0");
   });
 
-  it("a package that is split in two is upgraded", async () => {
+  it("a package that was split in two is upgraded", async () => {
     await preinstall("whole-1");
     await host.applies([of("whole", "2-1")]);
     expect(await installed()).toBe("part-2 whole-2");
   });
 
-  it("a conflict names the other package or the file", async () => {
+  it("a conflict error names the other package or the file", async () => {
     await preinstall("conf-1");
     await host.fails([of("rival")], "conflicts with conf");
     await host.fails([of("same-file")], "file /etc/conf/kept from install of same-file");
@@ -81,14 +81,14 @@ describe("versions", () => {
   });
 });
 
-describe("configuration files", () => {
+describe("RPM configuration files", () => {
   const files = (): Promise<string> => host.sh("cd /etc/conf && grep -r . | sort | xargs");
 
   it.each([
     ["a removal", "conf-1", absent("conf")],
     ["an upgrade", "conf-1", of("conf", "2-1")],
     ["an installation", "", of("conf")],
-  ])("edits survive the rollback of %s", async (_change, before, resource) => {
+  ])("manual edits survive the rollback of %s", async (_change, before, resource) => {
     if (before !== "") await preinstall(before);
     await host.sh("mkdir -p /etc/conf; cd /etc/conf; echo edited | tee kept >replaced");
     await rollsBack(resource);
@@ -108,11 +108,11 @@ describe("configuration files", () => {
   });
 });
 
-describe("locks", () => {
+describe("an RPM package operation", () => {
   it.each([
     ["rpm", "lock = open('/var/lib/rpm/.rpm.lock', 'w'); fcntl.lockf(lock, fcntl.LOCK_EX)"],
     ["dnf", "dnf.lock.build_rpmdb_lock('/var/lib/dnf', False).__enter__()"],
-  ])("the lock of %s is waited for, and its holder's work is not rolled back", async (_program, lock) => {
+  ])("waits for the lock of %s, and does not roll back the lock holder's work", async (_program, lock) => {
     await host.sh(`cat >/run/holder.py <<'END'
 import dnf.lock, fcntl, os, time
 ${lock}
@@ -126,7 +126,7 @@ systemd-run -q -p Type=notify -p NotifyAccess=all python3 /run/holder.py`);
   });
 });
 
-describe("signed repositories", () => {
+describe("signed RPM repositories", () => {
   const trusted = (): Promise<string> => host.sh("rpm -qa --qf '%{PACKAGER}\\n' gpg-pubkey | sort | xargs");
   const vendor = async (version: number, key: number, name = "vendor"): Promise<object> => ({
     type: "package_repository",
@@ -166,7 +166,7 @@ describe("signed repositories", () => {
   });
 });
 
-it("security updates need advisories, respect exclusions, and reboot only for the kernel", async () => {
+it("a dnf security patch needs advisories, respects exclusions, and reboots only for a kernel", async () => {
   await host.applies([]);
   await preinstall("vulnerable-1", "excluded-1", "buggy-1");
   await host.sh("touch /run/old-boot");
@@ -189,7 +189,7 @@ it("security updates need advisories, respect exclusions, and reboot only for th
   );
 });
 
-it("a patch updates a role's packages, and fails instead of replacing one", async () => {
+it("a dnf patch parcel updates a role's packages, and fails rather than replace an obsolete one", async () => {
   await preinstall("legacy-1", "whole-1", "buggy-1");
   await host.applies([of("whole"), of("buggy", "1-1")]);
   host.fleet.merge("replacing", { kind: "patch", updates: "all", reboot: "never" });
@@ -202,7 +202,7 @@ it("a patch updates a role's packages, and fails instead of replacing one", asyn
   await host.applies([]);
 });
 
-it("node import lists requested packages with their edited files, and no dependency or kernel", async () => {
+it("node import on an RPM system lists requested packages and edited files, but no dependency or kernel", async () => {
   await host.sh("dnf -qy install app conf kernel-core; echo edited >/etc/conf/kept");
   const { repository } = host.fleet;
   rmSync(join(repository.directory, "roster/nodes"), { recursive: true });

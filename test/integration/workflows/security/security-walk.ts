@@ -2,7 +2,7 @@ import { givesSecrets, permissionsOf, starts, type WorkflowEvent } from "../../.
 import { expressionsIn } from "../../../support/workflows/expressions.ts";
 import type { Job, Step, Workflow } from "../../../support/workflows/workflow-file.ts";
 
-/** Whose words run: what a pull request wrote, what is merged, the default branch's, or an action's at a commit or not. */
+/** Whose code runs: a pull request's, the base's, the default branch's, or that of a pinned or unpinned action. */
 export type Code = "pull-request" | "base" | "default-branch" | "pinned-action" | "unpinned-action" | "unknown";
 
 export interface Exposure {
@@ -10,19 +10,19 @@ export interface Exposure {
   readonly job: string;
   readonly event: string;
   readonly trusted: boolean;
-  /** Names that the job's steps mention and the event gives; `*`: all of them, by toJSON(secrets) or the like. */
+  /** The secrets that the job mentions and the event provides. `*` means all of them, as with toJSON(secrets). */
   readonly secrets: readonly string[];
-  /** `contents: write`, … sorted; the token is in reach of every step. */
+  /** The sorted write permissions, such as `contents: write`. Every step can reach the token. */
   readonly writes: readonly string[];
   readonly runs: readonly Code[];
-  /** Untrusted text that is put into a script or into the name of a program. */
+  /** Untrusted text that is interpolated into a script or a program's name. */
   readonly injections: readonly string[];
 }
 
 const UNTRUSTED =
   /github\s*\.\s*(event\s*\.\s*(issue|pull_request|comment|review|discussion|head_commit|commits|pages|merge_group|inputs)\b(?!\s*\.\s*(number|id|merged|draft|node_id|head\s*\.\s*sha|base\s*\.\s*sha|head_sha|base_sha)\b)|head_ref|ref_name|base_ref|actor|triggering_actor)|\binputs\s*\.|github\s*\[|toJSON\s*\(\s*github/i;
 
-/** For each job that the event can start: what it sees and whose code it runs (DESIGN §6, first line). */
+/** Returns what each job that the event can start has access to, and whose code it runs. */
 export function exposures(workflow: Workflow, event: WorkflowEvent): Exposure[] {
   if (!starts(workflow, event)) return [];
   return Object.entries(workflow.jobs).map(([id, job]) => exposure(workflow, id, job, event));
@@ -46,7 +46,7 @@ function exposure(workflow: Workflow, id: string, job: Job, event: WorkflowEvent
   };
 }
 
-/** A workflow file itself comes from the merge commit on pull_request, so its `run:` lines are the pull request's words. */
+/** On pull_request, the workflow file comes from the merge commit, so its `run:` lines are the pull request's code. */
 function workflowsOwn(event: WorkflowEvent): Code[] {
   switch (event.name) {
     case "pull_request":
@@ -72,7 +72,7 @@ function codeOf(step: Step, event: WorkflowEvent): Code[] {
 
 const pinning = (uses: string): Code => (/@[0-9a-f]{40}$/.test(uses) ? "pinned-action" : "unpinned-action");
 
-/** Whose files a checkout brings; what is built or run from the workspace afterwards is theirs. */
+/** Returns whose files a checkout fetches. Anything later built or run from the workspace is their code. */
 function checkedOut(ref: string, repository: unknown, event: WorkflowEvent): Code {
   if (repository !== undefined) return "unknown";
   if (/pull_request\s*\.\s*base|merge_group\s*\.\s*base_sha|github\s*\.\s*base_ref/.test(ref)) return "base";
@@ -93,7 +93,7 @@ function secretsIn(text: string): string[] {
   return [...new Set(found)].sort();
 }
 
-/** In `run:` always; in a `with: script:` of an action as well, which is code there. */
+/** Checks `run:` and also an action's `with: script:`, which is code too. */
 function injectionsIn(step: Step): string[] {
   const scripts = [step.run, step.shell, step["working-directory"], step.with?.script].filter(
     (one) => typeof one === "string",

@@ -17,8 +17,8 @@ const ownText = (file: string) => readFileSync(`.github/workflows/${file}.yml`, 
 
 const problemsOf = (file: string, text: string) => securityProblems(workflowOf(`${file}.yml`, text));
 
-describe("nothing that a pull request wrote runs with keys before the merge", () => {
-  it.each(WORKFLOW_NAMES)("%s.yml holds it over all events, here and in fleets", (file) => {
+describe("the security check of the generated workflows", () => {
+  it.each(WORKFLOW_NAMES)("finds that %s.yml never runs pull request code with keys, in any variant", (file) => {
     expect(problemsOf(file, ownText(file))).toEqual([]);
     const fleets = workflowOf(`${file}.yml`, textOf(FLEET_WORKFLOWS, file));
     expect(securityProblems(fleets, ["API_TOKEN"])).toEqual([]);
@@ -29,7 +29,7 @@ describe("nothing that a pull request wrote runs with keys before the merge", ()
     expect(securityProblems(workflowOf(`${file}.yml`, signed), ["API_TOKEN"], true)).toEqual([]);
   });
 
-  it("is walked over jobs that see the key, and events that start them", () => {
+  it("finds the SSH key only in the expected jobs and events", () => {
     const seen = WORKFLOW_NAMES.flatMap((file) =>
       WORKFLOW_EVENTS.flatMap((event) => exposures(workflowOf(`${file}.yml`, ownText(file)), event)),
     );
@@ -37,7 +37,7 @@ describe("nothing that a pull request wrote runs with keys before the merge", ()
     expect([...new Set(keyed.map(({ job, event }) => `${job} on ${event}`))].sort()).toEqual([
       "audit on schedule",
       "audit on workflow_dispatch",
-      // Its `if` asks for a command that was allowed; the walk does not read conditions.
+      // The job's `if` requires an authorized command, but the analysis ignores conditions.
       "live on issue_comment",
       "live on workflow_run",
       "reconcile on push",
@@ -47,7 +47,7 @@ describe("nothing that a pull request wrote runs with keys before the merge", ()
     for (const { runs } of keyed) expect(runs).not.toContain("pull-request");
   });
 
-  it("gives a fork nothing", () => {
+  it("finds that a fork's pull request gets no secrets or write permissions", () => {
     const found = exposures(workflowOf("pr.yml", ownText("pull-request")), EVENTS.forkPullRequest);
     expect(found.map(({ job, secrets, writes }) => ({ job, secrets, writes }))).toEqual([
       { job: "plan", secrets: [], writes: [] },
@@ -95,7 +95,7 @@ describe("nothing that a pull request wrote runs with keys before the merge", ()
     ["the key without the environment", "reconcile", "    environment: rollcall\n", ""],
     ["another environment", "audit", "environment: rollcall", "environment: lab"],
     ["the key on pull requests", "audit", "  workflow_dispatch:\n", "  pull_request:\n"],
-  ])("fails with %s", (_what, file, from, to) => {
+  ])("detects an unsafe edit: %s", (_what, file, from, to) => {
     const text = ownText(file);
     const changed = text.replace(from, to);
     expect(changed).not.toBe(text);
@@ -103,16 +103,16 @@ describe("nothing that a pull request wrote runs with keys before the merge", ()
   });
 });
 
-describe("GitHub's own checks and actionlint", () => {
+describe("GitHub's workflow parser and actionlint", () => {
   it.each([...WORKFLOW_NAMES, "ci", "release"])("accept %s.yml", async (file) => {
     expect(await staticProblems(`.github/workflows/${file}.yml`, ownText(file))).toEqual([]);
   });
 
-  it("accept jobs for large waves", async () => {
+  it("accept the sharded reconcile workflow for large fleets", async () => {
     expect(await staticProblems("fleet/reconcile.yml", textOf(LARGE_WORKFLOWS, "reconcile"))).toEqual([]);
   });
 
-  it("accept the action", async () => {
+  it("accept rollcall's action.yml", async () => {
     const path = ".github/action/action.yml";
     expect(await staticProblems(path, readFileSync(path, "utf8"))).toEqual([]);
   });
