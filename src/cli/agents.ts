@@ -10,7 +10,7 @@ import { checkRepositorySettings } from "./repository.ts";
 
 const STATUS_COMMANDS = {
   status: "show the agents of nodes: running or not, and what differs, read-only",
-  doctor: "like status, with an explanation and a fix for each finding",
+  doctor: "explain problems and their fixes: of the agents, or with --repo of the GitHub repository",
   verify: "the same as status; exit 1 when anything differs",
 } as const satisfies Record<AgentCommand, string>;
 

@@ -18,7 +18,7 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
     );
   addAsk(program, run);
   addKey(program, run);
-  addNodeSelectingCommand(program, "apply", "apply what the repository declares, then verify it on the nodes")
+  addNodeSelectingCommand(program, "apply", "apply what main declares and repair drift, then verify it on the nodes")
     .option("--dry-run", "show what would change, without changing it", false)
     .option("--diff", "with --dry-run: also show how file content would change", false)
     .option("--allow-unmerged", "apply what is not on the main branch; needs --reason", false)
@@ -28,11 +28,15 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
       false,
     )
     .option("--reason <text>", "reason, kept in the observed state")
-    .option("--wait <duration>", "wait for nodes that do not answer yet, such as 10m", parseDurationOption("10m"), null)
+    .option(
+      "--wait <duration>",
+      "wait for nodes that do not answer yet, such as 10m (default: no wait)",
+      parseDurationOption("10m"),
+    )
     .action(
       run(async (fleet, nodes: string[], options: ApplyFlags) => {
         const { runApply } = await import("../commands/nodes/apply.ts");
-        const { dryRun, diff, allowUnmerged, allowUnrecorded, reason = null, wait: waitMs } = options;
+        const { dryRun, diff, allowUnmerged, allowUnrecorded, reason = null, wait: waitMs = null } = options;
         const wanted = {
           ...selectionFromFlags(nodes, options),
           dryRun,
@@ -151,7 +155,7 @@ interface ApplyFlags extends CheckFlags {
   readonly allowUnmerged: boolean;
   readonly allowUnrecorded: boolean;
   readonly reason?: string;
-  readonly wait: number | null;
+  readonly wait?: number;
 }
 
 export function addNodeSelectingCommand(program: Command, verb: string, description: string): Command {

@@ -84,14 +84,14 @@ function commandPath(command: Command, words: readonly string[]): readonly strin
 
 /** The headings and order of the commands in `--help`. */
 const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] = [
-  ["Setup:", ["init", "import", "node", "bootstrap", "workflows", "github", "key", "fleet"]],
+  ["Setup:", ["init", "import", "node", "bootstrap", "workflows", "github", "doctor", "key", "fleet"]],
   [
     "Changes:",
     ["validate", "render", "vars", "secret", "plan", "reconcile", "apply", "rollout", "revert", "generation"],
   ],
   ["Inspection:", ["board", "check", "audit", "ask", "log", "metrics"]],
   ["Parcels (one-time changes):", ["parcel", "register", "proof"]],
-  ["Terminal agents:", ["agent", "status", "doctor", "verify"]],
+  ["Terminal agents:", ["agent", "status", "verify"]],
 ];
 const OTHERS = "Other:";
 

@@ -190,11 +190,10 @@ function addCompact(observed: Command, run: ActionWrapper): void {
   observed
     .command("compact")
     .description("remove old history from the observed branch")
-    .option(
-      "--keep <duration>",
-      "keep the logs of rollouts that ended within this time",
-      parseDurationOption("90d", 0),
-      90 * 86_400_000,
+    .addOption(
+      new Option("--keep <duration>", "keep the logs of rollouts that ended within this time")
+        .argParser(parseDurationOption("90d", 0))
+        .default(90 * 86_400_000, "90d"),
     )
     .option("--take-over-lock", "take over the fleet lock from its holder; needs --reason", false)
     .option("--reason <text>", "reason, kept in the observed state")

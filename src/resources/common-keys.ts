@@ -17,7 +17,7 @@ export const onlySelectorsSchema = z
   .min(1, "must name a node or a selector")
   .optional()
   .describe(
-    "Only for these of the role's nodes: names, class:NAME, role:NAME or label:KEY=VALUE, such as label:debian=12. Default: all.",
+    "Only for these of the role's nodes: names, class:NAME, role:NAME, group:NAME or label:KEY=VALUE, such as label:debian=12. Default: all.",
   );
 
 export const presenceSchema = z

@@ -23,11 +23,23 @@ const REASON_MEANINGS = Object.fromEntries(
   }),
 );
 
+type Meanings = Readonly<Record<string, string>>;
+
+/** The codes by where they appear. For a code in several groups, `explain` uses the last one. */
+export const CODE_GROUPS: ReadonlyMap<string, Meanings> = new Map<string, Meanings>([
+  ["Why a unit is pending on a node", PENDING_MEANINGS],
+  ["Outcomes of a node", OUTCOME_MEANINGS],
+  ["Failures of a step", FAILURE_MEANINGS],
+  ["Refused or failed commands", RUN_MEANINGS],
+  ["Errors in fleet files", FILE_MEANINGS],
+  ["Errors in resources, agents and upgrades", RESOURCE_MEANINGS],
+  ["Errors in syntax, encoding and secrets", TEXT_MEANINGS],
+  ["Decisions and trust changes in plans", PLAN_MEANINGS],
+  ["GitHub settings and comment commands", GITHUB_MEANINGS],
+]);
+
 export const CODE_MEANINGS: ReadonlyMap<string, string> = new Map(
-  [
-    ...[REASON_MEANINGS, PENDING_MEANINGS, OUTCOME_MEANINGS, FAILURE_MEANINGS, RUN_MEANINGS, FILE_MEANINGS],
-    ...[RESOURCE_MEANINGS, TEXT_MEANINGS, PLAN_MEANINGS, GITHUB_MEANINGS],
-  ].flatMap((codes) => Object.entries(codes)),
+  [REASON_MEANINGS, ...CODE_GROUPS.values()].flatMap((codes) => Object.entries(codes)),
 );
 
 /** Runs `explain CODE`, which prints the meaning of an error or status code. */

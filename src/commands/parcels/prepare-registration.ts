@@ -97,7 +97,7 @@ function withdrawn(id: string): ProblemText {
 
 const UNWRITABLE: ProblemText = {
   code: "edit-not-possible",
-  message: "parcel.yaml is written in a way that this edit cannot keep",
+  message: "cannot edit parcel.yaml and keep its formatting",
   hint: "Write each key on a line of its own, and no comment inside payload:.",
 };
 

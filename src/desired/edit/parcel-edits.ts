@@ -78,7 +78,7 @@ export function withdrawParcel(
     const hint = "Write withdrawn: as a list with one record a line.";
     return refuseEdit(FLEET_FILE, {
       code: "edit-not-possible",
-      message: "withdrawn: is written in a way that this edit cannot keep",
+      message: "cannot edit `withdrawn` and keep its formatting",
       hint,
     });
   };

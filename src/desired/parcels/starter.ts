@@ -17,7 +17,7 @@ const manifest = (
 id: ${formatYamlString(id)}
 title: Install the example settings
 
-# Nodes, or class:NAME, role:NAME, label:KEY=VALUE, all.
+# Nodes, or class:NAME, role:NAME, group:NAME, label:KEY=VALUE, all.
 targets: [${formatYamlString(target)}]
 
 # Exits 0 exactly where the change is in place. It runs first, and again after apply.

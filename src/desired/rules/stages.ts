@@ -30,6 +30,6 @@ export const checkDrainSelectors: ValidationRule = (draft) =>
       code: "unknown-target",
       severity: "warning",
       message: "no node fits all of these selectors, so nothing is drained",
-      hint: "Correct them, or remove drain:.",
+      hint: "Correct the selectors, or remove `drain`.",
     });
   });

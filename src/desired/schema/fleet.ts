@@ -112,7 +112,14 @@ const fleetKeys = z.strictObject({
           "Number of consecutive audits that must find a difference before one reports it. By default the first does.",
         ),
       ignore: z
-        .array(z.strictObject({ host: name, resource: text, reason: text, until: moment }))
+        .array(
+          z.strictObject({
+            host: name.describe("The node."),
+            resource: text.describe("The id of the resource, such as `file:/etc/motd`."),
+            reason: text.describe("Why the difference is accepted."),
+            until: moment.describe("The last day, in UTC, or the time until which it is ignored."),
+          }),
+        )
         .default([])
         .describe("Differences to ignore until a date."),
     })

@@ -61,7 +61,7 @@ export const commandSchema = z.strictObject({
     .array(text)
     .min(1, "must name a node or a selector")
     .describe(
-      "Nodes, or selectors: all, class:NAME, role:NAME, label:KEY=VALUE. `register` resolves and freezes them.",
+      "Nodes, or selectors: all, class:NAME, role:NAME, group:NAME, profile:NAME, label:KEY=VALUE. `register` resolves and freezes them.",
     ),
   apply: shellScriptSchema.describe(
     "Makes the change. It runs only where verify fails, as root unless run_as names an account.",

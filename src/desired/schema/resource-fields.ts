@@ -10,7 +10,7 @@ export interface ResourceField {
   readonly kind: string;
   /** The default value as YAML text, or null if there is no default. */
   readonly fallback: string | null;
-  readonly required: boolean;
+  readonly required: boolean | "unless-absent";
   readonly meaning: string;
 }
 
@@ -33,11 +33,13 @@ interface Property {
 const OPTIONS = { io: "input", target: "draft-7", override: adaptSchemaForEditors } as const;
 
 /** Lists the keys of a resource type for documentation, in schema order and without `type`. */
-export function resourceFields(type: Pick<ResourceType, "schema">): readonly ResourceField[] {
+export function resourceFields(type: Pick<ResourceType, "schema" | "docs">): readonly ResourceField[] {
   const { properties = {}, required = [] } = z.toJSONSchema(type.schema, OPTIONS);
   return Object.entries(properties as Record<string, Property>)
     .filter(([key]) => key !== "type")
-    .map(([key, property]) => fieldOf(key, property, required.includes(key)));
+    .map(([key, property]) =>
+      fieldOf(key, property, type.docs.requiredUnlessAbsent?.includes(key) ? "unless-absent" : required.includes(key)),
+    );
 }
 
 /** Lists the keys of a fleet file for documentation, including documented nested keys such as `waves.canary`. */
@@ -53,15 +55,33 @@ export function fileFields(schema: z.ZodType): readonly ResourceField[] {
     );
     const isMap = property.properties !== undefined;
     const own = isMap && property.description === undefined ? [] : [fieldOf(key, property, required.includes(key))];
-    return [...own, ...inner.filter(({ meaning }) => !isMap || meaning !== "")];
+    const shown = inner.filter(({ meaning }) => !isMap || meaning !== "");
+    const nested = Object.entries(property.properties ?? {}).flatMap(([child, value]) =>
+      itemFields(`${key}.${child}`, value),
+    );
+    const rows = [...shown, ...nested].sort((a, b) => rank(shown, a) - rank(shown, b));
+    return [...own, ...rows, ...itemFields(key, property)];
   });
+}
+
+/** Places the keys of a list's items directly after the list itself. */
+function rank(siblings: readonly ResourceField[], { key }: ResourceField): number {
+  return siblings.findIndex((sibling) => sibling.key === key.split("[]")[0]);
+}
+
+/** Lists the documented keys of the maps in a list, such as `stages[].soak`. Agents have a table of their own. */
+function itemFields(key: string, { items }: Property): readonly ResourceField[] {
+  if (key === "agents") return [];
+  return Object.entries(items?.properties ?? {})
+    .filter(([, value]) => value.description !== undefined && value.deprecated !== true)
+    .map(([child, value]) => fieldOf(`${key}[].${child}`, value, items?.required?.includes(child) === true));
 }
 
 function mapsIn(property: Property): readonly Property[] {
   return property.properties === undefined ? (property.anyOf ?? []).flatMap(mapsIn) : [property];
 }
 
-function fieldOf(key: string, property: Property, required: boolean): ResourceField {
+function fieldOf(key: string, property: Property, required: ResourceField["required"]): ResourceField {
   const fallback = property.default === undefined ? null : written(property.default);
   return { key, kind: kindOf(property), fallback, required, meaning: property.description ?? "" };
 }
@@ -69,7 +89,11 @@ function fieldOf(key: string, property: Property, required: boolean): ResourceFi
 function kindOf(property: Property): string {
   if (property.type === "boolean") return "true or false";
   if (property.const !== undefined) return String(property.const);
-  if (property.enum !== undefined) return property.enum.join(" or ");
+  if (property.enum !== undefined)
+    return property.enum
+      .map((value) => `\`${value}\``)
+      .join(", ")
+      .replace(/, (?=[^,]*$)/, " or ");
   if (property.type === "integer" || property.type === "number") return property.type;
   if (property.pattern !== undefined && property.pattern === duration.meta()?.pattern) return "duration";
   if (property.pattern?.startsWith("^\\/")) return "absolute path";
@@ -78,9 +102,16 @@ function kindOf(property: Property): string {
     const kinds = variants.map((one) => (mapsIn(one).length > 0 ? "map" : kindOf(one)));
     return [...new Set(kinds)].join(" or ");
   }
-  if (property.properties !== undefined) return `map of ${Object.keys(property.properties).join(", ")}`;
+  if (property.properties !== undefined) return `map (${keysOf(property)})`;
+  if (property.items?.properties !== undefined) return `list of maps (${keysOf(property.items)})`;
   if (property.type === "array") return `list of ${kindOf(property.items ?? {})}`;
   return property.type === "object" ? "map" : "text";
+}
+
+function keysOf({ properties = {} }: Property): string {
+  return Object.keys(properties)
+    .map((key) => `\`${key}\``)
+    .join(", ");
 }
 
 function written(value: unknown): string {

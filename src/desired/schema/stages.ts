@@ -26,9 +26,7 @@ export const stagesSchema = z
       ),
   )
   .default([])
-  .describe(
-    "[Stages](stages.md) that every change passes in order, each with `name`, `match`, `soak` and `approval: manual`.",
-  );
+  .describe("[Stages](stages.md) that every change passes in order.");
 
 const command = z
   .string()

@@ -6,8 +6,8 @@ export function fieldTable(fields: readonly ResourceField[]): string {
 }
 
 function fieldRow({ key, kind, fallback, required, meaning }: ResourceField): readonly string[] {
-  const standing = required ? "**required**" : fallback === null ? "–" : inlineCode(fallback);
-  return [inlineCode(key), kind, standing, meaning];
+  const requirement = required === "unless-absent" ? "**required** unless absent" : "**required**";
+  return [inlineCode(key), kind, required ? requirement : fallback === null ? "–" : inlineCode(fallback), meaning];
 }
 
 export function markdownTable(heads: readonly string[], rows: readonly (readonly string[])[]): string {

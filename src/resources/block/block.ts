@@ -40,6 +40,7 @@ export const block: ResourceType<BlockSpec> = {
   type: "block",
   summary: "Several lines between two markers, in a file that a package or someone else owns.",
   docs: {
+    requiredUnlessAbsent: ["content"],
     example:
       "- type: block\n  path: /etc/hosts\n  name: databases\n  content: |\n    192.0.2.10 db-01\n    192.0.2.11 db-02",
     verbs: EDIT_VERBS,

@@ -104,6 +104,7 @@ export const cron: ResourceType<CronSpec> = {
   summary: "A cron job, in its own file in /etc/cron.d.",
   query: "lstat and sha256sum of the files; lstat of the cron daemon",
   docs: {
+    requiredUnlessAbsent: ["schedule", "run"],
     example:
       '- type: cron\n  name: backup\n  schedule: "30 2 * * *"\n  user: postgres\n  run: pg_dumpall >/var/backups/db/$(date +%F).sql',
     verbs: [

@@ -44,7 +44,7 @@ const schema = z
     type: z.literal("directory"),
     ...commonKeys,
     path: absolutePath.describe("Absolute path of the directory, without //, /./ or /../."),
-    mode: mode.optional().meta({ default: "0755" }).describe('Octal, quoted: "0755".'),
+    mode: mode.optional().meta({ default: "0755" }).describe('Octal, quoted. Default: "0755".'),
     ...optionalOwnerKeys,
     parents: boolean
       .optional()

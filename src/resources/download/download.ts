@@ -91,6 +91,7 @@ export const download: ResourceType<DownloadSpec> = {
   summary: "A file or an unpacked archive from a URL, pinned by its checksum.",
   query: "lstat and sha256sum of the downloaded files, and of the files that archives brought",
   docs: {
+    requiredUnlessAbsent: ["url", "sha256"],
     example: `- type: download
   url: https://releases.example.org/shop-1.4.0.tar.gz
   sha256: 5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef

@@ -66,7 +66,10 @@ const schema = z
       .describe(
         "A file of the repository, below `host-roles/<role>/files/`. May be binary. Use either source or content.",
       ),
-    mode: mode.optional().meta({ default: "0644" }).describe('Octal, quoted: "0644".'),
+    mode: mode
+      .optional()
+      .meta({ default: "0644" })
+      .describe('Octal, quoted. Default: "0644", or "0600" for a file with a secret.'),
     ...optionalOwnerKeys,
     template: boolean
       .prefault("false")

@@ -148,6 +148,7 @@ export const git: ResourceType<GitSpec> = {
   summary: "A checkout of one commit of a git repository.",
   query: "lstat of the directories; one shell for each owner, which runs `git status` in that owner's checkouts",
   docs: {
+    requiredUnlessAbsent: ["repo", "commit"],
     example:
       "- type: git\n  repo: https://git.example.org/shop.git\n  path: /srv/shop\n  commit: 4b1f0c2e9d7a35868c0de1f2a3b4c5d6e7f80912",
     verbs: [
@@ -160,7 +161,11 @@ export const git: ResourceType<GitSpec> = {
     ],
     reasons: [
       MISSING_REASON,
-      { codes: ["commit", "owner", "group"], severity: "drift", means: "it differs" },
+      {
+        codes: ["commit", "owner", "group"],
+        severity: "drift",
+        means: "the node has another value than the declared one",
+      },
       {
         codes: ["modified"],
         severity: "drift",

@@ -55,6 +55,7 @@ export const line: ResourceType<LineSpec> = {
   type: "line",
   summary: "One line in a file that a package or someone else owns.",
   docs: {
+    requiredUnlessAbsent: ["line"],
     example: '- type: line\n  path: /etc/ssh/sshd_config\n  match: "^#?X11Forwarding "\n  line: X11Forwarding no',
     verbs: EDIT_VERBS,
     reasons: [

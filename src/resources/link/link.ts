@@ -63,6 +63,7 @@ export const link: ResourceType<LinkSpec> = {
   summary: "A symbolic link, replaced atomically.",
   query: "lstat of all paths and their parent directories",
   docs: {
+    requiredUnlessAbsent: ["target"],
     example: "- type: link\n  path: /etc/nginx/sites-enabled/shop\n  target: ../sites-available/shop",
     verbs: [
       { verb: "write", does: "creates a new link and renames it into place", params: { target: "as declared" } },

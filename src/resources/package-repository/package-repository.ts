@@ -162,6 +162,7 @@ export const packageRepository: ResourceType<RepositorySpec> = {
   summary: "An apt or dnf repository with its signing key.",
   query: "lstat and sha256sum of the definitions and keys",
   docs: {
+    requiredUnlessAbsent: ["url"],
     example:
       "- type: package_repository\n  name: vendor\n  url: https://packages.example.org/debian\n  suites: [bookworm]\n  source: vendor.asc",
     verbs: [

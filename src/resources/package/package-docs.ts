@@ -13,7 +13,7 @@ export const PACKAGE_DOCS: ResourceDocs = {
   verbs: [
     {
       verb: "install",
-      does: "installs it with apt, non-interactive; waits for the apt lock and keeps edited configuration files",
+      does: "installs it with apt or dnf, without prompts; waits for their locks and keeps edited configuration files",
       params: {
         ...NAME,
         version: "the version that a role of the node declares, if any",
@@ -34,7 +34,7 @@ export const PACKAGE_DOCS: ResourceDocs = {
     { verb: "write", does: "sets or lifts the hold", params: NAME },
     {
       verb: "remove",
-      does: "removes it with apt; its configuration files stay",
+      does: "removes it with apt or dnf; its configuration files stay",
       params: { ...NAME, from: "the installed version" },
     },
   ],

@@ -13,7 +13,7 @@ export const ATTRIBUTE_VERBS: readonly ResourceVerbDoc[] = [
 ];
 
 export const ATTRIBUTE_REASONS: readonly ReasonDoc[] = [
-  { codes: ["owner", "group", "mode"], severity: "drift", means: "it differs" },
+  { codes: ["owner", "group", "mode"], severity: "drift", means: "the node has another value than the declared one" },
   {
     codes: ["acl"],
     severity: "drift",

@@ -108,6 +108,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
   summary: "A kernel parameter, set now and at every boot.",
   query: "one grep over /proc/sys; sha256sum of the files in /etc/sysctl.d",
   docs: {
+    requiredUnlessAbsent: ["value"],
     example: "- type: sysctl\n  name: net.core.somaxconn\n  value: 1024",
     verbs: [
       { verb: "write", does: "sets the live value and writes `/etc/sysctl.d/zz-rollcall-NAME.conf`", params: {} },

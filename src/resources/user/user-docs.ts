@@ -28,7 +28,11 @@ export const USER_DOCS: ResourceDocs = {
   ],
   reasons: [
     { codes: ["missing"], severity: "drift", means: "there is no such account" },
-    { codes: ["uid", "group", "comment", "home", "shell", "groups"], severity: "drift", means: "it differs" },
+    {
+      codes: ["uid", "group", "comment", "home", "shell", "groups"],
+      severity: "drift",
+      means: "the node has another value than the declared one",
+    },
     { codes: ["authorized_keys"], severity: "drift", means: "other keys may log in than those declared" },
     {
       codes: ["key-files"],

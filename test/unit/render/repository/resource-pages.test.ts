@@ -64,7 +64,7 @@ describe("the documented example file", () => {
     const written = parse(EXAMPLE_FILES[path as ExampleFile], { schema: "failsafe" });
     expect(schema.safeParse(written).error?.issues).toBeUndefined();
     const fields = fileFields(schema);
-    const keys = new Set(fields.map(({ key }) => key.replace(/\..*/, "")));
+    const keys = new Set(fields.map(({ key }) => key.replace(/[.[].*/, "")));
     expect(Object.keys(written).sort()).toEqual([...keys].sort());
     expect(fields.filter(({ meaning }) => meaning === "").map(({ key }) => key)).toEqual([]);
   });
@@ -178,3 +178,20 @@ function cells(line: string): number {
 it("docs/parcels.md has the current table of registration checks", () => {
   expect(readFileSync("docs/parcels.md", "utf8")).toContain(gateTable());
 });
+
+it.each(RESOURCE_CATALOGUE.map((type) => [type.type, type]))(
+  "the page of %s marks the keys that validation requires",
+  (_name, type) => {
+    const [example] = parse(type.docs.example, { schema: "failsafe" });
+    const required = Object.keys(example).filter((key) => {
+      const { [key]: _removed, ...rest } = example;
+      // A package may have `names` instead.
+      if (!type.schema.safeParse(rest).success || (type.type === "package" && key === "name")) return false;
+      const resource = declare(rest);
+      return type
+        .problems(resource, [resource])
+        .some(({ code, message }) => code === "missing-key" && message === `${key} is missing`);
+    });
+    expect(required).toEqual(type.docs.requiredUnlessAbsent ?? []);
+  },
+);
