@@ -72,7 +72,7 @@ beforeAll(async () => {
   });
   for (const [name, bytes] of Object.entries(SHIPPED)) repository.write({ [`host-roles/exotic/files/${name}`]: bytes });
   repository.commit();
-  await node.exec(`mkdir -p /srv/way/folder; cd /srv/way
+  await node.exec(`mkdir -p /srv/way/directory; cd /srv/way
     echo precious >target; ln -s target link; ln -s nowhere dangling; mkfifo pipe`);
 });
 afterAll(async () => {
@@ -113,10 +113,10 @@ describe("apply with unusual files", () => {
     const after = answer.reports.find(({ stage }) => stage === "after")?.items ?? [];
     const left = after.map(({ resource, action_to_apply: { verb, params } }) => [resource.id, verb, ...params.reasons]);
     expect(left).toEqual(Object.entries(OBSTACLES).map(([name, reason]) => [`file:/srv/way/${name}`, "noop", reason]));
-    expect(await sh("cd /srv/way; cat target; readlink link dangling; stat -c %F folder pipe")).toBe(
+    expect(await sh("cd /srv/way; cat target; readlink link dangling; stat -c %F directory pipe")).toBe(
       "precious\ntarget\nnowhere\ndirectory\nfifo\n",
     );
-    await sh("cd /srv/way; rm link dangling pipe; rmdir folder");
+    await sh("cd /srv/way; rm link dangling pipe; rmdir directory");
     expect((await rollcall("apply")).code).toBe(0);
     expect((await rollcall("check")).code).toBe(0);
     expect(await leftovers()).toBe("");
