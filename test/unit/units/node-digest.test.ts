@@ -5,7 +5,7 @@ import { stateOf } from "../../support/plan/recorded.ts";
 const FILE = { type: "file", path: "/etc/edge", content: "workers {{ node.vars.workers }}\n", template: "true" };
 const ENV = { type: "env", path: "/etc/env", vars: { LOG: "info", TOKEN: { secret_ref: "env:TOKEN" } } };
 
-/** The digest of the role `edge` on a node with these variables. */
+/** Returns the digest of the role `edge` on one node. */
 function digest(resources: readonly object[], node: object = {}, role: object = {}, more: Record<string, string> = {}) {
   const keys = { vars: { workers: "4" }, roles: ["edge"], ...node };
   const state = stateOf({ "web-01": keys }, { edge: { resources, ...role } }, more);
@@ -16,7 +16,7 @@ function digest(resources: readonly object[], node: object = {}, role: object = 
 }
 
 describe("the digest of a role on a node", () => {
-  it("is a lower-case hex SHA-256, and the same each time", () => {
+  it("is a deterministic lowercase hex SHA-256", () => {
     expect(digest([FILE, ENV])).toMatch(/^[0-9a-f]{64}$/);
     expect(digest([FILE, ENV])).toBe(digest([FILE, ENV]));
   });
@@ -49,21 +49,21 @@ describe("the digest of a role on a node", () => {
     expect(digest(resources, node, role)).toBe(digest([FILE, ENV]));
   });
 
-  it("goes by the bytes of a shipped file and not by its name", () => {
+  it("depends on a source file's content, not its name", () => {
     const shipped = (source: string, text: string) =>
       digest([{ type: "file", path: "/etc/edge", source }], {}, {}, { [`host-roles/edge/files/${source}`]: text });
     expect(shipped("a", "one")).toBe(shipped("b", "one"));
     expect(shipped("a", "one")).not.toBe(shipped("a", "two"));
   });
 
-  it("goes by what a command does and not by the reason that it gives", () => {
+  it("depends on a command's script, not on its reason field", () => {
     const told = (reason: string, run = "seed") =>
       digest([{ type: "command", id: "seed", run, idempotent: "false", reason }]);
     expect(told("one")).toBe(told("two"));
     expect(told("one")).not.toBe(told("one", "seed --again"));
   });
 
-  it("tells nodes apart by what a template reads of them, in whatever order they are asked", () => {
+  it("differs between nodes only by the variables that templates read, in any call order", () => {
     const nodes = { a: { vars: { workers: "1" } }, b: { vars: { workers: "2" } }, c: { vars: { workers: "1" } } };
     const of = (order: readonly number[]) => {
       const state = stateOf(
@@ -83,7 +83,7 @@ describe("the digest of a role on a node", () => {
     expect(of([1, 2, 0])).toEqual([b, c, a]);
   });
 
-  it("renders no more often than nodes differ", () => {
+  it("renders templates once per distinct set of values, not once per node", () => {
     const names = Array.from({ length: 200 }, (_, index) => `n${index}`);
     const state = stateOf(
       Object.fromEntries(names.map((name, index) => [name, { roles: ["edge"], vars: { workers: `${index % 3}` } }])),
@@ -104,7 +104,7 @@ describe("the digest of a role on a node", () => {
     };
     const digests = new Set(state.nodes.map((node) => roleNodeDigest(counted, node)));
     expect(digests.size).toBe(3);
-    // Once more than they differ, to learn what is read; each rendering looks at `content` a few times.
+    // One extra rendering discovers which variables are read, and each rendering reads `content` a few times.
     expect(reads).toBeLessThanOrEqual(4 * 4);
   });
 });

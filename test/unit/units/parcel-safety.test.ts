@@ -23,10 +23,10 @@ function deskWith(given: ParcelCase): FleetDesk {
 const ranOn = (desk: FleetDesk): string =>
   [...desk.nodes].flatMap(([name, node]) => (node.passing.has("procedure:tz") ? name : [])).join(" ");
 
-describe("a claimed canary", () => {
+describe("a parcel whose verify step proves nothing", () => {
   // rollout-model/4.claimed-no-gate
   it.each(["exit 0", "systemctl status api | head -3"])(
-    "stops each wave until a person approves it: %s",
+    "waits for approve-canary after each canary wave (verify: %s)",
     async (verify) => {
       const desk = deskWith({ steps: { verify } });
       for (const expected of ["n1", "n1 n4"]) {
@@ -47,7 +47,7 @@ describe("a claimed canary", () => {
     },
   );
 
-  it("still blocks after it has left the roster, until the gate is forced", async () => {
+  it("stays blocked after its canary leaves the roster, until it is forced", async () => {
     const desk = deskWith({ steps: { verify: "exit 0" } });
     await desk.reconcile();
     const { "roster/nodes/n1.yaml": _removed, ...files } = desk.files;
@@ -60,8 +60,8 @@ describe("a claimed canary", () => {
   });
 });
 
-describe("a finished parcel", () => {
-  it("does not follow its node's name to another address unless it is applied by name", async () => {
+describe("a parcel that has already been applied", () => {
+  it("does not run on new hardware under the same node name unless it is applied explicitly", async () => {
     const desk = deskWith({ targets: ["n1"] });
     await desk.reconcile();
     desk.nodes.set("n1", debianNode({ name: "new hardware" }));
@@ -100,7 +100,7 @@ describe("a finished parcel", () => {
     expect(ranOn(desk)).toBe("old");
   });
 
-  it("waits for the next plan when a run finds a reinstalled machine", async () => {
+  it("does not run on a reinstalled machine until a plan has shown it", async () => {
     const desk = deskWith({ targets: ["n1"] });
     await desk.reconcile();
     desk.nodes.set("n1", debianNode({ name: "reinstalled" }));
@@ -111,7 +111,7 @@ describe("a finished parcel", () => {
   });
 });
 
-it("a parcel that fails keeps the files of a leaving role on every node", async () => {
+it("a failed parcel keeps a removed role's files on every node until it succeeds", async () => {
   const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "site\n", { on_release: "remove" }));
   await desk.reconcile();
   for (const name of NAMES) desk.merge(nodeFile(name, { roles: [] }));
@@ -126,7 +126,7 @@ it("a parcel that fails keeps the files of a leaving role on every node", async 
   expect(kept()).toBe(0);
 });
 
-it("a safe change that cut off all its nodes fails the run and spares a node that joins", async () => {
+it("a risk: safe change that cut off all its nodes fails the run and is not applied to a new node", async () => {
   const desk = new FleetDesk(NAMES, fleetFiles(["n1", "n2"], 1, "site\n", { risk: "safe" }));
   desk.faults = ["n1", "n2"].map((node) => ({
     node,
@@ -141,13 +141,13 @@ it("a safe change that cut off all its nodes fails the run and spares a node tha
   expect(desk.nodes.get("n3").files.get("/etc/site")).toBeUndefined();
 });
 
-it("a unit that reached no node fails the run although other units are applied", async () => {
+it("reconcile exits 1 when one unit reached no node, even though others are applied", async () => {
   const desk = deskWith({ targets: ["n1"] });
   desk.faults = [{ node: "n1", fault: "unreachable" }];
   expect(await desk.reconcile()).toMatchObject({ exit: 1 });
 });
 
-it.each([0, 1])("rollout start starts a manual parcel after %i runs", async (runs) => {
+it.each([0, 1])("rollout start starts a parcel with start: manual after %i earlier runs", async (runs) => {
   const desk = deskWith({ steps: { start: "manual" } });
   if (runs > 0) await desk.reconcile();
   expect([ranOn(desk), (await desk.signal("start", UNIT)).exit]).toEqual(["", 0]);
@@ -156,7 +156,7 @@ it.each([0, 1])("rollout start starts a manual parcel after %i runs", async (run
   expect(ranOn(desk)).toBe("n1 n2 n3 n4");
 });
 
-it("a Mac's parcel that an earlier release left out waits for an apply, and roles never run there", async () => {
+it("on macOS, a parcel that an earlier release skipped waits for an explicit apply, and roles never run", async () => {
   const desk = deskWith({ targets: ["n1", "n2"] });
   // Earlier releases treated macOS as this one treats Windows.
   desk.merge(nodeFile("n2", { os: "windows" }));
@@ -169,7 +169,7 @@ it("a Mac's parcel that an earlier release left out waits for an apply, and role
   expect([ranOn(desk), desk.nodes.get("n2").files.get("/etc/site")]).toEqual(["n1 n2", undefined]);
 });
 
-it("agents restart with the fleet's first id, and one that is declared stopped stops", async () => {
+it("adding a fleet id keeps running agents active, and stops one that is declared stopped", async () => {
   const agents = (state: string) =>
     nodeFile("n1", {
       agents: [

@@ -20,7 +20,7 @@ function passing(desk: FleetDesk): readonly boolean[] {
 
 describe("a parcel", () => {
   // rollout-model/5.verify-first rollout-model/5.both-ok rollout-model/5.twice
-  it("is applied in waves where its verify fails, and verified again", async () => {
+  it("is applied in waves where its verify fails, and is not repeated by the next run", async () => {
     const desk = deskWith();
     const plan = await desk.plan();
     expect(plan.document.units).toContainEqual(expect.objectContaining({ unit: UNIT, kind: "parcel" }));
@@ -36,7 +36,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/5.verify-first rollout-model/5.twice
-  it("runs no apply where verify passes, even when it is named again", async () => {
+  it("never runs apply on a node where verify already passes, even when applied explicitly", async () => {
     const desk = deskWith();
     desk.nodes.get("n3")?.passing.add("procedure:tz");
     for (const node of desk.nodes.values()) node.journal = [];
@@ -48,7 +48,7 @@ describe("a parcel", () => {
     expect(runs.map((steps) => steps?.length)).toEqual([1, 1, 0]);
   });
 
-  it("goes to a node that was renamed since it was registered, unless a newer one took its place there", () => {
+  it("targets a node that was renamed after registration, unless a newer parcel supersedes it there", () => {
     const renamed = "name: n1\nclass: server\naddress: 192.0.2.1\naliases: [old]\n";
     const files = { ...fleetFiles(NAMES, 1, "site\n"), ...parcelFiles({ targets: ["n2", "old"] }) };
     const newer = parcelFiles({ steps: { id: "utc", supersedes: ["tz"] }, targets: ["n1"] });
@@ -64,7 +64,7 @@ describe("a parcel", () => {
     expect(targets({ ...directory("parcel.yaml"), ...directory("registration.yaml") })).toEqual(["n2"]);
   });
 
-  it("that was undone by hand is reported, and applied again only when it is named", async () => {
+  it("that was undone by hand is reported by audit, and reapplied only by apply --unit", async () => {
     const desk = deskWith();
     await desk.reconcile();
     desk.nodes.get("n2")?.passing.clear();
@@ -79,7 +79,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/2.fact-older-than-change
-  it("whose verify was green before anything ran shows nothing: it waits for an operator", async () => {
+  it("whose verify already passes everywhere pauses until an operator accepts that", async () => {
     const desk = deskWith();
     for (const node of desk.nodes.values()) node.passing.add("procedure:tz");
     const run = await desk.reconcile();
@@ -95,7 +95,7 @@ describe("a parcel", () => {
     expect(await desk.board()).toMatchObject({ exit: 0 });
   });
 
-  it("whose run was cut off after apply counts as seen failing before", async () => {
+  it("whose link dropped after apply completes in the next run without operator approval", async () => {
     const desk = deskWith();
     desk.faults = NAMES.map((node) => ({
       node,
@@ -109,7 +109,7 @@ describe("a parcel", () => {
     expect(await desk.board()).toMatchObject({ exit: 0 });
   });
 
-  it("of risk: safe that is green on some nodes only is applied to the others", async () => {
+  it("with risk: safe whose verify already passes on some nodes is applied to the others", async () => {
     const desk = deskWith({ steps: { risk: "safe" } });
     desk.nodes.get("n1")?.passing.add("procedure:tz");
     expect(await desk.reconcile()).toMatchObject({ exit: 0 });
@@ -117,7 +117,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/5.apply-fails rollout-model/5.apply-fails-rollback
-  it("that fails stops at its canary, and its rollback is printed", async () => {
+  it("that fails stops at its canary, and prints the rollback command", async () => {
     const desk = deskWith({ steps: { rollback: 'cp "$STATE/before/x" /x' } });
     // rollout-model/4.rollback-before
     expect((await desk.plan()).text).toMatch(/rollback +cp "\$STATE\/before\/x" \/x$/m);
@@ -131,7 +131,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/5.verify-fails-message
-  it("runs its rollback by itself where it says so", async () => {
+  it("with on_failure: rollback is rolled back when verify still fails after apply", async () => {
     const desk = deskWith({ steps: { on_failure: "rollback" } });
     for (const node of desk.nodes.values()) {
       node.journal = [];
@@ -148,7 +148,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/1.claimed-prose rollout-model/2.unprovable-claimed-only
-  it("in prose is for a person, and can only be claimed", async () => {
+  it("whose apply is written in prose never runs, and can only be claimed", async () => {
     const desk = deskWith({ steps: { apply: "Move the machine to rack 4", risk: "safe" } });
     const run = await desk.reconcile();
     expect([run.exit, run.next[0]]).toEqual([1, expect.stringMatching(/^rollcall node claim n1 parcel:tz/)]);
@@ -175,7 +175,7 @@ describe("a parcel", () => {
     expect([board.exit, board.text]).toEqual([1, expect.stringContaining("claimed")]);
   });
 
-  it("with start: manual waits until somebody starts it", async () => {
+  it("with start: manual waits until an operator resumes it", async () => {
     const desk = deskWith({ steps: { start: "manual" } });
     const run = await desk.reconcile();
     expect([run.exit, run.next]).toEqual([1, [`rollcall rollout resume ${UNIT}`]]);
@@ -185,7 +185,7 @@ describe("a parcel", () => {
     expect(passing(desk)).toEqual([true, true, true]);
   });
 
-  it("reboots a node in its wave where the system asks for it", async () => {
+  it("with reboot: if-needed reboots only the nodes that require it", async () => {
     const desk = deskWith({ steps: { reboot: "if-needed" } });
     const n2 = desk.nodes.get("n2");
     if (n2 !== undefined) n2.rebootRequired = true;
@@ -193,7 +193,7 @@ describe("a parcel", () => {
     expect([...desk.nodes.values()].map(({ boots }) => boots)).toEqual([1, 2, 1]);
   });
 
-  it("shows the gates that were bypassed for it", async () => {
+  it("shows its overridden registration checks in plan, reconcile and board", async () => {
     const escapes = [{ gate: "node-local-path", reason: "same path everywhere", by: "octocat" }];
     const desk = deskWith({ registration: { escapes } });
     const plan = await desk.plan();
@@ -202,7 +202,7 @@ describe("a parcel", () => {
     for (const { text } of [plan, run, board]) expect(text).toContain("same path everywhere");
   });
 
-  it("that nobody signed has none of its text run on a node, its verify neither", async () => {
+  it("that is unsigned runs no command on any node, not even its verify", async () => {
     const desk = deskWith();
     desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2" }) });
     const [reads, changes] = [
@@ -218,7 +218,7 @@ describe("a parcel", () => {
   });
 
   it.each([1, 40])(
-    "is applied to a machine that was installed anew %i days later, if it is still signed",
+    "is reapplied to a machine reinstalled %i days later, but only if the signature check passes",
     async (days) => {
       const desk = deskWith();
       await desk.reconcile();
@@ -235,7 +235,7 @@ describe("a parcel", () => {
   );
 
   // rollout-model/7.apply-2-payload
-  it("whose payload is not the one that was registered runs nowhere", async () => {
+  it("whose payload changed after registration is refused with exit 2", async () => {
     const desk = deskWith();
     desk.merge({ "parcels/tz/payload/extra": "came later" });
     const apply = await desk.apply({ unit: UNIT });
@@ -244,7 +244,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/7.apply-2-signature
-  it("runs nowhere without the signature that the fleet requires", async () => {
+  it("is refused with exit 2 when a required signature is missing", async () => {
     const desk = deskWith();
     desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "3", signatures: "required" }) });
     const apply = await desk.apply({ unit: UNIT });
@@ -253,7 +253,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/1.status-old-records
-  it("has its status computed each time, and no file of it changes", async () => {
+  it("has its status computed from markers on each read, and not stored in any file", async () => {
     const desk = deskWith();
     await desk.reconcile();
     expect(desk.files["parcels/tz/registration.yaml"]).toBe(parcelFiles()["parcels/tz/registration.yaml"]);
@@ -265,7 +265,7 @@ describe("a parcel", () => {
     expect(units).toContainEqual(expect.objectContaining({ unit: UNIT, applied: ["n2", "n3"] }));
   });
 
-  it("that is a draft, or withdrawn, is nothing to a run", async () => {
+  it("that is withdrawn is not applied and does not appear on the board", async () => {
     const desk = deskWith();
     const files = parcelFiles();
     const withdrawn = [{ parcel: "tz", reason: "not needed", by: "octocat", at: "2026-11-30" }];

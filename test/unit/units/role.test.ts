@@ -13,8 +13,8 @@ function recordOf(markers: Readonly<Record<string, readonly string[]>>) {
   return { ...NO_RECORD, states: new Map(states) };
 }
 
-describe("roles as units", () => {
-  it("come host first, each after what it requires, otherwise by name", () => {
+describe("the rollout units derived from roles", () => {
+  it("are ordered with host first, then by dependencies, then by name", () => {
     const roles = { a: { requires: ["z"] }, b: {}, z: {}, host: { requires: ["ntp"] }, ntp: {} };
     const state = stateOf({ n: { roles: ["a", "b", "z", "ntp"] } }, roles);
     expect(unitsOf(state, NO_RECORD).map(({ id }) => id)).toEqual(
@@ -22,7 +22,7 @@ describe("roles as units", () => {
     );
   });
 
-  it("have every node with the role, and the base role all Linux nodes", () => {
+  it("target the nodes that have the role, and all Linux nodes for the host role", () => {
     const state = stateOf(
       {
         b: { roles: ["edge"] },
@@ -38,7 +38,7 @@ describe("roles as units", () => {
     ]);
   });
 
-  it("ask a node only for the resources that are for it, and count nothing else for it", () => {
+  it("include in a node's resources and digest only what its `only` selectors match", () => {
     const file = { type: "file", path: "/etc/x", content: "11", only: ["label:debian=11"] };
     const next = { ...file, content: "12", only: ["label:debian=12", "c"] };
     const shared = { type: "package", name: "curl" };
@@ -60,13 +60,13 @@ describe("roles as units", () => {
     expect([a, b, c, d].map((one) => one?.content)).toEqual([[0, 2], [0, 2], [0, 2], [0]]);
     expect(b?.digest).toBe(c?.digest);
     expect(new Set([a, b, d].map((one) => one?.digest)).size).toBe(3);
-    // What changes for some is no news for the others.
+    // A change for some nodes must not alter the digests of the others.
     const changed = asked([shared, file, { ...next, content: "thirteen" }]);
     expect([changed[0]?.digest, changed[3]?.digest]).toEqual([a?.digest, d?.digest]);
     expect(changed[1]?.digest).not.toBe(b?.digest);
   });
 
-  it("release the nodes that proved a role and lost it, and leave others alone", () => {
+  it("release a node that had the role applied and no longer declares it", () => {
     const state = stateOf({ a: {}, b: { roles: ["edge"] } }, { edge: {} });
     const observedState = recordOf({ a: ["role:edge"], b: ["role:edge"], gone: ["role:edge"] });
     const [edge] = unitsOf(state, observedState);
@@ -74,7 +74,7 @@ describe("roles as units", () => {
       ["a", "release"],
       ["b", "converge"],
     ]);
-    // Not that of applying it: a release that failed says nothing of another attempt to apply it.
+    // A release has its own digest, so that its failure does not affect a later attempt to apply the role.
     expect(edge?.targets[0]?.digest).not.toBe(digestOf("1"));
   });
 
@@ -87,7 +87,7 @@ describe("roles as units", () => {
     ["was released, and what is left of it cannot go", { result: "released" }, { items: [stuck] }, []],
     ["was released from another machine", { result: "released", address: "192.0.2.9:22" }, {}, ["a"]],
     ["is unknown here, and the machine says that it has something of it", null, { items: [leftover] }, ["a"]],
-  ])("release a node where the role %s", (_what, over, seen, expected) => {
+  ])("release a node only if something may be left there, given a role that %s", (_what, over, seen, expected) => {
     const markers = over === null ? [] : [marker(over)];
     const states = new Map([["a", { v: 1 as const, node: "a", machine_id: MACHINE, markers }]]);
     const reports = new Map([["a", report({ node: "a", ...seen })]]);
@@ -95,7 +95,7 @@ describe("roles as units", () => {
     expect(edge?.targets.map(({ node }) => node)).toEqual(expected);
   });
 
-  it("come last when their manifest is gone, in waves and enforced", () => {
+  it("come last when the manifest was deleted, and are released in waves", () => {
     const state = stateOf({ a: {}, b: {} }, { edge: {} });
     const observedState = recordOf({ b: ["role:zeta", "role:beta", "parcel:2026-x"], a: ["role:beta"] });
     const units = unitsOf(state, observedState);
@@ -111,7 +111,7 @@ describe("roles as units", () => {
     });
   });
 
-  it("carry what the manifest says of their rollouts", () => {
+  it("carry the manifest's rollout policy, mode and dependencies", () => {
     const roles = {
       edge: { description: "Edge\n  proxy.\n", rollout: { canary: "a", concurrent: "true" }, requires: ["base"] },
       base: { risk: "safe", mode: "observe" },

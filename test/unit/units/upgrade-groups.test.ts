@@ -12,7 +12,7 @@ import { DB, groupFiles as files, NAMES, runsBoth } from "./group-files.ts";
 const GROUP = "parcel:autumn";
 const BROKEN = { code: "write-failed", detail: "it broke", done: false } as const;
 
-/** On n2 the second component dies after its start. */
+/** Runs a group whose second component crashes after it starts on n2. */
 async function failing(policy: string): Promise<FleetDesk> {
   const desk = new FleetDesk(NAMES, files(policy));
   for (const node of desk.nodes.values()) runsBoth(node);
@@ -22,7 +22,7 @@ async function failing(policy: string): Promise<FleetDesk> {
   return desk;
 }
 
-/** `new` or `old`, of api and db, node by node. */
+/** Returns `new` or `old` for api and db on each node. */
 function versions(desk: FleetDesk): string {
   const of = (node: MemoryNode, program: string) => {
     const entry = node.files.get(`/usr/local/bin/${program}`);
@@ -31,9 +31,9 @@ function versions(desk: FleetDesk): string {
   return [...desk.nodes.values()].map((node) => `${of(node, "api")}/${of(node, "db")}`).join(" ");
 }
 
-describe("a group of two upgrades", () => {
+describe("an upgrade group with two components", () => {
   // upgrade-rollout/10.order upgrade-rollout/10.component-order upgrade-rollout/3.component-upgrade upgrade-rollout/10.strategy
-  it("brings one component to all nodes, then the next", async () => {
+  it("upgrades one component on all nodes before it starts the next", async () => {
     const desk = new FleetDesk(NAMES, files("manual", { strategy: { type: "all_at_once" } }));
     for (const node of desk.nodes.values()) runsBoth(node);
     const { text } = await desk.plan();
@@ -63,7 +63,7 @@ describe("a group of two upgrades", () => {
   });
 
   // upgrade-rollout/10.health-gate
-  it("does not begin the next component before the one before is healthy", async () => {
+  it("does not start the next component until the previous one is healthy", async () => {
     const desk = new FleetDesk(NAMES, files("manual"));
     for (const node of desk.nodes.values()) runsBoth(node);
     desk.nodes.get("n1")?.crashing.set(unitKey({ name: "api.service", user: null }), { afterMs: 1, says: "bad" });
@@ -72,14 +72,14 @@ describe("a group of two upgrades", () => {
   });
 
   // upgrade-rollout/10.partial-ok upgrade-rollout/10.partial-state
-  it("keeps what went well with partial_ok", async () => {
+  it("with partial_ok keeps the successful upgrades after a failure", async () => {
     const desk = await failing("partial_ok");
     expect(versions(desk)).toMatch(/^new\/(new|old) new\/old new\/(new|old)$/);
     expect(await desk.status(GROUP)).toMatchObject({ exit: 1, document: { state: "partial" } });
   });
 
   // upgrade-rollout/10.rollback-all upgrade-rollout/22.told-rollback
-  it("takes everything back with rollback_all, the last component first, and stays so", async () => {
+  it("with rollback_all rolls back every component in reverse order, and does not retry", async () => {
     const desk = await failing("rollback_all");
     expect(versions(desk)).toBe("old/old old/old old/old");
     const back = (await desk.events(null)).text.split("\n").filter((line) => line.includes("rollback_initiated"));
@@ -93,7 +93,7 @@ describe("a group of two upgrades", () => {
   });
 
   // upgrade-rollout/21.group-start upgrade-rollout/21.group-cancel upgrade-rollout/21.group-create
-  it("waits for its start where it says so, and can be canceled and started as a whole", async () => {
+  it("with start: manual waits, and can be canceled and started as a whole", async () => {
     const desk = new FleetDesk(NAMES, files("manual", { start: "manual" }));
     for (const node of desk.nodes.values()) runsBoth(node);
     await desk.reconcile();
@@ -107,7 +107,7 @@ describe("a group of two upgrades", () => {
   });
 
   // upgrade-rollout/10.manual upgrade-rollout/10.signals upgrade-rollout/10.status upgrade-rollout/21.group-status
-  it("waits for an operator with manual, who may take all of it back", async () => {
+  it("with failure_policy: manual waits after a failure, and can be rolled back as a whole", async () => {
     const desk = await failing("manual");
     expect((await desk.status(GROUP)).text).toContain(`rollcall rollout rollback ${GROUP}`);
     expect(await desk.signal("rollback", GROUP, { reason: "slow" })).toMatchObject({ exit: 0 });
@@ -116,7 +116,7 @@ describe("a group of two upgrades", () => {
   });
 });
 
-it("a node on which an upgrade could not be taken back is passed over by others, until that one is retried", async () => {
+it("other upgrades skip a node whose rollback failed, until the failed upgrade is retried", async () => {
   const { "parcels/autumn/parcel.yaml": _, "parcels/autumn/registration.yaml": __, ...rest } = files("manual");
   const desk = new FleetDesk(NAMES, rest);
   for (const node of desk.nodes.values()) runsBoth(node);
@@ -134,7 +134,7 @@ it("a node on which an upgrade could not be taken back is passed over by others,
   expect(versions(desk)).toBe("new/new new/new new/new");
 });
 
-it("a group goes back on all that answer, while one node does not", async () => {
+it("an upgrade group is rolled back on the reachable nodes while one node is unreachable", async () => {
   const desk = new FleetDesk(NAMES, files("manual"));
   for (const node of desk.nodes.values()) runsBoth(node);
   await desk.reconcile();
@@ -145,7 +145,7 @@ it("a group goes back on all that answer, while one node does not", async () => 
   expect(versions(desk)).toBe("old/old old/old new/new");
 });
 
-it("a scheduled run takes a group back at any hour, but brings it only in rollout.hours; meanwhile it is not completed", async () => {
+it("a scheduled run starts an upgrade group only within rollout.hours, but rolls it back at any time", async () => {
   const fleet = { version: "2", generation: "2", signatures: "off", rollout: { hours: "Mon-Fri 09:00-17:00 UTC" } };
   const desk = new FleetDesk(NAMES, { ...files("manual"), "roster/fleet.yaml": JSON.stringify(fleet) });
   for (const node of desk.nodes.values()) runsBoth(node);
@@ -161,7 +161,7 @@ it("a scheduled run takes a group back at any hour, but brings it only in rollou
   expect(versions(desk)).toBe("old/old old/old old/old");
 });
 
-it("says how to go on without a node that the change may have cut off, and that works", async () => {
+it("an upgrade group suggests rollout skip for a node that it may have cut off, and then continues", async () => {
   const desk = new FleetDesk(NAMES, files("manual"));
   for (const node of desk.nodes.values()) runsBoth(node);
   desk.faults = [{ node: "n1", fault: "link-lost", at: "begin", orphan: "dies" }];
@@ -176,7 +176,7 @@ it("says how to go on without a node that the change may have cut off, and that 
   expect(versions(desk)).toMatch(/^old\/old new\/\w+ new\/\w+$/);
 });
 
-it("a group that was never merged takes nothing back that main has", async () => {
+it("a failed unmerged upgrade group does not roll back an upgrade that is on main", async () => {
   const all = files("rollback_all");
   const onMain = Object.fromEntries(Object.entries(all).filter(([path]) => !/autumn|db/.test(path)));
   const desk = new FleetDesk(NAMES, onMain);
@@ -193,13 +193,13 @@ it("a group that was never merged takes nothing back that main has", async () =>
   expect(versions(desk)).toMatch(/^new\/new new\/\w+ new\/new$/);
 });
 
-it("what nobody signed decides nothing: neither where an upgrade is looked for nor how a group takes signed ones along", async () => {
+it("an unsigned upgrade is not applied, and an unsigned group blocks its components", async () => {
   const { "parcels/autumn/parcel.yaml": _, "parcels/autumn/registration.yaml": __, ...rest } = files("manual");
   const registration = rest["parcels/api-v1.5.0/registration.yaml"] ?? "";
   const desk = new FleetDesk(NAMES, {
     ...rest,
     "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "required" }),
-    // A node that the fleet does not have: the upgrade goes to those of its profile all the same.
+    // The registration names an unknown node, but the upgrade still targets the nodes with its profile.
     "parcels/api-v1.5.0/registration.yaml": registration.replace('"n1"', '"gone"'),
   });
   for (const node of desk.nodes.values()) runsBoth(node);
@@ -220,7 +220,7 @@ it("what nobody signed decides nothing: neither where an upgrade is looked for n
   ]);
 });
 
-it("an upgrade can be part of another group once the first is withdrawn", () => {
+it("an upgrade can join a second group only after the first group is withdrawn", () => {
   const all = files("manual");
   const again = Object.entries(all).flatMap(([path, text]) =>
     path.includes("autumn") ? [[path.replace("autumn", "winter"), text.replace('"autumn"', '"winter"')]] : [],
@@ -234,7 +234,7 @@ it("an upgrade can be part of another group once the first is withdrawn", () => 
   expect(codes([{ parcel: "autumn", reason: "later", by: "octocat", at: "2026-11-30T10:00:00Z" }])).toEqual([]);
 });
 
-it("a parcel waits for one that it names, also where that was registered later", async () => {
+it("a parcel waits for a parcel in its after list, even one that was registered later", async () => {
   const { "parcels/autumn/parcel.yaml": _, "parcels/autumn/registration.yaml": __, ...rest } = files("manual");
   const api = JSON.parse(rest["parcels/api-v1.5.0/parcel.yaml"] ?? "");
   const db = JSON.parse(rest["parcels/db-v1.5.0/registration.yaml"] ?? "");
@@ -259,7 +259,7 @@ it.each([
   ["a version without a component", { desired_versions: { api: "v1.5.0", db: "v1.5.0", ui: "v1" } }, "component-order"],
   ["one upgrade for two components", order("0", "1", "api-v1.5.0"), "component-order"],
   ["another version than that of the upgrade", { desired_versions: { api: "v1.6.0", db: "v1.5.0" } }, "other-version"],
-])("a group with %s is refused", (_what, more, code) => {
+])("validation rejects an upgrade group with %s", (_what, more, code) => {
   const { diagnostics } = loadDesired(textFiles(files("manual", more)));
   expect(diagnostics.map((one) => one.code)).toEqual([code]);
 });

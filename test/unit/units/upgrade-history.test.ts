@@ -9,7 +9,7 @@ const withConfig = (text: string, more: object = {}): UpgradeCase => ({
   templates: { config: `${text}\n` },
 });
 
-/** n4 is off during the first upgrade, and back for the second. */
+/** Runs two upgrades. n4 is unreachable during the first and back for the second. */
 async function afterMissing(first: UpgradeCase, second: UpgradeCase, fleet: object = {}) {
   const desk = deskWith(first);
   desk.faults = [{ node: "n4", fault: "unreachable" }];
@@ -20,7 +20,7 @@ async function afterMissing(first: UpgradeCase, second: UpgradeCase, fleet: obje
   return desk;
 }
 
-it("gives a node the config of an upgrade that it missed, and rolls each node back to what it had", async () => {
+it("a node that missed an upgrade gets its config with the next one, and rolls back to its own old state", async () => {
   const desk = await afterMissing(withConfig("auth"), { version: "v1.5.1" });
   expect([configs(desk), (await desk.board()).exit]).toEqual(["auth auth auth auth", 0]);
   await desk.signal("rollback", "parcel:v1.5.1");
@@ -28,14 +28,14 @@ it("gives a node the config of an upgrade that it missed, and rolls each node ba
   expect([versions(desk), configs(desk)]).toEqual(["v1.5.0 v1.5.0 v1.5.0 v1.4.2", "auth auth auth peers = 50"]);
 });
 
-it("inherits nothing from a withdrawn upgrade", async () => {
+it("a node does not inherit the config of a missed upgrade that was withdrawn", async () => {
   const withdrawn = [{ parcel: "v1.5.0", reason: "wrong", by: "octocat", at: "2026-11-30" }];
   expect(configs(await afterMissing(withConfig("auth"), { version: "v1.5.1" }, { withdrawn }))).toBe(
     "auth auth auth peers = 50",
   );
 });
 
-it("keeps a config away from a node that missed its version, and shows the node as behind", async () => {
+it("a config-only upgrade skips a node that missed the required version, and the board shows it", async () => {
   const desk = await afterMissing(
     {},
     { id: "tuning", ...withConfig("tuned", { target_url: undefined, target_checksum: undefined }) },
@@ -44,7 +44,7 @@ it("keeps a config away from a node that missed its version, and shows the node 
   expect(await desk.board()).toMatchObject({ exit: 1, text: expect.stringContaining("v1.4.2") });
 });
 
-it("names a file that was edited since, and replaces it only when the rollback is forced", async () => {
+it("an upgrade rollback reports a file that was edited since, and replaces it only when forced", async () => {
   const desk = deskWith();
   await desk.reconcile();
   putFile(desk.nodes.get("n1"), CONFIG, "password");
@@ -56,14 +56,14 @@ it("names a file that was edited since, and replaces it only when the rollback i
   expect([versions(desk), configs(desk)]).toEqual([OLD, expect.stringMatching(/^peers/)]);
 });
 
-it("does not blame a rolling upgrade for a node that was off before it", async () => {
+it("a rolling upgrade does not count a node that was already unreachable as a failure", async () => {
   const desk = deskWith({ more: { strategy: { type: "rolling", failure_threshold: "0.1" } } });
   desk.faults = [{ node: "n4", fault: "unreachable" }];
   const run = await desk.reconcile();
   expect([run.exit, flat(run.text)]).toEqual([4, expect.not.stringMatching(/cut it off|rollback/)]);
 });
 
-it("takes URLs for only the architectures that the fleet has", async () => {
+it("an upgrade accepts per-architecture URLs that cover only the fleet's architectures", async () => {
   const { target_url: url, target_checksum: checksum } = JSON.parse(upgradeFiles()["parcels/v1.5.0/parcel.yaml"]);
   const arm64 = { url: `${url}.zip`, checksum: `sha256:${"0".repeat(64)}` };
   const desk = deskWith({ more: { target_url: { amd64: { url, checksum }, arm64 }, target_checksum: undefined } });

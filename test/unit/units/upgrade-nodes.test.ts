@@ -5,9 +5,9 @@ import type { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
 import { deskWith, flat, fleetFile, NEW, nodeFile, OLD, UNIT, versions } from "../../support/units/upgrade-desk.ts";
 import { runs, upgradeFiles } from "../../support/units/upgrade-files.ts";
 
-describe("a node", () => {
+describe("a node in a service upgrade", () => {
   // upgrade-rollout/1.replaced-machine
-  it("that another machine took the place of does not count as upgraded", async () => {
+  it("is upgraded again after its machine is replaced", async () => {
     const desk = deskWith();
     await desk.reconcile();
     const other = debianNode({ name: "another" });
@@ -19,8 +19,7 @@ describe("a node", () => {
     expect(versions(desk)).toBe(NEW);
   });
 
-  // Field case 149.
-  it("that gets the profile after a rollback gets nothing", async () => {
+  it("is not upgraded if it gets the profile after the upgrade was rolled back", async () => {
     const desk = deskWith();
     desk.merge({ "roster/nodes/n4.yaml": nodeFile("n4", { profiles: [] }) });
     await desk.reconcile();
@@ -31,8 +30,7 @@ describe("a node", () => {
     expect(versions(desk)).toBe(OLD);
   });
 
-  // Field case 153.
-  it("that was upgraded stays so when nobody can be told, and the next run reads it", async () => {
+  it("stays upgraded when the result cannot be pushed, and the next run records it without a change", async () => {
     const desk = deskWith();
     desk.afterVisit = () => desk.storeFaults.push({ on: "record", fault: "refused", message: "protected branch" });
     const run = await desk.reconcile();
@@ -46,7 +44,7 @@ describe("a node", () => {
     expect([versions(desk), n1?.journal]).toEqual([NEW, []]);
   });
 
-  it("that was not begun, since that could not be recorded, does not count as begun later", async () => {
+  it("is not marked unfinished when its start could not be recorded and nothing ran", async () => {
     const desk = deskWith();
     desk.storeFaults.push({ on: "record", fault: "refused", message: "an outage", nth: 2 });
     const run = await desk.reconcile();
@@ -55,7 +53,7 @@ describe("a node", () => {
   });
 
   // upgrade-rollout/3.node-type
-  it("of another profile is no target", async () => {
+  it("is not upgraded if it has a different profile", async () => {
     const desk = deskWith();
     const archive = { ...JSON.parse(upgradeFiles()["roster/profiles/api.yaml"] ?? ""), profile: "archive" };
     desk.merge({ "roster/profiles/archive.yaml": JSON.stringify(archive) });
@@ -66,7 +64,7 @@ describe("a node", () => {
 
   // upgrade-rollout/5.heartbeat upgrade-rollout/18.heartbeat upgrade-rollout/7.step-ttl
   it.each(["finishes", "dies"] as const)(
-    "whose link is lost in the middle holds others back: its run %s",
+    "holds back the other nodes when its link drops mid-upgrade and its script %s",
     async (orphan) => {
       const desk = deskWith();
       desk.faults = [
@@ -84,7 +82,7 @@ describe("a node", () => {
 
   // upgrade-rollout/8.is-config-written upgrade-rollout/1.config-only upgrade-rollout/4.reload-does upgrade-rollout/4.reload-done
   // upgrade-rollout/8.reload
-  it("gets new configs alone, and gets them again when somebody changed them and asks for it", async () => {
+  it("gets a config-only change without a download, and apply restores the config after drift", async () => {
     const config = "/etc/api/config.toml";
     const only = {
       target_url: undefined,
@@ -115,9 +113,8 @@ describe("a node", () => {
   });
 });
 
-describe("a program that cannot be fetched", () => {
-  // Field cases 111 and 155.
-  it("at this moment is no failure of the change: the next run tries again, and nobody is left at work", async () => {
+describe("downloading an upgrade's binary", () => {
+  it("is retried by the next run after a temporary error, without failing the rollout", async () => {
     const desk = deskWith({ more: { strategy: { type: "all_at_once" } } });
     const busy = {
       fault: "effect-fails",
@@ -140,7 +137,7 @@ describe("a program that cannot be fetched", () => {
     expect(versions(desk)).toBe(NEW);
   });
 
-  it("by a node with neither curl nor wget comes from here", async () => {
+  it("falls back to the controller for a node that has neither curl nor wget", async () => {
     const desk = deskWith();
     for (const node of desk.nodes.values()) node.fetchesNothing = "x86_64";
     expect(flat((await desk.reconcile()).text)).toContain("no-downloader");
@@ -150,9 +147,9 @@ describe("a program that cannot be fetched", () => {
   });
 });
 
-describe("a node that a run is changing", () => {
+describe("a node that is being upgraded", () => {
   // upgrade-rollout/15.maintenance upgrade-rollout/18.maintenance-heartbeat upgrade-rollout/18.maintenance-drift
-  it("raises no alarm for silence or drift, and is named", async () => {
+  it("is reported by audit as in progress, not as unreachable", async () => {
     const desk = deskWith();
     let during: Awaited<ReturnType<FleetDesk["audit"]>> | null = null;
     desk.afterVisit = async () => {
@@ -166,7 +163,7 @@ describe("a node that a run is changing", () => {
   });
 
   // upgrade-rollout/18.cleanup
-  it("is left in that state by no run that died", async () => {
+  it("is no longer reported as in progress an hour after its run was killed", async () => {
     const desk = deskWith();
     desk.faults = [{ node: "n1", fault: "controller-killed", at: { step: 5, operation: 0 }, orphan: "dies" }];
     await desk.reconcile().catch(() => undefined);

@@ -14,11 +14,11 @@ import {
 } from "../../support/units/upgrade-desk.ts";
 import { upgradeFiles } from "../../support/units/upgrade-files.ts";
 
-describe("the phases of a node", () => {
+describe("the upgrade phases of a node", () => {
   // upgrade-rollout/6.initial upgrade-rollout/6.preparing-stopped upgrade-rollout/6.stopped-mutating
   // upgrade-rollout/6.mutating-starting upgrade-rollout/6.starting-verifying upgrade-rollout/6.verifying-completed
   // upgrade-rollout/14.validating upgrade-rollout/14.succeeded
-  it("follow each other, and the last one is the health wait", async () => {
+  it("run in order from PREPARING to VERIFYING", async () => {
     const desk = deskWith();
     await desk.reconcile();
     expect(phases(desk, "n1")).toBe("PREPARING STOPPED MUTATING STARTING VERIFYING converged");
@@ -36,7 +36,7 @@ describe("the phases of a node", () => {
     [7, "PREPARING STOPPED MUTATING STARTING"],
     // upgrade-rollout/6.verifying-rollbacking
     [8, "PREPARING STOPPED MUTATING STARTING VERIFYING"],
-  ])("end with the way back when action %i fails", async (step, before) => {
+  ])("end in a rollback when action %i fails", async (step, before) => {
     const desk = deskWith();
     desk.faults = failing(step, "n1");
     await desk.reconcile();
@@ -45,13 +45,13 @@ describe("the phases of a node", () => {
   });
 });
 
-describe("an upgrade whose way back fails", () => {
+describe("an upgrade whose rollback fails", () => {
   const PLAN = "Restore the snapshot of the night.";
   const plan = { recovery_plan: PLAN, state_compatibility: { notes: "The index is new." } };
 
   // upgrade-rollout/6.failed-rollback upgrade-rollout/17.fails upgrade-rollout/15.failed-way-back upgrade-rollout/14.failed
   // upgrade-rollout/3.recovery-plan upgrade-rollout/1.damaged-data
-  it("is told with its recovery plan wherever it is told, and no run goes on by itself", async () => {
+  it("shows its recovery plan in every status output, and later runs change nothing", async () => {
     const desk = deskWith({ more: plan });
     Object.assign(desk.nodes.get("n1") ?? {}, { undoFails: true });
     desk.faults = failing(5, "n1");
@@ -66,7 +66,7 @@ describe("an upgrade whose way back fails", () => {
   });
 
   // upgrade-rollout/17.crash-loop upgrade-rollout/17.tier-1
-  it("because the version before does not last on the new state is found, and says what was promised", async () => {
+  it("reports that the old version crashes too, and quotes the declared migration_type", async () => {
     const desk = deskWith();
     spoil(desk, ["n1"], null);
     const run = await desk.reconcile();
@@ -76,7 +76,7 @@ describe("an upgrade whose way back fails", () => {
   });
 });
 
-describe("a health check that says nothing", () => {
+describe("an upgrade whose health check prints nothing", () => {
   const CHECK = "api health";
   const files = upgradeFiles();
   const profile = {
@@ -91,7 +91,7 @@ describe("a health check that says nothing", () => {
 
   // upgrade-rollout/4.start-done
   // upgrade-rollout/22.stalled
-  it("is neither success nor failure: it pauses with the new version running, and retry asks again", async () => {
+  it("pauses with the new version running, and retry repeats only the health check", async () => {
     const desk = asked();
     const n1 = desk.nodes.get("n1");
     n1?.commands.set(CHECK, { exitCode: 0, output: "" });
@@ -114,7 +114,7 @@ describe("a health check that says nothing", () => {
     expect([await desk.reconcile(), versions(desk)]).toMatchObject([{ exit: 0 }, NEW]);
   });
 
-  it("and then says that it is critical takes the node back, though only its health was asked", async () => {
+  it("is rolled back when the retried health check reports critical", async () => {
     const desk = asked();
     desk.nodes.get("n1")?.commands.set(CHECK, { exitCode: 0, output: "" });
     await desk.reconcile();
@@ -127,7 +127,7 @@ describe("a health check that says nothing", () => {
 });
 
 // upgrade-rollout/6.reported upgrade-rollout/22.event-phase upgrade-rollout/22.told-rolled-back
-it("a webhook is told of phases, and of a rollout that was taken back", async () => {
+it("the webhook is notified of upgrade phases and of a completed rollback", async () => {
   const desk = deskWith();
   const told = hooked(desk, "phase_changed", "rollback_completed");
   await desk.reconcile();
@@ -146,7 +146,7 @@ it("a webhook is told of phases, and of a rollout that was taken back", async ()
 });
 
 // upgrade-rollout/22.rollback-failed
-it("a rollback that fails on a node is an incident", async () => {
+it("an upgrade rollback that fails on a node sends an incident to the webhook", async () => {
   const desk = deskWith();
   const told = hooked(desk, "incident");
   await desk.reconcile();
@@ -156,7 +156,7 @@ it("a rollback that fails on a node is an incident", async () => {
   expect(told("incident")).toMatchObject([{ subject: "n1", data: { category: "upgrade_rollback_failed" } }]);
 });
 
-/** Events of this type that the webhook got from now on. */
+/** Subscribes a webhook to these events, and returns a function that lists the received events of a type. */
 function hooked(desk: FleetDesk, ...on: readonly string[]) {
   const notify = { url: { secret_ref: "env:HOOK" }, on };
   desk.merge({ "roster/fleet.yaml": fleetFile(3, { notify, secrets: { env: ["HOOK"] } }) });
@@ -164,7 +164,7 @@ function hooked(desk: FleetDesk, ...on: readonly string[]) {
   return (type: string) => desk.told.filter((event) => event.type === `rollcall.${type}`);
 }
 
-it("what no run mends is an incident with its recovery plan", async () => {
+it("an upgrade that fails and cannot be undone sends an incident with its recovery plan", async () => {
   const desk = deskWith({ more: { recovery_plan: "Restore the snapshot." } });
   const told = hooked(desk, "incident");
   Object.assign(desk.nodes.get("n1") ?? {}, { undoFails: true });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { deskWith, failing, flat, NEW, OLD, spoil, UNIT, versions } from "../../support/units/upgrade-desk.ts";
 
-describe("what is told of an upgrade", () => {
+describe("the reporting of an upgrade", () => {
   // upgrade-rollout/11.target-url upgrade-rollout/3.notes upgrade-rollout/17.tier-2
-  it("before the merge has its address, its notes and how far a way back leads", async () => {
+  it("the plan shows its download URL, its notes and its rollback tier", async () => {
     const more = { state_compatibility: { migration_type: "compatible", notes: "The index is new." } };
     const { text } = await deskWith({ more }).plan();
     expect(flat(text)).toContain("from https://releases.example.org/v1.5.0/api, sha256:");
@@ -11,7 +11,7 @@ describe("what is told of an upgrade", () => {
     expect(flat(text)).toContain("the old version reads the new state (tier 2)");
   });
 
-  it("says from which version, also where the last audit saw that configs differ too", async () => {
+  it("the plan shows the current version, even when the audit also found config drift", async () => {
     const config = { path: "/etc/api/config.toml", template: "config.toml", overrides: { peers: "99" } };
     const templates = { "config.toml": "peers = {{ vars.peers }}\n" };
     const desk = deskWith({ more: { config_changes: [config] }, templates });
@@ -22,7 +22,7 @@ describe("what is told of an upgrade", () => {
   });
 
   // upgrade-rollout/17.tier-3
-  it("of a breaking kind says before the merge that the old version may not start again", async () => {
+  it("the plan warns that the old version may not start after a breaking migration", async () => {
     const breaking = {
       state_compatibility: { migration_type: "breaking" },
       recovery_plan: "Restore the snapshot.",
@@ -38,7 +38,7 @@ describe("what is told of an upgrade", () => {
   // upgrade-rollout/11.status upgrade-rollout/11.counters upgrade-rollout/12.belongs upgrade-rollout/12.name
   // upgrade-rollout/12.wave upgrade-rollout/12.status upgrade-rollout/12.unique upgrade-rollout/14.initial
   // upgrade-rollout/14.begun upgrade-rollout/19.hash
-  it("has profile, program, version and address, who began it, and each node once with its wave and state", async () => {
+  it("rollout get, list and nodes show its profile, version, author and each node's wave and state", async () => {
     const desk = deskWith();
     desk.faults = failing(5, "n2");
     await desk.reconcile();
@@ -55,7 +55,7 @@ describe("what is told of an upgrade", () => {
   });
 
   // upgrade-rollout/11.content-hash
-  it("is of one manifest: a changed note is another rollout", async () => {
+  it("the rollout id changes when the manifest's title changes", async () => {
     const idOf = async (more: object) => {
       const desk = deskWith({ more });
       await desk.reconcile();
@@ -65,11 +65,11 @@ describe("what is told of an upgrade", () => {
   });
 });
 
-describe("an operator", () => {
+describe("operator commands on an upgrade", () => {
   const rolling = { strategy: { type: "rolling", batch_size: "2", failure_threshold: "0.3" } };
 
   // upgrade-rollout/13.created upgrade-rollout/13.start
-  it("starts what waits for it", async () => {
+  it("resume starts an upgrade with start: manual", async () => {
     const desk = deskWith({ more: { start: "manual" } });
     const run = await desk.reconcile();
     expect([versions(desk), run.next]).toEqual([OLD, [`rollcall rollout resume ${UNIT}`]]);
@@ -80,7 +80,7 @@ describe("an operator", () => {
 
   // upgrade-rollout/13.pause-signal upgrade-rollout/15.pause upgrade-rollout/21.pause upgrade-rollout/13.resume
   // upgrade-rollout/15.resume upgrade-rollout/21.resume upgrade-rollout/15.long
-  it("pauses it: the wave at work ends, and a later run goes on where it stopped", async () => {
+  it("pause lets the current wave finish, and resume continues from there", async () => {
     const desk = deskWith({ more: rolling });
     desk.afterVisit = () => desk.signal("pause", UNIT, { reason: "too loud" });
     await desk.reconcile();
@@ -97,7 +97,7 @@ describe("an operator", () => {
 
   // upgrade-rollout/13.cancel-running upgrade-rollout/15.cancel upgrade-rollout/21.cancel upgrade-rollout/13.cancel-paused
   // upgrade-rollout/13.closed
-  it("cancels it while it runs or is paused, and is told what makes sense instead", async () => {
+  it("cancel stops a running or paused upgrade, after which resume suggests start", async () => {
     const desk = deskWith({ more: rolling });
     desk.afterVisit = () => desk.signal("cancel", UNIT);
     await desk.reconcile();
@@ -112,12 +112,12 @@ describe("an operator", () => {
   it.each([
     ["skip", ["n3"], "v1.5.0 v1.5.0 v1.4.2 v1.5.0"],
     ["rollback", [], "v1.5.0 v1.5.0 v1.4.2 v1.4.2"],
-  ] as const)("is heard before the next wave when saying %s", async (word, nodes, then) => {
+  ] as const)("%s takes effect before the next wave of an active run", async (word, nodes, then) => {
     const desk = deskWith({ more: rolling });
     const { nowMs } = desk;
     desk.afterVisit = async () => {
       await desk.signal(word, UNIT, { reason: "too loud", nodes: [...nodes] });
-      // Within the minute in which a run reads no signals.
+      // The clock stays within the minute during which a run does not poll for signals.
       desk.nowMs = nowMs;
     };
     await desk.reconcile();
@@ -126,26 +126,29 @@ describe("an operator", () => {
 
   // upgrade-rollout/13.pause-threshold upgrade-rollout/16.rolling-choice upgrade-rollout/12.id upgrade-rollout/12.attempts
   // upgrade-rollout/21.retry upgrade-rollout/15.force
-  it.each(["retry", "skip", "force"] as const)("moves it on with %s when too many nodes failed", async (way) => {
-    const desk = deskWith({ more: rolling });
-    desk.faults = failing(5, "n1");
-    const run = await desk.reconcile();
-    desk.faults = [];
-    expect([run.exit, versions(desk)]).toEqual([1, "v1.4.2 v1.5.0 v1.4.2 v1.4.2"]);
-    const status = await desk.status(UNIT);
-    expect(status.text).toContain(`rollcall rollout ${way} ${UNIT}`);
-    expect(await desk.signal(way, UNIT, { reason: "tonight", nodes: way === "force" ? [] : ["n1"] })).toMatchObject({
-      exit: 0,
-    });
-    await desk.reconcile();
-    expect([way, versions(desk)]).toEqual([way, way === "retry" ? NEW : "v1.4.2 v1.5.0 v1.5.0 v1.5.0"]);
-    if (way !== "retry") expect((await desk.status(UNIT)).text).toContain("tonight");
-  });
+  it.each(["retry", "skip", "force"] as const)(
+    "%s continues an upgrade that stopped at its failure threshold",
+    async (way) => {
+      const desk = deskWith({ more: rolling });
+      desk.faults = failing(5, "n1");
+      const run = await desk.reconcile();
+      desk.faults = [];
+      expect([run.exit, versions(desk)]).toEqual([1, "v1.4.2 v1.5.0 v1.4.2 v1.4.2"]);
+      const status = await desk.status(UNIT);
+      expect(status.text).toContain(`rollcall rollout ${way} ${UNIT}`);
+      expect(await desk.signal(way, UNIT, { reason: "tonight", nodes: way === "force" ? [] : ["n1"] })).toMatchObject({
+        exit: 0,
+      });
+      await desk.reconcile();
+      expect([way, versions(desk)]).toEqual([way, way === "retry" ? NEW : "v1.4.2 v1.5.0 v1.5.0 v1.5.0"]);
+      if (way !== "retry") expect((await desk.status(UNIT)).text).toContain("tonight");
+    },
+  );
 });
 
-describe("the strategy", () => {
+describe("the upgrade strategy", () => {
   // upgrade-rollout/16.rolling-batch upgrade-rollout/15.per-wave
-  it("rolling takes batch_size nodes at a time, side by side, and then the next ones", async () => {
+  it("rolling upgrades batch_size nodes in parallel, and waits for them before the next batch", async () => {
     const desk = deskWith({ more: { strategy: { type: "rolling", batch_size: "2" } } });
     desk.faults = [{ node: "n1", fault: "late", turns: 200 }];
     await desk.reconcile();
@@ -156,7 +159,7 @@ describe("the strategy", () => {
   });
 
   // upgrade-rollout/16.canary-wait
-  it("canary watches the first nodes twice as long", async () => {
+  it("canary doubles the health wait for the first node", async () => {
     const desk = deskWith({ more: { strategy: { type: "canary", batch_size: "3", health_wait: "10s" } } });
     for (const node of desk.nodes.values()) node.journal = [];
     await desk.reconcile();
@@ -167,13 +170,13 @@ describe("the strategy", () => {
   });
 
   // upgrade-rollout/16.all-one-wave upgrade-rollout/16.all-force upgrade-rollout/16.all-skip
-  it("all_at_once is one wave that goes on whatever fails, and asks no health check where it is told so", async () => {
+  it("all_at_once uses one wave, and honours force_continue and skip_validation", async () => {
     const strategy = { type: "all_at_once", force_continue: "true", skip_validation: "true" };
     const desk = deskWith({ more: { strategy } });
     desk.faults = failing(5, "n1", "n2");
     for (const node of desk.nodes.values()) node.journal = [];
     const { next } = await desk.reconcile();
-    // Withdrawn, it would stay where it is.
+    // The hint suggests a rollback, because a withdrawal would leave the new version on the nodes.
     expect(next.join()).toBe(`rollcall rollout rollback ${UNIT}, or rollcall rollout retry ${UNIT}`);
     expect((await desk.get(UNIT)).document.waves).toEqual([["n1", "n2", "n3", "n4"]]);
     expect(versions(desk)).toBe("v1.4.2 v1.4.2 v1.5.0 v1.5.0");
@@ -182,7 +185,7 @@ describe("the strategy", () => {
     expect(flat((await desk.board()).text)).toContain('OVERRIDE health: "skip_validation: its health is not checked"');
   });
 
-  it("all_at_once without health checks still sees a program that ends at once", async () => {
+  it("all_at_once with skip_validation still detects a service that exits immediately", async () => {
     const desk = deskWith({ more: { strategy: { type: "all_at_once", skip_validation: "true" } } });
     spoil(desk, ["n1"]);
     await desk.reconcile();

@@ -14,10 +14,10 @@ import {
 } from "../../support/units/upgrade-desk.ts";
 import { upgradeFiles } from "../../support/units/upgrade-files.ts";
 
-describe("an upgrade", () => {
+describe("a service upgrade", () => {
   // upgrade-rollout/7.command upgrade-rollout/13.complete upgrade-rollout/15.targets upgrade-rollout/15.finalize
   // upgrade-rollout/17.tier-1 upgrade-rollout/19.migration-none upgrade-rollout/3.one-id upgrade-rollout/5.skip-done
-  it("goes out in waves, restarts the service, and is not repeated", async () => {
+  it("rolls out in waves, restarts the service, and is not repeated", async () => {
     const desk = deskWith();
     const plan = await desk.plan();
     expect(plan.text).toContain("wave 1         api.service restart on n1");
@@ -32,7 +32,7 @@ describe("an upgrade", () => {
 
   // upgrade-rollout/13.fail upgrade-rollout/14.health-failed upgrade-rollout/14.rolled-back
   // upgrade-rollout/15.one-try upgrade-rollout/15.undone-after-health upgrade-rollout/18.state
-  it("is taken back on a canary whose service dies, and touches nobody else", async () => {
+  it("is rolled back on a canary whose service dies, and touches no other node", async () => {
     const desk = deskWith();
     spoil(desk, ["n1"]);
     const run = await desk.reconcile();
@@ -42,7 +42,7 @@ describe("an upgrade", () => {
     expect(versions(desk)).toBe("v1.4.2 v1.4.2 v1.4.2 v1.4.2");
   });
 
-  it("that failed and was withdrawn, or has a successor, is nothing that an audit still waits for", async () => {
+  it("that failed is no longer pending in audit once it is withdrawn or superseded", async () => {
     for (const way of ["withdraw", "successor"]) {
       const desk = deskWith();
       spoil(desk, ["n1"]);
@@ -59,7 +59,7 @@ describe("an upgrade", () => {
 
   // upgrade-rollout/11.one-active upgrade-rollout/19.one-active upgrade-rollout/11.standalone upgrade-rollout/10.one-active
   // upgrade-rollout/3.content-hash
-  it("follows its profile: who gets it later is upgraded too, and a newer one takes its place", async () => {
+  it("reaches a node that gets the profile later, and is replaced by a newer upgrade", async () => {
     const desk = deskWith();
     desk.merge({ "roster/nodes/n4.yaml": nodeFile("n4", { profiles: [] }) });
     await desk.reconcile();
@@ -73,7 +73,7 @@ describe("an upgrade", () => {
     expect((await desk.board()).text).not.toContain(UNIT);
   });
 
-  it("is not applied where a newer one was, that is withdrawn by now: nodes keep what they have", async () => {
+  it("does not downgrade nodes when the newer upgrade that replaced it is withdrawn", async () => {
     const desk = deskWith();
     await desk.reconcile();
     desk.merge({ "roster/fleet.yaml": fleetFile(3), ...upgradeFiles({ version: "v1.5.1", generation: 3 }) });
@@ -91,7 +91,7 @@ describe("an upgrade", () => {
 
   // upgrade-rollout/13.rollback upgrade-rollout/17.full-swap upgrade-rollout/17.full-same-path
   // upgrade-rollout/17.full-end upgrade-rollout/17.full-pause upgrade-rollout/21.rollback upgrade-rollout/21.start
-  it("that was rolled back stays so until somebody decides, and both printed ways out work", async () => {
+  it("stays rolled back until an operator restarts or withdraws it", async () => {
     for (const way of ["start", "withdraw"]) {
       const config = { path: "/etc/api/config.toml", template: "config.toml", overrides: { peers: "99" } };
       const templates = { "config.toml": "peers = {{ vars.peers }}\n" };
@@ -122,7 +122,7 @@ describe("an upgrade", () => {
 
   // upgrade-rollout/1.breaking upgrade-rollout/16.canary-breaking upgrade-rollout/16.canary-first
   // upgrade-rollout/16.canary-pass
-  it("of a breaking kind waits after its canary until it is approved", async () => {
+  it("with a breaking migration waits after its canary until it is approved", async () => {
     const breaking = {
       state_compatibility: { migration_type: "breaking" },
       recovery_plan: "Restore the snapshot.",
@@ -141,7 +141,7 @@ describe("an upgrade", () => {
   });
 
   // upgrade-rollout/11.source-version upgrade-rollout/14.skipped
-  it("leaves out who runs another version, or no such service, and says so", async () => {
+  it("skips and reports nodes that run another source version or lack the service", async () => {
     const desk = deskWith({ more: { source_version: ["v1.4.2"] } });
     desk.nodes.get("n1")?.saying.set("version:api", "v1.3.0");
     const n2 = desk.nodes.get("n2");
@@ -155,7 +155,7 @@ describe("an upgrade", () => {
     expect(versions(desk)).toBe("v1.5.0 other v1.5.0 v1.5.0");
   });
 
-  it("for which no node qualifies is no silence, whatever else is applied", async () => {
+  it("for which no node qualifies exits 1, and audit does not report the nodes as unreachable", async () => {
     const desk = deskWith({ more: { source_version: ["v1.3.0"] } });
     desk.merge({ "host-roles/host.yaml": role("host"), "roster/fleet.yaml": fleetFile(3) });
     const run = await desk.reconcile();
