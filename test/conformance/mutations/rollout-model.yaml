@@ -1,8 +1,8 @@
 # Each entry breaks the rule of its rows by replacing one piece of source text. See run.ts.
 - rows: [1.four-states]
   file: src/plan/status/status.ts
-  find: return unit.targets.map((target, index) => cellOf(
-  replace: return unit.targets.slice(0, -1).map((target, index) => cellOf(
+  find: const cells = unit.targets.map(
+  replace: const cells = unit.targets.slice(0, -1).map(
 - rows: [1.claimed-by-hand, 1.claimed-prose]
   file: src/plan/status/status.ts
   find: 'state: "claimed", note: claim.note,'
@@ -22,7 +22,7 @@
 - rows: [1.status-computed, 1.status-old-records]
   file: src/plan/status/status.ts
   find: cellOf(unit, target, proofs[index] ?? NO_PROOF, context));
-  replace: '{ const key = unit.id + target.node; if (cellsOf[key]?.state !== "applied") cellsOf[key] = cellOf(unit, target, proofs[index] ?? NO_PROOF, context); return cellsOf[key]; });'
+  replace: '{ const key = unit.id + target.node; if (boardCellsOf[key]?.state !== "applied") boardCellsOf[key] = cellOf(unit, target, proofs[index] ?? NO_PROOF, context); return boardCellsOf[key]; });'
 - rows: [1.claimed-noop, 2.unprovable-claimed-only, 5.both-ok-claimed]
   file: src/plan/status/status.ts
   find: proof.kind === "valid" && unit.provable &&
@@ -49,19 +49,19 @@
   replace: '"unprovable", severity: "error"'
 - rows: [2.apply-delivers]
   file: src/shell-analysis/conclude.ts
-  find: judgement("reads-only",
-  replace: judgement("provable",
+  find: stepJudgement("reads-only",
+  replace: stepJudgement("provable",
 - rows: [2.verify-reads]
   file: src/shell-analysis/conclude.ts
   find: if (changed !== undefined)
   replace: if (false)
 - rows: [2.empty]
   file: src/shell-analysis/analyze-shell-step.ts
-  find: judgement("empty",
-  replace: judgement("provable",
+  find: stepJudgement("empty",
+  replace: stepJudgement("provable",
 - rows: [2.prose]
   file: src/shell-analysis/analyze-shell-step.ts
-  find: ?? prose(text);
+  find: ?? detectProse(text);
   replace: ;
 - rows: [2.non-ascii]
   file: src/shell-analysis/analyze-shell-step.ts
@@ -109,20 +109,20 @@
   replace: "["
 - rows: [3.promised-delivery]
   file: src/registration/index.ts
-  find: "[promisedDelivery,"
-  replace: "["
+  find: "  promisedDelivery,"
+  replace: ""
 - rows: [3.unresolvable-file]
   file: src/registration/index.ts
-  find: ", unresolvableFile,"
-  replace: ","
+  find: "  unresolvableFile,"
+  replace: ""
 - rows: [3.node-local-path]
   file: src/registration/index.ts
-  find: ", nodeLocalPath,"
-  replace: ","
+  find: "  nodeLocalPath,"
+  replace: ""
 - rows: [3.rollback-missing]
   file: src/registration/index.ts
-  find: ", rollback]"
-  replace: "]"
+  find: "  rollback,"
+  replace: ""
 - rows: [3.unknown-target-alias]
   file: src/desired/selectors.ts
   find: node.aliases.includes(written)
@@ -137,7 +137,7 @@
   replace: false ?
 - rows: [3.no-other-escape]
   file: src/commands/parcels/registration-checks.ts
-  find: passes.includes(gate.escape)
+  find: passes.includes(gate.overrideFlag)
   replace: passes.length > 0
 - rows: [3.portability-powershell]
   file: src/registration/portability.ts
@@ -153,7 +153,7 @@
   replace: if (nodes.length * 2 < targets.length) return []; const named =
 - rows: [3.escape-loud]
   file: src/render/repository/registration.ts
-  find: escapeLines(registration.escapes, paint)
+  find: overrideLines(registration.escapes, paint)
   replace: '""'
 - rows: [4.wave-canary]
   file: src/strategies/waves.ts
@@ -189,11 +189,11 @@
   replace: if (false)
 - rows: [4.safe-one-wave]
   file: src/strategies/safe.ts
-  find: .sort(byName))],
-  replace: .sort(byName))].flat().map((name) => [name]),
+  find: .sort(compareByNodeName))],
+  replace: .sort(compareByNodeName))].flat().map((name) => [name]),
 - rows: [4.claimed-no-gate]
   file: src/plan/fleet/next-round.ts
-  find: claimedCanary(standing) ??
+  find: claimedCanary(situation) ??
   replace: null ??
 - rows: [4.wave-refused]
   file: src/plan/fleet/selected-nodes.ts
@@ -233,28 +233,28 @@
   replace: 'return reading.exit === 0 ? { ...run("verify-fails", {}), severity: "warn" } :'
 - rows: [5.apply-fails-rollback]
   file: src/resources/procedure/procedure.ts
-  find: "undo: record.rollback === null ?"
+  find: "undo: spec.rollback === null ?"
   replace: "undo: true ?"
 - rows: [5.evidence]
   file: src/resources/procedure/procedure.ts
-  find: said.slice(0, OUTPUT_LIMIT)
-  replace: said
+  find: output.slice(0, OUTPUT_LIMIT)
+  replace: output
 - rows: [6.never-reported]
   file: src/plan/status/reachability.ts
   find: if (heartbeat === undefined) return {
   replace: if (heartbeat === undefined) return null && {
 - rows: [6.down]
   file: src/plan/status/reachability.ts
-  find: "down: downStanding("
-  replace: "down: false && downStanding("
+  find: "down: downStatus("
+  replace: "down: false && downStatus("
 - rows: [6.decline]
   file: src/desired/schema/node.ts
   find: "declines: keys.declines,"
   replace: "declines: [],"
 - rows: [6.decline-reason]
   file: src/desired/schema/node.ts
-  find: "unit: unitId, reason: text,"
-  replace: 'unit: unitId, reason: z.string().default(""),'
+  find: "unit: unitIdSchema, reason: text,"
+  replace: 'unit: unitIdSchema, reason: z.string().default(""),'
 - rows: [6.down-dated]
   file: src/desired/schema/node.ts
   find: "since: moment }"

@@ -1,4 +1,6 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { readDepartures } from "../../conformance/departures.ts";
 import { readResults } from "../../conformance/mutations/results.ts";
 import { namedRows, rowsNamedIn } from "../../conformance/named-rows.ts";
@@ -41,4 +43,10 @@ it("a requirement id counts only in a title, or in a comment directly above a te
   expect(atTest(`# ${row}\n- name: a command that has not run`)).toEqual([true]);
   expect(atTest(`// ${row}\nimport { it } from "vitest";`)).toEqual([false]);
   expect(atTest(`// ${row}`)).toEqual([false]);
+});
+
+it("every mutation finds its piece of source text exactly once", () => {
+  const mutations = parse(readFileSync("test/conformance/mutations/rollout-model.yaml", "utf8"));
+  const lost = mutations.filter(({ file, find }) => readFileSync(file, "utf8").split(find).length !== 2);
+  expect(lost.map(({ file, find }) => `${file}: ${find}`)).toEqual([]);
 });
