@@ -24,32 +24,35 @@ describe.each([...KINDS.keys()])("rollout scenarios for the unit kind %s", (name
   const judge = new Judge();
   const playable = stories.map(([topic, all]) => [topic, all.filter((story) => canPlay(kind, story))] as const);
   describe.each(playable.filter(([, all]) => all.length > 0))("topic %s", (_topic, all) => {
-    it.each(all.map((story) => [story.name, story] as const))("%s", async (_name, story) => {
-      const fleet = fleetOf(story.fleet, kind);
-      const world = story.new === true ? new World(fleet) : await settled(fleet);
-      const path: string[] = [];
-      for (const { do: names, meanwhile = {}, says = [], answers, ...expected } of story.steps) {
-        world.meanwhile = new Map(
-          Object.entries(meanwhile).map(([moment, then]) => [
-            moment,
-            async () => {
-              for (const one of [then].flat()) await run(world, one);
-            },
-          ]),
-        );
-        for (const one of [names].flat()) await run(world, one);
-        path.push(...[names].flat(), ...Object.values(meanwhile).flat());
-        const is = Object.fromEntries(Object.entries(seen(world)).filter(([key]) => key in expected));
-        expect(is, `${path.join(", ")}\n${textOf(world)}`).toEqual(expected);
-        for (const words of says) expect(inOneLine(textOf(world))).toContain(inOneLine(words));
-        const { observed, live } = world.refs;
-        expect([...observed.files.values(), ...live.files.values()].join("")).not.toContain(world.secret.value);
-        expect(appliedThen(world), `what --at will say\n${path.join(", ")}`).toEqual(appliedIn(world.board));
-        if (answers !== undefined) await expectAnswers(world.clone(), answers);
-        // The invariants must hold after each step.
-        expect((await judge.findings(world, path)).map(findingText)).toEqual([]);
-      }
-    });
+    it.each(all.map((story) => [story.name, story] as const))(
+      "meets every step's expectations and breaks no invariant: %s",
+      async (_name, story) => {
+        const fleet = fleetOf(story.fleet, kind);
+        const world = story.new === true ? new World(fleet) : await settled(fleet);
+        const path: string[] = [];
+        for (const { do: names, meanwhile = {}, says = [], answers, ...expected } of story.steps) {
+          world.meanwhile = new Map(
+            Object.entries(meanwhile).map(([moment, then]) => [
+              moment,
+              async () => {
+                for (const one of [then].flat()) await run(world, one);
+              },
+            ]),
+          );
+          for (const one of [names].flat()) await run(world, one);
+          path.push(...[names].flat(), ...Object.values(meanwhile).flat());
+          const is = Object.fromEntries(Object.entries(seen(world)).filter(([key]) => key in expected));
+          expect(is, `${path.join(", ")}\n${textOf(world)}`).toEqual(expected);
+          for (const words of says) expect(inOneLine(textOf(world))).toContain(inOneLine(words));
+          const { observed, live } = world.refs;
+          expect([...observed.files.values(), ...live.files.values()].join("")).not.toContain(world.secret.value);
+          expect(appliedThen(world), `what --at will say\n${path.join(", ")}`).toEqual(appliedIn(world.board));
+          if (answers !== undefined) await expectAnswers(world.clone(), answers);
+          // The invariants must hold after each step.
+          expect((await judge.findings(world, path)).map(findingText)).toEqual([]);
+        }
+      },
+    );
   });
 });
 

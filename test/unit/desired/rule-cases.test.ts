@@ -24,7 +24,7 @@ const suites = readdirSync(directory).map((name) => ({
 }));
 
 describe.each(suites)("validation across files ($name)", ({ cases }) => {
-  it.each(cases)("$name", ({ files, diagnostics, values, fine }) => {
+  it.each(cases)("gives exactly the expected diagnostics: $name", ({ files, diagnostics, values, fine }) => {
     if ((diagnostics.length === 0) !== (fine === true)) throw new Error("a case is fine or has diagnostics");
     const paths = { "roster/fleet.yaml": FLEET, ...files };
     expectLoaded(loadDesired(textFiles(paths)), diagnostics, values, "");

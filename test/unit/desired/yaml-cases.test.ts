@@ -33,7 +33,7 @@ const suites = readdirSync(directory).map((name) => ({
 }));
 
 describe.each(suites)("loading one YAML file ($name)", ({ cases }) => {
-  it.each(cases)("$name", (one) => {
+  it.each(cases)("gives the expected diagnostics or values: $name", (one) => {
     if (one.diagnostics.length + Object.keys(one.values).length === 0) throw new Error("the case expects nothing");
     const loaded = loadDesired(textFiles({ ...VALID, [one.file]: input(one) }));
     expectLoaded(loaded, one.diagnostics, one.values, one.file);

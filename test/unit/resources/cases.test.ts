@@ -23,7 +23,10 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type).filter((type) => readCa
       expect(new Set(cases.map((one) => one.name)).size).toBe(cases.length);
     });
 
-    it.each(cases.map((one) => [one.name, one] as const))("%s", (_name, one) => check(name, one));
+    it.each(cases.map((one) => [one.name, one] as const))(
+      "gives the expected finding and operations: %s",
+      (_name, one) => check(name, one),
+    );
   },
 );
 

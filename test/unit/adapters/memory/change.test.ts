@@ -147,7 +147,7 @@ describe("the simulated node's fence against concurrent runs", () => {
     ["calls steps stale when a first run came in between", seen, { epoch: 9, seen: null }, "stale", ""],
     ["calls steps stale when the fence is gone", null, { epoch: 9, seen }, "stale", ""],
   ];
-  it.each(cases)("%s", async (_what, fence, asked, kind, outcome) => {
+  it.each(cases)("decides by epoch whether a change may run, and %s", async (_what, fence, asked, kind, outcome) => {
     const web = node();
     web.fence = fence;
     const before = portrait(web);

@@ -73,7 +73,7 @@ const suites = readdirSync(directory).map((file) => ({
 }));
 
 describe.each(suites)("parcel registration checks ($file)", ({ cases }) => {
-  it.each(cases)("$name", (one) => {
+  it.each(cases)("block or pass the parcel as expected: $name", (one) => {
     const gates = Object.keys(one.blocked).sort();
     if ((gates.length === 0) !== (one.passes === true)) throw new Error("a case passes or is blocked");
     const plain = register(one, []);

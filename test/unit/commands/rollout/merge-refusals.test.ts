@@ -102,7 +102,7 @@ const REFUSED: readonly (readonly [code: string, hint: string, (world: World) =>
 describe.each([
   ["reconcile", reconcile],
   ["apply", apply],
-] as const)("%s", (_verb, run) => {
+] as const)("the safety checks of %s", (_verb, run) => {
   // fleet-state/2.closed-generation
   it.each(REFUSED)("exits 2 with %s before it contacts a node", async (code, hint, change) => {
     const world = await merged();

@@ -33,7 +33,7 @@ function edited(text: string, words: readonly string[]): string | readonly strin
 }
 
 describe("editing a node's YAML with node set", () => {
-  it.each(cases)("$name", ({ words, before, after, refused }) => {
+  it.each(cases)("produces the expected text or refusal: $name", ({ words, before, after, refused }) => {
     expect(edited(before, words)).toEqual(refused === undefined ? after : [refused]);
   });
 

@@ -130,7 +130,7 @@ describe("a second apply after an interrupted one", () => {
     ["a change of everything", { before, tampering: [], after }],
   ];
 
-  describe.each(pasts)("%s", (_name, past) => {
+  describe.each(pasts)("for %s", (_name, past) => {
     // An orphaned script behaves the same whatever the cause, so the second fault needs fewer cases.
     it.each([["link-lost", ORPHANS] as const, ["controller-killed", ORPHANS.slice(0, 2)] as const])(
       "reaches the same state as an uninterrupted apply, for %s at every operation",

@@ -22,7 +22,7 @@ function cellOf(given: StatusCase): BoardCell {
 }
 
 describe.each(suites)("a unit's status on a node ($name)", ({ cases }) => {
-  it.each(cases)("$name", (given) => {
+  it.each(cases)("is the expected board cell: $name", (given) => {
     expect(cellOf(given)).toMatchObject({ node: "web-01", unit: "role:edge", ...given.cell });
   });
 });
