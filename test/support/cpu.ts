@@ -2,14 +2,14 @@ import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { relative } from "node:path";
 import { afterAll, expect } from "vitest";
 
-// The CPU time of each file, for the summary of `npm test`: its process, the children that ended, and the fleets it booted, whose processes
-// are nobody's children (fleet.sh leaves a line for each).
+// Records the CPU time of each test file for the summary of `npm test`. It counts the process, its finished children,
+// and the fleets that it booted, which are not its children and are logged by fleet.sh.
 const directory = process.env.ROLLCALL_TEST_CPU;
 const counted = globalThis as { cpuBefore?: number };
 
 if (directory !== undefined && existsSync("/proc/self/stat"))
   afterAll(() => {
-    // proc(5): utime, stime, cutime and cstime, in hundredths.
+    // The fields are utime, stime, cutime and cstime, in hundredths of a second (proc(5)).
     const fields = readFileSync("/proc/self/stat", "utf8")
       .replace(/^.*\) /s, "")
       .split(" ")

@@ -14,7 +14,7 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
 
   catalogueContract(() => host);
 
-  it("a step that runs too long is a timeout, and its own status 125 is not", async () => {
+  it("a step that runs too long reports step-timeout, and one that exits 125 does not", async () => {
     const { repository } = host.fleet;
     const settings = repository.read("roster/fleet.yaml");
     repository.write({ "roster/fleet.yaml": settings.replace("user: ops,", "user: ops, step_timeout: 3s,") });
@@ -32,12 +32,12 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
     await host.applies([]);
   });
 
-  it("sync flushes only the named file", async () => {
+  it("the portable sync wrapper flushes only the named file", async () => {
     const script = `${portableTools}\nPATH=/run/noted; sync /etc/hostname`;
     expect(await host.sh(`mkdir /run/noted; ln -s /usr/bin/echo /run/noted/sync\n${script}`)).toBe("-d /etc/hostname");
   });
 
-  it("an agent starts, and its last output reaches the journal", async () => {
+  it("a terminal agent starts, and its last output reaches the journal", async () => {
     const settings = host.fleet.repository.read("roster/nodes/n1.yaml");
     const launch = { command: 'read -r word; echo "heard $word"; exit 1', restart: "never" };
     host.fleet.change({ "roster/nodes/n1.yaml": `${settings}agents: ${JSON.stringify([{ name: "echo", launch }])}\n` });
@@ -53,7 +53,7 @@ chmod +x /usr/local/bin/systemctl`);
     await host.applies([]);
   });
 
-  it("sshd survives a reload, and lockouts are rolled back", async () => {
+  it("sshd survives a reload, and changes that lock rollcall out are rolled back", async () => {
     await host.applies([
       { ...sshd("MaxAuthTries 5\n"), reloads: ["ssh.service"] },
       { type: "systemd_unit", name: "ssh.service", state: "started" },
@@ -68,7 +68,7 @@ chmod +x /usr/local/bin/systemctl`);
     expect(await host.node.ssh("sudo -n true")).toMatchObject({ code: 0 });
   });
 
-  it("a signed repository needs its key", async () => {
+  it("a signed apt repository is accepted only with the right key", async () => {
     const keys = await host.sh(`set -e; export GNUPGHOME=$(mktemp -d); cp -r /srv/apt /srv/signed; cd /srv/signed
 for name in vendor other; do gpg -q --batch --passphrase '' --quick-gen-key $name ed25519; gpg -a --export $name; echo @; done
 printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Packages | cut -c-64) $(wc -c <Packages) | gpg -u vendor --clearsign >InRelease
@@ -80,7 +80,7 @@ gpgconf --kill all`);
     expect(await host.sh("apt-cache policy demo-tool")).toContain("/srv/signed");
   });
 
-  it("ufw rules that close port 22 are loaded and rolled back", async () => {
+  it("a ufw rule change that closes port 22 is detected and rolled back", async () => {
     await host.sh(`set -e; sed -i 's/^IPV6=.*/IPV6=no/; s/^IPT_SYSCTL=/#&/' /etc/default/ufw
 ufw logging off; ufw default reject; ufw allow 22/tcp; ufw --force enable`);
     await host.fails(

@@ -5,12 +5,12 @@ import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { gitEach } from "../git-remote/git-in.ts";
 
-/** A real repository in a folder of its own, removed when the test has finished. */
+/** A real repository in a temporary directory, which is removed when the test finishes. */
 export interface GitFleet {
   readonly root: string;
   write(files: Readonly<Record<string, string | Uint8Array | null>>): void;
   git(...words: string[]): string;
-  /** Commits everything there is. */
+  /** Writes the files, commits all changes and returns the commit id. */
   commit(files?: Readonly<Record<string, string | Uint8Array | null>>): string;
 }
 

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { FileContent } from "../../../src/model/file-content.ts";
 import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 
-/** Desired files from memory; `reads` counts how often each was read. */
+/** Builds in-memory fleet files. `reads` counts how often each was read. */
 export function textFiles(
   files: Readonly<Record<string, string | Uint8Array>>,
 ): DesiredFiles & { reads: Map<string, number> } {
@@ -25,15 +25,15 @@ function content(path: string, data: string | Uint8Array, reads: Map<string, num
 
 export const FLEET = "version: 2\ngeneration: 42\n";
 
-/** With the secrets that roles of tests name. */
+/** A fleet file that lists the secrets which test roles reference. */
 export const FLEET_WITH_SECRETS = `${FLEET}secrets: { env: [A, KEY, OTHER, TOKEN] }\n`;
 
-/** The least that is a valid node. */
+/** Returns a minimal valid node. */
 export function node(name: string, more = ""): string {
   return `name: ${name}\nclass: server\naddress: ${name}.example.org\n${more}`;
 }
 
-/** The least that is a valid role; `resources` is the text after `resources:`. */
+/** Returns a minimal valid role. `resources` is the text after the resources key. */
 export function role(name: string, more = "", resources = " []"): string {
   return `role: ${name}\nversion: 1\ndescription: Test.\n${more}resources:${resources}\n`;
 }

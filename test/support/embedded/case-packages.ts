@@ -16,7 +16,7 @@ const demoConf = ["1.0", "2.0"].map((version) =>
   }),
 );
 
-/** What apt offers in the cases: the packages of the real fleet (test/fleet/node/apt-packages.sh) as far as they are told here. */
+/** The apt packages for the cases, a subset of the real fleet's (test/fleet/node/apt-packages.sh). */
 export const CASE_PACKAGES = [
   ...demoTool,
   ...demoConf,

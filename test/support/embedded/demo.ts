@@ -7,9 +7,9 @@ import { story } from "./demo/story.ts";
 import { type Audience, narrator, runQuietly, tell } from "./demo/tell.ts";
 
 /**
- * `npm start`: the main job for the reader to watch, by the real commands, over real SSH, on simulated nodes. Exit status 0
- * when the story came out as told, 1 when not, 130 when it was cut short. With `--stay` the fleet stays up afterwards.
- * `--full` plays the long tour instead.
+ * The `npm start` demo runs real commands over real SSH against simulated nodes. It exits 0 if everything went as
+ * scripted, 1 if not, and 130 if interrupted. `--stay` keeps the fleet running afterwards, and `--full` plays the long
+ * tour.
  */
 const here = dirname(fileURLToPath(import.meta.url));
 const say = narrator(process.stdout);
@@ -74,13 +74,16 @@ function conclude(): void {
   say.line(`The HTML board:         ${boardFile}`);
 }
 
-/** Nodes may still be at work for nobody; and whatever was cut off may have hidden the cursor. */
+/**
+ * Exits without waiting for nodes that are still working, and restores the cursor that an interrupted command may have
+ * hidden.
+ */
 function leaveAtOnce(): never {
   if (process.stdout.isTTY) process.stdout.write("\u001b[?25h");
   process.exit();
 }
 
-/** Until Ctrl-C. */
+/** Keeps the fleet running until Ctrl-C. */
 function stay({ repository, keyFile }: Stage): Promise<void> {
   say.line();
   say.line("The machines stay up until Ctrl-C. In another terminal:");
@@ -92,7 +95,7 @@ function stay({ repository, keyFile }: Stage): Promise<void> {
   });
 }
 
-/** The folder above that has a roster: of the repository, wherever in it this file was bundled to. */
+/** Finds the nearest parent directory with a roster, wherever in the repository this file was bundled. */
 function exampleFleet(from: string): string {
   if (existsSync(join(from, "roster", "fleet.yaml"))) return from;
   const above = dirname(from);

@@ -95,7 +95,7 @@ export function write(at: string): NodeOperation {
 
 const PROBER = unit("gyrum-prober.service");
 
-/** Three steps: a package, a file that makes a restart due, and the service. */
+/** Three steps: a package, a file that triggers a restart, and the service. */
 export const STEPS = [
   step([{ do: "install-package", name: "gyrum-prober", version: null, repair: false }]),
   step([{ do: "note-pending", unit: PROBER, how: "restart", because: ["file:/etc/a"] }, write("/etc/a")]),
@@ -106,7 +106,7 @@ export const STEPS = [
   ]),
 ];
 
-/** A controller's way to one node. */
+/** Returns a transport to one simulated node. */
 export function reach(web: MemoryNode, faults: readonly Fault[] = []): MemoryTransport {
   return new MemoryTransport(new Map([["web-01", web]]), faults);
 }
@@ -125,7 +125,7 @@ export function path(at: string) {
   return { path: at, hash: true, entries: true };
 }
 
-/** Everything that a person could tell two nodes apart by, but for who changed them and how long units have run. */
+/** Returns a node's comparable state, without which run changed it and how long its units have been running. */
 export function portrait(of: MemoryNode) {
   const files = of.files.entries().map(([at, entry]) => ({
     at,

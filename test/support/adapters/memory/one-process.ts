@@ -2,7 +2,7 @@ import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import type { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
 
-/** The way to the nodes of the process that has this store: they die together. */
+/** Wraps a transport so that it dies together with the store, as both would in one killed controller process. */
 export function inOneProcess(inner: Transport, store: MemoryStore): Transport {
   const alive = async <Answer>(call: () => Promise<Answer>): Promise<Answer> => {
     if (store.killed) throw new ControllerKilled("this controller was killed");

@@ -15,7 +15,7 @@ export function nodeNames(count: number): string[] {
 
 const RUN = "20261130T120000Z-000001";
 
-/** What a node of a fleet in order has: one proved role of a few resources, and one item that never goes away. */
+/** The state of a healthy node, with one applied role of a few resources. */
 export function stateText(node: string, at: string): string {
   const machine = sha256Hex(node);
   const made = { removal: null, on_release: "keep" as const };
@@ -67,7 +67,7 @@ export function reportText(node: string, note = ""): string {
   return nodeReportText({ v: 1, node, ...seen, digests, against, items: [item] });
 }
 
-/** A fleet has a few kinds of nodes, not ten thousand. */
+/** Nodes share ten digests, because a real fleet has only a few kinds of nodes. */
 function roleDigest(node: string): string {
   return sha256Hex(`role of ${node.slice(-1)}`);
 }

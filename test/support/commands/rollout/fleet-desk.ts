@@ -48,36 +48,39 @@ export interface Answer {
   readonly exit: number;
   readonly text: string;
   readonly document: Readonly<Record<string, unknown>>;
-  /** What follows each `next:`, in order, each once. */
+  /** The distinct commands that follow `next:`, in order. */
   readonly next: readonly string[];
 }
 
-/** A fleet in memory and every verb that tells of it: each call is a process of its own, a minute later. */
+/**
+ * An in-memory fleet with the commands that run on it. Each call acts as a new process, one minute after the previous
+ * one.
+ */
 export class FleetDesk {
   readonly refs = new MemoryRefs();
   readonly nodes: Map<string, MemoryNode>;
   files: Files;
   faults: readonly Fault[] = [];
-  /** Of the record; runs that are at work see what is added. */
+  /** Faults of the observed state store. Runs in progress also see faults that are added later. */
   readonly storeFaults: StoreFault[] = [];
-  /** Happens once, when a node was changed and the run goes on. */
+  /** Is called once, after the next change to a node and before the run continues. */
   afterVisit: (() => unknown) | null = null;
   secrets: Readonly<Record<string, string>> = {};
-  /** What this machine fetches for nodes that cannot. */
+  /** Downloads on the controller for nodes that cannot download themselves. */
   download: Download = async ({ url }) => `${url}: no answer`;
-  /** What people see while runs are at work. */
+  /** The progress events of all runs. */
   seen: ProgressEvent[] = [];
   /** Every change that was sent to a node. */
   readonly sent: SentSteps[] = [];
-  /** What the webhook was told. */
+  /** The events that were sent to the webhook. */
   readonly told: CloudEvent[] = [];
-  /** What main was when it was last reconciled; null: as it is now. */
+  /** The files of main at the last reconcile, or null if they are the current ones. */
   earlier: Files | null = null;
-  /** Whether runs are asked to end as soon as they begin. */
+  /** Whether runs are interrupted as soon as they start. */
   isInterrupted = false;
-  /** Whether the folder has a commit at all. */
+  /** Whether the repository has any commit. */
   hasHistory = true;
-  /** Whether main has what is in it. */
+  /** Whether the working tree is merged into main. */
   isMerged = true;
   nowMs = Date.parse("2026-11-30T10:00:00Z");
   readonly #clock = { now: () => new Date(this.nowMs) };
@@ -89,7 +92,7 @@ export class FleetDesk {
     this.files = files;
   }
 
-  /** An independent desk in the same state. */
+  /** Returns an independent copy in the same state. */
   clone(): FleetDesk {
     const copy = new FleetDesk([], this.files);
     for (const [name, node] of this.nodes) copy.nodes.set(name, copyOf(node));
@@ -140,7 +143,7 @@ export class FleetDesk {
     return answer;
   }
 
-  /** Whatever kind of unit it is about, `--at` says later what the board says now. */
+  /** Expects `--at` to reproduce the current board from observed state, for every kind of unit. */
   async #isRemembered(): Promise<void> {
     const ports = this.#doors();
     const applied = async (from: BoardPorts) => {
@@ -171,7 +174,7 @@ export class FleetDesk {
     return this.#answer(runNodeShow(this.#doors(), name));
   }
 
-  /** What `--at` says of the moment at which the record was as it is in `observed`. */
+  /** Returns what `--at` shows for the moment at which observed state was `observed`. */
   past(observed: MemoryBranch, name: string | null): Promise<Answer> {
     const ports = { ...this.#doors(), ...this.#past(observed) };
     const board = { unit: null, markdown: false, page: null };
@@ -263,7 +266,7 @@ export class FleetDesk {
   }
 
   #repository(): Repository {
-    // The same files are the same object, so that only the first command reads them.
+    // Identical files share one object, so only the first command parses them.
     const files = FILES.get(this.files) ?? textFiles(this.files);
     FILES.set(this.files, files);
     const commit = String(this.#commits).padStart(40, "c");
@@ -312,7 +315,7 @@ function roleFile(version: number, content: string, more: object = {}): string {
   return JSON.stringify({ role: "web", version: String(version), description: "Test.", resources, ...more });
 }
 
-/** A whole repository: `version` is that of the role and the generation. */
+/** The files of a whole repository. `version` is both the role's version and the generation. */
 export function fleetFiles(names: readonly string[], version: number, content: string, more: object = {}): Files {
   return {
     "roster/fleet.yaml": JSON.stringify({ version: "2", generation: String(version) }),

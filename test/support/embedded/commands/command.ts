@@ -4,16 +4,16 @@ import type { NodeFileSystem } from "../machine/file-system.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { NodeProcess } from "../machine/process.ts";
 
-/** What a program of a node can get at. */
+/** The parts of a simulated node that a program can access. */
 export interface NodeSystem {
   readonly machine: Machine;
   readonly node: MemoryNode;
-  /** As the process sees them. */
+  /** The file system as the process sees it. */
   readonly files: NodeFileSystem;
   readonly process: NodeProcess;
 }
 
-/** A program of a simulated node: what just-bash lacks, or does otherwise than Debian. */
+/** A program of a simulated node, for commands that just-bash lacks or implements differently from Debian. */
 export type NodeCommand = (
   args: readonly string[],
   shell: ResolvedCommandContext,
@@ -30,7 +30,7 @@ export function failed(message: string, exitCode = 1): ExecResult {
   return { stdout: "", stderr: `${message}\n`, exitCode };
 }
 
-/** Output of several parts of one program; the last failure is its status. */
+/** Concatenates the results of one program. The exit code is that of the last failure. */
 export function joined(results: readonly ExecResult[]): ExecResult {
   return {
     stdout: results.map((result) => result.stdout).join(""),
@@ -39,7 +39,7 @@ export function joined(results: readonly ExecResult[]): ExecResult {
   };
 }
 
-/** Runs another program of the node, arguments untouched, as `sudo`, `timeout` and the like do. */
+/** Runs another program with its arguments unchanged, as `sudo` and `timeout` do. */
 export async function runProgram(
   [program, ...args]: readonly string[],
   shell: ResolvedCommandContext,

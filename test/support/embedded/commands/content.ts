@@ -5,7 +5,7 @@ import type { NodeFileSystem } from "../machine/file-system.ts";
 import { failed, joined, type NodeCommand, printed } from "./command.ts";
 import { readOptions } from "./options.ts";
 
-/** With `--`, and of any bytes. */
+/** Unlike just-bash's version, this accepts `--` and binary content. */
 const sha256sum: NodeCommand = async (args, shell, { files }) => {
   const { operands } = readOptions(args, { short: "bt", long: ["binary", "text"] });
   const results: ExecResult[] = [];
@@ -20,18 +20,18 @@ const sha256sum: NodeCommand = async (args, shell, { files }) => {
   return joined(results);
 };
 
-/** A name with a backslash or a line break is escaped, and a backslash before the sum says so. */
+/** Escapes a name with a backslash or line break, and marks that with a backslash before the sum. */
 function sumLine(sum: string, name: string): string {
   const escaped = name.replaceAll("\\", "\\\\").replaceAll("\n", "\\n").replaceAll("\r", "\\r");
   return `${escaped === name ? "" : "\\"}${sum}  ${escaped}\n`;
 }
 
-/** just-bash hands bytes over as a string of one character each, of a type that hides it. */
+/** just-bash passes bytes as an opaque string with one character per byte. */
 function stdinBytes(stdin: unknown): Uint8Array {
   return Buffer.from(String(stdin), "latin1");
 }
 
-/** `cmp -s`: the exit status only. */
+/** Implements only `cmp -s`, which prints nothing. */
 const cmp: NodeCommand = async (args, shell, { files }) => {
   const [left = "", right = ""] = readOptions(args, { short: "s", long: ["silent", "quiet"] }).operands;
   const read = (name: string) =>
@@ -44,7 +44,7 @@ const cmp: NodeCommand = async (args, shell, { files }) => {
   }
 };
 
-/** Of any bytes, none included. */
+/** Unlike just-bash's version, this handles binary and empty input. */
 const base64: NodeCommand = async (args, shell, { files }) => {
   const options = readOptions(args, { short: "dw:i", long: ["decode", "wrap=", "ignore-garbage"] });
   const [name = "-"] = options.operands;
@@ -57,7 +57,7 @@ const base64: NodeCommand = async (args, shell, { files }) => {
   return printed(lines.map((line) => (width === 0 ? line : `${line}\n`)).join(""));
 };
 
-/** First lines or bytes; of several files only with `-q`. */
+/** Prints the first lines or bytes. Several files require `-q`. */
 const head: NodeCommand = async (args, shell, { files }) => {
   const options = readOptions(args, { short: "c:n:qv", long: ["bytes=", "lines=", "quiet", "silent", "verbose"] });
   const names = options.operands.length === 0 ? ["-"] : options.operands;
@@ -73,7 +73,7 @@ const head: NodeCommand = async (args, shell, { files }) => {
   return { ...joined(results), stdoutKind: "bytes", stdoutEncoding: "binary" };
 };
 
-/** `hex-bytes FILE`: the first of them, as `od -tx1` prints them. */
+/** `hex-bytes FILE` prints the first 20 bytes as `od -tx1` does. */
 const hexBytes: NodeCommand = async ([name = ""], shell, { files }) => {
   const bytes = await bytesAt(files, path.resolve(shell.cwd, name));
   if (bytes === null) return failed(`hex-bytes: ${name}: No such file or directory`);
@@ -94,7 +94,7 @@ function bytesAt(files: NodeFileSystem, file: string): Promise<Uint8Array | null
   return files.readFileBuffer(file).catch(() => null);
 }
 
-/** Output that is no text: just-bash wants one character a byte. */
+/** Returns binary output, for which just-bash expects one character per byte. */
 function printedBytes(bytes: Buffer): ExecResult {
   return { stdout: bytes.toString("latin1"), stderr: "", exitCode: 0, stdoutKind: "bytes", stdoutEncoding: "binary" };
 }

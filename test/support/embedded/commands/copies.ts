@@ -6,7 +6,7 @@ import { readOptions } from "./options.ts";
 
 const LONG = ["archive", "link", "parents", "recursive", "force", "attributes-only", "preserve=", "no-preserve="];
 
-/** With `-a`, which just-bash does not know; a hard link is a copy. */
+/** Adds `-a`, which just-bash lacks. A hard link becomes a copy. */
 const cp: NodeCommand = async (args, shell, { files }) => {
   const options = readOptions(args, { short: "aflprRT", long: LONG });
   if (options.unknown !== null) return failed(`cp: unrecognized option '${options.unknown}'`);

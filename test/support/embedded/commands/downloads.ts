@@ -5,7 +5,7 @@ import { readOptions } from "./options.ts";
 
 const LONG = ["retry=", "connect-timeout=", "speed-time=", "proto="];
 
-/** Into the file behind `-o`; the network has the example fleet's releases and nothing else. */
+/** Downloads to the file given with `-o`. Only the example fleet's releases exist. */
 const curl: NodeCommand = async (args, shell, { files }) => {
   const options = readOptions(args, { short: "sSfLo:w:C:", long: LONG });
   const [url = ""] = options.operands;

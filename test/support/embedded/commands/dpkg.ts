@@ -4,7 +4,7 @@ import { installPackage, removePackage } from "../../../../src/simulation/packag
 import { DONE, failed, joined, type NodeCommand, printed } from "./command.ts";
 import { type GivenOptions, readOptions } from "./options.ts";
 
-/** What `dpkg --print-architecture` says of every node here. */
+/** The output of `dpkg --print-architecture` on every simulated node. */
 const NATIVE = "amd64";
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: dpkg-query's own placeholders
@@ -23,7 +23,7 @@ const dpkgQuery: NodeCommand = (args, _shell, { node }) => {
   ]);
 };
 
-/** `name`, `name:architecture`, either with the wildcards of a shell. */
+/** Matches `name` or `name:architecture`, both with shell wildcards. */
 function matches(one: InstalledPackage, pattern: string): boolean {
   const [name = "", architecture = "*"] = pattern.split(":");
   return globs(name, one.name) && globs(architecture, one.architecture);
@@ -37,7 +37,7 @@ function globs(pattern: string, text: string): boolean {
   return new RegExp(`^${expression}$`).test(text);
 }
 
-/** `${field}`, `${field;width}` and the escapes of dpkg-query(1). */
+/** Expands `${field}`, `${field;width}` and the escapes of dpkg-query(1). */
 function formatted(one: InstalledPackage, format: string): string {
   const fields: Readonly<Record<string, string>> = {
     Package: one.name,
@@ -68,7 +68,7 @@ const dpkg: NodeCommand = async (args, shell, system) => {
   return failed(`dpkg: error: unknown option ${args[0] ?? ""}`, 2);
 };
 
-/** Ends what an earlier run left half done, as `dpkg --configure -a`. */
+/** Finishes interrupted installations, as `dpkg --configure -a` does. */
 function configureAll(node: MemoryNode): ExecResult {
   const unfinished = [...node.packages.values()].filter(
     ({ status }) => status === "unpacked" || status === "half-configured",
@@ -89,7 +89,7 @@ const VERSION_RELATIONS: Readonly<Record<string, (order: number) => boolean>> = 
   gt: (order) => order > 0,
 };
 
-/** Enough of Debian's order for the packages here: numbers by value, all else as text. */
+/** Approximates Debian's version order by comparing numbers by value and everything else as text. */
 function compareVersions([left = "", relation = "", right = ""]: readonly string[]): ExecResult {
   const holds = VERSION_RELATIONS[relation];
   if (holds === undefined) return failed(`dpkg: error: --compare-versions bad relation '${relation}'`, 2);
@@ -124,7 +124,7 @@ const aptGet: NodeCommand = async (args, _shell, system) => {
   return joined(names.map((name) => answerTo(change(system.node, verb, name, options))));
 };
 
-/** Every installed package of which apt has a newer version. */
+/** Upgrades every installed package that has a newer version. */
 function upgrade(node: MemoryNode, isSimulated: boolean): ExecResult {
   const newer = [...node.packages.values()].flatMap(({ name, version, status }) => {
     const candidate = node.repository.findLast((one) => one.name === name)?.version;

@@ -39,14 +39,14 @@ async function changeOwner(
   if (group !== "" && !node.groups.has(group)) return failed(`${name}: invalid group: '${group}'`);
   return forEachFile(name, names, cwd, async (file) => {
     await files.change(file, { ...(owner === "" ? {} : { owner }), ...(group === "" ? {} : { group }) });
-    // chown(2) takes the set-id bits away from what is not a directory.
+    // chown(2) clears the set-id bits of anything but a directory.
     const stat = await files.stat(file);
     if (!stat.isDirectory) await files.chmod(file, stat.mode & 0o1777);
     return DONE;
   });
 }
 
-/** Copies one file, or makes directories with `-d`; `-m`, `-o`, `-g` as given. */
+/** Copies one file, or creates directories with `-d`. It supports `-m`, `-o` and `-g`. */
 const install: NodeCommand = async (args, shell, system) => {
   const options = readOptions(args, { short: "dDm:o:g:T", long: ["mode=", "owner=", "group="] });
   const mode = applyMode(options.value("m", "mode") ?? "0755", 0);
@@ -104,7 +104,7 @@ const mktemp: NodeCommand = async (args, shell, system) => {
   return printed(`${file}\n`);
 };
 
-/** Into a directory that is the target, unless `-T` says that it is not to be one. */
+/** Moves into the target if that is a directory, unless `-T` is given. */
 const mv: NodeCommand = async (args, shell, { files }) => {
   const options = readOptions(args, { short: "fTnvt:", long: ["no-target-directory", "force"] });
   const into = options.value("t");
@@ -123,12 +123,12 @@ const mv: NodeCommand = async (args, shell, { files }) => {
   });
 };
 
-/** Or a link to one. */
+/** A symlink to a directory also counts. */
 async function isDirectory(files: NodeFileSystem, file: string): Promise<boolean> {
   return (await files.stat(file).catch(() => null))?.isDirectory === true;
 }
 
-/** Links themselves, dangling ones too. */
+/** Removes symlinks themselves, including dangling ones. */
 const rm: NodeCommand = (args, shell, { files }) => {
   const options = readOptions(args, { short: "frRv", long: ["force", "recursive"] });
   const recursive = options.has("r", "R", "recursive");
@@ -143,7 +143,7 @@ const rm: NodeCommand = (args, shell, { files }) => {
   });
 };
 
-/** Flushing is all one in memory; a file that is not there is still an error. */
+/** There is nothing to flush in memory, but a missing file is still an error. */
 const sync: NodeCommand = (args, shell, system) =>
   forEachFile("sync", readOptions(args, { short: "df" }).operands, shell.cwd, async (file) => {
     await system.files.stat(file);

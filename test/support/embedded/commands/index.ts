@@ -10,7 +10,7 @@ import { STAT_COMMANDS } from "./stat.ts";
 import { journalctl, systemctl } from "./systemctl.ts";
 import { runningTmux } from "./tmux.ts";
 
-/** Every program that a node has beside those of just-bash, or instead of them. */
+/** The programs that a node adds to those of just-bash, or replaces. */
 export const NODE_COMMANDS: Readonly<Record<string, NodeCommand>> = {
   ...CONTENT_COMMANDS,
   ...COPY_COMMANDS,

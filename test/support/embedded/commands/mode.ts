@@ -1,7 +1,7 @@
 const BITS: Readonly<Record<string, number>> = { r: 4, w: 2, x: 1 };
 const SHIFTS: Readonly<Record<string, number>> = { u: 6, g: 3, o: 0 };
 
-/** `0640`, `u=rw,go=r`, `a+x` applied to a mode; special bits by number only. */
+/** Applies a mode such as `0640`, `u=rw,go=r` or `a+x`. Special bits are supported only in numeric form. */
 export function applyMode(wanted: string, before: number): number {
   if (/^[0-7]+$/.test(wanted)) return Number.parseInt(wanted, 8);
   return wanted.split(",").reduce(applyClause, before);

@@ -1,21 +1,21 @@
-/** What was given to a program: options with their values in order, operands, and the first option it does not know. */
+/** A program's parsed arguments: options with their values, operands, and the first unknown option. */
 export interface GivenOptions {
   readonly operands: readonly string[];
   has(...names: string[]): boolean;
-  /** The last value given under one of the names. */
+  /** Returns the last value given under any of the names. */
   value(...names: string[]): string | undefined;
   all(name: string): readonly string[];
   readonly unknown: string | null;
 }
 
 interface Wanted {
-  /** As for getopt(3): `a:b` is -a VALUE and -b. A leading `+` ends options at the first operand. */
+  /** A getopt(3) string, in which `a:b` means -a VALUE and -b. A leading `+` ends options at the first operand. */
   readonly short: string;
   /** Long names, with `=` after those that take a value. */
   readonly long?: readonly string[];
 }
 
-/** Reads options as GNU programs do: clustered, values joined or apart, `--` ends them. */
+/** Parses options as GNU programs do, with clusters, attached or separate values, and `--` as the end. */
 export function readOptions(args: readonly string[], wanted: Wanted): GivenOptions {
   const given: [string, string][] = [];
   const operands: string[] = [];
@@ -41,7 +41,7 @@ export function readOptions(args: readonly string[], wanted: Wanted): GivenOptio
   };
 }
 
-/** Returns the option when it is not known. */
+/** Returns the argument if the option is unknown. */
 function readLong(arg: string, long: readonly string[], queue: string[], given: [string, string][]): string[] {
   const [name = "", ...rest] = arg.slice(2).split("=");
   const takesValue = long.includes(`${name}=`);

@@ -3,7 +3,7 @@ import { type NodeProcess, setUmask } from "../machine/process.ts";
 import { DONE, failed, type NodeCommand, printed, runProgram } from "./command.ts";
 import { readOptions } from "./options.ts";
 
-/** Only EXIT is ever raised here: there are no signals. */
+/** Supports only EXIT, because simulated nodes have no signals. */
 const trap: NodeCommand = ([action, ...signals], _shell, { process }) => {
   if (signals.includes("EXIT") || signals.includes("0"))
     process.exitTrap = action === "-" || action === "" ? null : (action ?? null);
@@ -19,19 +19,22 @@ const umask: NodeCommand = ([mask], shell, { process }) => {
 
 const ulimit: NodeCommand = () => DONE;
 
-/** `kill -0 PID` asks whether it runs; no other signal arrives. */
+/** Only checks whether the process exists, as `kill -0` does. No signal is delivered. */
 const kill: NodeCommand = (args, _shell, { machine }) => {
   const pids = args.filter((arg) => /^[0-9]+$/.test(arg) && arg !== "0").map(Number);
   const gone = pids.find((pid) => !machine.running.has(pid));
   return gone === undefined ? DONE : failed(`kill: (${gone}) - No such process`);
 };
 
-/** Locks on descriptors below this one belong to a subshell, and just-bash does not tell when one ends: not kept. */
+/**
+ * Locks on lower descriptors belong to subshells. They are not held, because just-bash does not report when a subshell
+ * ends.
+ */
 const FIRST_KEPT = 9;
 
 /**
- * A lock goes by the number of its descriptor, since a program here cannot always see what is behind one. It is let go
- * when the process ends; a shared one is tried but not kept.
+ * Identifies a lock by its descriptor number, because a simulated program cannot always see the file behind it. The
+ * lock is released when the process ends. A shared lock is tested but not held.
  */
 const flock: NodeCommand = async (args, shell, { machine, process }) => {
   const options = readOptions(args, {
@@ -55,15 +58,15 @@ const flock: NodeCommand = async (args, shell, { machine, process }) => {
   return DONE;
 };
 
-/** What would go on by itself is not begun: a guard here never goes back. */
+/** Starts nothing in the background, so a rollback guard never fires on a simulated node. */
 const systemdRun: NodeCommand = () => DONE;
 
-/** Runs the program and waits for it: nothing here outlives its session. */
+/** Runs the program and waits for it, because nothing on a simulated node outlives its session. */
 const setsid: NodeCommand = (args, shell) => runProgram(readOptions(args, { short: "+fwc" }).operands, shell);
 
 const nohup: NodeCommand = (args, shell) => runProgram(args, shell);
 
-/** Becomes root for whom the node's sudoers say so (they say so of every login here). */
+/** Runs the program as root. Every login on a simulated node may use sudo. */
 const sudo: NodeCommand = (args, shell, { process }) => {
   const options = readOptions(args, { short: "+nHEkp:u:" });
   return runAs(options.value("u") ?? "root", options.operands, shell, process);
@@ -87,8 +90,8 @@ async function runAs(user: string, program: readonly string[], shell: ResolvedCo
 }
 
 /**
- * The marks of begin and progress of rollcall's framing (src/shell/framing.ts) leave at once; just-bash keeps all other
- * output until the script has ended.
+ * Sends the begin and progress markers of rollcall's framing (src/shell/framing.ts) at once. just-bash buffers all
+ * other output until the script ends.
  */
 const printf: NodeCommand = async (args, shell, { process }) => {
   const result = (await shell.origCommand?.([...args])) ?? DONE;

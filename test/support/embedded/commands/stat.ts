@@ -6,7 +6,7 @@ import { readOptions } from "./options.ts";
 
 const TYPE_BITS = { directory: 0o040000, link: 0o120000, other: 0o020000, file: 0o100000 };
 
-/** coreutils' stat: does not follow a link unless told, and knows who owns what. */
+/** Behaves like coreutils' stat, which reports owners and follows symlinks only with `-L`. */
 const stat: NodeCommand = async (args, shell, system) => {
   const options = readOptions(args, { short: "c:Lt", long: ["format=", "printf=", "dereference"] });
   const escapes = options.value("printf");
@@ -25,7 +25,7 @@ const stat: NodeCommand = async (args, shell, system) => {
   return joined(results);
 };
 
-/** By format letter; null when nothing is there. Times and inodes are not modelled: `?`. */
+/** Returns the values by format letter, or null for a missing file. Times and inodes are not modelled. */
 async function statValues(
   { files, node }: NodeSystem,
   file: string,
@@ -50,7 +50,7 @@ async function statValues(
   };
 }
 
-/** As with QUOTING_STYLE=c. */
+/** Quotes a name as QUOTING_STYLE=c does. */
 function quoted(name: string): string {
   return JSON.stringify(name);
 }

@@ -82,7 +82,7 @@ export const systemctl: NodeCommand = (args, _shell, { node }) => {
   }
 };
 
-/** Words of `is-enabled` that come with exit status 0. */
+/** The `is-enabled` states for which the exit status is 0. */
 const ENABLED_WORDS = ["enabled", "enabled-runtime", "static", "alias", "indirect", "generated"];
 
 function act(
@@ -126,12 +126,12 @@ function words(
   return { stdout, stderr: "", exitCode: found.some((text) => good.includes(text)) ? 0 : exitCode };
 }
 
-/** Of every service that runs. */
+/** The main PID of every running service. */
 export const MAIN_PID = "4711";
 
 type Properties = ReturnType<typeof properties>;
 
-/** In systemd's own order, which is not the asked one. */
+/** Returns the properties in systemd's own order, regardless of the requested order. */
 function properties(node: MemoryNode, unit: UnitName) {
   const fact = answerQueries(node, { ...NO_QUERIES, units: [unit] }).units.get(unitKey(unit));
   if (fact === undefined) throw new Error(`no answer about ${unit.name}`);
@@ -171,7 +171,7 @@ function yesNo(value: boolean): string {
   return value ? "yes" : "no";
 }
 
-/** `--user`, or `--machine=LOGIN@.host --user`. */
+/** Returns the user that `--user` or `--machine=LOGIN@.host --user` selects, or null for the system manager. */
 function managerOf(options: GivenOptions): string | null {
   if (!options.has("user")) return null;
   return options.value("machine", "M")?.split("@")[0] ?? "root";

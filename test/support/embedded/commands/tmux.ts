@@ -2,7 +2,7 @@ import { terminalsOf } from "../../../../src/adapters/memory/terminals.ts";
 import { type NodeCommand, printed } from "./command.ts";
 import { MAIN_PID } from "./systemctl.ts";
 
-/** `tmux … list-sessions -F FORMAT` of the server that the agents have. */
+/** Simulates `tmux … list-sessions -F FORMAT` on the agents' server. */
 export const runningTmux: NodeCommand = (args, _shell, { node }) => {
   const format = args.at(-1) ?? "";
   const lines = terminalsOf(node).sessions.map(({ name, fleet, run, projection, attached }) => {

@@ -8,25 +8,25 @@ import { BROKEN_RELEASE } from "../example-releases.ts";
 import { type EmbeddedFleet, startEmbeddedFleet } from "../fleet.ts";
 import { commitAll, copyFleetRepository, declaredNodes, gitEnvironment } from "../fleet-repository.ts";
 
-/** All that the story needs: nodes, the repository that declares them, and how rollcall is started. */
+/** Everything that the demo needs: the nodes, their repository and the command that starts rollcall. */
 export interface Stage {
   readonly fleet: EmbeddedFleet;
-  /** Where the story's own pull requests lie. */
+  /** The directory with the parcels that the demo adds. */
   readonly drafts: string;
   /** The fleet repository. */
   readonly repository: string;
   readonly keyFile: string;
-  /** Program and first arguments; the verb follows. */
+  /** The program and its first arguments, to which the command is appended. */
   readonly rollcall: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
-  /** Ends the nodes and leaves nothing behind. */
+  /** Stops the nodes and removes all temporary files. */
   strike(): Promise<void>;
 }
 
-/** Long enough for the eye to follow apt, milliseconds. */
+/** How long apt takes in milliseconds, which is slow enough to watch. */
 const APT_MS = 200;
 
-/** `example`: the fleet directory to copy; `main`: rollcall's bundle. */
+/** `example` is the fleet directory to copy, and `main` is rollcall's bundle. */
 export async function setStage(example: string, main: string): Promise<Stage> {
   const plans = declaredNodes(example).map((name) => {
     const installed = [...EXAMPLE_OUTDATED, ...(EXAMPLE_INSTALLED[name] ?? [])];

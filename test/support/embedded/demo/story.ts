@@ -1,16 +1,16 @@
 import type { EmbeddedFleet } from "../fleet.ts";
 
-/** One step of the story: what the reader is told, what is done, and what must have come of it. */
+/** One step of the demo, with its narration, its action and the expected result. */
 export interface Scene {
   readonly title: string;
   /** Plain lines, at most 100 characters each. */
   readonly says: readonly string[];
   readonly does: RollcallCommand | AtTheConsole | MergedChange | ProposedEdit | { readonly kind: "comment" };
-  /** Looks at the nodes from inside; a sentence when they are not as told, else null. */
+  /** Checks the nodes directly. Returns a message if they are not as expected, and otherwise null. */
   readonly proof?: (fleet: EmbeddedFleet) => Promise<string | null>;
 }
 
-/** A command that the reader could type, and the exit status that the story needs. */
+/** A command that the reader could type, and its expected exit status. */
 export interface RollcallCommand {
   readonly kind: "rollcall";
   readonly args: readonly string[];
@@ -27,20 +27,20 @@ export interface ProposedEdit {
   readonly to: string;
 }
 
-/** Somebody works on a node by hand. */
+/** Commands that an operator runs on a node by hand. */
 export interface AtTheConsole {
   readonly kind: "console";
   readonly node: string;
   readonly lines: readonly string[];
 }
 
-/** A pull request that was reviewed and merged: what it changed in files of the repository. */
+/** The file changes of a merged pull request. */
 export interface MergedChange {
   readonly kind: "merge";
   readonly message: string;
-  /** A new parcel: a folder beside the story. */
+  /** The name of a new parcel, whose directory is next to this file. */
   readonly adds?: string;
-  /** In each file `from` stands exactly once. */
+  /** `from` must occur exactly once in its file. */
   readonly edits: readonly { readonly path: string; readonly from: string; readonly to: string }[];
 }
 
