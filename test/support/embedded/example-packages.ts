@@ -5,7 +5,7 @@ import {
   repositoryPackage,
 } from "../../../src/simulation/packages/package-repository.ts";
 
-/** What apt offers to the nodes of the example fleet: as much of the real packages as the roles there can see. */
+/** The apt packages for the example fleet's nodes. They model as much of the real packages as the roles use. */
 export const EXAMPLE_PACKAGES: readonly RepositoryPackage[] = [
   repositoryPackage({
     name: "chrony",
@@ -85,13 +85,13 @@ export const EXAMPLE_PACKAGES: readonly RepositoryPackage[] = [
   repositoryPackage({ name: "telnetd", version: "0.17+2.4-2+deb12u1", files: [program("/usr/sbin/telnetd")] }),
 ];
 
-/** What some nodes of the example fleet already have when rollcall first sees them. */
+/** The packages that some example nodes already have before rollcall first runs. */
 export const EXAMPLE_INSTALLED: Readonly<Record<string, readonly string[]>> = {
   "db-02": ["chrony", "telnetd"],
   "web-02": ["apache2"],
 };
 
-/** On every node, and older than what apt has by now. */
+/** Packages that every node has in an older version than apt offers. */
 export const EXAMPLE_OUTDATED = ["openssl=3.0.14-1~deb12u2"];
 
 function program(path: string): PackageFile {

@@ -13,7 +13,7 @@ export function declaredNodes(repository: string): string[] {
     .sort();
 }
 
-/** Copies the desired state of one repository into another folder and says there where the embedded nodes really are. */
+/** Copies a repository's fleet files to another directory, and points the nodes at their embedded servers. */
 export function copyFleetRepository(from: string, to: string, nodes: readonly EmbeddedNode[]): void {
   for (const directory of ["roster", "host-roles", "parcels"]) {
     if (existsSync(join(from, directory))) cpSync(join(from, directory), join(to, directory), { recursive: true });
@@ -21,7 +21,7 @@ export function copyFleetRepository(from: string, to: string, nodes: readonly Em
   writeKnownHosts(to, nodes);
   for (const node of nodes) {
     const file = join(to, "roster", "nodes", `${node.name}.yaml`);
-    // As written (failsafe: nothing is read as a number or a date), but for where the node is found.
+    // The failsafe schema keeps all values as written, so only the connection settings change.
     const document = parseDocument(readFileSync(file, "utf8"), { schema: "failsafe" });
     document.set("address", "127.0.0.1");
     document.set("port", String(node.port));
@@ -36,7 +36,7 @@ function writeKnownHosts(repository: string, nodes: readonly EmbeddedNode[]): vo
   writeFileSync(join(repository, "roster", "known_hosts"), lines.join(""));
 }
 
-/** Commits all of a folder on main, making it a git repository if it is none. */
+/** Commits everything in a directory to main, and initializes the repository if necessary. */
 export async function commitAll(directory: string, message: string): Promise<void> {
   const run = (...args: string[]) =>
     promisify(execFile)("git", ["-c", "core.hooksPath=", "-c", "commit.gpgsign=false", ...args], {
@@ -56,7 +56,7 @@ export async function commitAll(directory: string, message: string): Promise<voi
   }
 }
 
-/** Without the variables by which a git that runs us (in a hook, say) would turn ours to its own repository. */
+/** Drops the GIT_ variables, with which a calling git hook would redirect these commands to its own repository. */
 export function gitEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("GIT_")));
 }

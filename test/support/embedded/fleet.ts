@@ -4,32 +4,32 @@ import { type KeyPair, newKeyPair } from "./ssh-keys.ts";
 import { type SshServer, startSshServer } from "./ssh-server.ts";
 
 export interface EmbeddedNodePlan extends NodeSeed {
-  /** How long apt takes for one call, milliseconds; 0 when not given. */
+  /** How long one apt call takes, in milliseconds. The default is 0. */
   readonly aptMs?: number;
-  /** Its sudoers do not know the login. */
+  /** Whether sudo refuses the login user. */
   readonly refusesSudo?: boolean;
 }
 
-/** A node of the embedded fleet as a test or the demo sees it: from outside over SSH, from inside by these. */
+/** A node of the embedded fleet, which tests and the demo can reach over SSH or directly. */
 export interface EmbeddedNode {
   readonly name: string;
   readonly port: number;
-  /** `[127.0.0.1]:PORT ssh-ed25519 …`, a line of known_hosts. */
+  /** The node's known_hosts line, such as `[127.0.0.1]:PORT ssh-ed25519 …`. */
   readonly knownHostsLine: string;
   readonly machine: Machine;
-  /** As root at the console: looks at the node, or tampers with it. */
+  /** Runs a script as root without SSH, to inspect or modify the node. */
   shell(script: string): Promise<Ran>;
-  /** Nothing listens any more, and connections that stand are cut. */
+  /** Stops listening and closes all open connections. */
   unplug(): Promise<void>;
   plugIn(): Promise<void>;
 }
 
 export interface EmbeddedFleet {
-  /** In the order of the plan. */
+  /** The nodes in the order in which they were given. */
   readonly nodes: readonly EmbeddedNode[];
-  /** The one login of every node; it may become root with `sudo -n`. */
+  /** The only login user of every node. It may become root with `sudo -n`. */
   readonly user: string;
-  /** Opens every node. */
+  /** The SSH key that every node accepts. */
   readonly clientKey: KeyPair;
   node(name: string): EmbeddedNode;
   close(): Promise<void>;
@@ -38,8 +38,8 @@ export interface EmbeddedFleet {
 const LOGIN = "deploy";
 
 /**
- * Starts simulated nodes, each an SSH server on a port of its own of 127.0.0.1, all in this process. They know little
- * (README.md of this folder says what), but what they know is enough for the whole loop over real connections.
+ * Starts simulated nodes in this process, each with an SSH server on its own port of 127.0.0.1. They support enough for
+ * check and apply over real connections. README.md in this directory lists the limits.
  */
 export async function startEmbeddedFleet(plans: readonly EmbeddedNodePlan[]): Promise<EmbeddedFleet> {
   const clientKey = newKeyPair();

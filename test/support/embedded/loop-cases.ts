@@ -3,22 +3,22 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 
-/** One node, what was done to it before, what is declared for it, and what becomes of it. */
+/** One test case: a node's initial state, its declared resources and the expected results. */
 export interface LoopCase {
   readonly name: string;
-  /** Runs as root on the node first. */
+  /** A script that runs as root on the node first. */
   readonly given?: string;
-  /** Records of one role. */
+  /** The resources of the node's role. */
   readonly resources: readonly Record<string, unknown>[];
-  /** Items of the first check, as `brief` writes them. */
+  /** The expected items of the first check, as `brief` formats them. */
   readonly check: readonly string[];
-  /** Of the apply; `converged` when not given. */
+  /** The expected outcome of the apply. The default is `converged`. */
   readonly outcome?: string;
-  /** A word of its message. */
+  /** Text that the outcome's message must contain. */
   readonly says?: string;
-  /** Items of the last check; none when not given. */
+  /** The expected items of the last check. The default is none. */
   readonly left?: readonly string[];
-  /** Runs as root on the node at the end, and what it prints. */
+  /** A script that runs as root on the node at the end. `prints` is its expected output. */
   readonly then?: string;
   readonly prints?: string;
 }
@@ -33,7 +33,7 @@ export function readLoopCases(): (LoopCase & { readonly node: string })[] {
   });
 }
 
-/** A fleet repository with one node and one role a case, both under the node's name. */
+/** Writes a fleet repository with one node and one role per case, both named after the node. */
 export function writeCaseRepository(cases: readonly (LoopCase & { readonly node: string })[]): string {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-cases-"));
   const put = (file: string, value: unknown) =>

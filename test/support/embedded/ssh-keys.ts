@@ -1,9 +1,9 @@
 import { newKeyPair as newPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
 
 export interface KeyPair {
-  /** OpenSSH format. */
+  /** The private key in OpenSSH format. */
   readonly privateKey: string;
-  /** `ssh-ed25519 AAAA…`. */
+  /** The public key, such as `ssh-ed25519 AAAA…`. */
   readonly publicKey: string;
 }
 

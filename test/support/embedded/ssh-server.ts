@@ -4,7 +4,7 @@ import ssh2 from "ssh2";
 import type { Machine, Ran } from "./machine/machine.ts";
 import type { KeyPair } from "./ssh-keys.ts";
 
-/** The one account of a node. */
+/** The only account of a node. */
 export interface Login {
   readonly user: string;
   readonly publicKey: string;
@@ -13,18 +13,18 @@ export interface Login {
 
 export interface SshServer {
   readonly port: number;
-  /** Cuts every connection and frees the port; a later `listen` takes the same port again. */
+  /** Closes all connections and frees the port. A later `listen` reuses the same port. */
   close(): Promise<void>;
   listen(): Promise<void>;
 }
 
-/** sshd for one machine: public key logins, `exec`, and forwarding for nodes that are reached by way of it. */
+/** Starts an SSH server for one machine, with public key logins, `exec`, and forwarding for use as a jump host. */
 export async function startSshServer(machine: Machine, hostKey: KeyPair, login: Login): Promise<SshServer> {
   const connections = new Set<Connection>();
   const server = new ssh2.Server({ hostKeys: [hostKey.privateKey], ident: "embedded" }, (connection) => {
     connections.add(connection);
     connection.on("close", () => connections.delete(connection));
-    // A client that hangs up in the middle is no fault of the node.
+    // A client that disconnects midway is not an error of the node.
     connection.on("error", () => {});
     connection.on("authentication", (context) => authenticate(context, login));
     connection.on("session", (accept) => {
@@ -73,12 +73,12 @@ function isWelcome(context: AuthContext, login: Login): boolean {
   if (allowed instanceof Error) throw allowed;
   const key = Array.isArray(allowed) ? allowed[0] : allowed;
   if (key === undefined || !key.getPublicSSH().equals(context.key.data)) return false;
-  // Without a signature the client only asks whether this key would do.
+  // Without a signature, the client is only asking whether this key would be accepted.
   if (context.signature === undefined || context.blob === undefined) return true;
   return key.verify(context.blob, context.signature, context.hashAlgo) === true;
 }
 
-/** A login shell that says something and gives way to one that reads its script from stdin, as root by way of sudo or not. */
+/** Matches the login command, which prints a greeting and execs a shell that reads stdin, with or without sudo. */
 const SHELL_ON_STDIN = /^(?:echo ([\w-]+); )?(?:exec )?(sudo -n (?:-- )?)?\/bin\/sh -s$/;
 
 const SUDO_REFUSAL: Ran = { exitCode: 1, stdout: "", stderr: "sudo: a password is required\n" };
@@ -86,7 +86,7 @@ const SUDO_REFUSAL: Ran = { exitCode: 1, stdout: "", stderr: "sudo: a password i
 function serveExec(machine: Machine, login: Login, command: string, channel: ServerChannel): void {
   const pieces: Buffer[] = [];
   channel.on("data", (piece: Buffer) => pieces.push(piece));
-  // A stream that is cut has no end: nothing runs, as no shell would run a command that it has half of.
+  // A truncated stream never emits `end`, so nothing runs, just as a real shell would not run half a command.
   channel.on("end", () => {
     execute(machine, login, command, Buffer.concat(pieces), channel).then(
       (ran) => answer(channel, ran),

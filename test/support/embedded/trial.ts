@@ -27,14 +27,14 @@ export interface Trial {
   readonly fleet: EmbeddedFleet;
   check(...nodes: string[]): Promise<CheckResult>;
   apply(...nodes: string[]): Promise<CheckResult>;
-  /** What a node answers to all that its roles ask: over SSH, and by the model behind its shell. */
+  /** Returns a node's facts for all its roles twice: as read over SSH, and from the underlying model. */
   observe(node: string): Promise<{ readonly answered: Observation; readonly model: NodeFacts }>;
-  /** Of the last run. */
+  /** The progress events of the last run. */
   readonly progress: readonly ProgressEvent[];
   close(): Promise<void>;
 }
 
-/** `repository`: the fleet repository whose nodes are embedded; their addresses are put in a copy. */
+/** Embeds the nodes of `repository`, and writes their addresses into a copy of it. */
 export async function startTrial(repository: string, plans: readonly EmbeddedNodePlan[]): Promise<Trial> {
   const fleet = await startEmbeddedFleet(plans);
   const directory = mkdtempSync(join(tmpdir(), "rollcall-embedded-"));
@@ -99,13 +99,13 @@ async function withContext<Result>(
   }
 }
 
-/** `verb resource`, with what rides on the verb: what a person would read. */
+/** Formats an item as `verb resource`, with any accompanying enable, restart or reload. */
 function brief({ action_to_apply: { verb, params }, resource, severity }: DriftItem): string {
   const riders = ["enable", "restart", "reload"].filter((rider) => params[rider] === true && rider !== verb);
   return `${severity === "drift" ? "" : `${severity} `}${[verb, ...riders].join("+")} ${resource.id}`;
 }
 
-/** Items of one node in one stage, `before` where a check has but one. */
+/** Returns one node's items for one stage. A check has only one report, which counts as `before`. */
 export function itemsOf(result: CheckResult, node: string, stage: "before" | "after" = "before"): string[] {
   const reports = result.reports.filter(({ host }) => host === node);
   return (reports.find((report) => report.stage === stage) ?? reports[0])?.items.map(brief) ?? [];

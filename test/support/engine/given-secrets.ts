@@ -1,7 +1,7 @@
 import type { Secrets } from "../../../src/ports/secrets.ts";
 import type { SecretValues } from "../../../src/resources/contract.ts";
 
-/** Secrets by reference, as a run finds them; all others are absent. */
+/** Provides these secrets by reference. All others are absent. */
 export function givenSecrets(values: Readonly<Record<string, string>> = {}): Secrets & SecretValues {
   const given = (reference: string): string | null => values[reference] ?? null;
   const redact = (text: string) => Object.values(values).reduce((shown, value) => shown.replaceAll(value, "***"), text);

@@ -15,9 +15,9 @@ export function emptyDirectory(): string {
 export interface BareRemote {
   readonly path: string;
   git(...words: string[]): string;
-  /** Ref name → commit id. */
+  /** Returns the commit id of each ref. */
   refs(): Readonly<Record<string, string>>;
-  /** A file of a commit or ref; undefined when it is not there. */
+  /** Returns a file's content at a commit or ref, or undefined if it is missing. */
   file(ref: string, path: string): string | undefined;
   hook(name: string, script: string | null): void;
 }
@@ -51,14 +51,17 @@ export function bareRemote(name = "fleet.git"): BareRemote {
   };
 }
 
-/** A remote by its folder, and by the address that checkouts know it by. */
+/** A remote's directory, and the URL that checkouts use for it. */
 export interface RemoteAddress {
   readonly path: string;
-  /** Of a server in this very process: a git that is waited for must never speak with it. */
+  /** The URL of a server in this process. A synchronous git command must not use it, or it would deadlock. */
   readonly url?: string;
 }
 
-/** A checkout with two commits on main, pushed, the second one with these files; it has no user.name, as on a runner. */
+/**
+ * Creates a checkout with two pushed commits on main, the second with these files. As on a CI runner, it has no
+ * user.name.
+ */
 export function fleetCheckout(remote: RemoteAddress | null, files: Files = {}): string {
   const directory = emptyDirectory();
   const commits = [1, 2].map((generation) => ({
@@ -81,7 +84,7 @@ export function fleetCheckout(remote: RemoteAddress | null, files: Files = {}): 
 
 export function clone(remote: RemoteAddress, ...options: string[]): string {
   const directory = join(emptyDirectory(), "clone");
-  // From a mere path git takes everything, whatever the options say.
+  // With a plain path, git clones everything regardless of the options.
   const source = options.length === 0 ? remote.path : `file://${remote.path}`;
   gitIn(tmpdir(), "clone", "--quiet", ...options, source, directory);
   if (remote.url !== undefined) gitIn(directory, "remote", "set-url", "origin", remote.url);

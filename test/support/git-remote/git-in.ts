@@ -1,7 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { quote } from "../../../src/shell/text.ts";
 
-/** Nothing of the person who runs the tests: no configuration, and no name, as on a runner. vitest.config.ts sets the machine's. */
+/**
+ * Hides the git configuration and name of the user who runs the tests, as on a CI runner. vitest.config.ts sets the
+ * system configuration.
+ */
 export const BARE_ENVIRONMENT = { ...process.env, GIT_CONFIG_GLOBAL: "/dev/null" };
 
 export function gitIn(directory: string, ...words: string[]): string {
@@ -9,8 +12,8 @@ export function gitIn(directory: string, ...words: string[]): string {
 }
 
 /**
- * Commands of git one after the other, and what they print. A shell starts them: the process of a test is so large that to start a program from it
- * takes longer than what git has to do.
+ * Runs git commands in sequence and returns their output. One shell starts them all, because spawning from the large
+ * test process takes longer than the git commands themselves.
  */
 export function gitEach(directory: string, ...commands: readonly (readonly string[])[]): string {
   return run(directory, "/bin/sh", ["-ec", commands.map((words) => `git ${words.map(quote).join(" ")}`).join("\n")]);

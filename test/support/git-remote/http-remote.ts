@@ -6,18 +6,18 @@ import { onTestFinished } from "vitest";
 import { type BareRemote, bareRemote } from "./bare-remote.ts";
 import { BARE_ENVIRONMENT, gitIn } from "./git-in.ts";
 
-// Not by way of git, which would be a second process for each request.
+// The backend is started directly, because going through git would add a process to each request.
 const BACKEND = join(gitIn(".", "--exec-path"), "git-http-backend");
 
-/** A bare repository behind git's own HTTP server side, on loopback. */
+/** A bare repository served by git-http-backend on loopback. */
 export interface HttpRemote extends BareRemote {
-  /** Without credentials. */
+  /** The URL without credentials. */
   readonly url: string;
   /** `METHOD path` of each request, in order. */
   readonly requests: string[];
-  /** Answers requests itself when it says a status; "cut" breaks the connection off after git has done its work. */
+  /** Returns a status to respond with instead of git, or "cut" to drop the connection after git has done its work. */
   intercept: (request: IncomingMessage) => number | "cut" | undefined;
-  /** Whether a client may ask again on the same connection. */
+  /** Whether a client may reuse the connection. */
   connection: "keep-alive" | "close";
   close(): Promise<void>;
 }
@@ -49,7 +49,7 @@ function plain(response: ServerResponse, status: number): void {
   response.writeHead(status, headers).end("no\n");
 }
 
-/** One CGI process a request (RFC 3875), as git-http-backend(1) wants it. */
+/** Starts one CGI process (RFC 3875) for the request, as git-http-backend(1) expects. */
 export function serve(root: string, request: IncomingMessage, response: ServerResponse, cut: boolean): void {
   const url = new URL(request.url ?? "/", "http://127.0.0.1");
   const header = (name: string) => [request.headers[name] ?? ""].flat()[0] ?? "";
@@ -58,7 +58,7 @@ export function serve(root: string, request: IncomingMessage, response: ServerRe
       ...BARE_ENVIRONMENT,
       GIT_PROJECT_ROOT: root,
       GIT_HTTP_EXPORT_ALL: "1",
-      // Somebody must be named, or git serves pushes to nobody.
+      // git accepts pushes only if a user is set.
       REMOTE_USER: "somebody",
       REQUEST_METHOD: request.method ?? "GET",
       PATH_INFO: decodeURIComponent(url.pathname),

@@ -1,20 +1,23 @@
 import { execFileSync } from "node:child_process";
 import { BARE_ENVIRONMENT } from "./git-in.ts";
 
-/** Path → text; null: it goes. */
+/** File contents by path. A null value deletes the file. */
 export type Files = Readonly<Record<string, string | null>>;
 
 export interface PushedCommit {
-  /** The full name of the ref that it becomes, whatever that was before. */
+  /** The full name of the ref to point at this commit, regardless of its previous value. */
   readonly ref: string;
   readonly message: string;
-  /** Ids; `:1` is the first commit of the same call. */
+  /** Commit ids, where `:1` means the first commit of the same call. */
   readonly parents: readonly string[];
-  /** What it changes in the files of its first parent. */
+  /** The changes relative to the first parent. */
   readonly files: Files;
 }
 
-/** Commits in a bare repository as if somebody had pushed them, and their ids: one process, where a checkout takes ten or more. */
+/**
+ * Creates commits in a bare repository as if they had been pushed, and returns their ids. This takes one process
+ * instead of the ten or more that a checkout needs.
+ */
 export function pushedCommits(repository: string, commits: readonly PushedCommit[]): readonly string[] {
   const commands = commits.flatMap(({ ref, message, parents, files }, index) => [
     `commit ${ref}\nmark :${index + 1}\ncommitter Test <test@example.org> now\n${data(message)}`,

@@ -63,7 +63,7 @@ export async function sshGitServer(fleet: Fleet, root: string, keys: () => reado
   };
 }
 
-/** The words that run a program of the nodes' image with that image's loader and libraries. */
+/** Returns the command line that runs a program from the nodes' image with that image's loader and libraries. */
 function programOfImage({ nodes }: Fleet, path: string): string[] {
   const image = nodes[0]?.disk.image.at(-1) ?? "";
   const entryOf = (directory: string, pattern: RegExp): string =>

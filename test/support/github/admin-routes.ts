@@ -17,7 +17,7 @@ const policyOf = (pattern: string) => ({
   type: pattern.startsWith("refs/tags/") ? "tag" : "branch",
 });
 
-/** The operations that change settings. Secrets are opened with libsodium itself. */
+/** The operations that change settings. Secrets are decrypted with the real libsodium. */
 export const adminRoutes: Readonly<Record<string, Route>> = {
   "actions/set-github-actions-default-workflow-permissions-repository": {
     needs: ADMIN,

@@ -1,7 +1,7 @@
 import { exampleOf } from "./contract.ts";
 import type { Check, Comment, Issue, World } from "./world.ts";
 
-/** GitHub's own examples with our state laid over them. */
+/** A response of the fake server. Its data is GitHub's published example, overlaid with the test's state. */
 export type Answer = {
   readonly status: number;
   readonly data?: unknown;
@@ -10,7 +10,9 @@ export type Answer = {
 };
 
 export const ok = (data: unknown, status = 200): Answer => ({ status, data });
-/** A page of it goes out; `key`: the property that holds it, beside a `total_count`. */
+/**
+ * Responds with one page of the list. If `key` is given, the page is wrapped in that property next to `total_count`.
+ */
 export const listed = (list: readonly unknown[], key?: string): Answer => ({
   status: 200,
   list,
@@ -79,7 +81,7 @@ export function issueOf(world: World, issue: Issue): unknown {
   };
 }
 
-/** `full`: as one is told by itself; else as in a list. */
+/** `full` selects the detailed form of a single pull request instead of the form used in lists. */
 export function pullOf(world: World, issue: Issue, full: boolean): unknown {
   const { pull } = issue;
   if (pull === null) throw new Error(`${issue.number} is no pull request`);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Ajv, type ValidateFunction } from "ajv";
 import addFormats from "ajv-formats";
 
-/** GitHub's published description (contract.json, made by trim-contract.mjs), as far as the adapter uses it. */
+/** GitHub's published API description, reduced to what the adapter uses. trim-contract.mjs generates contract.json. */
 type Json = Record<string, unknown>;
 interface Parameter {
   readonly name: string;
@@ -37,7 +37,7 @@ const routes = Object.entries(contract.paths).flatMap(([template, methods]) =>
   })),
 );
 
-/** The operation that a request means; literal paths win over those with variables. */
+/** Finds the operation for a request. Literal paths take precedence over those with variables. */
 export function operationOf(method: string, path: string): Operation | undefined {
   const found = routes.filter((route) => route.method === method && route.pattern.test(path));
   found.sort((a, b) => (a.template.match(/\{/g)?.length ?? 0) - (b.template.match(/\{/g)?.length ?? 0));
@@ -47,7 +47,10 @@ export function operationOf(method: string, path: string): Operation | undefined
   return { ...route, path: Object.fromEntries(groups.map(([name, value]) => [name, decodeURIComponent(value)])) };
 }
 
-/** What of a request is not as described; unknown parameters and properties too, though GitHub would let them pass. */
+/**
+ * Lists how a request violates the description. Unknown parameters and properties count too, although GitHub would
+ * ignore them.
+ */
 export function requestProblems(operation: Operation, query: URLSearchParams, body: unknown): string[] {
   const described = definitionOf(operation);
   const parameters = ((described.parameters ?? []) as Json[]).map((one) => resolved(one) as unknown as Parameter);
@@ -75,11 +78,14 @@ function bodyProblems(operation: Operation, described: Json, body: unknown): str
   return [...complaints(pointer, body ?? {}, "body"), ...unknown.map((name) => `body.${name} is not described`)];
 }
 
-/** What of our own answer is not as described: a server that lies would prove nothing. */
+/**
+ * Lists how the fake's own response violates the description, because an inaccurate fake would make the tests
+ * worthless.
+ */
 export function responseProblems(operation: Operation, status: number, data: unknown): string[] {
   const responses = definitionOf(operation).responses as Record<string, Json>;
   const raw = responses[String(status)];
-  // Refusals and trouble may come everywhere, described or not.
+  // Any operation may return an error, whether or not it is described.
   if (raw === undefined) return status >= 400 ? errorProblems(data) : [`status ${status} is not described`];
   const reference = raw.$ref as string | undefined;
   const content = resolved(raw).content as Record<string, unknown> | undefined;
@@ -90,12 +96,12 @@ export function responseProblems(operation: Operation, status: number, data: unk
   );
 }
 
-/** What GitHub answers though its description does not say so: the head of a pull request whose fork was deleted. */
+/** GitHub returns a null head repository for a deleted fork, although its description does not allow that. */
 const UNDESCRIBED = /\/head\/repo: must be object/;
 
 const errorProblems = (data: unknown) => complaints("github#/components/schemas/basic-error", data, "error");
 
-/** An example of GitHub's own, a fresh copy. */
+/** Returns a fresh copy of one of GitHub's published examples. */
 export function exampleOf(name: string): Json {
   const example = contract.components.examples?.[name] ?? contract.components.responses?.[name];
   if (example === undefined) throw new Error(`GitHub's description has no example ${name}`);
@@ -135,7 +141,7 @@ function coerced(text: string, type: string | undefined): unknown {
   return type === "boolean" && /^(true|false)$/.test(text) ? text === "true" : text;
 }
 
-/** OpenAPI 3.0's `nullable` as JSON Schema says it. */
+/** Converts OpenAPI 3.0's `nullable` to JSON Schema. */
 function withNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withNulls);
   if (value === null || typeof value !== "object") return value;

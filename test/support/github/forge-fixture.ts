@@ -11,7 +11,7 @@ export interface Trial {
   readonly github: GitHubServer;
   readonly world: World;
   readonly forge: Forge;
-  /** What the adapter's source of tokens holds. */
+  /** The tokens that the adapter's token source returns, in order. */
   tokens: string[];
 }
 
@@ -24,7 +24,7 @@ export function closeServers(): void {
   });
 }
 
-/** The workflow's token unless `login` is a person. */
+/** Starts a fake GitHub and its client, with a workflow token, or a personal one if `login` is given. */
 export async function trial(
   options: { login?: string; permissions?: string[]; timeoutMs?: number } = {},
 ): Promise<Trial> {
@@ -50,7 +50,7 @@ export async function trial(
   return Object.assign(made, { forge });
 }
 
-/** In place of the plugin's queues, which let a second or three pass between writes. */
+/** Replaces the throttling plugin's queues, which wait one to three seconds between writes. */
 const AT_ONCE = {
   key: () => ({
     schedule: async (_options: object, job: (...given: unknown[]) => unknown, ...given: unknown[]) => job(...given),

@@ -8,27 +8,27 @@ import { planExcerpt } from "./plan-excerpt.ts";
 import type { Stage } from "./stage.ts";
 import type { AtTheConsole, MergedChange, ProposedEdit, RollcallCommand, Scene } from "./story.ts";
 
-/** A terminal, a file, a pipe. */
+/** An output stream, such as a terminal, a file or a pipe. */
 export interface Page {
   readonly isTTY?: boolean;
   write(text: string): unknown;
 }
 
-/** Where the story is told, and how it is cut short. */
+/** Where the demo's output goes, and how it is interrupted. */
 export interface Audience {
   readonly stream: Page;
-  /** Ends the command at work. */
+  /** Aborts the running command. */
   readonly signal: AbortSignal;
-  /** What becomes of rollcall's own words: `inherit` shows them as they come. */
+  /** Where rollcall's own output goes. `inherit` shows it as it is printed. */
   readonly stdio: StdioOptions;
   /** Where the whole plan comment is saved. */
   readonly commentFile?: string;
 }
 
-/** Columns that the reader is taken to have. */
+/** The assumed terminal width. */
 const WIDTH = 100;
 
-/** Plays the scenes in turn, up to the first that does not turn out as told: then says how, else null. */
+/** Plays the scenes in order until one does not go as scripted. Returns what went wrong, or null. */
 export async function tell(scenes: readonly Scene[], stage: Stage, audience: Audience): Promise<string | null> {
   for (const [index, scene] of scenes.entries()) {
     const say = narrator(audience.stream);
@@ -133,11 +133,11 @@ export interface Narrator {
   title(text: string): void;
   line(text?: string): void;
   command(text: string): void;
-  /** Something to notice. */
+  /** Prints highlighted text. */
   warning(text: string): void;
 }
 
-/** Plain text where there is no terminal or NO_COLOR is set, as rollcall itself does it. */
+/** Like rollcall, the narrator uses no colour without a terminal or when NO_COLOR is set. */
 export function narrator(stream: Page): Narrator {
   const wanted = process.env.FORCE_COLOR !== undefined || stream.isTTY === true;
   const { bold, cyan, dim, yellow } = pc.createColors(wanted && !process.env.NO_COLOR);
@@ -153,7 +153,7 @@ export function narrator(stream: Page): Narrator {
   };
 }
 
-/** The words of a command, as a shell takes them. */
+/** Formats a command's arguments as they would be typed in a shell. */
 export function asTyped(args: readonly string[]): string {
   return args.map((arg) => (/^[\w.:/-]+$/.test(arg) ? arg : JSON.stringify(arg))).join(" ");
 }

@@ -1,6 +1,6 @@
 const FIRST_ID = 999;
 
-/** The number of a user or a group: after the order in which they were made; root has 0. */
+/** Returns the numeric id of a user or group, assigned in order of creation. root has 0. */
 export function numberOf(names: Iterable<string>, name: string): number {
   if (/^[0-9]+$/.test(name)) return Number(name);
   const index = [...names].indexOf(name);

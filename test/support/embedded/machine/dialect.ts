@@ -2,36 +2,36 @@ import { AS_TERMINALS_USER } from "../../../../src/model/node/terminals.ts";
 import { quote } from "../../../../src/shell/text.ts";
 
 /**
- * Lines of rollcall's scripts that just-bash 3.4.2 takes wrongly, and that mean nothing here: a node's shell has no stdin
- * that a child could eat, and no child that could inherit a descriptor.
+ * Lines of rollcall's scripts that just-bash 3.4.2 mishandles. They can be dropped, because a simulated shell has no
+ * stdin or descriptors that a child could inherit.
  */
 const MEANINGLESS: readonly RegExp[] = [
-  // From then on `read` in a loop would read the first line of its file for ever.
+  // After this line, `read` in a loop would return the first line of its file forever.
   /^ *exec <\/dev\/null$/gm,
-  // Files have no attributes here.
+  // Simulated files have no extended attributes.
   /^ *cp --attributes-only .*--no-preserve.*$/gm,
   // In a command substitution it would close the descriptors of the whole script.
   /^ *exec 3>&- 9>&-$/gm,
 ];
 
-/** Lines with patterns of `case`. */
+/** Matches lines that contain `case` patterns. */
 const CASE = /^.*(?:\bcase |;;).*$/gm;
-/** A pattern such as `Id=*`, which just-bash takes for an assignment. */
+/** Matches a pattern such as `Id=*`, which just-bash mistakes for an assignment. */
 const LIKE_ASSIGNMENT = /(^ *|\bin |\| |;; )([A-Za-z_]\w*=[\w-]*)(?=\*?(?: \||\)))/g;
 
 /** A loop over the parameters, which just-bash would split at their spaces. */
 const FOR_PARAMETERS = /^ *for (\w+);? do$/gm;
 
-/** Where the file is empty, just-bash would hand over the function's own stdin instead. */
+/** For an empty file, just-bash would pass the function's own stdin instead. */
 const FROM_FILE = /\bsha256sum <("\$\w+")/g;
 
-/** The agents' tmux server is asked by its own binary and as its login; there are no processes here that have one. */
+/** The agents' tmux server is queried through its own binary and user, which simulated processes do not have. */
 const RUNNING_SERVER = `${AS_TERMINALS_USER} "/proc/$rc_server/exe"`;
 
-/** A step's text on descriptor 5, which just-bash does not know: it becomes what the shell is told to run. */
+/** just-bash cannot pass a step's script on descriptor 5, so the script is passed in a variable instead. */
 const ON_FIVE = /^(.*) 5<<'(RC_[0-9a-f]{16})'\n([\s\S]*?)\n\2$/gm;
 
-/** What a step finds in its environment, which just-bash does not hand on to a shell within. */
+/** Returns assignments for a step's environment, which just-bash does not pass to a nested shell. */
 function given(line: string): string {
   const [, parcel, node, payload = "none"] = /rc_my_step \S+ \S+ \S+ (\S+) (\S+) (\S+)$/.exec(line) ?? [];
   if (parcel === undefined) return "";
@@ -45,16 +45,16 @@ function given(line: string): string {
   return `${words.join(" ")}\ncd ${directory || "/"}\n`;
 }
 
-/** A program is asked for its version by a shell of its own, which gets nothing of what was exported. */
+/** The version command runs in a nested shell, which in just-bash gets no exported variables. */
 const WITHIN = /^ *timeout -k 2 20 sh -c (?=')/gm;
 
-/** just-bash's own prints octal digits whatever it is told. */
+/** just-bash's od prints octal regardless of its options. */
 const IN_HEX = /\bod -An -v -tx1 -N20\b/g;
 
 /** just-bash cannot run the awk program that finds manual edits, so embedded nodes save no copies. */
 const SAVE_COPIES = /^if rc_save_overwritten && /gm;
 
-/** The script as just-bash can run it; all other lines are untouched. */
+/** Rewrites the lines of a script that just-bash cannot run, and leaves all others unchanged. */
 export function adaptScript(script: string): string {
   return MEANINGLESS.reduce((text, line) => text.replace(line, ":"), script)
     .replace(ON_FIVE, (_all, line: string, _end, text: string) => `rc_my_reader=${quote(given(line) + text)}\n${line}`)
@@ -67,7 +67,7 @@ export function adaptScript(script: string): string {
     .replace(RUNNING_SERVER, "running-tmux");
 }
 
-/** just-bash knows `[^…]` and not `[!…]` there; of sh it is the other way about. */
+/** just-bash supports `[^…]` in patterns but not `[!…]`, the opposite of sh. */
 function adaptCase(line: string): string {
   return line.replaceAll("[!", "[^").replace(LIKE_ASSIGNMENT, "$1'$2'");
 }

@@ -8,7 +8,7 @@ import type { NodeProcess } from "./process.ts";
 type ReadOptions = Parameters<IFileSystem["readFile"]>[1];
 type WriteOptions = Parameters<IFileSystem["writeFile"]>[2];
 
-/** One read of a device gives so many bytes: enough for `head -c` and `od -N`. */
+/** The size of one read from a device, which is enough for `head -c` and `od -N`. */
 const DEVICE_BYTES = 4096;
 const DEVICES = new Map<string, () => Uint8Array>([
   ["/dev/null", () => new Uint8Array(0)],
@@ -18,21 +18,21 @@ const DEVICES = new Map<string, () => Uint8Array>([
   ["/proc/sys/kernel/random/uuid", () => Buffer.from(`${randomUUID()}\n`)],
 ]);
 const MAX_LINKS = 40;
-/** When the nodes' clocks stood at 0, milliseconds. */
+/** The real time at which the nodes' clocks start, in milliseconds. */
 const EPOCH = 1_700_000_000_000;
 
 /**
- * The files of an in-memory node as just-bash wants them: what a shell writes here, the in-memory model of packages and
- * units reads, and the other way about. As one process sees them: what it makes is its user's, under its umask.
+ * Exposes a simulated node's files to just-bash, so that the shell and the model of packages and units share them. It
+ * is one process's view: new files get that process's user and umask.
  */
 export class NodeFileSystem implements IFileSystem {
   readonly #tree: FileTree;
   readonly #process: Pick<NodeProcess, "user" | "umask">;
   readonly #nowMs: () => number;
-  /** Files that are made up as they are read. */
+  /** Files whose content is generated on each read. */
   readonly #devices: ReadonlyMap<string, () => Uint8Array>;
 
-  /** `nowMs`: the node's own clock. */
+  /** `nowMs` reads the node's own clock. */
   constructor(tree: FileTree, process: Pick<NodeProcess, "user" | "umask">, nowMs: () => number) {
     this.#tree = tree;
     this.#process = process;
@@ -54,7 +54,10 @@ export class NodeFileSystem implements IFileSystem {
     return entry.content.bytes();
   }
 
-  /** Through links, a dangling one included. Folders that are not there are made: a redirect cannot fail here. */
+  /**
+   * Writes through symlinks, including dangling ones. Missing directories are created, because a redirect cannot fail
+   * here.
+   */
   async writeFile(file: string, content: FileContent, options?: WriteOptions): Promise<void> {
     if (this.#devices.has(file)) return;
     const target = this.#target(file);
@@ -152,7 +155,7 @@ export class NodeFileSystem implements IFileSystem {
     await this.change(file, { mode: octal(mode & 0o7777) });
   }
 
-  /** Mode, owner or group of what is at the end of the links. */
+  /** Changes the mode, owner or group, following symlinks. */
   async change(file: string, changes: { mode?: string; owner?: string; group?: string }): Promise<void> {
     const real = await this.realpath(file);
     this.#tree.put(real, { ...this.#existing(real, "chmod"), ...changes });
@@ -165,7 +168,7 @@ export class NodeFileSystem implements IFileSystem {
     this.#tree.put(this.#place(link), { type: "link", target, ...owned });
   }
 
-  /** A copy: two names of one file are not modelled. */
+  /** Makes a copy, because hard links are not modelled. */
   async link(from: string, to: string): Promise<void> {
     if (this.#tree.get(to) !== undefined) throw problem("EEXIST", "link", to);
     this.#tree.put(this.#place(to), this.#existing(from, "link"));
@@ -195,7 +198,7 @@ export class NodeFileSystem implements IFileSystem {
     return this.#tree.entries().map(([file]) => file);
   }
 
-  /** What lstat sees, with owner and group. */
+  /** Returns the entry as lstat sees it, with owner and group. */
   entry(file: string): FileEntry | undefined {
     return this.#tree.get(file);
   }
@@ -206,14 +209,14 @@ export class NodeFileSystem implements IFileSystem {
     return entry;
   }
 
-  /** Its folders' links followed, its own not. */
+  /** Resolves symlinks in the parent directories, but not in the last component. */
   #place(file: string): string {
     const place = this.#tree.place(path.resolve("/", file));
     if (place.kind === "no-folder") throw problem("ENOENT", "open", file);
     return place.path;
   }
 
-  /** Where links lead in the end; there may be nothing there. */
+  /** Resolves all symlinks. The resulting path may not exist. */
   #target(file: string): string {
     let target = path.resolve("/", file);
     for (let followed = 0; followed < MAX_LINKS; followed++) {
@@ -230,7 +233,7 @@ export class NodeFileSystem implements IFileSystem {
 function statOf(entry: FileEntry | undefined, file: string): FsStat {
   if (entry === undefined) throw problem("ENOENT", "stat", file);
   const size = entry.type === "file" ? entry.content.size : entry.type === "link" ? entry.target.length : 4096;
-  // just-bash asks for something that tells one file from another; two names of one file are not modelled.
+  // just-bash needs a file identity. The path is enough, because hard links are not modelled.
   const mtime = new Date(EPOCH + (entry.type === "file" ? entry.modifiedMs : 0));
   return { ...kindOf(entry), mode: Number.parseInt(entry.mode, 8), size, mtime, identity: file };
 }
@@ -244,7 +247,10 @@ function kindOf(entry: FileEntry | undefined) {
   };
 }
 
-/** Without a stack: scripts ask for much that is not there, and a stack costs more than the asking. */
+/**
+ * Creates the error without a stack trace, because scripts probe many missing files and a trace costs more than the
+ * lookup.
+ */
 function problem(code: string, call: string, file: string): Error {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 0;

@@ -11,7 +11,10 @@ import { adaptScript } from "./dialect.ts";
 import { NodeFileSystem } from "./file-system.ts";
 import { type NodeProcess, recallUmask } from "./process.ts";
 
-/** What of just-bash a minimal Debian also has; its own extras (jq, rg, yq, …) would hide that a script needs them. */
+/**
+ * The just-bash programs that a minimal Debian also has. Its extras, such as jq, rg and yq, would hide that a script
+ * depends on them.
+ */
 const DEBIAN_PROGRAMS: readonly CommandName[] = [
   ...(["awk", "base64", "basename", "bash", "cat", "comm", "cut", "date", "diff", "dirname", "du"] as const),
   ...(["echo", "egrep", "env", "expand", "expr", "false", "fgrep", "find", "fold", "grep", "gunzip", "gzip"] as const),
@@ -21,7 +24,7 @@ const DEBIAN_PROGRAMS: readonly CommandName[] = [
   ...(["unexpand", "wc", "which", "whoami", "xargs", "zcat", "chmod"] as const),
 ];
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-/** A runaway loop ends; a long script does not. */
+/** These limits stop an infinite loop but allow a long script. */
 const LIMITS = { maxCommandCount: 200_000, maxLoopIterations: 50_000, maxExecutionTimeMs: 60_000 };
 
 export interface Ran {
@@ -33,7 +36,7 @@ export interface Ran {
 export interface RunOptions {
   readonly user?: string;
   readonly stdin?: string;
-  /** Takes text that must not wait for the end of the run. */
+  /** Receives output that must be sent before the run ends. */
   readonly onProgress?: (text: string) => void;
 }
 
@@ -41,21 +44,21 @@ export interface RunOptions {
 export class Machine {
   readonly name: string;
   readonly node: MemoryNode;
-  /** Held by `flock`: number of the descriptor → pid of the holder. */
+  /** The locks that `flock` holds, from descriptor number to the holder's PID. */
   readonly locks = new Map<string, number>();
   readonly running = new Map<number, NodeProcess>();
   readonly #aptMs: number;
   #lastPid = 100;
   #clock = performance.now();
 
-  /** `aptMs`: how long one call of apt takes. */
+  /** `aptMs` is how long one apt call takes. */
   constructor(seed: NodeSeed, aptMs: number) {
     this.name = seed.name;
     this.node = debianNode(seed);
-    // Here the real scripts create it.
+    // On an embedded node, the real scripts create this directory.
     this.node.files.remove("/var/lib/rollcall");
     this.#aptMs = aptMs;
-    // A node that was just switched on could not tell "never" from "at the start".
+    // At uptime zero, a timestamp of 0 could mean either "never" or "at boot".
     advanceTime(this.node, UPTIME_MS);
     unpackSimulatedPackage(
       this.node,
@@ -79,7 +82,7 @@ export class Machine {
     for (const name of [...DEBIAN_PROGRAMS, ...Object.keys(NODE_COMMANDS)]) await putProgram(files, name);
   }
 
-  /** Runs a script as the whole input of a shell; never throws for what the script does. */
+  /** Runs a script as a shell's whole input. A failing script is returned as a result and never throws. */
   async run(script: string, options: RunOptions = {}): Promise<Ran> {
     const pid = ++this.#lastPid;
     const user = options.user ?? "root";
@@ -133,12 +136,12 @@ export class Machine {
     );
   }
 
-  /** As long as apt takes. */
+  /** Waits as long as one apt call takes. */
   async dawdle(): Promise<void> {
     if (this.#aptMs > 0) await sleep(this.#aptMs);
   }
 
-  /** The model of the node has no clock: its time is moved on by as much as has really passed. */
+  /** Advances the node's model, which has no clock, by the real time that has passed. */
   #passTime(): void {
     const now = performance.now();
     advanceTime(this.node, now - this.#clock);
@@ -151,7 +154,7 @@ export class Machine {
   }
 }
 
-/** A program that just-bash or this folder stands for: a file, so that a search of PATH finds it. */
+/** Creates a placeholder file for a simulated program, so that a PATH search finds it. */
 async function putProgram(files: NodeFileSystem, name: string): Promise<void> {
   await files.writeFile(`/usr/bin/${name}`, `(simulated ${name})\n`);
   await files.chmod(`/usr/bin/${name}`, 0o755);

@@ -1,16 +1,19 @@
-/** One shell on a simulated node, with what just-bash itself does not keep for a process. */
+/** One shell process on a simulated node, with the state that just-bash does not track. */
 export interface NodeProcess {
   readonly pid: number;
-  /** Login that owns what it creates; its group has the same name. `sudo` changes it for as long as its program runs. */
+  /**
+   * The user who owns the files that it creates, with a group of the same name. `sudo` changes it while its program
+   * runs.
+   */
   user: string;
   umask: number;
-  /** What `trap … EXIT` asked for last. */
+  /** The action of the latest `trap … EXIT`. */
   exitTrap: string | null;
-  /** Takes output that must not wait for the end of the process, as all other output does. */
+  /** Receives output that must be sent at once. All other output is buffered until the process ends. */
   readonly onProgress: (text: string) => void;
 }
 
-/** Where `umask` keeps its mask: a variable, because a subshell's variables are forgotten with it, as its mask must be. */
+/** The mask is stored in a shell variable, so that a subshell's mask is discarded with its variables. */
 const UMASK = "__embedded_umask";
 
 export function setUmask(process: NodeProcess, env: Map<string, string>, mask: number): void {
@@ -18,7 +21,9 @@ export function setUmask(process: NodeProcess, env: Map<string, string>, mask: n
   recallUmask(process, env);
 }
 
-/** Called before every program of ours, so that files which a redirect makes get the mask of their shell, or nearly so. */
+/**
+ * Is called before every simulated program, so that files created by a redirect get approximately their shell's umask.
+ */
 export function recallUmask(process: NodeProcess, env: ReadonlyMap<string, string>): void {
   process.umask = Number(env.get(UMASK) ?? 0o022);
 }

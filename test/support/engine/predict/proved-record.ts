@@ -23,7 +23,7 @@ export const NOTHING_OBSERVED: ObservedState = {
   damaged: [],
 };
 
-/** The record after every node proved every enforced role of a state, and an audit that found nothing else. */
+/** Returns the observed state after every node has applied all its enforced roles and an audit has found no drift. */
 export function provedRecord(
   state: DesiredState,
   only: (node: string, role: string) => boolean = () => true,

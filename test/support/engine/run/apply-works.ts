@@ -6,7 +6,7 @@ import type { CheckResult } from "../../../../src/engine/run/check.ts";
 import { convergeNode } from "../../../../src/engine/visit/converge-node.ts";
 import { inParallel } from "../../../../src/kit/in-parallel.ts";
 
-/** What a visit does to a node, for all of its roles at once and without waves or a record: read, change, read again. */
+/** Reads, changes and rereads each node for all its roles at once, without waves or observed state. */
 export async function applyWorks(works: readonly NodeWork[], run: RunContext): Promise<CheckResult> {
   const observations = await observeFleet(works, run);
   const applied = await inParallel(observations, run.parallel, async (observation) => {
