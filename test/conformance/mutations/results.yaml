@@ -1,81 +1,81 @@
 # Written by `npm run test:mutations`.
 rollout-model/1.applied:
-  detail: the four states are applied only by a marker of this digest and machine that nothing contradicts, whatever else is said
+  detail: the status of a unit on a node is applied only with an uncontradicted marker for this digest and machine
   outcome: caught
 rollout-model/1.applied-only-counts:
-  detail: the board claimed-and-declined ends with exit 1
+  detail: the board in the scenario claimed-and-declined exits 1
   outcome: caught
 rollout-model/1.board-apart:
   detail: the board counts applied and claimed nodes on separate lines
   outcome: caught
 rollout-model/1.claimed-by-hand:
-  detail: "'words.yaml' 'claimed'"
+  detail: "a unit's status on a node ('words.yaml') is the expected board cell: 'claimed'"
   outcome: caught
 rollout-model/1.claimed-noop:
   detail: a parcel whose verify proves nothing runs once, and counts as claimed
   outcome: caught
 rollout-model/1.claimed-prose:
-  detail: a parcel in prose is for a person, and can only be claimed
+  detail: a parcel whose apply is written in prose never runs, and can only be claimed
   outcome: caught
 rollout-model/1.four-states:
-  detail: the four states are exclusive and exhaustive, and each says all that it must
+  detail: the status of a unit on a node is always exactly one of applied, claimed, not-for-me and pending, with that state's fields
   outcome: caught
 rollout-model/1.not-for-me:
-  detail: "'words.yaml' 'declined'"
+  detail: "a unit's status on a node ('words.yaml') is the expected board cell: 'declined'"
   outcome: caught
 rollout-model/1.pending-no-answer:
-  detail: "'behind.yaml' 'never reported'"
+  detail: "a unit's status on a node ('behind.yaml') is the expected board cell: 'never reported'"
   outcome: caught
 rollout-model/1.pending-no-marker:
-  detail: "'proof.yaml' 'never proved'"
+  detail: "a unit's status on a node ('proof.yaml') is the expected board cell: 'never proved'"
   outcome: caught
 rollout-model/1.status-computed:
-  detail: "the board follows the record at once: a node without its marker is pending"
+  detail: the board shows a node as pending as soon as its marker is missing from the observed state
   outcome: caught
 rollout-model/1.status-old-records:
-  detail: a parcel has its status computed each time, and no file of it changes
+  detail: a parcel has its status computed from markers on each read, and not stored in any file
   outcome: caught
 rollout-model/2.apply-delivers:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.empty:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.fact-older-than-change:
-  detail: "a parcel whose verify was green before anything ran shows nothing: it waits for an operator"
+  detail: a parcel whose verify already passes everywhere pauses until an operator accepts that
   outcome: caught
 rollout-model/2.judged-before-running:
   detail: registers what proves nothing, with a loud warning that names step, verdict and what to write
   outcome: caught
 rollout-model/2.non-ascii:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.noop-colon:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.noop-echo:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.noop-exit-0:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.noop-python:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.noop-true:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.prose:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.read-config-value:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.read-file-hash:
-  detail: a verify that names a fact holds a file against its hash
+  detail: a parcel's declarative verify check_file compares a file with its expected hash
   outcome: caught
 rollout-model/2.read-user-service:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.unprovable-claimed-only:
   detail: a parcel whose verify proves nothing runs once, and counts as claimed
@@ -84,199 +84,199 @@ rollout-model/2.unprovable-registers:
   detail: registers what proves nothing, with a loud warning that names step, verdict and what to write
   outcome: caught
 rollout-model/2.verify-reads:
-  detail: steps are judged as the source asks
+  detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/3.escape-loud:
   detail: prints an escape first, with gate, author and reason
   outcome: caught
 rollout-model/3.no-other-escape:
-  detail: "'files.yaml' 'a delivery that nothing brings'"
+  detail: "parcel registration checks ('files.yaml') block or pass the parcel as expected: 'a delivery that nothing brings'"
   outcome: caught
 rollout-model/3.node-local-path:
-  detail: "'systems.yaml' 'a path in one person\\'s home, for two…'"
+  detail: "parcel registration checks ('systems.yaml') block or pass the parcel as expected: 'a path in one person\\'s home, for two…'"
   outcome: caught
 rollout-model/3.node-local-path-escape:
-  detail: "'systems.yaml' 'a path in one person\\'s home, for two…'"
+  detail: "parcel registration checks ('systems.yaml') block or pass the parcel as expected: 'a path in one person\\'s home, for two…'"
   outcome: caught
 rollout-model/3.portability-chmod:
-  detail: "'systems.yaml' 'a Unix command for a Windows node'"
+  detail: "parcel registration checks ('systems.yaml') block or pass the parcel as expected: 'a Unix command for a Windows node'"
   outcome: caught
 rollout-model/3.portability-escape:
-  detail: "'systems.yaml' 'PowerShell for a Linux node'"
+  detail: "parcel registration checks ('systems.yaml') block or pass the parcel as expected: 'PowerShell for a Linux node'"
   outcome: caught
 rollout-model/3.portability-os-mix:
-  detail: "'systems.yaml' 'PowerShell for Windows nodes and one …'"
+  detail: "parcel registration checks ('systems.yaml') block or pass the parcel as expected: 'PowerShell for Windows nodes and one …'"
   outcome: caught
 rollout-model/3.portability-powershell:
-  detail: "'systems.yaml' 'PowerShell for a Linux node'"
+  detail: "parcel registration checks ('systems.yaml') block or pass the parcel as expected: 'PowerShell for a Linux node'"
   outcome: caught
 rollout-model/3.promised-delivery:
-  detail: "'files.yaml' 'a delivery that nothing brings'"
+  detail: "parcel registration checks ('files.yaml') block or pass the parcel as expected: 'a delivery that nothing brings'"
   outcome: caught
 rollout-model/3.promised-delivery-escape:
-  detail: "'files.yaml' 'a delivery that nothing brings'"
+  detail: "parcel registration checks ('files.yaml') block or pass the parcel as expected: 'a delivery that nothing brings'"
   outcome: caught
 rollout-model/3.rollback-missing:
-  detail: "'rollback.yaml' 'a risky parcel without a rollback'"
+  detail: "parcel registration checks ('rollback.yaml') block or pass the parcel as expected: 'a risky parcel without a rollback'"
   outcome: caught
 rollout-model/3.rollback-safe:
-  detail: "'rollback.yaml' 'a risky parcel without a rollback'"
+  detail: "parcel registration checks ('rollback.yaml') block or pass the parcel as expected: 'a risky parcel without a rollback'"
   outcome: caught
 rollout-model/3.unknown-target:
-  detail: "'targets.yaml' 'a node that is not there'"
+  detail: "parcel registration checks ('targets.yaml') block or pass the parcel as expected: 'a node that is not there'"
   outcome: caught
 rollout-model/3.unknown-target-alias:
-  detail: "'targets.yaml' 'the same name as an alias'"
+  detail: "parcel registration checks ('targets.yaml') block or pass the parcel as expected: 'the same name as an alias'"
   outcome: caught
 rollout-model/3.unresolvable-file:
-  detail: "'files.yaml' 'a script that is not shipped'"
+  detail: "parcel registration checks ('files.yaml') block or pass the parcel as expected: 'a script that is not shipped'"
   outcome: caught
 rollout-model/3.unresolvable-file-escape:
-  detail: "'files.yaml' 'a script that is not shipped'"
+  detail: "parcel registration checks ('files.yaml') block or pass the parcel as expected: 'a script that is not shipped'"
   outcome: caught
 rollout-model/4.canary-default:
-  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  detail: the choice of canary picks a node of the majority class and OS, then one of another class, then the rest
   outcome: caught
 rollout-model/4.canary-override:
-  detail: the canary is one that the author names
+  detail: the choice of canary picks a node that the author names
   outcome: caught
 rollout-model/4.canary-same-class:
-  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  detail: the choice of canary picks a node of the majority class and OS, then one of another class, then the rest
   outcome: caught
 rollout-model/4.claimed-no-gate:
-  detail: "a claimed canary stops each wave until a person approves it: exit 0"
+  detail: "a parcel whose verify step proves nothing waits for approve-canary after each canary wave (verify: exit 0)"
   outcome: caught
 rollout-model/4.concurrent:
-  detail: the canary has a second one of its kind beside it when changes are concurrent
+  detail: "the choice of canary picks two nodes of the same class with concurrent: true, and warns if it cannot"
   outcome: caught
 rollout-model/4.gate-proof:
-  detail: with notes rollout a canary that fails keeps the change from the others, and the fix begins there
+  detail: "rollout scenarios for the unit kind notes topic rollout meets every step's expectations and breaks no invariant: a canary that fails keeps the change from the others, and the fix begins there"
   outcome: caught
 rollout-model/4.rollback-before:
-  detail: a parcel that fails stops at its canary, and its rollback is printed
+  detail: a parcel that fails stops at its canary, and prints the rollback command
   outcome: caught
 rollout-model/4.safe-on-record:
-  detail: with role waves a change that is not declared safe goes in waves
+  detail: "rollout scenarios for the unit kind role topic waves meets every step's expectations and breaks no invariant: a change that is not declared safe goes in waves"
   outcome: caught
 rollout-model/4.safe-one-wave:
-  detail: with role waves what is safe goes to all in one wave
+  detail: "rollout scenarios for the unit kind role topic waves meets every step's expectations and breaks no invariant: what is safe goes to all in one wave"
   outcome: caught
 rollout-model/4.wave-canary:
-  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  detail: the choice of canary picks a node of the majority class and OS, then one of another class, then the rest
   outcome: caught
 rollout-model/4.wave-other-class:
-  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  detail: the choice of canary picks a node of the majority class and OS, then one of another class, then the rest
   outcome: caught
 rollout-model/4.wave-other-mandatory:
-  detail: the second canary is missed loudly when it is the only target
+  detail: the second canary is reported as missing, with the reason, when it is the only target
   outcome: caught
 rollout-model/4.wave-refused:
-  detail: with notes apply a node whose wave has not come is refused, with who must come first
+  detail: "rollout scenarios for the unit kind notes topic apply meets every step's expectations and breaks no invariant: a node whose wave has not come is refused, with who must come first"
   outcome: caught
 rollout-model/4.wave-rest:
-  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  detail: the choice of canary picks a node of the majority class and OS, then one of another class, then the rest
   outcome: caught
 rollout-model/5.already-true:
-  detail: with notes rollout what is already so is adopted without a step
+  detail: "rollout scenarios for the unit kind notes topic rollout meets every step's expectations and breaks no invariant: what is already so is adopted without a step"
   outcome: caught
 rollout-model/5.apply-fails:
-  detail: with notes rollout a canary that fails keeps the change from the others, and the fix begins there
+  detail: "rollout scenarios for the unit kind notes topic rollout meets every step's expectations and breaks no invariant: a canary that fails keeps the change from the others, and the fix begins there"
   outcome: caught
 rollout-model/5.apply-fails-rollback:
-  detail: a parcel that fails stops at its canary, and its rollback is printed
+  detail: a parcel that fails stops at its canary, and prints the rollback command
   outcome: caught
 rollout-model/5.both-ok:
-  detail: with notes rollout a new unit goes to a canary, one of another class, and the rest; then nothing is due, and nobody is asked
+  detail: "rollout scenarios for the unit kind notes topic rollout meets every step's expectations and breaks no invariant: a new unit goes to a canary, one of another class, and the rest; then nothing is due, and nobody is asked"
   outcome: caught
 rollout-model/5.both-ok-claimed:
   detail: a parcel whose verify proves nothing runs once, and counts as claimed
   outcome: caught
 rollout-model/5.evidence:
-  detail: a verify that names a fact keeps the first 400 characters of what it read as evidence
+  detail: a parcel's declarative verify keeps the first 400 characters of what it read as evidence
   outcome: caught
 rollout-model/5.twice:
-  detail: a parcel runs no apply where verify passes, even when it is named again
+  detail: a parcel never runs apply on a node where verify already passes, even when applied explicitly
   outcome: caught
 rollout-model/5.verify-fails:
-  detail: with role rollout a service that dies after its start passes no canary
+  detail: "rollout scenarios for the unit kind role topic rollout meets every step's expectations and breaks no invariant: a service that dies after its start passes no canary"
   outcome: caught
 rollout-model/5.verify-fails-message:
-  detail: a parcel runs its rollback by itself where it says so
+  detail: "a parcel with on_failure: rollback is rolled back when verify still fails after apply"
   outcome: caught
 rollout-model/5.verify-first:
-  detail: a parcel runs no apply where verify passes, even when it is named again
+  detail: a parcel never runs apply on a node where verify already passes, even when applied explicitly
   outcome: caught
 rollout-model/6.decline:
-  detail: node decline and claim write one line, in the place where people expect it, and what is read back is what was said
+  detail: node decline and claim add one line to the node's file, which loads back unchanged
   outcome: caught
 rollout-model/6.decline-clears:
-  detail: the board is green when one declined and all others have it
+  detail: the board exits 0 when one node declined a role and all others applied it
   outcome: caught
 rollout-model/6.decline-reason:
-  detail: "'nodes.yaml' 'a decline without its reason, and a v…'"
+  detail: "validation across files ('nodes.yaml') gives exactly the expected diagnostics: 'a decline without its reason, and a v…'"
   outcome: caught
 rollout-model/6.down:
-  detail: with notes waves who is marked down is left out for a month
+  detail: "rollout scenarios for the unit kind notes topic waves meets every step's expectations and breaks no invariant: who is marked down is left out for a month"
   outcome: caught
 rollout-model/6.down-asked-again:
-  detail: with notes audit a node that is marked down is no silent one, and is told when it is back
+  detail: "rollout scenarios for the unit kind notes topic audit meets every step's expectations and breaks no invariant: a node that is marked down is no silent one, and is told when it is back"
   outcome: caught
 rollout-model/6.down-dated:
-  detail: "'nodes.yaml' 'a decline without its reason, and a v…'"
+  detail: "validation across files ('nodes.yaml') gives exactly the expected diagnostics: 'a decline without its reason, and a v…'"
   outcome: caught
 rollout-model/6.down-expires:
-  detail: "'behind.yaml' 'down for longer than a verdict lasts'"
+  detail: "a unit's status on a node ('behind.yaml') is the expected board cell: 'down for longer than a verdict lasts'"
   outcome: caught
 rollout-model/6.down-recheck:
-  detail: refuses a shell command as a recheck
+  detail: the recheck of a node that is marked down cannot be a shell command
   outcome: caught
 rollout-model/6.never-reported:
-  detail: "'behind.yaml' 'never reported'"
+  detail: "a unit's status on a node ('behind.yaml') is the expected board cell: 'never reported'"
   outcome: caught
 rollout-model/7.apply-0-already:
-  detail: a run of apply is 0 when the node has it then, and 0 without a step when it had it before
+  detail: applying a role to one node exits 0, and exits 0 again without a change when repeated
   outcome: caught
 rollout-model/7.apply-0-applied:
-  detail: a run of apply is 0 when the node has it then, and 0 without a step when it had it before
+  detail: applying a role to one node exits 0, and exits 0 again without a change when repeated
   outcome: caught
 rollout-model/7.apply-0-claimed:
   detail: a parcel whose verify proves nothing runs once, and counts as claimed
   outcome: caught
 rollout-model/7.apply-1-apply:
-  detail: 'apply: 0, 1 failed or not converged, 2 refused (DESIGN §5) 1 for ["converged","failed"]'
+  detail: the exit code of apply is 1 for the node outcomes ["converged","failed"]
   outcome: caught
 rollout-model/7.apply-1-verify:
-  detail: 'apply: 0, 1 failed or not converged, 2 refused (DESIGN §5) 1 for ["converged","failed"]'
+  detail: the exit code of apply is 1 for the node outcomes ["converged","failed"]
   outcome: caught
 rollout-model/7.apply-2-identity:
-  detail: a run is refused by a machine that is not the one of the roster, and nothing runs
+  detail: applying a role to one node exits 2 and changes nothing when the machine id differs from the roster's
   outcome: caught
 rollout-model/7.apply-2-payload:
-  detail: a parcel whose payload is not the one that was registered runs nowhere
+  detail: a parcel whose payload changed after registration is refused with exit 2
   outcome: caught
 rollout-model/7.apply-2-signature:
-  detail: a parcel runs nowhere without the signature that the fleet requires
+  detail: a parcel is refused with exit 2 when a required signature is missing
   outcome: caught
 rollout-model/7.apply-2-wave:
-  detail: with notes apply a node whose wave has not come is refused, with who must come first
+  detail: "rollout scenarios for the unit kind notes topic apply meets every step's expectations and breaks no invariant: a node whose wave has not come is refused, with who must come first"
   outcome: caught
 rollout-model/7.audit-0:
-  detail: with notes audit an audit of a fleet that is as it was proved is green, and writes nothing to the record
+  detail: "rollout scenarios for the unit kind notes topic audit meets every step's expectations and breaks no invariant: an audit of a fleet that is as it was proved is green, and writes nothing to the record"
   outcome: caught
 rollout-model/7.audit-1:
-  detail: with notes audit what changed on a node is told apart from what is not rolled out yet
+  detail: "rollout scenarios for the unit kind notes topic audit meets every step's expectations and breaks no invariant: what changed on a node is told apart from what is not rolled out yet"
   outcome: caught
 rollout-model/7.board-0:
-  detail: the board all-in ends with exit 0
+  detail: the board in the scenario all-in exits 0
   outcome: caught
 rollout-model/7.board-1-claimed:
-  detail: the board claimed-and-declined ends with exit 1
+  detail: the board in the scenario claimed-and-declined exits 1
   outcome: caught
 rollout-model/7.board-1-pending:
-  detail: the board mid-rollout ends with exit 1
+  detail: the board in the scenario mid-rollout exits 1
   outcome: caught
 rollout-model/7.board-mid-rollout:
-  detail: the board mid-rollout ends with exit 1
+  detail: the board in the scenario mid-rollout exits 1
   outcome: caught
 rollout-model/7.register-0:
   detail: "registers: targets and payload are frozen, signed, and the generation is raised"
