@@ -1,4 +1,4 @@
 import fc from "fast-check";
 
-// `npm test` draws the same random values each time, so that no run turns red for what nobody changed. A night's run draws new ones.
+// `npm test` uses a fixed seed, so that it fails only because of a code change. The nightly run uses new seeds.
 if (process.env.ROLLCALL_PROPERTY_RUNS === undefined) fc.configureGlobal({ seed: 1 });

@@ -26,7 +26,7 @@ export interface Call {
 }
 
 export interface Route {
-  /** Any of these. Empty: every token may. */
+  /** The token needs any one of these permissions. An empty list admits every token. */
   readonly needs: readonly string[];
   readonly answer: (call: Call) => Answer;
 }
@@ -34,7 +34,7 @@ export interface Route {
 const COMMENTS = ["issues:write", "pull_requests:write"];
 const READ = ["issues:read", "pull_requests:read"];
 
-/** What GitHub does on an operation. The description's own checks of requests come before. */
+/** The behaviour of each GitHub operation. Requests are validated against the description first. */
 export const ROUTES: Readonly<Record<string, Route>> = {
   ...settingsRoutes,
   ...adminRoutes,

@@ -7,14 +7,20 @@ import { type Operation, operationOf, requestProblems, responseProblems } from "
 import { type Call, ROUTES } from "./routes.ts";
 import type { Token, World } from "./world.ts";
 
-/** Trouble on the next requests of an operation (its id in GitHub's description, `issues/create-comment`). */
+/**
+ * A fault for the next requests of one operation, named by its id in GitHub's description, such as
+ * `issues/create-comment`.
+ */
 export interface Fault {
   readonly on: string;
-  /** How many requests; 1 unless said. */
+  /** How many requests are affected. The default is 1. */
   readonly times?: number;
-  /** `reset`: cut before it is done · `lost`: cut after · `truncated`: half of the answer · `silent`: no answer at all. */
+  /**
+   * `reset` drops the connection before the operation and `lost` after it. `truncated` sends half of the response, and
+   * `silent` sends none.
+   */
   readonly kind: "reset" | "lost" | "truncated" | "silent" | "answer";
-  /** Of `answer`: what is said; with `done` after it was done. */
+  /** The response of an `answer` fault. With `done`, the operation is performed first. */
   readonly status?: number;
   readonly message?: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -24,16 +30,19 @@ export interface Fault {
 export interface GitHubServer {
   readonly url: string;
   readonly world: World;
-  /** `operation id` of each request, in order. */
+  /** The operation id of each request, in order. */
   readonly requests: readonly string[];
   fault(fault: Fault): void;
-  /** Ends it; throws when anything was not as GitHub's description says. */
+  /** Stops the server, and throws if any request or response violated GitHub's description. */
   close(): Promise<void>;
 }
 
 const WRITES_A_MINUTE = 80;
 
-/** GitHub's REST API for one repository on a port of its own. Nothing in it waits, and time is `world.now`. */
+/**
+ * Starts a fake of GitHub's REST API for one repository on a free port. It never waits, and takes its time from
+ * `world.now`.
+ */
 export async function startGitHub(world: World): Promise<GitHubServer> {
   const violations: string[] = [];
   const requests: string[] = [];
@@ -143,7 +152,7 @@ function paged(answer: Answer, url: URL): { answer: Answer; headers: Record<stri
   return { answer: { status: answer.status, data }, headers: links.length > 0 ? { link: links.join(", ") } : {} };
 }
 
-/** A thousand requests an hour, and eighty writes a minute, as GitHub counts a workflow's token. */
+/** GitHub's limits for a workflow token: 1,000 requests an hour and 80 writes a minute. */
 class Limits {
   private used = 0;
   private resetAt: number;

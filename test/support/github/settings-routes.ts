@@ -4,7 +4,7 @@ import type { Route } from "./routes.ts";
 
 const ADMIN = ["administration:read"];
 
-/** Settings and dispatches. */
+/** The operations that read settings or dispatch workflows. */
 export const settingsRoutes: Readonly<Record<string, Route>> = {
   "repos/get": {
     needs: ["metadata:read"],

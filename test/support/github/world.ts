@@ -1,4 +1,4 @@
-/** What the server knows of one repository. Tests write here directly what people would have done. */
+/** The fake server's state of one repository. Tests modify it directly to simulate what users did. */
 export interface Person {
   readonly login: string;
   readonly type: "User" | "Bot";
@@ -6,18 +6,18 @@ export interface Person {
 
 export interface Token {
   readonly login: string;
-  /** `installation`: a workflow's, which may not ask who it is. */
+  /** An `installation` token belongs to a workflow and cannot query its own user. */
   readonly kind: "installation" | "person";
-  /** `issues:write`, `pull_requests:read`, …; `write` holds `read`. */
+  /** Scopes such as `issues:write` and `pull_requests:read`. `write` includes `read`. */
   readonly permissions: readonly string[];
-  /** Milliseconds of the server's time. */
+  /** The expiry on the server's clock, in milliseconds. */
   readonly expiresAt: number;
 }
 
 export interface Pull {
   readonly headSha: string;
   readonly headBranch: string;
-  /** null: the fork was deleted. */
+  /** This is null if the fork was deleted. */
   readonly headRepo: string | null;
   readonly baseSha: string;
   readonly baseBranch: string;
@@ -25,7 +25,7 @@ export interface Pull {
   readonly merged: boolean;
   readonly mergeable: boolean | null;
   readonly files: readonly { readonly filename: string; readonly previous_filename?: string }[];
-  /** Oldest first. */
+  /** The reviews, oldest first. */
   readonly reviews: readonly { readonly by: string; readonly state: string; readonly commit?: string }[];
   readonly commits: readonly string[];
 }
@@ -56,7 +56,7 @@ export interface Comment {
 export interface Check {
   readonly commit: string;
   readonly name: string;
-  /** Slug of the app that made it. */
+  /** The slug of the app that created the check run. */
   readonly app: string;
   summary: string;
   readonly completedAt: number;
@@ -66,12 +66,12 @@ export interface Made {
   readonly [key: string]: unknown;
 }
 
-/** State of one repository, `acme/fleet`; time is the test's. */
+/** The state of the repository `acme/fleet`. The test controls the clock. */
 export class World {
   readonly owner = "acme";
   readonly repo = "fleet";
   now: number;
-  /** Requests of a workflow's token. */
+  /** The hourly request limit of a workflow's token. */
   hourLimit = 1000;
   readonly people = new Map<string, Person>();
   readonly roles = new Map<string, { permission: string; role_name: string }>();
@@ -94,7 +94,7 @@ export class World {
   readonly secretValues = new Map<string, Record<string, string>>();
   secrets: string[] = [];
   environments: Made[] = [];
-  /** Names, by environment. */
+  /** Secret names, by environment. */
   readonly environmentSecrets = new Map<string, readonly string[]>();
   actions: Made = { enabled: true, allowed_actions: "all", sha_pinning_required: false };
   workflowToken: Made = { default_workflow_permissions: "read", can_approve_pull_request_reviews: false };

@@ -1,6 +1,6 @@
 import type { Annotation, WorkflowRun } from "../../../src/ports/workflow-run.ts";
 
-/** What a step of a workflow wrote. */
+/** Collects everything that a workflow step writes. */
 export class WrittenRun implements WorkflowRun {
   readonly pages = "https://github.com/acme/fleet";
   readonly url = `${this.pages}/actions/runs/17`;

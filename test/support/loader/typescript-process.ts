@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 
-/** What `node` is started with to run a file of TypeScript. */
+/** Returns the arguments with which `node` runs a TypeScript file. */
 export function typescriptArguments(file: URL): string[] {
   return ["--import", new URL("register.mjs", import.meta.url).href, fileURLToPath(file)];
 }

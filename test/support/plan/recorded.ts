@@ -7,11 +7,11 @@ import type { RecordedItem } from "../../../src/observed/recorded-items.ts";
 import type { ObservedFiles } from "../../../src/ports/observed-store.ts";
 import { FLEET_WITH_SECRETS, textFiles } from "../desired/text-files.ts";
 
-/** A digest of one digit over and over. */
+/** Builds a digest by repeating one digit. */
 export const digestOf = (digit: string): string => digit.repeat(64);
 export const MACHINE = digestOf("a");
 
-/** Of a visit that proved what it asked, unless `over` says otherwise. */
+/** Builds the marker of a successful, verified visit, with the overrides in `over`. */
 export function marker(over: Partial<Marker> = {}, proof: Partial<Proof> = {}): Marker {
   const { digest = digestOf("1"), at = "2026-11-01T10:00:00Z", run_id = "run-1" } = over;
   return {
@@ -46,7 +46,7 @@ export function item(over: Partial<RecordedItem> = {}): RecordedItem {
     host: "web-01",
     role: "edge",
     resource: { type: "file", id: "file:/etc/edge" },
-    // A record that says nothing is called by its id.
+    // An item with an empty declaration is named by its id.
     declared: over.resource === undefined ? { path: "/etc/edge" } : {},
     observed: null,
     action_to_apply: { verb: "write", params: { reasons: ["missing"] } },
@@ -86,13 +86,13 @@ export const NO_RECORD: ObservedState = {
   damaged: [],
 };
 
-/** Files of a branch, from memory, in the order given. */
+/** Builds the in-memory files of a branch, in the given order. */
 export function observedFiles(files: Readonly<Record<string, string>> | ReadonlyMap<string, string>): ObservedFiles {
   const texts = files instanceof Map ? files : new Map(Object.entries(files));
   return { commit: "d".repeat(40), paths: [...texts.keys()], read: (path) => texts.get(path) };
 }
 
-/** Node and role files by name, as YAML or as values; a fleet.yaml is there without being named. */
+/** Loads desired state from nodes and roles by name. A default fleet.yaml is added. */
 export function stateOf(
   nodes: Readonly<Record<string, object>>,
   roles: Readonly<Record<string, object>>,

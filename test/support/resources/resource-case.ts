@@ -8,22 +8,22 @@ import { declaredPath } from "../../../src/resources/paths/declared-path.ts";
 import { nodeTemplateScope } from "../../../src/templates/node-scope.ts";
 
 /**
- * One data-driven case of a resource type: what is declared and what the node answered, and everything that follows from it.
- * Only what a case writes is compared, but `finding` and `problems` always.
+ * One data-driven case of a resource type: the declaration, the node's facts and the expected results. Only the fields
+ * that a case sets are compared, except that `finding` and `problems` always are.
  */
 export interface ResourceCase {
   readonly name: string;
-  /** The record as in a manifest; `other` are its siblings above, `below` those after it. */
+  /** The resource as written in a manifest. `above` and `below` are the resources before and after it. */
   readonly declared: Record<string, unknown>;
   readonly above?: readonly Record<string, unknown>[];
   readonly below?: readonly Record<string, unknown>[];
   readonly facts?: CaseFacts;
   /** Values of secrets by reference; all others are absent. */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** Ids of resources above that are to change; `elsewhere` are claims of other roles. */
+  /** The ids of earlier resources that will change. `elsewhere` lists the claims of other roles. */
   readonly changing?: readonly string[];
   readonly elsewhere?: readonly string[];
-  /** Part of the message with which the schema refuses it, or codes of its problems. */
+  /** `invalid` is part of the schema's expected error message, and `problems` lists the expected problem codes. */
   readonly invalid?: string;
   readonly problems?: readonly string[];
   readonly spec?: Record<string, unknown>;
@@ -42,7 +42,7 @@ interface CaseFacts {
   readonly pending?: Record<string, PendingRecord>;
 }
 
-/** All cases of test/fixtures/cases/<type>/*.yaml. Manifests are read as the product reads them: every scalar a string. */
+/** Loads test/fixtures/cases/<type>/*.yaml. As in the product, every scalar of a manifest is read as a string. */
 export function readCases(type: string): ResourceCase[] {
   const directory = new URL(`../../fixtures/cases/${type}/`, import.meta.url);
   if (!existsSync(directory)) return [];
@@ -58,7 +58,7 @@ export function readCases(type: string): ResourceCase[] {
   });
 }
 
-/** A resource as the loader makes it, from a record that its schema accepts. */
+/** Builds a resource as the loader does, from a declaration that its schema accepts. */
 export function declare(written: Record<string, unknown>, role = "edge"): DeclaredResource {
   const type = RESOURCE_CATALOGUE.find((one) => one.type === written.type);
   if (type === undefined) throw new Error(`no type ${String(written.type)}`);
@@ -72,7 +72,7 @@ function shippedText(source: string): string {
   return `${header}content of ${source}`;
 }
 
-/** The node that templates of cases speak of. */
+/** The node that the cases' templates refer to. */
 export const CASE_NODE = {
   name: "web-01",
   address: "203.0.113.10",
@@ -82,7 +82,10 @@ export const CASE_NODE = {
   vars: { workers: "4" },
 };
 
-/** As a run sees it. The hash of a secret is its length here, which is all that a case needs to tell values apart. */
+/**
+ * Binds secrets and variables as a run does. A secret's hash is just its length, which is enough to tell the cases'
+ * values apart.
+ */
 export function bound(one: ResourceCase, resource: DeclaredResource): DeclaredResource {
   const secrets = {
     valueOf: (reference: string) => one.secrets?.[reference] ?? null,
@@ -138,7 +141,7 @@ export function caseFacts(facts: CaseFacts = {}): NodeFacts {
   };
 }
 
-/** `hold ok installed 1.2 amd64` is an instance; `foreign` at the end makes it one of another architecture. */
+/** Parses instances such as `hold ok installed 1.2 amd64`. A trailing `foreign` marks another architecture. */
 function packageFact(fact: NonNullable<CaseFacts["packages"]>[string]): PackageFact {
   const instances = (fact?.instances ?? []).map((words) => {
     const [want = "", flag = "", status = "", version = "", architecture = "", foreign] = words.split(" ");
@@ -147,7 +150,7 @@ function packageFact(fact: NonNullable<CaseFacts["packages"]>[string]): PackageF
   return { instances, providedBy: fact?.providedBy ?? [] };
 }
 
-/** `content` stands for its digest and size. */
+/** `content` is shorthand for the file's digest and size. */
 function pathFact(found: (Partial<NonNullable<PathFact["found"]>> & { content?: string }) | null): PathFact {
   if (found === null) return { found: null };
   const { content, ...rest } = found;
@@ -169,7 +172,7 @@ function pathFact(found: (Partial<NonNullable<PathFact["found"]>> & { content?: 
   };
 }
 
-/** An enabled service that runs, unless the case says otherwise. */
+/** Defaults to an enabled, running service. */
 function unitFact(fact: Partial<UnitFact>, key: string): UnitFact {
   const id = key.includes("//") ? key.slice(key.indexOf("//") + 2) : key;
   return {

@@ -1,4 +1,4 @@
-// Part of `npm run schemas`. The model lies below the catalogue and cannot import it, so it gets a generated list.
+// This is part of `npm run schemas`. The model layer cannot import the catalogue, so it gets a generated list.
 import { writeFileSync } from "node:fs";
 import { TYPE_NAMES } from "../../../src/resources/index.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-/** What a random step may ask: file a, and file b with its content x. */
+/** The simple commands of a random step. They can test for the file a, and for the file b with the content x. */
 const ATOMS = [
   ...["test -f a", "[ -f a ]", "test ! -f a", "! test -f a", "cat b", "true", "false", ":", "echo x", "exit", "exit 0"],
   ...["exit 1", "exit $?", "return 0", "break", "[ $? -eq 0 ]", "r=$?", "exit $r", "v=x", "v=$(cat b)", '[ "$v" = x ]'],
@@ -12,7 +12,7 @@ const { step } = fc.letrec<{ command: string; list: string; step: string }>((tie
   const list = tie("list");
   const written = (template: string, ...parts: fc.Arbitrary<string>[]) =>
     fc.tuple(...parts).map((texts) => texts.reduce((text, part) => text.replace("%", () => part), template));
-  /** In quotes, a text that holds quotes would mean something else. */
+  /** Commands with quotes or expansions are excluded, because they would change meaning inside quotes. */
   const plain = one.map((text) => (/['"$\\]/.test(text) ? "true" : text));
   return {
     command: fc.oneof(
@@ -40,5 +40,5 @@ const { step } = fc.letrec<{ command: string; list: string; step: string }>((tie
   };
 });
 
-/** Shell text with every kind of control flow, over two facts of a node. */
+/** Random shell scripts with every kind of control flow, which depend on two files. */
 export const randomStep: fc.Arbitrary<string> = step;

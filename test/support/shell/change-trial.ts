@@ -25,7 +25,7 @@ export interface TrialResult {
   readonly answer: Answer;
 }
 
-/** A step that runs a line of shell, of role `role` unless told otherwise. */
+/** Builds a step that runs one line of shell. */
 export function commandStep(run: string, role = "role", needs: readonly string[] = [role]): Step {
   return { role, resource: `command:${run}`, needs, operations: [{ do: "run-command", run, creates: null }] };
 }
@@ -48,7 +48,7 @@ export function changeBody(trial: Trial): string {
   return `${STEP_FUNCTIONS}\n${renderChange(request, renderIdentity())}`;
 }
 
-/** One change on this machine, with `folder` for the node's state. */
+/** Runs one change on this machine, with `directory` as the node's state directory. */
 export async function tryChange(shell: readonly string[], directory: string, trial: Trial): Promise<TrialResult> {
   return resultOf(await answerOf(shell, changeBody(trial), directory));
 }

@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { type Frame, frameReader } from "../../../src/shell/framing.ts";
 import { wrapNodeScript } from "../../../src/shell/script.ts";
 
-/** The program behind a name, whatever links lead to it; empty when there is none. */
+/** Resolves a program name through symlinks. The result is empty if the program is missing. */
 const programOf = ([name = ""]: readonly string[]): string =>
   spawnSync("sh", ["-c", 'readlink -f -- "$(command -v "$0")"', name], { encoding: "utf8" }).stdout.trim();
 
-/** The shells that /bin/sh is on the machines of a fleet, as far as this machine has them, each program once. */
+/** The distinct shells on this machine that can be /bin/sh on a node. */
 export const SHELLS: readonly (readonly string[])[] = [
   ["sh", "-s"],
   ["dash", "-s"],
@@ -30,7 +30,7 @@ export function newBoundary(): string {
   return randomBytes(16).toString("hex");
 }
 
-/** Runs the body as a node would, with a state folder of its own. */
+/** Runs the body as a node would, with the given state directory. */
 export async function answerOf(shell: readonly string[], body: string, stateDirectory: string): Promise<Answer> {
   const boundary = newBoundary();
   const { stdout, stderr, code } = await pipeInto(shell, wrapNodeScript(body, { boundary, stateDirectory }));
@@ -40,7 +40,7 @@ export async function answerOf(shell: readonly string[], body: string, stateDire
   return { frame: reader.frame(), stdout, stderr, code, progress };
 }
 
-/** Feeds a shell's stdin; both outputs come back as Latin-1. */
+/** Pipes a script into a shell, and returns stdout and stderr as Latin-1. */
 export function pipeInto(
   shell: readonly string[],
   script: string | Buffer,
@@ -57,12 +57,12 @@ export function pipeInto(
     });
     child.on("error", reject);
     child.on("close", (code) => resolve({ stdout, stderr, code }));
-    child.stdin.on("error", () => {}); // a shell that ends before it has read all
+    child.stdin.on("error", () => {}); // A shell may exit before it has read all input.
     child.stdin.end(script);
   });
 }
 
-/** A folder that is gone when the callback has ended. */
+/** Runs the callback with a temporary directory, and removes it afterwards. */
 export async function inDirectory<Result>(work: (directory: string) => Promise<Result>): Promise<Result> {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-shell-"));
   try {

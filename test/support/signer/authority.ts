@@ -6,15 +6,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 
-/** What the job's identity must say, as GitHub's token would. */
+/** The subject of the job's identity token, as GitHub would issue it. */
 const JOB = "repo:acme/fleet:environment:rollcall";
 
-/** An authority of ssh-keygen, behind the HTTP interfaces of step-ca, Vault and GitHub's identity tokens. */
+/**
+ * An SSH certificate authority based on ssh-keygen, behind the HTTP APIs of step-ca, Vault and GitHub's identity
+ * tokens.
+ */
 export class Authority {
   readonly directory = mkdtempSync(join(tmpdir(), "rollcall-authority-"));
-  /** Paths that were asked, in order. */
+  /** The requested paths, in order. */
   readonly asked: string[] = [];
-  /** As ssh-keygen -V takes it. */
+  /** The validity of new certificates, in the format of ssh-keygen -V. */
   validity = "-5m:+1h";
   /** How many of the next requests to step-ca fail with status 503, after they have used up their token. */
   outages = 0;
@@ -42,12 +45,12 @@ export class Authority {
     return this;
   }
 
-  /** `TYPE BASE64 COMMENT`. */
+  /** The authority's public key, as `TYPE BASE64 COMMENT`. */
   get publicKey(): string {
     return readFileSync(this.file("ca.pub"), "utf8").trim();
   }
 
-  /** What a job's environment has, to ask by one of the interfaces. */
+  /** Returns the environment with which a job requests certificates from this API. */
   environment(path: "/1.0/ssh/sign" | "/v1/ssh/sign/fleet"): Record<string, string> {
     return {
       ROLLCALL_SSH_SIGNER: `${this.#url}${path}`,
@@ -60,7 +63,7 @@ export class Authority {
     return join(this.directory, name);
   }
 
-  /** Writes `KEY-cert.pub` beside the public key; answers with its line. */
+  /** Writes `KEY-cert.pub` next to the public key, and returns its content. */
   sign(publicKeyFile: string, ...words: readonly string[]): string {
     const about = ["-I", JOB, "-z", String(++this.#serial), ...words];
     execFileSync("ssh-keygen", ["-q", "-s", this.file("ca"), ...about, publicKeyFile]);

@@ -4,7 +4,7 @@ export interface ParcelCase {
   readonly targets?: readonly string[];
 }
 
-/** The parcel `tz`, registered, in a fleet that asks for no signature. */
+/** Returns the files of the registered parcel `tz` in a fleet that requires no signatures. */
 export function parcelFiles({ steps = {}, registration = {}, targets = ["n1", "n2", "n3"] }: ParcelCase = {}) {
   const manifest = {
     id: "tz",

@@ -1,17 +1,20 @@
-/** What stands in a file, and what systemd makes of it; the fleet tests ask a real one (test/fleet/resources/environment-file.test.ts). */
+/**
+ * An EnvironmentFile and how systemd parses it. test/fleet/resources/environment-file.test.ts checks the cases against
+ * a real systemd.
+ */
 export interface EnvironmentCase {
   readonly what: string;
   readonly file: Uint8Array;
-  /** null: the unit does not start. */
+  /** The resulting variables, or null if the unit fails to start. */
   readonly entries: Readonly<Record<string, string>> | null;
   readonly oddities?: readonly string[];
-  /** What systemd before 254 makes of it, where that differs. */
+  /** The result with systemd before 254, if it differs. */
   readonly before254?: Readonly<Record<string, string>>;
 }
 
 const encoder = new TextEncoder();
 
-/** A text, or texts and bytes one after the other. */
+/** Concatenates strings and raw bytes. */
 function file(...parts: readonly (string | number)[]): Uint8Array {
   return Uint8Array.from(parts.flatMap((part) => (typeof part === "string" ? [...encoder.encode(part)] : [part])));
 }

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-/** Values that a variable can have, weighted towards those that some reader once got wrong. */
+/** Random variable values, weighted towards those that parsers have mishandled. */
 export const environmentValue: fc.Arbitrary<string> = fc
   .oneof(
     fc.string({

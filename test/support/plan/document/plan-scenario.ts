@@ -15,7 +15,7 @@ import type { Repository } from "../../../../src/ports/repository.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { COMMIT, NOTHING_OBSERVED, provedRecord } from "../../engine/predict/proved-record.ts";
 
-/** A story of one plan: test/fixtures/scenarios/README.md says how it is written. */
+/** The inputs of one plan. test/fixtures/scenarios/README.md describes the format. */
 export interface Scenario {
   readonly now: Date;
   readonly arguments: readonly string[];
@@ -41,7 +41,7 @@ export function readScenario(text: string): Scenario {
   };
 }
 
-/** `== path`, then what is in it. */
+/** Parses files, each a `== path` line followed by its content. */
 function filesOf(text: string): Record<string, string> {
   const [, ...parts] = text.split(/^== (.+)\n/m);
   return Object.fromEntries(
@@ -98,7 +98,7 @@ export function doorsOf(scenario: Scenario): PlanPorts {
 
 const HEAD = "d".repeat(40);
 
-/** As the refs have it. */
+/** Serializes observed state into the files of its git branches. */
 export function observedFiles({ commit, reconciled, states, reports, heartbeats }: ObservedState) {
   const json = (entries: readonly (readonly [string, unknown])[]): ObservedFiles => {
     const texts = new Map(entries.map(([path, value]) => [path, JSON.stringify(value)]));

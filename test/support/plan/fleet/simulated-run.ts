@@ -17,19 +17,22 @@ type Says = (unit: string, node: string) => boolean;
 export interface RunAs {
   readonly fails?: Says;
   readonly silent?: Says;
-  /** The visit begins, and the node does not answer any more. */
+  /** Selects the visits in which the node stops responding after the change has started. */
   readonly cutOff?: Says;
-  /** Stops after so many nodes, as a killed run does; left out: never. */
+  /** Stops after this many nodes, like a killed run. By default, there is no limit. */
   readonly budget?: number;
   readonly options?: PlanOptions;
   readonly at?: string;
 }
 
-/** A record that grows by what plans say: the engine's part played by a few lines, so that plans can be tried one after another. */
+/**
+ * A minimal substitute for the engine. It updates observed state as each plan prescribes, so that tests can try a
+ * sequence of plans.
+ */
 export class SimulatedFleet {
   observedState: ObservedState = NO_RECORD;
   state: DesiredState;
-  /** Every attempt so far, `unit node`. */
+  /** Every attempt so far, as `unit node`. */
   readonly attempts: string[] = [];
   #at = "2026-11-30T09:00:00Z";
   #runs = 0;
@@ -53,7 +56,7 @@ export class SimulatedFleet {
     return found;
   }
 
-  /** One reconcile: the first wave of the first unit that has one, until none is left that was not visited. */
+  /** Simulates one reconcile by running the next wave of the first due unit until no unvisited one is left. */
   run({ budget = Number.POSITIVE_INFINITY, options, at, ...says }: RunAs = {}): void {
     this.#at = at ?? this.#at;
     this.#runs += 1;
@@ -85,7 +88,7 @@ export class SimulatedFleet {
     return rollout;
   }
 
-  /** False: the run is over. */
+  /** Runs one wave, and returns false if the run is over. */
   #wave(plan: UnitPlan, visited: Set<string>, { silent, ...says }: Omit<RunAs, "budget" | "options" | "at">): boolean {
     const { unit, next, supersedes } = plan;
     if (next.kind !== "start") return false;
@@ -154,7 +157,7 @@ export class SimulatedFleet {
     return addressOf(node);
   }
 
-  /** In the place of the unit's marker before. */
+  /** Replaces the node's previous marker for the unit. */
   prove(node: string, proved: Marker): void {
     const others = (this.observedState.states.get(node)?.markers ?? []).filter((one) => one.unit !== proved.unit);
     const markers = [...others, proved];

@@ -9,7 +9,7 @@ type Signal = Extract<RolloutEventBody, { event: "signal" }>;
 export const UNIT = "role:edge";
 export const DIGEST = "ab".repeat(32);
 
-/** These waves, of nodes whose digest says nothing. */
+/** Builds a `created` event with these waves and placeholder digests. */
 export function created(waves: readonly (readonly string[])[], more: Partial<Created> = {}): Created {
   return {
     event: "created",
@@ -51,7 +51,7 @@ export function unplaced(body: RolloutEventBody): NewRolloutEvent {
   return { ...body, at: "2026-11-30T10:00:00.000Z", run_id: "run-1", actor: "octocat" };
 }
 
-/** The bodies as a log, placed from `first` on. */
+/** Turns event bodies into a log, numbered from `first`. */
 export function logOf(bodies: readonly RolloutEventBody[], first = 1): RolloutEvent[] {
   return bodies.map((body, index): RolloutEvent => ({ ...unplaced(body), seq: first + index }));
 }

@@ -18,7 +18,7 @@ export function viewOf({ state, observedState }: SimulatedFleet): PageView {
   return pageView(state, observedState, boardOf(state, observedState, NOW, MAIN), NOW);
 }
 
-/** Six nodes with everything that can happen: a failed canary, a silent node, drift, a claim, a node that declines. */
+/** Six nodes that cover every status: a failed canary, an unreachable node, drift, a claim and a node that declines. */
 export function troubledFleet(text = "no route to host"): SimulatedFleet {
   const host = role("Base system", "/etc/motd", { version: "4" });
   const roles = {
@@ -73,7 +73,7 @@ export function troubledFleet(text = "no route to host"): SimulatedFleet {
 
 const CLASSES = { kiosk: 5200, gateway: 2600, web: 900, api: 600, worker: 480, db: 180, desk: 40 };
 
-/** Ten thousand nodes and thirty units: a site without power, scattered failures, a rollout half way. */
+/** 10,000 nodes and 30 units, with a site outage, scattered failures and a half-finished rollout. */
 export function largeView(): PageView {
   const names = Object.entries(CLASSES).flatMap(([kind, count]) =>
     Array.from({ length: count }, (_, index) => {

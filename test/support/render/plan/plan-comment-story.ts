@@ -25,14 +25,16 @@ export const FRAME: PlanCommentContext = {
   previous: { kind: "first" },
 };
 
-/** `ROLLCALL_ACCEPT=1` writes golden files anew; they are read before they are accepted. */
+/**
+ * Compares with a golden file. `ROLLCALL_ACCEPT=1` rewrites the file, which must be reviewed before it is committed.
+ */
 export function expectGolden(name: string, text: string): void {
   const golden = `test/golden/plan-comment/${name}.md`;
   if (process.env.ROLLCALL_ACCEPT === "1") writeFileSync(golden, text);
   expect(text).toBe(readFileSync(golden, "utf8"));
 }
 
-/** A story of test/fixtures/scenarios, `plan/first-plan`, through everything that makes a plan. */
+/** Loads a scenario such as `plan/first-plan` from test/fixtures/scenarios. */
 export function storyOf(name: string): Scenario {
   return readScenario(readFileSync(`test/fixtures/scenarios/${name}.txt`, "utf8"));
 }
@@ -44,7 +46,7 @@ export async function documentOf(story: Scenario, events: readonly RolloutEventB
   return answer.document;
 }
 
-/** The log of a rollout of what the head declares, on the record. */
+/** Adds a rollout log for the head's version of the unit to observed state. */
 function withEvents(
   ports: PlanPorts,
   { head, observedState }: Scenario,
@@ -67,7 +69,10 @@ function withEvents(
   return { ...ports, store: () => ({ read: async () => ({ observed: told, live }) }) };
 }
 
-/** So many nodes of three classes; one role changes on all, another on some, a third is taken from a few. */
+/**
+ * Builds `count` nodes of three classes. One role changes on all of them, another on some, and a third is emptied on a
+ * few.
+ */
 export function largeStory(count: number): Scenario {
   const files: Record<string, string> = { "roster/fleet.yaml": "version: 2\ngeneration: 41\n" };
   for (let index = 0; index < count; index++) {
