@@ -41,7 +41,7 @@ export function configs(desk: FleetDesk): string {
   return texts.join(" ");
 }
 
-/** The service of these nodes dies right after each start with another version than `but`. */
+/** Makes the service on these nodes crash right after each start, unless its version is `but`. */
 export function spoil(desk: FleetDesk, names: readonly string[], but: string | null = "v1.4.2"): void {
   const where = (node: MemoryNode) => installed(node, VERSIONS) !== but;
   for (const name of names)
@@ -50,7 +50,7 @@ export function spoil(desk: FleetDesk, names: readonly string[], but: string | n
       ?.crashing.set(unitKey({ name: "api.service", user: null }), { afterMs: 1, says: "bad state", where });
 }
 
-/** The action with this number fails on these nodes, from 0. */
+/** Returns faults that make the step with this zero-based index fail on these nodes. */
 export function failing(step: number, ...nodes: string[]): Fault[] {
   return nodes.map((node) => ({
     node,
@@ -63,7 +63,7 @@ export function failing(step: number, ...nodes: string[]): Fault[] {
   }));
 }
 
-/** What people see of a node while it is changed, each phase once. */
+/** Returns the progress phases shown for a node, without consecutive repeats. */
 export function phases({ seen }: FleetDesk, node: string): string {
   const told = seen.flatMap((event) => {
     if (event.kind === "finished" && event.node === node) return [event.outcome];

@@ -3,7 +3,7 @@ import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { enableUnit, reloadDaemon, startUnit } from "../../../src/simulation/units/unit-operations.ts";
 
-/** A node that runs version 1.4.2 of a service, as a role has brought it. */
+/** Sets up a node that runs version 1.4.2 of a service, as a role would have installed it. */
 export function runs(node: MemoryNode, name = "api"): void {
   const service = { name: `${name}.service`, user: null };
   putFile(node, `/usr/local/bin/${name}`, `${name} v1.4.2`);
@@ -28,13 +28,13 @@ export interface UpgradeCase {
   readonly id?: string;
   readonly version?: string;
   readonly generation?: number;
-  /** Keys of parcel.yaml. */
+  /** Extra keys for parcel.yaml. */
   readonly more?: object;
   readonly templates?: Readonly<Record<string, string>>;
   readonly withdrawn?: boolean;
 }
 
-/** A registered upgrade of the profile `api`. */
+/** Returns the files of a registered upgrade of the profile `api`. */
 export function upgradeFiles(given: UpgradeCase = {}): Readonly<Record<string, string>> {
   const { version = "v1.5.0", id = version, generation = 2, more = {}, templates = {} } = given;
   const payload = Object.fromEntries(
@@ -60,7 +60,7 @@ export function upgradeFiles(given: UpgradeCase = {}): Readonly<Record<string, s
   };
 }
 
-/** The version of the file on the disk, by its checksum. */
+/** Identifies the version of the binary on disk by its checksum. */
 export function installed(node: MemoryNode, versions: readonly string[]): string {
   const entry = node.files.get("/usr/local/bin/api");
   const sum = entry?.type === "file" ? entry.content.sha256 : "";

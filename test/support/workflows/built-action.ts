@@ -5,7 +5,10 @@ import { join } from "node:path";
 
 const ROOT = new URL("../../..", import.meta.url).pathname;
 
-/** The folder of the action as a release builds it. `npm test` has built it, once for all files; else it is built now. */
+/**
+ * Returns the directory of the action as a release builds it. `npm test` builds it once for all files, and otherwise it
+ * is built now.
+ */
 export function builtAction(): string {
   const { ROLLCALL_TEST_ACTION: built } = process.env;
   if (built !== undefined) return built;

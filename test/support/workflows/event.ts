@@ -11,16 +11,16 @@ export interface WorkflowEvent {
     | "workflow_dispatch"
     | "workflow_run";
   readonly payload: Readonly<Record<string, unknown>>;
-  /** Left out: the first. */
+  /** The run's attempt number. The default is 1. */
   readonly attempt?: number;
-  /** `refs/heads/main`, `refs/pull/7/merge`, … */
+  /** A ref such as `refs/heads/main` or `refs/pull/7/merge`. */
   readonly ref: string;
   readonly sha: string;
   readonly actor: string;
   /** A pull request's branches. */
   readonly headRef?: string;
   readonly baseRef?: string;
-  /** From a fork, or Dependabot's: GitHub gives a token that reads, and no secrets. */
+  /** Marks a run for a fork or Dependabot, which gets a read-only token and no secrets. */
   readonly untrusted?: boolean;
 }
 
@@ -29,7 +29,10 @@ const DEFAULT_TYPES: Readonly<Record<string, readonly string[]>> = {
   pull_request_target: ["opened", "synchronize", "reopened"],
 };
 
-/** Whether GitHub starts the workflow. Filters by path are not played: a required check must not have any. */
+/**
+ * Returns whether GitHub would start the workflow. Path filters are unsupported, because a required check must not have
+ * any.
+ */
 export function starts(workflow: Workflow, event: WorkflowEvent): boolean {
   const filters = workflow.on[event.name];
   if (filters === undefined) return false;
@@ -71,7 +74,9 @@ const ALL = [
   "statuses",
 ];
 
-/** What a job's token may do: the job's own list, else the workflow's, else the default; what is not listed is none. */
+/**
+ * Returns a job token's permissions from the job, else the workflow, else the default. Unlisted permissions are none.
+ */
 export function permissionsOf(
   workflow: Workflow,
   job: { readonly permissions?: unknown },

@@ -10,7 +10,7 @@ const pullRequest = (fork: boolean) => ({
   title: 'a "title" $(touch /pwned)',
 });
 
-/** One of each that the workflows answer; change what the test is about. */
+/** One sample of each event that the workflows handle. Tests override the fields that they need. */
 export const EVENTS = {
   push: { ...main, name: "push", payload: { repository, before: "0".repeat(40), after: sha } },
   pullRequest: {
@@ -54,7 +54,7 @@ export const EVENTS = {
   },
   schedule: { ...main, name: "schedule", payload: { schedule: "17 * * * *" } },
   workflowDispatch: { ...main, name: "workflow_dispatch", payload: { repository, inputs: {} } },
-  /** After the run of a fork's pull request. */
+  /** The event that follows the run of a fork's pull request. */
   workflowRun: {
     ...main,
     name: "workflow_run",

@@ -1,15 +1,15 @@
 import { data, Evaluator, Lexer, Parser } from "@actions/expressions";
 
-/** The contexts of one place, `github`, `env`, …, as plain JSON. */
+/** The expression contexts, such as `github` and `env`, as plain JSON. */
 export type Contexts = Readonly<Record<string, unknown>>;
 
-/** Of a job: what it needs; of a step: what came before it. */
+/** The status of a job's dependencies, or of a step's predecessors. */
 export type Status = "success" | "failure" | "cancelled";
 
 const NO_ARGUMENTS = { minArgs: 0, maxArgs: 0 };
 const STATUS = /\b(always|success|failure|cancelled)\s*\(/i;
 
-/** Evaluated by GitHub's own package; throws where that does, an unknown context included. */
+/** Evaluates an expression with GitHub's own package, which also throws for an unknown context. */
 function evaluate(source: string, contexts: Contexts, standing: Status = "success"): unknown {
   const answers = {
     always: true,
@@ -29,7 +29,7 @@ function evaluate(source: string, contexts: Contexts, standing: Status = "succes
   return JSON.parse(JSON.stringify(result, data.replacer));
 }
 
-/** Whether an `if:` lets it run; one that names no status asks for success besides. */
+/** Evaluates an `if:` condition. One without a status function also requires success. */
 export function holds(condition: unknown, contexts: Contexts, standing: Status): boolean {
   if (condition === undefined) return standing === "success";
   const text = String(condition).trim();
@@ -39,7 +39,7 @@ export function holds(condition: unknown, contexts: Contexts, standing: Status):
   return asked && value !== false && value !== 0 && value !== "" && value !== null;
 }
 
-/** A value of a workflow file with its expressions put in: a lone one keeps its type, others become text. */
+/** Substitutes the expressions in a workflow value. A lone expression keeps its type, and others become text. */
 export function filled(value: unknown, contexts: Contexts): unknown {
   if (Array.isArray(value)) return value.map((one) => filled(one, contexts));
   if (typeof value === "object" && value !== null) {
@@ -63,7 +63,7 @@ export function asText(value: unknown): string {
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 }
 
-/** `${{ … }}`, with quotes minded. */
+/** Finds each `${{ … }}`, ignoring braces inside quotes. */
 export function expressionsIn(text: string): { at: number; text: string; source: string }[] {
   return [...text.matchAll(/\$\{\{((?:'(?:[^']|'')*'|[^'])*?)\}\}/g)].map((one) => ({
     at: one.index,

@@ -8,19 +8,19 @@ import type { Step } from "./workflow-file.ts";
 
 type Texts = Record<string, string>;
 
-/** One job on its runner; steps change `env`, `path`, `masks` and what is logged. */
+/** The state of one job on its runner. Steps modify `env`, `path`, `masks` and the log. */
 export interface Place {
   readonly workspace: string;
   readonly temp: string;
-  /** What the process of a step gets besides its `env:`; nothing of this machine's own. */
+  /** The environment of every step besides its own `env:`. It does not inherit this machine's variables. */
   readonly base: Readonly<Texts>;
   readonly env: Texts;
   readonly path: string[];
   readonly masks: Set<string>;
   readonly artifacts: string;
-  /** Where `git clone` of actions/checkout goes; null: this job may not check out. */
+  /** The URL that actions/checkout clones, or null if the job may not check out. */
   readonly remote: string | null;
-  /** Folders of actions by `owner/repo/path` (without `@ref`), for those that are played as they are. */
+  /** The directories of actions that really run, by `owner/repo/path` without `@ref`. */
   readonly actions: Readonly<Texts>;
   log: string;
   summary: string;
@@ -44,7 +44,7 @@ export interface StepsResult {
 
 const STEP_LIMIT_MS = 120_000;
 
-/** Steps of a job, as GitHub runs them: one after the other, `if:` deciding after a failure. */
+/** Runs a job's steps in order as GitHub does. After a failure, `if:` decides which still run. */
 export async function runSteps(
   steps: readonly Step[],
   contexts: Contexts,
@@ -141,7 +141,7 @@ async function runScript(step: Step, script: string, env: Texts, contexts: Conte
   return await runProgram(program, [...options, file], env, directory, place);
 }
 
-/** One process of a step, and what it left in GitHub's files. */
+/** Runs one step's process, and reads the outputs that it wrote to GitHub's files. */
 async function runProgram(
   program: string,
   args: readonly string[],
@@ -198,7 +198,7 @@ function spawned(
   });
 }
 
-/** Into the log, masked as GitHub masks; a mask counts from its own line on. */
+/** Appends a line to the log, masked as GitHub does. A mask applies from the line that adds it. */
 function say(place: Place, line: string): void {
   const mask = /^::add-mask::(.+)$/.exec(line)?.[1];
   if (mask !== undefined) place.masks.add(mask);
@@ -206,7 +206,7 @@ function say(place: Place, line: string): void {
   if (mask === undefined) place.log += `${shown}\n`;
 }
 
-/** `name=value` and `name<<END … END`. */
+/** Parses `name=value` and `name<<END … END`. */
 function assignments(text: string): Texts {
   const found: Texts = {};
   const lines = text.split("\n");

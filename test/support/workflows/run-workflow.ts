@@ -10,16 +10,16 @@ type Texts = Record<string, string>;
 
 export interface WorkflowTrial {
   readonly event: WorkflowEvent;
-  /** Repository and organisation secrets; those of environments by their names. */
+  /** Repository and organization secrets. `environmentSecrets` holds those of each environment by its name. */
   readonly secrets?: Readonly<Texts>;
   readonly environmentSecrets?: Readonly<Record<string, Texts>>;
   readonly vars?: Readonly<Texts>;
-  /** What every step finds in its environment besides GitHub's own: API URL, SSH agent, … */
+  /** Extra environment variables for every step, such as the API URL. */
   readonly environment?: Readonly<Texts>;
-  /** A git URL or folder that actions/checkout clones. */
+  /** The git URL or directory that actions/checkout clones. */
   readonly remote?: string;
   readonly actions?: Readonly<Texts>;
-  /** Makes a job's token, so that a server can know what it may do. */
+  /** Creates a job's token, so that a fake server can know its permissions. */
   readonly token?: (permissions: Permissions, job: string) => string;
 }
 
@@ -29,7 +29,7 @@ export interface JobResult {
   readonly outputs: Readonly<Texts>;
   readonly permissions: Permissions;
   readonly steps: readonly StepResult[];
-  /** Masked, as people see it. */
+  /** The log with secrets masked. */
   readonly log: string;
   readonly summary: string;
 }
@@ -37,14 +37,17 @@ export interface JobResult {
 export interface RunResult {
   readonly started: boolean;
   readonly conclusion: "success" | "failure" | "none";
-  /** `id`, or `id (matrix values)`. */
+  /** The results by job, keyed as `id` or `id (matrix values)`. */
   readonly jobs: Readonly<Record<string, JobResult>>;
   readonly concurrency: unknown;
-  /** Path → text: `rollcall-plan/plan.json`. */
+  /** The content of each artifact file by path, such as `rollcall-plan/plan.json`. */
   readonly artifacts: Readonly<Texts>;
 }
 
-/** Runs a workflow for an event: jobs one after the other in the order of `needs`, steps with real shells in temporary folders. */
+/**
+ * Runs a workflow for an event. Jobs run sequentially in the order of `needs`, and steps run in real shells in
+ * temporary directories.
+ */
 export async function runWorkflow(workflow: Workflow, trial: WorkflowTrial): Promise<RunResult> {
   if (!starts(workflow, trial.event))
     return { started: false, conclusion: "none", jobs: {}, concurrency: null, artifacts: {} };
@@ -147,7 +150,7 @@ class Run {
     return results;
   }
 
-  /** Everything that a job waits for, however far back: GitHub's `success()` asks all of them. */
+  /** Returns all direct and indirect dependencies of a job, because GitHub's `success()` checks them all. */
   private ancestors(id: string): Needed[] {
     const found = new Set<string>();
     const walk = (one: string) => {
@@ -256,11 +259,11 @@ const needsOf = (job: Job): readonly string[] => [job.needs ?? []].flat();
 
 function statusOf(needs: readonly Needed[]): Status {
   if (needs.some((one) => one.result === "failure")) return "failure";
-  // After a skipped one neither success() nor failure() holds.
+  // After a skipped job, neither success() nor failure() is true.
   return needs.some((one) => one.result === "skipped") ? "cancelled" : "success";
 }
 
-/** `matrix:` → its combinations; [null] without one. */
+/** Expands a matrix into its combinations, or returns [null] if there is none. */
 function combinations(matrix: unknown): (Record<string, unknown> | null)[] {
   if (matrix === null) return [null];
   const {

@@ -6,7 +6,10 @@ import { promisify } from "node:util";
 import type { Contexts } from "./expressions.ts";
 import type { Place } from "./run-steps.ts";
 
-/** What an action of somebody else's does here, so far as ours rely on it; gives its outputs, throws when it fails. */
+/**
+ * A substitute for a third-party action, covering what these workflows rely on. It returns the outputs or throws on
+ * failure.
+ */
 export type StandIn = (
   inputs: Readonly<Record<string, string>>,
   place: Place,
@@ -43,10 +46,10 @@ const uploadArtifact: StandIn = async (inputs, place) => {
   if (place.base.TRIAL_STORAGE === "full") throw new Error("the storage quota for artifacts is used up");
   const name = inputs.name ?? "artifact";
   const directory = join(place.artifacts, name);
-  // Names are taken once a run.
+  // An artifact name can be used only once per run.
   await mkdir(directory);
   const from = resolve(place.workspace, inputs.path ?? ".");
-  // Of a folder what is in it.
+  // For a directory, its contents are uploaded.
   await cp(from, (await stat(from)).isFile() ? join(directory, basename(from)) : directory, { recursive: true });
   return { "artifact-id": "1", "artifact-url": `https://github.com/acme/fleet/actions/runs/1/artifacts/${name}` };
 };
@@ -54,7 +57,7 @@ const uploadArtifact: StandIn = async (inputs, place) => {
 const isLike = (name: string, pattern: string): boolean =>
   pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
-/** Of this run alone, all into one folder: by name, or by a pattern that nothing needs to match. */
+/** Downloads this run's artifacts into one directory, by name or by a pattern that may match nothing. */
 const downloadArtifact: StandIn = async ({ path = ".", name, pattern = "", ...inputs }, place) => {
   if (name === undefined && inputs["merge-multiple"] !== "true") throw new Error("the runner merges what it downloads");
   const to = resolve(place.workspace, path);
@@ -64,7 +67,7 @@ const downloadArtifact: StandIn = async ({ path = ".", name, pattern = "", ...in
   return { "download-path": to };
 };
 
-/** Serves what the artifact's tar file holds: here, its first line is said. */
+/** Simulates a deployment by putting the artifact's index.html into the returned URL. */
 const deployPages: StandIn = async (inputs, place) => {
   const file = join(place.artifacts, inputs.artifact_name ?? "github-pages", "artifact.tar");
   const { stdout } = await run("tar", ["-xOf", file, "./index.html"]);

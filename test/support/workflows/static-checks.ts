@@ -3,7 +3,7 @@ import { validate } from "@actions/languageservice";
 import { createLinter } from "actionlint";
 import { TextDocument } from "vscode-languageserver-textdocument";
 
-/** What actionlint 1.7 does not know yet, and GitHub does. */
+/** False positives for features that GitHub supports and actionlint 1.7 does not know yet. */
 const WRONG = [
   /unexpected key "deployment" for "environment" section/,
   /unexpected key "queue" for "concurrency" section/,
@@ -12,7 +12,10 @@ const WRONG = [
   /^label "ubuntu-24\.04" is unknown/,
 ];
 
-/** What GitHub's own language service and actionlint say of a workflow or action file, `who line N: what`. */
+/**
+ * Returns the findings of GitHub's language service and actionlint for a workflow or action file, as `tool line N:
+ * message`.
+ */
 export async function staticProblems(path: string, content: string): Promise<string[]> {
   const document = TextDocument.create(pathToFileURL(path).href, "yaml", 0, content);
   const told = await validate(document);

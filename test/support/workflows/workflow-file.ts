@@ -7,7 +7,7 @@ type Json = Record<string, unknown>;
 export interface Workflow {
   readonly path: string;
   readonly name: string;
-  /** Event → its filters. */
+  /** The filters of each trigger event. */
   readonly on: Readonly<Record<string, Json>>;
   readonly permissions: unknown;
   readonly env: Json;
@@ -42,10 +42,10 @@ export interface Step {
   readonly "continue-on-error"?: unknown;
 }
 
-/** What the runner would play wrongly is refused rather than passed over. */
+/** The runner refuses these unsupported job keys rather than ignore them. */
 const UNPLAYED = ["container", "services", "uses", "secrets"];
 
-/** Reads a workflow; throws with GitHub's own complaints, and where it holds what this runner cannot play. */
+/** Parses a workflow. It throws on GitHub's own syntax errors and on features that this runner does not support. */
 export function workflowOf(path: string, content: string): Workflow {
   const parsed = parseWorkflow({ name: path, content }, new NoOperationTraceWriter());
   const errors = parsed.context.errors.getErrors();

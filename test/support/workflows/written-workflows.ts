@@ -2,21 +2,21 @@ import { workflowTexts } from "../../../src/render/workflows/workflow-files.ts";
 
 const ACTION = `acme/rollcall@${"1".repeat(40)}`;
 
-/** As `rollcall workflows --write` writes them for a fleet that names one secret, and this repository's own. */
+/** The workflows that `rollcall workflows --write` generates for a fleet with one secret. */
 export const FLEET_WORKFLOWS = workflowTexts({
   controller: { kind: "released", action: ACTION, version: "1.2.3" },
   secrets: ["API_TOKEN"],
   signer: null,
   shardSize: null,
 });
-/** The same for one whose runs get certificates. */
+/** The workflows for a fleet whose runs use SSH certificates. */
 export const SIGNED_WORKFLOWS = workflowTexts({
   controller: { kind: "released", action: ACTION, version: "1.2.3" },
   secrets: ["API_TOKEN"],
   signer: "https://ca.example.org/1.0/ssh/sign",
   shardSize: null,
 });
-/** The same for one whose waves are too large for one job. */
+/** The workflows for a fleet whose waves are split across several jobs. */
 export const LARGE_WORKFLOWS = workflowTexts({
   controller: { kind: "released", action: ACTION, version: "1.2.3" },
   secrets: ["API_TOKEN"],
