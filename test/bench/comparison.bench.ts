@@ -55,7 +55,9 @@ async function measure(tool, nodes) {
   return [first, change, checks.sort((a, b) => a - b)[Math.floor(checks.length / 2)]];
 }
 
-test("first apply, a config change with a restart, and no change", { timeout: 7_200_000 }, async () => {
+test("time of rollcall, Ansible and a shell script for a first apply, a change and a check", {
+  timeout: 7_200_000,
+}, async () => {
   const direct = await startFleet({ id: "bench", nodes: NODES, extraPackages: ["python3"] });
   const directory = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
   const fleet = LATENCY_MS === 0 ? direct : await withLatency(direct, LATENCY_MS, directory);

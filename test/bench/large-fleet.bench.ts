@@ -69,7 +69,7 @@ function withTemplate(nodes, template) {
   return files.set("host-roles/host.yaml", `syntax: jinja\n${files.get("host-roles/host.yaml")}  - ${resource}\n`);
 }
 
-test("nodes without templates", { timeout }, async () => {
+test("time and memory of validate, plan and board for a large fleet", { timeout }, async () => {
   const directory = repositoryOf(largeFleet(NODES, ROLES));
   const edit = (path, from, to) =>
     writeFileSync(join(directory, path), readFileSync(join(directory, path), "utf8").replace(from, to));
@@ -82,12 +82,12 @@ test("nodes without templates", { timeout }, async () => {
   measure(`${NODES} applied nodes, one role changed`, directory, "plan");
 });
 
-test("nodes that all differ by a template", { timeout }, () => {
+test("time and memory of plan when a template differs on every node", { timeout }, () => {
   const directory = repositoryOf(withTemplate(NODES, "{{ node.name }} {{ node.address }}\n"));
   measure(`${NODES} new nodes that all differ by a template`, directory, "plan");
 });
 
-test("a list of all peers on every node", { timeout }, () => {
+test("time and memory of plan when every node lists all its peers", { timeout }, () => {
   const template = "{% for peer in nodes('all') %}{{ peer.address }} {{ peer.name }}\n{% endfor %}";
   measure("1000 new nodes that each list all peers", repositoryOf(withTemplate(1000, template)), "plan");
 });

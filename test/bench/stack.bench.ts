@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { ExampleStack } from "../slow/stack/example-stack.ts";
 
-test("the example stack", { timeout: 3_600_000 }, async () => {
+test("time of a first apply, a change and a check on the example stack", { timeout: 3_600_000 }, async () => {
   const stack = await ExampleStack.start("bench-stack");
   const { repository } = stack;
   const edit = async (path, from, to) => {

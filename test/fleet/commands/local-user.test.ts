@@ -56,14 +56,17 @@ const WORK = [
 
 /** The attacks, in Perl. The user owns the directory, but not what root has put in it. */
 const ATTACKS: Readonly<Record<string, string>> = {
-  "leads a folder to /etc": 'rename "conf", "away"; symlink "/etc", "conf"',
-  "puts a link to a file of root's in place of what was just read":
+  "replaces a subdirectory with a symlink to /etc": 'rename "conf", "away"; symlink "/etc", "conf"',
+  "swaps the checked temporary file for a symlink to root's file":
     'if ($tool eq "sha256sum") { for (glob ".rollcall.*") { rename $_, "away$$"; symlink "/etc/precious", $_ } }',
-  "puts a file of root's from the folder there":
+  "renames one of root's files onto the target":
     'for (glob ".rollcall.* mine") { rename $_, "away$$"; rename "secret", $_ }',
-  "puts a folder of his own there": 'for (glob ".rollcall.* data") { rename $_, "away$$"; mkdir $_; chmod 0777, $_ }',
-  "puts a link to root's home there": 'for (glob ".rollcall.* data") { rename $_, "away$$"; symlink "/root", $_ }',
-  "puts a folder of root's there": 'for (glob ".rollcall.* data") { rename $_, "away$$"; rename "private", $_ }',
+  "replaces the target with a directory of his own":
+    'for (glob ".rollcall.* data") { rename $_, "away$$"; mkdir $_; chmod 0777, $_ }',
+  "replaces the target with a symlink to /root":
+    'for (glob ".rollcall.* data") { rename $_, "away$$"; symlink "/root", $_ }',
+  "renames one of root's directories onto the target":
+    'for (glob ".rollcall.* data") { rename $_, "away$$"; rename "private", $_ }',
 };
 
 const state = (): Promise<string> =>

@@ -65,7 +65,7 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
   };
   const step = (name: string, test: () => Promise<void>): void => it(name, test, 300_000);
 
-  step("a failed creation leaves nothing", async () => {
+  step("a failed first apply leaves nothing behind for any resource type", async () => {
     for (const one of contractCases(manager)) cases.push(await prepared(host(), one));
     const { repository } = host().fleet;
     repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true }\n` });
@@ -75,7 +75,7 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
     expect(await look()).toEqual(initial);
   });
 
-  step("create, and repeat", async () => {
+  step("every resource type is created as planned, and a second run changes nothing", async () => {
     host().merge(all("create"));
     await runsAsPlanned(host());
     expect(await look()).toEqual(expected("created"));
@@ -83,18 +83,18 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
     expect(await runsAsPlanned(host())).toEqual([]);
   });
 
-  step("a failed change is rolled back", async () => {
+  step("a failed change is rolled back for every resource type", async () => {
     await rollsBack(host(), all("change"));
     expect(await look()).toEqual(expected("created"));
   });
 
-  step("change", async () => {
+  step("every resource type is changed as planned", async () => {
     host().merge(all("change"));
     await runsAsPlanned(host());
     expect(await look()).toEqual(expected("changed"));
   });
 
-  step("tampering is found and repaired", async () => {
+  step("drift is detected and repaired for every resource type", async () => {
     await host().sh(`set -e\n${cases.map(({ tamper }) => tamper).join("\n")}`);
     expect((await look()).filter((seen, at) => seen === expected("changed")[at])).toEqual([]);
     expect(await host().rollcall("audit")).toMatchObject({ code: 1 });
@@ -102,13 +102,13 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
     expect(await look()).toEqual(expected("changed"));
   });
 
-  step("revert", async () => {
+  step("every resource type can be changed back to its first declaration", async () => {
     host().merge(all("create"));
     await runsAsPlanned(host());
     expect(await look()).toEqual(expected("created"));
   });
 
-  step("remove, after a failed removal was rolled back", async () => {
+  step("every resource type is restored after a failed removal, and can then be removed", async () => {
     await rollsBack(
       host(),
       cases.flatMap((one) => (one.removalIsFinal ? one.create : removal(one))),
@@ -119,7 +119,7 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
     expect(await look()).toEqual(removed());
   });
 
-  step("on_release: remove", async () => {
+  step("on_release: remove deletes undeclared resources of every type", async () => {
     await host().applies(
       cases.flatMap((one) => (one.adopts ? [] : one.create)),
       { on_release: "remove" },
@@ -129,7 +129,7 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
     expect(await look()).toEqual(removed());
   });
 
-  step("remove what is not declared any more", async () => {
+  step("state: absent removes resources of every type that were released earlier", async () => {
     await host().applies(all("create"));
     await host().applies([]);
     host().merge(cases.flatMap(removal));

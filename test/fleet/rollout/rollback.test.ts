@@ -189,8 +189,8 @@ describe("a change that can cut off access to the node", () => {
   });
 
   it.each([
-    ["cannot be read", "nonsense here"],
-    ["lets nobody in", "ops ALL=(ALL) !ALL"],
+    ["is malformed", "nonsense here"],
+    ["denies sudo to the login user", "ops ALL=(ALL) !ALL"],
   ])("is rolled back when it adds a sudoers file that %s", async (_how, content) => {
     merge([{ type: "file", path: "/etc/sudoers.d/zz", content: `${content}\n`, mode: "0440" }]);
     expect(await reconcile()).toMatchObject(rolledBack);

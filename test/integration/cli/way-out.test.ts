@@ -90,7 +90,7 @@ const remote = (fleet: GitFleet) => {
 it.each<[string, (fleet: GitFleet) => unknown]>([
   ["a role was edited", (fleet) => fleet.write(edited("Other."))],
   [
-    "two changes were committed without a number, and a third is not committed",
+    "two changes were committed without a generation bump, and a third is not committed",
     (fleet) => {
       fleet.commit(edited("Other."));
       fleet.commit({ "host-roles/more.yaml": role("more") });
@@ -98,14 +98,14 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ],
   [
-    "the version of a role fell",
+    "a role's version decreased",
     async (fleet) => {
       fleet.commit({ ...numbered(8), "host-roles/edge.yaml": role("edge").replace("version: 1", "version: 2") });
       fleet.write(FILES);
     },
   ],
   [
-    "a role was pushed under the version that it had",
+    "a role was pushed without a new version",
     (fleet) => {
       remote(fleet);
       fleet.commit({ ...edited("Other."), ...numbered(8) });
@@ -113,7 +113,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ],
   [
-    "a role changed, and the number was raised by hand in the next commit",
+    "a role changed, and the generation was incremented by hand in the next commit",
     (fleet) => {
       fleet.commit(edited("Other."));
       fleet.commit(numbered(8));
@@ -134,7 +134,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ],
   ...[true, false].map((isCommitted): [string, (fleet: GitFleet) => unknown] => [
-    `what a merged parcel ships was changed, ${isCommitted ? "and committed" : "and not committed"}`,
+    `a merged parcel's payload was changed, ${isCommitted ? "and committed" : "and not committed"}`,
     async (fleet) => {
       const payload = { a: `sha256:${sha256Hex("a")}`, b: `sha256:${sha256Hex("b")}` };
       const { "roster/fleet.yaml": _, ...parcel } = parcelFiles({ steps: { payload } });
@@ -148,7 +148,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ]),
   [
-    "a plain git revert took the number back",
+    "a plain git revert lowered the generation",
     async (fleet) => {
       fleet.commit({ "host-roles/more.yaml": role("more"), ...numbered(8) });
       expect(await type(fleet, "rollcall reconcile")).toMatchObject({ exitCode: 0 });
@@ -166,7 +166,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ],
   [
-    "it stands on a branch",
+    "the change is on a branch",
     (fleet) => {
       remote(fleet);
       fleet.git("switch", "--quiet", "--create", "work");
@@ -174,7 +174,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ],
   [
-    "a new remote has nothing yet",
+    "the remote is still empty",
     (fleet) => {
       fleet.git("init", "--quiet", "--bare", "--initial-branch=main", "../remote.git");
       fleet.git("remote", "add", "origin", join(fleet.root, "../remote.git"));
@@ -191,7 +191,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ],
   [
-    "somebody else has merged since",
+    "main has newer commits",
     (fleet) => {
       remote(fleet);
       fleet.commit({ ...numbered(8), "host-roles/edge.yaml": role("edge").replace("version: 1", "version: 2") });
@@ -200,7 +200,7 @@ it.each<[string, (fleet: GitFleet) => unknown]>([
     },
   ],
   [
-    "it was pushed without a number",
+    "a change was pushed without a generation bump",
     (fleet) => {
       remote(fleet);
       fleet.commit(edited("Other."));

@@ -119,16 +119,21 @@ describe("the demo's scene runner", () => {
   const check: Scene = { title: "Look", says: [], does: { kind: "rollcall", args: ["check"], exit: 1 } };
 
   it.each([
-    ["a command that ends as told", check, 1, null],
-    ["a command that ends otherwise", check, 0, 'scene 1, "Look": rollcall check ended with 0, and the story says 1'],
+    ["a command with the expected exit code", check, 1, null],
     [
-      "nodes that are not as told",
+      "a command with another exit code",
+      check,
+      0,
+      'scene 1, "Look": rollcall check ended with 0, and the story says 1',
+    ],
+    [
+      "nodes in an unexpected state",
       { ...check, proof: async () => "web-01 sleeps" },
       1,
       'scene 1, "Look": web-01 sleeps',
     ],
     [
-      "work by hand that fails",
+      "a failing manual command",
       { ...check, does: { kind: "console", node: "web-01", lines: ["echo no >&2; false"] } },
       0,
       'scene 1, "Look": on web-01, echo no >&2; false failed: no',

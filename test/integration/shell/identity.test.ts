@@ -17,11 +17,11 @@ describe.each(SHELLS)("the node identity query (%s %s)", (...shell) => {
     }));
 
   it.each([
-    ["as systemd writes it", "0123456789abcdef0123456789abcdef\n"],
-    ["without its newline", "0123456789abcdef0123456789abcdef"],
-    ["before the first boot", "uninitialized\n"],
+    ["formatted as systemd writes it", "0123456789abcdef0123456789abcdef\n"],
+    ["missing its newline", "0123456789abcdef0123456789abcdef"],
+    ["still uninitialized", "uninitialized\n"],
     ["empty", ""],
-    ["of two lines, odd bytes and no end", "a b\\n \xe9\n\n x"],
+    ["several lines of arbitrary bytes", "a b\\n \xe9\n\n x"],
   ])("hashes the exact bytes of a machine id that is %s", (_what, content) =>
     inDirectory(async (directory) => {
       writeFileSync(`${directory}/machine-id`, content, "latin1");

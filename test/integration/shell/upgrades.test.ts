@@ -209,7 +209,7 @@ describe.runIf(isRoot)("a service upgrade on a node", () => {
       "/api.tar",
       /^wrong-program it is a gzip archive/,
     ],
-    ["made for another machine", ELF_FOR_ARM, "/arm", /^wrong-program it is made for (arm64|amd64)/],
+    ["built for another architecture", ELF_FOR_ARM, "/arm", /^wrong-program it is made for (arm64|amd64)/],
     ["a library that is missing", "#!/no/such/interpreter\n", "/broken", /^wrong-program it cannot be started/],
     [
       "another version than the declared one",
@@ -288,9 +288,9 @@ describe("the health check after a service upgrade", () => {
   });
 
   it.each([
-    ["is given up", systemctl("failed"), /it ended \(exit status 1\); its log ends with: no config/],
-    ["is started again for ever", systemctl("activating", "0", "2"), /it is still activating/],
-    ["is another process each time", `${systemctl("active", "$$")}`, /its process does not last/],
+    ["has failed", systemctl("failed"), /it ended \(exit status 1\); its log ends with: no config/],
+    ["never finishes starting", systemctl("activating", "0", "2"), /it is still activating/],
+    ["has a new PID at every check", `${systemctl("active", "$$")}`, /its process does not last/],
     ["was restarted too often", systemctl("active", "7", "3"), /it was restarted 3 times/],
   ])("fails when the service %s", async (_name, script, expected) => {
     expect(await run(watch(null), on(script))).toMatch(expected);

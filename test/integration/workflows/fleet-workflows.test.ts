@@ -112,7 +112,7 @@ function callOf(run: RunResult, job: string): Record<string, unknown> {
 describe("the generated pull-request.yml workflow", () => {
   it.each([
     ["a pull request", EVENTS.pullRequest],
-    ["a fork's", EVENTS.forkPullRequest],
+    ["a fork's pull request", EVENTS.forkPullRequest],
     ["a merge queue", EVENTS.mergeGroup],
   ])("plans %s with the pinned action and without the SSH key", async (_what, event) => {
     const run = await play("pull-request", event);
@@ -159,7 +159,7 @@ describe("the generated reconcile.yml workflow", () => {
 
   it.each([
     ["a push", EVENTS.push],
-    ["the clock", EVENTS.schedule],
+    ["a schedule", EVENTS.schedule],
     ["a dispatch", EVENTS.workflowDispatch],
   ])("runs with the SSH key when started by %s", async (_what, event) => {
     const run = await play("reconcile", event);

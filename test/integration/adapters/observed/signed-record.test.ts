@@ -78,7 +78,7 @@ describe("a forged commit of observed state", () => {
   it.each([
     ["without a signature", [], "it has no signature"],
     ["with a key that main does not list", signedBy(eve), "its key is not in roster/allowed_signers"],
-    ["with a listed key, for no fleet", signedBy(ada), "it is signed for another fleet"],
+    ["with a listed key but without the fleet's id", signedBy(ada), "it is signed for another fleet"],
   ])("%s is ignored, reported and superseded by the next write", async (_how, commit, why) => {
     const own = fleet(ada.line);
     const store = own.by(ada);

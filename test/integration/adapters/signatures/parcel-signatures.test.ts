@@ -43,17 +43,13 @@ describe("a parcel signature", () => {
   });
 
   it.each([
-    ["of nobody who is listed", () => "", /signed by SHA256:\S+, which roster\/allowed_signers does not list/],
+    ["from an unlisted key", () => "", /signed by SHA256:\S+, which roster\/allowed_signers does not list/],
     [
-      "of a key for something else",
+      "from a key that is listed for another namespace",
       () => key.line.replace("rollcall-parcel", "git"),
       /does not permit rollcall-parcel/,
     ],
-    [
-      "of a key that has expired",
-      () => key.line.replace(/namespaces="[^"]*"/, 'valid-before="20200101"'),
-      /has expired/,
-    ],
+    ["from an expired key", () => key.line.replace(/namespaces="[^"]*"/, 'valid-before="20200101"'), /has expired/],
   ])("is rejected if it is %s", async (_what, signers, detail) => {
     expect(await verify(signers())).toMatchObject({ kind: "problem", detail: expect.stringMatching(detail) });
   });

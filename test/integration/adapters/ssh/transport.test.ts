@@ -183,7 +183,7 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
     it.each([
       ["a web server", "HTTP/1.1 400 Bad Request\r\n\r\n"],
       ["noise", "\0\xff\xfe\n".repeat(1000)],
-      ["the first protocol", "SSH-1.5-old\r\n"],
+      ["SSH protocol 1", "SSH-1.5-old\r\n"],
       ["a banner and then noise", "SSH-2.0-x\r\n\0\0\0\0\0\0\0\0"],
     ])("fails when the peer is not a working SSH server: %s", async (_what, words) => {
       const port = await bench.serveTcp((socket) => void socket.end(words, "latin1"));

@@ -105,45 +105,49 @@ describe("doctor --repo", () => {
   type Break = (made: Trial) => void;
   it.each<[string, string, Break]>([
     [
-      "another required check",
+      "the wrong required check",
       "required-check",
       ({ world }) => void world.rules.set("main", [checks("ci", true), reviewed]),
     ],
     [
-      "branches that are behind",
+      "no requirement for up-to-date branches",
       "up-to-date",
       ({ world }) => void world.rules.set("main", [checks("rollcall", false), reviewed]),
     ],
     [
-      "an environment for every branch",
+      "an environment open to every branch",
       "environment-branches",
       ({ world }) => {
         world.environments = [{ name: "rollcall" }];
       },
     ],
-    ["a key elsewhere", "ssh-key", ({ world }) => void world.environmentSecrets.set("rollcall", ["OTHER"])],
     [
-      "a key for everybody",
+      "no SSH key in the environment",
+      "ssh-key",
+      ({ world }) => void world.environmentSecrets.set("rollcall", ["OTHER"]),
+    ],
+    [
+      "the SSH key as a repository secret",
       "ssh-key-everywhere",
       ({ world }) => {
         world.secrets = ["ROLLCALL_SSH_KEY"];
       },
     ],
     [
-      "tokens that write",
+      "a default token that can write",
       "token-default",
       ({ world }) => {
         world.workflowToken = { default_workflow_permissions: "write", can_approve_pull_request_reviews: false };
       },
     ],
     [
-      "workflows switched off",
+      "Actions disabled",
       "actions-enabled",
       ({ world }) => {
         world.actions = { enabled: false };
       },
     ],
-    ["a record that people write", "record-protected", ({ world }) => void world.rules.delete("record-live")],
+    ["an unprotected observed branch", "record-protected", ({ world }) => void world.rules.delete("record-live")],
   ])("flags repository settings with %s", async (_what, code, broken) => {
     const made = await sound();
     broken(made);
@@ -153,11 +157,11 @@ describe("doctor --repo", () => {
   });
 
   it.each([
-    ["an action by tag", "workflow-pins", "audit.yml", /actions\/checkout@\S+/, "actions/checkout@v7"],
-    ["a new name", "workflow-name", "pull-request.yml", "name: rollcall pull request", "name: plan"],
+    ["an action pinned only by tag", "workflow-pins", "audit.yml", /actions\/checkout@\S+/, "actions/checkout@v7"],
+    ["a changed workflow name", "workflow-name", "pull-request.yml", "name: rollcall pull request", "name: plan"],
     ["pull_request_target", "pull-request-target", "audit.yml", "  workflow_dispatch:", "  pull_request_target:"],
-    ["the key on pull requests", "key-before-merge", "audit.yml", "  workflow_dispatch:", "  pull_request:"],
-    ["what is no workflow", "workflow-unread", "audit.yml", "jobs:", "jobs: ["],
+    ["the SSH key in a pull_request run", "key-before-merge", "audit.yml", "  workflow_dispatch:", "  pull_request:"],
+    ["invalid YAML", "workflow-unread", "audit.yml", "jobs:", "jobs: ["],
   ])("flags a workflow file with %s", async (_what, code, file, from, to) => {
     const files = OWN.map((one) => (one.file === file ? { file, text: one.text.replace(from, to) } : one));
     expect(files).not.toEqual(OWN);

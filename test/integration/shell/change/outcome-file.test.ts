@@ -88,12 +88,12 @@ describe.each(SHELLS)("the shell function rc_read_progress (%s %s)", (...shell) 
     });
 
   it.each([
-    ["nothing", null],
+    ["a node without runs", null],
     ["a run that has not begun a step", "run 1 a\n"],
-    ["a run at work", `${RUN}\n`],
+    ["a run in progress", `${RUN}\n`],
     ["a run that has ended", `${RUN}\nend 4 done\nended\n`],
-    ["a torn last line", `${RUN}\nend 4 d`],
-    ["no record of ours", "nonsense\n"],
+    ["a truncated last line", `${RUN}\nend 4 d`],
+    ["a malformed outcome file", "nonsense\n"],
   ])("computes the same progress as the controller for %s", async (_what, outcome) => {
     expect(await shellProgress(outcome)).toBe(runProgress(runRecord(parseOutcome(outcome ?? ""))));
   });

@@ -83,15 +83,15 @@ describe.each(SHELLS)("a node's file of managed resources (%s %s)", (...shell) =
 describe("parseOwned with a tampered file of managed resources", () => {
   const line = (value: unknown) => `own ${JSON.stringify(value)}`;
   it.each([
-    ["no JSON", "own {"],
-    ["another shape", line([])],
-    ["no role's name", line({ ...a, role: "../x" })],
+    ["invalid JSON", "own {"],
+    ["an array instead of an object", line([])],
+    ["an invalid role name", line({ ...a, role: "../x" })],
     ["an unknown type", line({ ...a, type: "agent" })],
     ["an unknown key", line({ ...a, run: "x" })],
-    ["another fate", line({ ...a, on_release: "destroy" })],
+    ["an unknown on_release value", line({ ...a, on_release: "destroy" })],
     ["a removal that is not text", line({ ...a, removal: { path: ["/etc"] } })],
-    ["a removal without end", line({ ...a, removal: { path: `/${"x".repeat(5000)}` } })],
-    ["a line without end", `own ${" ".repeat(200_000)}${JSON.stringify(a)}`],
+    ["an overlong path", line({ ...a, removal: { path: `/${"x".repeat(5000)}` } })],
+    ["excessive length", `own ${" ".repeat(200_000)}${JSON.stringify(a)}`],
   ])("counts and ignores a line with %s", (_what, text) => {
     expect(parseOwned([text, ownedLine(c)])).toEqual({ resources: [c], rejected: 1 });
   });

@@ -26,16 +26,16 @@ describe("replyFailure", () => {
 
   it.each([
     ["sudo -n was refused", { frame: GREETED }, "sudo", "sudo-refused"],
-    ["sudo is not there", { frame: GREETED, exit: { code: 127, signal: null } }, "sudo", "unsupported-node"],
+    ["sudo is not installed", { frame: GREETED, exit: { code: 127, signal: null } }, "sudo", "unsupported-node"],
     ["/bin/sh cannot read it", { frame: GREETED, exit: { code: 2, signal: null } }, "sudo", "unsupported-node"],
     ["no sudo was asked for", { frame: GREETED }, "none", "unsupported-node"],
     ["a login shell that runs nothing", {}, "sudo", "unsupported-node"],
     ["the script ended early", { frame: BEGUN, exit: { code: 0, signal: null } }, "sudo", "unknown"],
     ["it was killed", { frame: BEGUN, exit: { code: null, signal: "SIGKILL" } }, "sudo", "unknown"],
-    ["nobody says how it ended", { frame: BEGUN, exit: null }, "none", "unknown"],
-    ["the link was lost", { end: "lost", frame: BEGUN, exit: null }, "none", "unknown"],
-    ["the link was lost before a mark", { end: "lost", frame: NOTHING, exit: null }, "sudo", "unknown"],
-    ["too much", { end: "overflow", frame: BEGUN, exit: null }, "none", "unknown"],
+    ["there is no exit status", { frame: BEGUN, exit: null }, "none", "unknown"],
+    ["the connection was lost", { end: "lost", frame: BEGUN, exit: null }, "none", "unknown"],
+    ["the connection was lost before any marker", { end: "lost", frame: NOTHING, exit: null }, "sudo", "unknown"],
+    ["the output exceeded the limit", { end: "overflow", frame: BEGUN, exit: null }, "none", "unknown"],
   ] as const)("classifies an incomplete SSH reply: %s", (_what, parts, become, outcome) => {
     expect(replyFailure(reply(parts), become, true)?.outcome).toBe(outcome);
     expect(replyFailure(reply(parts), become, false)?.outcome).toBe(outcome);

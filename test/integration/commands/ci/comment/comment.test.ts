@@ -230,9 +230,9 @@ describe("ci comment", () => {
   });
 
   it.each([
-    ["a bot's", "/rollcall pause role:edge", { type: "Bot" }],
-    ["an edited one", "/rollcall pause role:edge", { action: "edited" }],
-    ["talk", "see /rollcall pause role:edge", {}],
+    ["from a bot", "/rollcall pause role:edge", { type: "Bot" }],
+    ["edited", "/rollcall pause role:edge", { action: "edited" }],
+    ["not a command", "see /rollcall pause role:edge", {}],
   ])("ignores a comment that is %s", async (_what, body, options) => {
     const { say, github, signals } = await scene(body, options);
     expect((await say()).exitCode).toBe(0);
@@ -260,9 +260,9 @@ describe("ci comment", () => {
   });
 
   it.each([
-    ["nobody can say who may", "repos/get-collaborator-permission-level", 0],
-    ["nobody can say whether it was answered", "issues/list-comments", 0],
-    ["the answer cannot be posted", "issues/create-comment", 1],
+    ["the permission check fails", "repos/get-collaborator-permission-level", 0],
+    ["the existing replies cannot be listed", "issues/list-comments", 0],
+    ["the reply cannot be posted", "issues/create-comment", 1],
   ])("exits 1 with the next step on its last line when %s", async (_what, on, said) => {
     const { say, github, signals } = await scene("/rollcall retry role:edge");
     github.fault({ on, times: 20, kind: "answer", status: 500, message: "broken" });

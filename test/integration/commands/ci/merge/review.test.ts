@@ -127,8 +127,8 @@ describe("the review check of ci reconcile", () => {
 
   it.each([
     ["without a pull request", null],
-    ["with a plan in the comment alone, which many can edit", "none"],
-    ["with a plan that another app kept", "mallory"],
+    ["with a plan only in an editable comment", "none"],
+    ["with a plan that another app stored", "mallory"],
     ["with a plan that its own workflow may have forged", "workflow"],
   ])("stops a destructive change made %s before contacting any node", async (_what, by) => {
     const world = await settled();

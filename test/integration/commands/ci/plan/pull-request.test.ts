@@ -229,9 +229,9 @@ it("a dispatched ci pull-request plans the branch's pull request, and exits 1 if
 
 describe("ci pull-request when GitHub's API fails", () => {
   it.each([
-    ["a comment that is refused", "issues/create-comment", 403],
-    ["a list that fails", "issues/list-comments", 500],
-    ["a pull request that cannot be read", "pulls/get", 500],
+    ["a refused comment", "issues/create-comment", 403],
+    ["a failure to list comments", "issues/list-comments", 500],
+    ["a failure to read the pull request", "pulls/get", 500],
   ])("warns and still exits 0 for a valid plan after %s", async (_what, on, status) => {
     const trial = await PullRequestTrial.begin();
     const change = trial.propose(CHANGE);
