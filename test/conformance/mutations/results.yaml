@@ -45,7 +45,7 @@ rollout-model/2.fact-older-than-change:
   detail: a parcel whose verify already passes everywhere pauses until an operator accepts that
   outcome: caught
 rollout-model/2.judged-before-running:
-  detail: registers what proves nothing, with a loud warning that names step, verdict and what to write
+  detail: register accepts a parcel whose verify is a no-op, with a warning that it can never count as applied
   outcome: caught
 rollout-model/2.non-ascii:
   detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
@@ -81,13 +81,13 @@ rollout-model/2.unprovable-claimed-only:
   detail: a parcel whose verify proves nothing runs once, and counts as claimed
   outcome: caught
 rollout-model/2.unprovable-registers:
-  detail: registers what proves nothing, with a loud warning that names step, verdict and what to write
+  detail: register accepts a parcel whose verify is a no-op, with a warning that it can never count as applied
   outcome: caught
 rollout-model/2.verify-reads:
   detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/3.escape-loud:
-  detail: prints an escape first, with gate, author and reason
+  detail: register prints an override first, with its check, author and reason, and stores it
   outcome: caught
 rollout-model/3.no-other-escape:
   detail: "parcel registration checks ('files.yaml') block or pass the parcel as expected: 'a delivery that nothing brings'"
@@ -279,8 +279,8 @@ rollout-model/7.board-mid-rollout:
   detail: the board in the scenario mid-rollout exits 1
   outcome: caught
 rollout-model/7.register-0:
-  detail: "registers: targets and payload are frozen, signed, and the generation is raised"
+  detail: register pins a parcel's targets and payload hashes, signs it and increments the generation
   outcome: caught
 rollout-model/7.register-2:
-  detail: writes nothing when a gate blocks, and says all findings at once
+  detail: register reports all blocking findings at once and writes nothing
   outcome: caught
