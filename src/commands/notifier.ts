@@ -3,6 +3,7 @@ import type { RunContext } from "../engine/node/run-context.ts";
 import type { NotificationType } from "../model/document/cloud-event.ts";
 import type { Notification } from "../plan/rollout/notifications.ts";
 import { cloudEvent } from "../render/telemetry/cloud-events.ts";
+import { slackMessage } from "../render/telemetry/slack-message.ts";
 import type { CommandResult } from "./result.ts";
 
 /** The time allowed for sending queued notifications at the end of a run, while the fleet lock is still held. */
@@ -46,7 +47,10 @@ export class Notifier {
     const url = await secrets.resolve(reference, this.#fleet.secrets);
     if (url.kind === "absent") return `this run does not have ${reference}`;
     if (url.kind === "problem") return url.message;
-    return webhook(url.value, cloudEvent(notification, this.#fleet));
+    const event = cloudEvent(notification, this.#fleet);
+    if (this.#fleet.notify?.format !== "slack") return webhook(url.value, event, "application/cloudevents+json");
+    const message = slackMessage(event);
+    return message === null ? null : webhook(url.value, message, "application/json");
   }
 }
 

@@ -78,7 +78,11 @@ export interface Fleet {
   /** Which parcels must be signed: all, those of `risk: risky`, or none. */
   readonly signatures: "required" | "risky" | "off";
   /** Where to send notifications about rollouts and audits (`url` is a secret reference), or null to send none. */
-  readonly notify: { readonly url: string; readonly on: readonly NotificationType[] } | null;
+  readonly notify: {
+    readonly url: string;
+    readonly on: readonly NotificationType[];
+    readonly format: "cloudevents" | "slack";
+  } | null;
   /** Withdrawn parcels, which runs no longer apply. */
   readonly withdrawn: readonly { parcel: string; reason: string; by: string; at: string }[];
 }

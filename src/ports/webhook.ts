@@ -1,4 +1,2 @@
-import type { CloudEvent } from "../model/document/cloud-event.ts";
-
-/** Posts an event to a URL. Returns null on success, or the reason for the failure. */
-export type Webhook = (url: string, event: CloudEvent) => Promise<string | null>;
+/** Posts a JSON body to a URL. Returns null on success, or the reason for the failure. */
+export type Webhook = (url: string, body: object, mediaType: string) => Promise<string | null>;

@@ -2,16 +2,13 @@ import type { Webhook } from "../../ports/webhook.ts";
 
 const WAIT_MS = 10_000;
 
-/**
- * Posts a CloudEvent in structured mode. Returns null on success, or an error message that omits the possibly secret
- * URL.
- */
-export const postEvent: Webhook = async (url, event) => {
+/** Posts JSON. Returns null on success, or an error message that omits the possibly secret URL. */
+export const postEvent: Webhook = async (url, body, mediaType) => {
   try {
     const { ok, status } = await fetch(url, {
       method: "POST",
-      headers: { "content-type": "application/cloudevents+json; charset=utf-8", "user-agent": "rollcall" },
-      body: JSON.stringify(event),
+      headers: { "content-type": `${mediaType}; charset=utf-8`, "user-agent": "rollcall" },
+      body: JSON.stringify(body),
       redirect: "manual",
       signal: AbortSignal.timeout(WAIT_MS),
     });

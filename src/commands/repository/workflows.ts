@@ -1,7 +1,9 @@
 import { parse } from "yaml";
+import type { DesiredState } from "../../desired/desired-state.ts";
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
 import type { WorkflowSetup } from "../../render/workflows/parts.ts";
+import { HOURLY, type ScheduleInterval } from "../../render/workflows/schedule.ts";
 import {
   isUneditedWorkflow,
   newerVersionIn,
@@ -57,12 +59,15 @@ export async function runWorkflows(
     branch,
     directory,
     reports,
+    schedule: neededSchedule(state),
   };
   for (const [file, text] of workflowTexts(setup)) {
     const before = present.find((one) => one.file === file)?.text ?? null;
     const fresh = withVersionStamp(text, version);
     const isOurs = before === null || isUneditedWorkflow(before);
-    const own = isOurs ? { after: fresh, isNewer: false } : await withTheirChanges(file, before, fresh, history);
+    const own = isOurs
+      ? { after: fresh, isNewer: false }
+      : await withTheirChanges(file, before, { setup, version }, history);
     changes.push({ file, before, fresh, isOurs, ...own });
   }
   const stuck = changes.some(({ after }) => after === null);
@@ -84,6 +89,12 @@ export async function runWorkflows(
   };
 }
 
+/** Only a soak or `rollout.hours` leaves work for a certain time. Other fleets need scheduled runs only after an outage. */
+function neededSchedule(state: DesiredState): ScheduleInterval {
+  const hasHours = [state.fleet, ...state.roles.values()].some(({ rollout }) => (rollout.hours ?? null) !== null);
+  return hasHours || state.fleet.stages.some(({ soakMs }) => soakMs > 0) ? HOURLY : "6h";
+}
+
 /**
  * Merges the user's edits into a regenerated workflow. The merge base is regenerated from the file's old settings, and
  * `isNewer` is true if the template has changed since.
@@ -91,16 +102,25 @@ export async function runWorkflows(
 async function withTheirChanges(
   file: string,
   mine: string,
-  fresh: string,
+  { setup, version }: { readonly setup: WorkflowSetup; readonly version: string },
   history: Pick<History, "merge">,
 ): Promise<Pick<WorkflowChange, "after" | "isNewer">> {
-  const [stamp, setup] = [readVersionStamp(mine), setupIn(mine)];
-  const text = setup === null ? undefined : workflowTexts(setup).get(file);
-  if (stamp === null || text === undefined) return { after: null, isNewer: true };
-  const [base, ours, theirs] = [stamp.line + text, mine, fresh].map((one) => new TextEncoder().encode(one));
-  const merged = base && ours && theirs && (await history.merge({ base, ours, theirs }));
-  const after = merged ? new TextDecoder().decode(merged) : null;
-  return { after, isNewer: workflowDigestOf(text) !== stamp.digest };
+  const [stamp, oldSetup] = [readVersionStamp(mine), setupIn(mine)];
+  if (stamp === null || oldSetup === null) return { after: null, isNewer: true };
+  const textOf = (from: WorkflowSetup, schedule: ScheduleInterval): string =>
+    workflowTexts({ ...from, schedule }).get(file) ?? "";
+  // The user may have edited the schedule, so the digest decides which one was generated.
+  const oldSchedule = workflowDigestOf(textOf(oldSetup, "6h")) === stamp.digest ? "6h" : HOURLY;
+  const base = textOf(oldSetup, oldSchedule);
+  const mergeWith = async (schedule: ScheduleInterval): Promise<string | null> => {
+    const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
+    const theirs = encode(withVersionStamp(textOf(setup, schedule), version));
+    const merged = await history.merge({ base: encode(stamp.line + base), ours: encode(mine), theirs });
+    return merged ? new TextDecoder().decode(merged) : null;
+  };
+  // A new schedule that conflicts with the user's own gives way to it.
+  const after = (await mergeWith(setup.schedule ?? HOURLY)) ?? (await mergeWith(oldSchedule));
+  return { after, isNewer: workflowDigestOf(base) !== stamp.digest };
 }
 
 /** Recovers the settings from which a workflow file was generated. */

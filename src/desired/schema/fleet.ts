@@ -146,6 +146,10 @@ const fleetKeys = z.strictObject({
         .array(z.enum(NOTIFICATION_TYPES))
         .default(["paused", "failed", "completed", "incident"])
         .describe("The events to send."),
+      format: z
+        .enum(["cloudevents", "slack"])
+        .default("cloudevents")
+        .describe("The body of each request: a CloudEvent, or a message for a Slack incoming webhook."),
     })
     .optional(),
   github: z
@@ -200,7 +204,7 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
     ...(keys.github && { github: keys.github }),
     agents: keys.agents,
     signatures: keys.signatures,
-    notify: keys.notify === undefined ? null : { url: secretRefText(keys.notify.url.secret_ref), on: keys.notify.on },
+    notify: keys.notify === undefined ? null : { ...keys.notify, url: secretRefText(keys.notify.url.secret_ref) },
     withdrawn: keys.withdrawn,
     vars: keys.vars,
     stages: keys.stages,

@@ -22,7 +22,7 @@ agents: { user: agents, home: /var/lib/rollcall-agents }
 signatures: required
 ssh_signer: https://ca.example.org/1.0/ssh/sign
 shard_size: 10000
-notify: { url: { secret_ref: "env:HOOK_URL" }, on: [paused, failed, incident] }
+notify: { url: { secret_ref: "env:HOOK_URL" }, on: [paused, failed, incident], format: slack }
 github: { statuses: true, deployments: false }
 vars: { domain: example.org }
 stages:

@@ -6,11 +6,11 @@ import {
   idTokenPermission,
   ifReachesNodes,
   pushingCheckoutSteps,
-  SCHEDULE_ARGUMENTS,
   sshKeyInput,
   uploadArtifactStep,
   type WorkflowSetup,
 } from "./parts.ts";
+import { scheduleArguments } from "./schedule.ts";
 
 export const commentWorkflow = (setup: WorkflowSetup): string => `name: rollcall comment
 # Commands in comments, and the plan comment of pull requests whose own run may not write. Both run the default branch's
@@ -52,7 +52,7 @@ ${actionStep(setup, {
   id: "comment",
   command: "comment",
   inputs: { "signing-key": githubExpression("secrets.ROLLCALL_SIGNING_KEY") },
-  words: SCHEDULE_ARGUMENTS,
+  words: scheduleArguments(setup.schedule),
 })}
 
   # \`/rollcall plan --live\`, after the job above has seen write permission: reads nodes, from main's code, and changes nothing.
@@ -89,6 +89,6 @@ ${actionStep(setup, {
       checks: write
     steps:
 ${checkoutSteps(setup, DEFAULT_BRANCH)}
-${actionStep(setup, { id: "plan", command: "pull-request", words: ["--from-run", ...SCHEDULE_ARGUMENTS] })}
+${actionStep(setup, { id: "plan", command: "pull-request", words: ["--from-run", ...scheduleArguments(setup.schedule)] })}
 ${uploadArtifactStep("plan", "rollcall-plan")}
 `;

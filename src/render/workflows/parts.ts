@@ -1,3 +1,5 @@
+import type { ScheduleInterval } from "./schedule.ts";
+
 /** The settings from which a fleet's GitHub workflows are generated. */
 export interface WorkflowSetup {
   readonly controller: ActionSource;
@@ -13,6 +15,8 @@ export interface WorkflowSetup {
   readonly signer: string | null;
   /** The approximate number of nodes per shard job from fleet.yaml, or null to apply each wave in one job. */
   readonly shardSize: number | null;
+  /** How often reconcile.yml runs by itself. The default is hourly. */
+  readonly schedule?: ScheduleInterval;
 }
 
 export type ActionSource =
@@ -31,9 +35,6 @@ const UPLOAD = "actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a
 const DOWNLOAD = "actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1";
 
 const DEPLOY_PAGES = "actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0";
-
-/** The arguments that tell a plan how often reconcile.yml runs, so that it can estimate the longest wait. */
-export const SCHEDULE_ARGUMENTS = ["--schedule", "1h"];
 
 /**
  * Renders the steps that check out the fleet at `ref`. A null `ref` checks out the pull request, which is only read as

@@ -1,11 +1,5 @@
-import {
-  actionStep,
-  checkoutSteps,
-  githubExpression,
-  SCHEDULE_ARGUMENTS,
-  uploadArtifactStep,
-  type WorkflowSetup,
-} from "./parts.ts";
+import { actionStep, checkoutSteps, githubExpression, uploadArtifactStep, type WorkflowSetup } from "./parts.ts";
+import { scheduleArguments } from "./schedule.ts";
 
 export const pullRequestWorkflow = (setup: WorkflowSetup): string => `name: rollcall pull request
 # What a merge would do, from git and the observed branch alone. Nothing here has keys to any node, and of the pull request
@@ -36,7 +30,7 @@ jobs:
       checks: write
     steps:
 ${checkoutSteps(setup, null)}
-${actionStep(setup, { id: "plan", command: "pull-request", words: SCHEDULE_ARGUMENTS })}
+${actionStep(setup, { id: "plan", command: "pull-request", words: scheduleArguments(setup.schedule) })}
 ${uploadArtifactStep("plan", "rollcall-plan")}
 
   # The one required check: a job that is skipped counts as passed, so this one always runs and looks.

@@ -14,6 +14,7 @@ import {
   type WorkflowSetup,
   yamlName,
 } from "./parts.ts";
+import { HOURLY, SCHEDULES } from "./schedule.ts";
 
 const SIGNING = { "signing-key": githubExpression("secrets.ROLLCALL_SIGNING_KEY") };
 
@@ -24,7 +25,7 @@ on:
   push:
     branches: [${yamlName(setup.branch ?? "main")}]
   schedule:
-    - cron: '23 * * * *'
+    - cron: '${SCHEDULES[setup.schedule ?? HOURLY]}'
   workflow_dispatch:
     inputs:
       accept_escalation:

@@ -30,11 +30,11 @@ beforeAll(async () => {
 afterAll(() => void server.close());
 
 it("postEvent sends one CloudEvent, and reports a failure without revealing the URL", async () => {
-  expect(await postEvent(`${address}/204`, EVENT)).toBeNull();
+  expect(await postEvent(`${address}/204`, EVENT, "application/cloudevents+json")).toBeNull();
   expect(heard).toEqual([{ method: "POST", type: "application/cloudevents+json; charset=utf-8", body: EVENT }]);
-  expect(await postEvent(`${address}/500`, EVENT)).toBe("it answered with status 500");
-  expect(await postEvent(`${address}/302`, EVENT)).toBe("it answered with status 302");
+  expect(await postEvent(`${address}/500`, EVENT, "application/cloudevents+json")).toBe("it answered with status 500");
+  expect(await postEvent(`${address}/302`, EVENT, "application/cloudevents+json")).toBe("it answered with status 302");
   for (const wrong of ["http://127.0.0.1:1/token", "token"])
-    expect(await postEvent(wrong, EVENT)).not.toMatch(/token|127\.0\.0\.1|^$/);
+    expect(await postEvent(wrong, EVENT, "application/cloudevents+json")).not.toMatch(/token|127\.0\.0\.1|^$/);
   expect(heard).toHaveLength(3);
 });

@@ -14,10 +14,13 @@ class Directory {
   readonly files = new Map<string, string>();
   /** Extra lines for fleet.yaml. */
   more = "";
+  /** Other files of the fleet, by path. */
+  fleetFiles: Record<string, string> = {};
 
   async write(version: string, action: string, ...secrets: string[]) {
     const repository = {
-      workingTree: async () => textFiles({ "roster/fleet.yaml": FLEET.replace("SECRETS", secrets.join()) + this.more }),
+      workingTree: async () =>
+        textFiles({ "roster/fleet.yaml": FLEET.replace("SECRETS", secrets.join()) + this.more, ...this.fleetFiles }),
     };
     const present = [...this.files].map(([file, text]) => ({ file, text }));
     const write = async (file: string, text: string) => void this.files.set(file, text);
@@ -125,4 +128,51 @@ it("workflows --write upgrades an edited reconcile.yml with shards from release 
   expect([exitCode, text]).toEqual([0, expect.stringContaining("take over what you need")]);
   expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
   expect(directory.files.get("reconcile.yml")).not.toContain(at("1"));
+});
+
+const NODES = Object.fromEntries(
+  ["a", "b"].map((name) => [
+    `roster/nodes/${name}.yaml`,
+    `name: ${name}\nclass: ${name}\naddress: ${name}.example.org\n`,
+  ]),
+);
+const stages = (staging: string) =>
+  `stages: [{ name: staging, match: ["class:a"]${staging} }, { name: production, approval: manual }]\n`;
+const HOURS = 'rollout: { hours: "Mon-Fri 08:00-17:00 UTC" }\n';
+
+function schedulesIn({ files }: Directory): string[] {
+  const text = [...files.values()].join("");
+  const cron = /cron: '(.*)'/.exec(files.get("reconcile.yml"))?.[1];
+  return [cron, ...new Set([...text.matchAll(/--schedule\n +(\w+)/g)].map(([, interval]) => interval))];
+}
+
+it.each([
+  ["no waits", "", "", ["23 */6 * * *", "6h"]],
+  ["only an approval", stages(""), "", ["23 */6 * * *", "6h"]],
+  ["a soak", stages(", soak: 30m"), "", ["23 * * * *", "1h"]],
+  ["rollout.hours", HOURS, "", ["23 * * * *", "1h"]],
+  ["a role with rollout.hours", "", HOURS, ["23 * * * *", "1h"]],
+])("the workflows of a fleet with %s run only as often as it needs", async (_what, fleet, role, expected) => {
+  const directory = new Directory();
+  directory.more = fleet;
+  directory.fleetFiles = {
+    ...NODES,
+    "host-roles/host.yaml": `role: host\nversion: 1\ndescription: Base.\n${role}resources: []\n`,
+  };
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(schedulesIn(directory)).toEqual(expected);
+});
+
+it("an edited workflow follows the fleet's need for a schedule, unless the edit is the schedule", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = HOURS;
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(schedulesIn(directory)).toEqual(["23 * * * *", "1h"]);
+
+  directory.change("reconcile.yml", "23 * * * *", "5 3 * * *");
+  directory.more = "";
+  expect(await directory.write("2.0.0", at("2"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("reconcile.yml")).toMatch(/cron: '5 3 \* \* \*'.*timeout-minutes: 90.*# v2\.0\.0/s);
 });

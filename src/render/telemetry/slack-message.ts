@@ -1,0 +1,43 @@
+import type { CloudEvent } from "../../model/document/cloud-event.ts";
+
+/** The body that a Slack incoming webhook expects. Mattermost accepts it too. */
+export interface SlackMessage {
+  readonly text: string;
+  readonly mrkdwn: false;
+  readonly unfurl_links: false;
+}
+
+/** Slack truncates long messages, which could hide the next command. */
+const MAX_DETAIL_LENGTH = 1000;
+
+/** Describes an event in a few lines of plain text. Returns null for an audit that found nothing, which is not worth a message. */
+export function slackMessage(event: CloudEvent): SlackMessage | null {
+  const headline = headlineOf(event);
+  if (headline === null) return null;
+  const { reason, message, next } = event.data;
+  const detail = String(reason ?? message ?? "").slice(0, MAX_DETAIL_LENGTH);
+  const lines = [`${event.source}: ${headline}`, detail, next === undefined ? "" : `next: ${next}`];
+  return { text: escapeForSlack(lines.filter(Boolean).join("\n")), mrkdwn: false, unfurl_links: false };
+}
+
+function headlineOf({ type, data }: CloudEvent): string | null {
+  switch (type) {
+    case "rollcall.audit.completed":
+      if (data.drift === 0 && data.not_observed === 0) return null;
+      return `audit of ${data.nodes} nodes: differences ${data.drift}, nodes not observed ${data.not_observed}`;
+    case "rollcall.incident":
+      return `${data.node} needs an operator for ${data.unit}: ${data.outcome}`;
+    case "rollcall.node.upgrade_phase_changed":
+      return `${data.unit} on ${data.node}: ${data.phase}`;
+    default: {
+      // A canceled or superseded rollout also ends with the event `completed`, so its state is shown instead.
+      const what = type === "rollcall.rollout.completed" ? data.state : type.split(".").at(-1);
+      return `${data.unit} ${String(what).replaceAll("_", " ")}, ${data.succeeded} of ${data.nodes} nodes done`;
+    }
+  }
+}
+
+/** Text from nodes and operators must not become a mention such as `<!channel>`, or a link. */
+function escapeForSlack(text: string): string {
+  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+}
