@@ -43,7 +43,10 @@ it("a new machine boots with bootstrap's cloud-init user-data, and apply --wait 
   repository.commit();
 
   // host-state/6.user-data, host-state/6.tools
-  expect(await node.exec(NEW_DISK, { stdin: stdout })).toMatchObject({ code: 0, stdout: /Valid cloud-config/ });
+  expect(await node.exec(NEW_DISK, { stdin: stdout })).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/Valid cloud-config/),
+  });
   await node.kill();
   const [applied] = await Promise.all([repository.rollcall("apply", "web-01", "--wait", "3m"), node.start()]);
   // host-state/6.apply-first, host-state/6.roles-by-name, host-state/6.base-role

@@ -60,7 +60,7 @@ it("an unreachable Docker daemon is reported as manager-unreachable, not as a mi
 
 it.each([
   ["api", /^not-replaceable .*api\.service recreates it at each start: write the new image there instead/],
-  ["api-2", /^not-replaceable(?!.*anew)/],
+  ["api-2", /^not-replaceable(?!.*recreates)/],
 ])("a container upgrade blames a systemd unit only if its docker run --name matches (%s)", async (name, expected) => {
   const unit = join(directory, "api.service");
   writeFileSync(unit, `[Service]\nExecStart=/usr/bin/docker run -p 80:80 --name ${name} \\\n  api:v1\n`);

@@ -58,6 +58,10 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
     expect(await logged()).toBe("");
     await host.sh("rm /etc/sudoers.d/ops-exempt");
     await host.applies([]);
+    // Released files keep their secrets, and rollcall withholds the node's output until its record of them is deleted.
+    await host.sh(
+      "rm /srv/secret /srv/secret.env /srv/t /var/lib/rollcall/secrets-*; sed -i /zq-/d /etc/issue /etc/motd",
+    );
   });
 
   it("a post-quantum-only sshd gets the advice to use OpenSSH, which works", async () => {

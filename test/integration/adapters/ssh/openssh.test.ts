@@ -82,7 +82,10 @@ it("the openssh transport reports openssh-missing when ssh is not installed", as
   const { PATH } = process.env;
   process.env.PATH = bench.file("no-programs");
   try {
-    await expect(observe(port, {})).rejects.toMatchObject({ code: "openssh-missing", hint: /openssh-client/ });
+    await expect(observe(port, {})).rejects.toMatchObject({
+      code: "openssh-missing",
+      hint: expect.stringMatching(/openssh-client/),
+    });
   } finally {
     process.env.PATH = PATH;
   }

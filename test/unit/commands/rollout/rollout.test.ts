@@ -180,6 +180,9 @@ describe("rollout start", () => {
   it("refuses a version that is no longer on main", async () => {
     const old = GATE.map((event): RolloutEventBody => (event.event === "created" ? { ...event, digest: OLD } : event));
     const result = await runRolloutSignal(doorsTo(recordOf([OLD, old])), word("start"));
-    expect([result.exitCode, errorOf(result)]).toMatchObject([2, { code: "not-current", hint: /revert role:edge/ }]);
+    expect([result.exitCode, errorOf(result)]).toMatchObject([
+      2,
+      { code: "not-current", hint: expect.stringMatching(/revert role:edge/) },
+    ]);
   });
 });
