@@ -18,7 +18,7 @@ import type { NodeCheck } from "../visit/node-check.ts";
 import { savedCopiesEvent, withSavedCopies } from "../visit/reported-copies.ts";
 import type { AppliedVisit } from "../visit/visits.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
-import { drainNode, restoreDrainedNode } from "./drains.ts";
+import { drainEntries, drainNode, restoreDrainedNode } from "./drains.ts";
 import type { WaveRun } from "./rollout-run.ts";
 
 /** During a long wave, progress is pushed and signals are read at this interval. */
@@ -157,7 +157,7 @@ export class RunningWave {
       const drained = [
         ...new Set([
           ...(marker.drained ?? []),
-          ...(availability?.drained(unit, node.name) ?? []).map(({ name }) => name),
+          ...(availability ? drainEntries(node.name, availability.drained(unit, node.name), availability) : []),
         ]),
       ];
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });

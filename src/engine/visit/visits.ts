@@ -69,6 +69,12 @@ interface StartedVisit {
   readonly run: RunContext;
 }
 
+export interface CommandFailure {
+  readonly message: string;
+  /** False if the node could not be read beforehand, so that the command cannot have had an effect. */
+  readonly wasSent: boolean;
+}
+
 type ChangedNode = Convergence & Required<Pick<Convergence, "saved">>;
 
 /**
@@ -314,23 +320,24 @@ export class Visits {
    * Runs a command that belongs to no resource, one at a time on each node. Returns why it failed, or null if it
    * succeeded.
    */
-  runOn(name: string, what: string, text: string, run: RunContext): Promise<string | null> {
+  runOn(name: string, what: string, text: string, run: RunContext): Promise<CommandFailure | null> {
     const result = Promise.resolve(this.#commands.get(name)).then(async () => {
       this.#checks.delete(name);
       const [check] = await this.check([name], run);
       const observed = this.#observed(name, new Set());
-      if (observed === null || check?.outcome) return check?.outcome?.message ?? "it could not be read";
+      if (observed === null || check?.outcome)
+        return { message: check?.outcome?.message ?? "it could not be read", wasSent: false };
       const done = await applySteps(
         observed,
         [{ role: what, resource: what, needs: [], operations: [{ do: "run-command", run: text, creates: null }] }],
         run,
       );
-      if (done.kind === "failure") return done.message;
+      if (done.kind === "failure") return { message: done.message, wasSent: true };
       this.#storeCheck(name, this.#forAllUnits(done.after), run);
       const failed = done.results.find(({ state }) => state !== "done");
-      return failed === undefined
-        ? null
-        : errorSummary([failed.detail], outputFilter(observed, run.secrets.redact)) || "it failed";
+      if (failed === undefined) return null;
+      const message = errorSummary([failed.detail], outputFilter(observed, run.secrets.redact)) || "it failed";
+      return { message, wasSent: true };
     });
     this.#commands.set(name, result);
     return result;

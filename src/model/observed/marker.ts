@@ -74,7 +74,10 @@ export const markerSchema = z.strictObject({
   at: storedTime,
   /** The units that this one may depend on, which must be released after it. Absent if there are none. */
   requires: z.array(unitIdSchema).optional(),
-  /** Roles for which this change took the node out of service. Recorded before `drain.out`, and removed after `drain.in`. */
+  /**
+   * The roles for which this change took the node out of service, and `ROLE@HOST` for each load balancer involved.
+   * Entries are recorded before `drain.out`, and removed after `drain.in`.
+   */
   drained: z.array(label).optional(),
   /** The number of consecutive distinct changes that failed on this node. */
   failures: count,

@@ -10,6 +10,7 @@ import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationsOf } from "../../units/index.ts";
+import { recordedDrainHosts } from "./drain-record.ts";
 
 /** Determines which roles a change interrupts on a node, and which nodes of those roles are out of service. */
 export class Availability {
@@ -73,11 +74,21 @@ export class Availability {
   /** Returns a role's nodes in the stage of `node` that are drained, unhealthy or unreachable. */
   unavailable({ name }: Role, node: string): readonly string[] {
     const isOut = (other: string): boolean =>
-      drainedRoles(this.#observedState, other).includes(name) ||
+      this.#isDrained(name, other) ||
       unhealthyRoles(this.#observedState, other).includes(name) ||
       this.#isUnreachable(other);
     return [...this.#nodes.keys()].filter(
       (other) => this.#serves(name, other) && this.#stageOf(other) === this.#stageOf(node) && isOut(other),
+    );
+  }
+
+  /** A node is in service again once only load balancers that send no requests have it drained. */
+  #isDrained(role: string, node: string): boolean {
+    const markers = this.#observedState.states.get(node)?.markers ?? [];
+    const hosts = recordedDrainHosts(markers, role).flatMap((host) => this.#nodes.get(host) ?? []);
+    return (
+      markers.some(({ drained }) => drained?.includes(role)) ||
+      hosts.some(({ down, inactive }) => down === null && !inactive)
     );
   }
 
@@ -114,11 +125,6 @@ export class Availability {
     const node = this.#nodes.get(name);
     return node === undefined ? 0 : stageOf(node, this.#state.fleet.stages, this.#state.roles);
   }
-}
-
-/** Returns the roles for which observed state records a node as drained. */
-export function drainedRoles({ states }: Pick<ObservedState, "states">, node: string): readonly string[] {
-  return states.get(node)?.markers.flatMap(({ drained = [] }) => drained) ?? [];
 }
 
 /**

@@ -3,6 +3,7 @@ import { ownerOf } from "../../model/unit.ts";
 import { isStateDamaged } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { recordedDrainHosts, recordedDrainRoles } from "../stages/drain-record.ts";
 import type { BoardCell } from "./cell.ts";
 import { downStatus } from "./down-verdict.ts";
 import type { DriftIgnoreMatcher } from "./ignored-drift.ts";
@@ -45,11 +46,16 @@ export function boardCellsOf(unit: Unit, context: StatusContext, proofs = proofS
 }
 
 /** Marks a role as pending while its node is drained, whichever unit's change drained it. */
-function orDrained(cell: BoardCell, { observedState }: StatusContext): BoardCell {
+function orDrained(cell: BoardCell, { observedState, nodes }: StatusContext): BoardCell {
   const { node, unit } = cell;
-  const marker = observedState.states.get(node)?.markers.find(({ drained }) => drained?.includes(ownerOf(unit)));
+  const marker = observedState.states
+    .get(node)
+    ?.markers.find((one) => recordedDrainRoles([one]).includes(ownerOf(unit)));
   if (marker === undefined) return cell;
-  const detail = `out of service since a change of ${marker.unit}; a run puts it back once it is healthy`;
+  const down = recordedDrainHosts([marker], ownerOf(unit)).filter((host) => nodes.get(host)?.down);
+  const condition =
+    down.length === 0 ? "it is healthy" : `it is healthy and ${down.join(", ")} is no longer marked down`;
+  const detail = `out of service since a change of ${marker.unit}; a run puts it back once ${condition}`;
   if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
   return { node, unit, state: "pending", reason: "drained", since: marker.at, detail, hint: "rollcall reconcile" };
 }
