@@ -26,7 +26,7 @@ export function unpackedSumFile({ sha256, member = "" }: InstalledFile): string 
 
 /** How the version of a program is read. */
 export interface VersionQuery {
-  /** A shell command that prints the version. If it mentions {@link program}, another binary can be substituted. */
+  /** A shell command that prints the version. To query another binary, {@link program} is replaced in it. */
   readonly run: string;
   readonly program: string;
 }

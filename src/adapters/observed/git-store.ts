@@ -254,8 +254,8 @@ function tokenOf(seen: SeenLock): string | null {
 }
 
 /**
- * Makes one attempt to acquire the lock. It fails if any observed-state branch has moved from `tips`, so the new holder
- * need not fetch again.
+ * Tries once to acquire the lock. It succeeds only if the observed-state branches are still at `tips`, so the caller
+ * does not need to fetch them again.
  */
 async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, seen: SeenLock) {
   const { directory, refs, clock } = ports;

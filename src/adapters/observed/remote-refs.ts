@@ -125,7 +125,7 @@ async function moveLocalStateToRemote(
 ): Promise<RefFetchResult | LostRace | null> {
   const here = await tipsOf(directory, names);
   if (here.observed === null) return null;
-  // The remote may already have a lock ref, left by a run that was refused because this state was missing.
+  // The push starts from the remote's current tips, because a refused run may have left a lock ref there.
   const changes = OBSERVED_REFS.flatMap((ref) =>
     here[ref] === null ? [] : [{ ref, from: remote[ref], to: here[ref] }],
   );

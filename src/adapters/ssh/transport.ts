@@ -262,9 +262,7 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
   return result === "received" ? null : stateDirectoryFailure(result === "full", lastStderrLine(reply));
 }
 
-/**
- * Sends one script, replacing a pooled connection that died while idle. If `anew` is true, it uses a new connection.
- */
+/** Sends one script. A pooled connection that died while it was idle is replaced. */
 async function ask(
   pool: ConnectionPool,
   target: NodeTarget,

@@ -27,7 +27,7 @@ interface Options extends Pick<WorkflowSetup, "branch" | "directory"> {
   readonly released: string;
   /** The existing files in .github/workflows. */
   readonly present: readonly WorkflowFile[];
-  /** Writes a workflow file, or null to only show the changes. */
+  /** Writes a workflow file. It is null in a dry run. */
   readonly write: ((file: string, text: string) => Promise<void>) | null;
 }
 

@@ -16,7 +16,7 @@ export interface ReleaseScope {
   readonly host: string;
   /** All roles of the node. */
   readonly roles: readonly ApplicableUnit[];
-  /** Every manifest in the repository. They are needed because a role in observe mode never removes anything. */
+  /** All role manifests, used to find roles in observe mode, whose released resources must not be removed. */
   readonly manifests: ReadonlyMap<string, ApplicableUnit>;
   /** The names of the selected roles, or null for all. */
   readonly only: ReadonlySet<string> | null;

@@ -10,8 +10,8 @@ export interface AllowedSignal {
 }
 
 /**
- * Returns the useful signals other than those in the status hint. Each is checked with `checkSignal`, so none will be
- * refused.
+ * Returns the signals that an operator can send now, except those that the status hint already suggests. Each is
+ * checked with `checkSignal`, so none will be refused.
  */
 export function allowedSignals(
   rollout: Rollout,

@@ -32,7 +32,7 @@ export interface LeftOutTarget {
   readonly detail: string;
 }
 
-/** The facts about a target that are not in its board cell. */
+/** A target's verification status and availability, which decide whether it is due. */
 export interface TargetState {
   readonly proof: ProofStatus;
   /** Whether the node is marked as down or did not answer in this run. */

@@ -20,8 +20,8 @@ interface Line {
 }
 
 /**
- * Reconstructs each file from its hashed lines. Expected lines are restored, and other truncated lines get a
- * placeholder.
+ * Reconstructs each file from its hashed lines. The node sends only a prefix and a hash of a line that may hold a
+ * secret. If the hash matches a declared line, that line is used, and otherwise a placeholder.
  */
 export function parseHashedLines(section: string, queries: readonly SecretTextQuery[]): [string, Uint8Array | null][] {
   const byFile = groupBy(

@@ -10,7 +10,7 @@ import { latin1ToText, quote } from "../text.ts";
 const FIELDS = ["@rollcall_fleet", "@rollcall_run", "@rollcall_projection", "session_attached", "session_name"];
 const FORMAT = ["pid", ...FIELDS].map((field) => `#{${field}}`).join("|");
 
-/** The most tmux sessions that are parsed, far more than any real node has. */
+/** The maximum number of tmux sessions to parse. No real node comes close to it. */
 const MAX_SESSIONS = 1000;
 
 /**

@@ -102,7 +102,7 @@ function stackOf(unit: string): string {
   return `rc_stack=${undoDirectoryShellPath(unit)}`;
 }
 
-/** Defines `rc_go_back`, which runs the rollback and reports it as the step after the last. */
+/** Defines `rc_go_back`, which runs the rollback and reports it as one extra step at the end. */
 const rollbackFunction = ({ steps }: Pick<ChangeRequest, "steps">) => `rc_go_back() {
 printf '\\n%s step ${steps.length}\\n' "$rc_mark" >&3
 rc_roll_back

@@ -34,8 +34,8 @@ export function hasJinja(text: string): boolean {
 /** A Jinja2 template with Ansible's settings. The constructor and `render` throw `TemplateError`. */
 export class Template {
   /**
-   * The variables that any branch reads, each with its constant keys. This includes variables that the template sets
-   * itself.
+   * The variable paths that any branch reads, such as `["a", "b"]` for `a.b`. This includes variables that the
+   * template sets itself.
    */
   readonly reads: readonly (readonly string[])[];
   /** The paths of the template and of the files that it includes. */

@@ -61,7 +61,7 @@ function statusOf(node: Node, agent: Agent, facts: NodeFacts, findings: readonly
 }
 
 /**
- * Converts a drift item to an agent finding. An item that a missing secret prevented from being compared is dropped.
+ * Converts a drift item to an agent finding. Items that were not compared because a secret is missing are dropped.
  */
 function findingOf({ code, resource, action_to_apply: { params } }: DriftItem): AgentFinding[] {
   const known = AGENT_DRIFT_CODES.find((one) => one === code);

@@ -25,7 +25,7 @@ export function driftCode(type: ResourceTypeName): (finding: ResourceFinding) =>
     const named = AGENT_DRIFT_CODES.find((code) => reasons.includes(code));
     if (named !== undefined) return named;
     if (reasons.includes("overridden")) return "ownership-mismatch";
-    // The session is the only resource of an agent whose type has `guards`.
+    // Among an agent's resource types only `session` defines `guards`, so this item is about the session.
     if (guards) return "missing-session";
     return unit === undefined ? "projection-drift" : verb === "start" ? "missing-session" : "boot-drift";
   };

@@ -148,7 +148,11 @@ it("the example stack loses no request during a patch with reboots", async () =>
 it("the example stack adds a new web node to haproxy after it is healthy", async () => {
   stack.writeNode("web-03", "web-01");
   await stack.succeed("node", "facts", "web-03", "--write");
-  expect(await expectApplied()).toEqual(
+  // Files that rollcall did not write, such as Debian's /etc/motd, are saved before their first change.
+  const outcomes = (await expectApplied()).map((line) =>
+    line.replace(/ before overwriting, saved the previous \S+ as \S+$/, ""),
+  );
+  expect(outcomes).toEqual(
     ["host web-03", "db core", "web web-03", "lb core"].map((visit) => `role:${visit} converged`),
   );
   await expectWorkingStack("1.1", ["web-01", "web-02", "web-03"]);

@@ -44,7 +44,7 @@ describe("a node in a service upgrade", () => {
     expect([versions(desk), n1?.journal]).toEqual([NEW, []]);
   });
 
-  it("is not marked unfinished when its start could not be recorded and nothing ran", async () => {
+  it("is not marked unfinished if recording its start failed before any step ran", async () => {
     const desk = deskWith();
     desk.storeFaults.push({ on: "record", fault: "refused", message: "an outage", nth: 2 });
     const run = await desk.reconcile();

@@ -174,7 +174,7 @@ describe("node set in separate processes", () => {
     });
 
   // fleet-state/2.generation-concurrent
-  it("exactly one of three with the same expected generation succeeds", async () => {
+  it("exactly one of three commands that expect the same generation succeeds", async () => {
     const { root, read } = fleet();
     const codes = await Promise.all(
       Array.from({ length: 3 }, (_, index) => child(root, "42", `vars.writer=w${index}`)),

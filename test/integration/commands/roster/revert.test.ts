@@ -238,7 +238,7 @@ describe("revert UNIT", () => {
   it.each([
     ["a role", "role:new", "roles: [new]\n"],
     ["an agent", "agent:x", "agents: [{ name: x, model: m, launch: { command: sh } }]\n"],
-  ])("of %s that is new keeps the old roles that are still applied on the node", async (_what, unit, having) => {
+  ])("keeps the old roles that are still applied on the node when %s was newly added", async (_what, unit, having) => {
     const fleet = repository();
     const manifest = roleText(1, "new").replace("role: web", "role: new").replace("/site", "/new");
     fleet.commit({ "roster/fleet.yaml": fleetText(2), "roster/nodes/a.yaml": node("a", "aliases: [was-a]\n") });

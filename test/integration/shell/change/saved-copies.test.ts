@@ -28,7 +28,7 @@ rc_save_overwritten || echo failed >>"$rc_outcome"`;
       expect(readFileSync(`${directory}/state/saved/r1${path}`, "utf8")).toBe("night");
     }));
 
-  it("a manual edit that an insertion preserved is saved when it is replaced later", () =>
+  it("a manual edit survives an added line, and is saved when a later run replaces the file", () =>
     inDirectory(async (directory) => {
       const path = `${directory}/file`;
       await overwrite(directory, path, "1");

@@ -163,7 +163,7 @@ it.each([
   expect(schedulesIn(directory)).toEqual(expected);
 });
 
-it("an edited workflow follows the fleet's need for a schedule, unless the edit is the schedule", async () => {
+it("an edited workflow gets the schedule that the fleet needs, unless the user edited the schedule", async () => {
   const directory = new Directory();
   await directory.write("1.0.0", at("1"));
   directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");

@@ -251,7 +251,7 @@ describe("audit with the fleet's drift settings", () => {
     expect([observing.exit, observing.aside.map(({ why }) => why)]).toEqual([0, ["observe-mode"]]);
   });
 
-  it("runs the recheck of a node that is marked down only if it is merged to main", async () => {
+  it("probes a node that is marked down only if its `recheck` setting is merged to main", async () => {
     const world = await proved();
     world.off = new Set(["n2"]);
     const down = 'down: { reason: psu, by: o, since: "2026-12-01T00:00:00Z", recheck: "tcp:443" }\n';

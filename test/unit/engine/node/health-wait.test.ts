@@ -35,7 +35,7 @@ describe("the health wait after apply starts a service", () => {
     },
   );
 
-  it("fails a service that restarts, even when removing directories adds further passes", async () => {
+  it("still fails a crash-looping service when removing directories takes extra passes", async () => {
     const web = debianNode({ name: NODE });
     const fleet = new Map([[NODE, web]]);
     const resources = ["/srv/a", "/srv/a/b"].map((path) => ({ type: "directory", path }));

@@ -25,7 +25,7 @@ it.each([OLD, `url=db://app:${OLD}@db`, `first\n  "${OLD}",\nlast`])(
   },
 );
 
-it("program output without a rotated secret is shown", () => {
+it("program output is shown if it contains no earlier value of a secret", () => {
   expect(showableOutput(work(), "line 3: unknown key")).toBe("line 3: unknown key");
 });
 

@@ -182,7 +182,7 @@ describe("ci comment", () => {
     expect(answers()).toEqual([expect.not.stringContaining("Approve workflows")]);
   });
 
-  it("/rollcall bump goes above the last applied numbers even if main has lower ones", async () => {
+  it("/rollcall bump exceeds the last applied generation and revisions even if main has lower ones", async () => {
     const { say, refs, doors, pushed } = await scene("/rollcall bump");
     const commit = "d".repeat(40);
     const reconciled = JSON.stringify({ v: 1, generation: 9, commit, missing_secrets: [] });
