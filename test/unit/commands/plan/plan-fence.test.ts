@@ -89,7 +89,7 @@ describe("plan on a merged commit", () => {
     expect(await planned(forgotten, { shallow: true, descends: false })).toEqual(expected);
   });
 
-  it("with --base, compares the generation with that base and does not read observed state", async () => {
+  it("with --base, compares the generation with that base instead of the last applied commit", async () => {
     const { doors: all, asked } = ports(raised, {});
     expect((await runPlan(all, { base: "base", scheduleMs: null }, VIEW)).exitCode).toBe(0);
     expect(asked).toEqual([]);
