@@ -12,7 +12,7 @@ export function addCompletion(program: Command, run: ActionWrapper): void {
         const script = completionScript(program, shell);
         if (script !== undefined) return { exitCode: EXIT.ok, document: { shell, script }, text: () => script };
         const message = `there is no completion for ${shell}`;
-        return refused({ code: "unknown-shell", message, hint: "write bash, zsh or fish" }, EXIT.usage);
+        return refused({ code: "unknown-shell", message, hint: "specify bash, zsh or fish" }, EXIT.usage);
       }),
     );
 }

@@ -103,7 +103,7 @@ export function addGitHubSetup(program: Command, run: ActionWrapper): void {
         if (sshKey !== null && !isUnlockedPrivateKey(sshKey)) {
           const message = `${options.sshKey} is not a readable private key without a passphrase`;
           return refused(
-            { code: "key", message, hint: "name the private key that the nodes accept, not its .pub file" },
+            { code: "key", message, hint: "specify the private key that the nodes accept, not its .pub file" },
             EXIT.usage,
           );
         }

@@ -46,7 +46,7 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         const paths = [...playbooks, ...roles];
         const missing = paths.find((path) => !existsSync(path));
         const settings = (flags.extraVars ?? []).map((setting) => /^(\w+)=(.*)$/s.exec(setting)?.slice(1) ?? []);
-        if (paths[0] === undefined) return usage("name a playbook or a role");
+        if (paths[0] === undefined) return usage("specify a playbook or a role");
         if (missing !== undefined) return usage(`${missing} does not exist`);
         if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
         const { ansibleSource } = await import("../adapters/files/ansible-source.ts");

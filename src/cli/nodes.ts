@@ -118,7 +118,7 @@ export function addNodeLeaveCommand(node: Command, run: ActionWrapper): void {
 }
 
 function unusableKey(message: string): CommandResult {
-  const hint = "set ROLLCALL_SSH_KEY_FILE to the key that opens the nodes now, and name the new one";
+  const hint = "set ROLLCALL_SSH_KEY_FILE to the key that the nodes accept now, and pass the new key as the argument";
   return refused({ code: "key", message, hint }, EXIT.usage);
 }
 

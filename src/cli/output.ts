@@ -43,7 +43,7 @@ function refusedFile(error: unknown): Refusal | null {
     return { code: "disk-full", message: `the disk is full: ${message}`, hint: DISK_FULL_HINT };
   if (path === undefined || !["EACCES", "EPERM", "EROFS"].includes(code)) return null;
   const why = message.replace(/^[A-Z]+: /, "").replace(/, .*$/s, "");
-  const hint = "run it as a user who may do that there";
+  const hint = "run the command as a user who has permission for that path";
   return { code: "file-refused", message: `the system refused to ${syscall} ${path}: ${why}`, hint };
 }
 

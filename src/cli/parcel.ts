@@ -44,7 +44,7 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
             const manifest = (await import("./foreign-manifest.ts")).readForeignManifest(from, templates);
             if (manifest === undefined)
               return refused(
-                { code: "usage", message: `there is no file ${from}`, hint: "give --from the path of the manifest" },
+                { code: "usage", message: `there is no file ${from}`, hint: "pass the path of the manifest to --from" },
                 EXIT.usage,
               );
             return runParcelConvert(editor, manifest, { id: id ?? null, profile: profile ?? null, generation });

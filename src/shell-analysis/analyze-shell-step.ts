@@ -29,18 +29,18 @@ const PROMPT = /^\s*([$%]|\[?[\w.-]+@[\w.-][^$#\n]*[$#]|(PS )?[A-Z]:\\[^>\n]*>)\
 
 /** Detects empty steps and copy-and-paste artifacts, such as prompts, carriage returns and Markdown. */
 function pasted(text: string): StepJudgement | undefined {
-  if (text.trim() === "") return stepJudgement("empty", { reason: "the step is empty", hint: "write a command" });
+  if (text.trim() === "") return stepJudgement("empty", { reason: "the step is empty", hint: "specify a command" });
   if (text.includes("\r"))
     return stepJudgement("constant-fail", {
-      reason: "it has a carriage return, which becomes part of the last word",
-      hint: "save the file with LF line ends",
+      reason: "the step contains a carriage return, which becomes part of the line's last word",
+      hint: "save the file with LF line endings",
     });
   if (PROMPT.test(text))
-    return stepJudgement("syntax-error", { reason: "it begins with a shell prompt", hint: "leave out the prompt" });
+    return stepJudgement("syntax-error", { reason: "the step begins with a shell prompt", hint: "remove the prompt" });
   if (/^\s*(```|~~~|\*\*|\/\/\s|`[^`]+`\s*$)/.test(text))
     return stepJudgement("syntax-error", {
-      reason: "it has marks of Markdown or of comments around it",
-      hint: "leave them out",
+      reason: "the step is wrapped in Markdown or comment markers",
+      hint: "remove the markers",
     });
   return undefined;
 }

@@ -20,8 +20,8 @@ export function deriveVerdict(
 
 type Deciding = readonly (readonly [string, NodeCondition])[];
 
-const NO_END: Advice = { reason: "it does not end", hint: "put timeout before it" };
-const NEVER_GREEN: Advice = { reason: "it never exits 0", hint: "look at its last command" };
+const NO_END: Advice = { reason: "the step never exits", hint: "limit the command with `timeout`" };
+const NEVER_GREEN: Advice = { reason: "the step never exits 0", hint: "check the last command of the step" };
 
 const adviceOf = (ends: readonly ShellExecution[]): Advice | undefined => ends.find((end) => end.advice)?.advice;
 
@@ -29,8 +29,8 @@ function onVerify(ends: readonly ShellExecution[], questions: Questions, decidin
   const changed = ends.flatMap((end) => end.changes)[0];
   if (changed !== undefined)
     return stepJudgement("mutates", {
-      reason: `it changes the node (${brief(changed)}), and a verify runs again and again`,
-      hint: "move the change to apply, and only read here",
+      reason: `the step changes the node (${brief(changed)}), but checks run repeatedly and must be read-only`,
+      hint: "move the change to `apply`, and use only read-only commands here",
     });
   if (ends.every(succeeded)) {
     const read = ends.find((end) => end.read)?.read;
@@ -44,22 +44,22 @@ function onVerify(ends: readonly ShellExecution[], questions: Questions, decidin
 }
 
 const ALWAYS_GREEN: Advice = {
-  reason: "it exits 0 on every node",
-  hint: "ask for the fact that the change makes true",
+  reason: "the step exits 0 on every node",
+  hint: "test the state that the change produces",
 };
-const READS_FACT: Advice = { reason: "its exit status depends on a fact of the node", hint: "" };
+const READS_FACT: Advice = { reason: "the exit status depends on the node's state", hint: "" };
 const OWN_VALUE: Advice = {
-  reason: "it asks for a variable, and for no fact of the node",
-  hint: "ask for what the change makes true",
+  reason: "the step tests a variable, not the node's state",
+  hint: "test the state that the change produces",
 };
 const SILENCE: Advice = {
-  reason: "it also passes when nobody answers (no bus, no daemon, no network)",
-  hint: 'compare the word instead: [ "$(…)" = inactive ]',
+  reason: "the step also passes when the bus, daemon or network is unavailable",
+  hint: 'compare the output instead: [ "$(…)" = inactive ]',
 };
 
 const lost = (read: string | undefined): Advice => ({
-  reason: `it exits 0 whatever ${read === undefined ? "the program" : brief(read)} says`,
-  hint: "let the command that asks come last, or end with || exit 1",
+  reason: `the step exits 0 regardless of the result of ${read === undefined ? "the program" : `\`${brief(read)}\``}`,
+  hint: "make the test the last command, or append `|| exit 1` to the test",
 });
 
 function onApply(ends: readonly ShellExecution[], questions: Questions, deciding: Deciding): StepJudgement {
@@ -77,24 +77,27 @@ function onApply(ends: readonly ShellExecution[], questions: Questions, deciding
   return handedOn ? stepJudgement("provable", CHANGES_NODE) : stepJudgement("weak", NOT_HANDED_ON);
 }
 
-const ONLY_READS: Advice = { reason: "it only reads", hint: "write the command that changes the node" };
-const CHANGES_NOTHING: Advice = { reason: "it changes nothing", hint: "write the command that changes the node" };
-const CHANGES_NODE: Advice = { reason: "it changes the node, and fails when the change fails", hint: "" };
+const ONLY_READS: Advice = {
+  reason: "the step only reads the node's state",
+  hint: "specify a command that changes the node",
+};
+const CHANGES_NOTHING: Advice = { reason: "the step changes nothing", hint: "specify a command that changes the node" };
+const CHANGES_NODE: Advice = { reason: "the step changes the node, and fails when the change fails", hint: "" };
 const FAILURE_LOST: Advice = {
-  reason: "it exits 0 even when the change failed",
-  hint: "leave out what hides the failure: || true, ; true, a pipe, &",
+  reason: "the step exits 0 even when the change fails",
+  hint: "remove the construct that hides the failure: `|| true`, `; true`, a pipe or `&`",
 };
 const EMPTY_PIPE: Advice = {
-  reason: "it exits 0 even when the command before the pipe failed",
-  hint: "write to a file first, and go on with &&",
+  reason: "the step exits 0 even when the command before the pipe fails",
+  hint: "write the output to a file, then chain the next command with `&&`",
 };
 const EMPTY_DOWNLOAD: Advice = {
-  reason: "it exits 0 even when the download failed",
-  hint: "download to a file first, and go on with &&",
+  reason: "the step exits 0 even when the download fails",
+  hint: "download to a file, then chain the next command with `&&`",
 };
 const NOT_HANDED_ON: Advice = {
-  reason: "its exit status does not come from the change",
-  hint: "let the change come last",
+  reason: "the exit status does not come from the command that changes the node",
+  hint: "end the step with the command that changes the node",
 };
 
 /** Returns whether an execution succeeded without changing anything, although a download failed. */

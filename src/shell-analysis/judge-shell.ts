@@ -20,7 +20,10 @@ export function judgeShell(text: string, field: "apply" | "verify", dialect: "sh
   const parsed = parseShell(text, dialect);
   if (parsed.kind === "fault") return { judgement: stepJudgement("syntax-error", parsed.fault), work };
   if (parsed.script.commands.length === 0)
-    return { judgement: stepJudgement("noop", { reason: "it has no command", hint: "write one" }), work };
+    return {
+      judgement: stepJudgement("noop", { reason: "the step contains no command", hint: "specify a command" }),
+      work,
+    };
   const questions = new Map<string, NodeCondition>();
   const around = { condition: false, input: undefined, bounded: false, inLoop: false, callers: 0 };
   const scope: ShellScope = { evaluator: EVALUATOR, questions, work, field, dialect, ...around };
@@ -35,6 +38,6 @@ export function judgeShell(text: string, field: "apply" | "verify", dialect: "sh
 }
 
 const TOO_LONG = {
-  reason: "the step has too many branches to be judged",
-  hint: "write a shorter step, or ship a script and call it",
+  reason: "the step has too many branches to analyze",
+  hint: "shorten the step, or move the commands to a script that the step calls",
 };

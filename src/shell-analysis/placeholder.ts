@@ -11,8 +11,8 @@ export function unfilledPlaceholder(text: string): StepJudgement | undefined {
     for (const { 0: tag, 1: name = "", index } of line.matchAll(TAG)) {
       if ((GO_TEMPLATE.test(name) && TAKES_GO_TEMPLATES.test(text)) || isSearchedFor(line.slice(0, index))) continue;
       return stepJudgement("prose", {
-        reason: `${tag} is a placeholder that nothing fills in`,
-        hint: "write the value, or ship the text as a payload file",
+        reason: `${tag} is never substituted, because steps are not templates`,
+        hint: "use the literal value, or ship the text as a payload file",
       });
     }
   }

@@ -43,8 +43,8 @@ const HAS_LINKING =
 const QUOTED = /\\.|(?<!(?:^|\s)\p{L}+)'[^']*'|"(?:\\.|[^"\\])*"/gsu;
 
 const SENTENCE_ADVICE = {
-  reason: "it is a sentence, not a command",
-  hint: "write the command, or record the work by hand with node claim",
+  reason: "the step is a sentence, not a command",
+  hint: "specify a command, or record manual work with `rollcall node claim`",
 };
 
 /**
@@ -59,8 +59,8 @@ export function detectProse(step: string): StepJudgement | undefined {
   if (odd !== null) {
     const code = odd[0].codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
     return stepJudgement("prose", {
-      reason: `it contains U+${code}, which looks like another character`,
-      hint: "type the character again",
+      reason: `the step contains U+${code}, an invisible or typographic character`,
+      hint: "remove the character, or replace it with its ASCII equivalent",
     });
   }
   const advice = pastedText(text) ?? (isSentence(bare) ? SENTENCE_ADVICE : undefined);
@@ -68,13 +68,17 @@ export function detectProse(step: string): StepJudgement | undefined {
 }
 
 function pastedText(text: string): typeof SENTENCE_ADVICE | undefined {
-  if (TO_DO.test(text) || PLACEHOLDER.test(text)) return { reason: "it is a placeholder", hint: "write a command" };
+  if (TO_DO.test(text) || PLACEHOLDER.test(text))
+    return { reason: "the step is a placeholder", hint: "specify a command" };
   if (/^https?:\/\/\S+$/.test(text))
-    return { reason: "it is an address", hint: "write what is to be done on the node" };
+    return { reason: "the step is a URL, not a command", hint: "specify the command to run on the node" };
   if (/^([-*•]|\d+[.)]|\[[ xX]\])\s+[^\s-]/.test(text))
-    return { reason: "it is an item of a list", hint: "write the command alone" };
+    return { reason: "the step is a list item", hint: "specify only the command, without the surrounding syntax" };
   if (/^\{?["']?\w+["']?:$/.test(text.split(/\s/)[0] ?? ""))
-    return { reason: "it is a piece of YAML or JSON", hint: "write the command alone" };
+    return {
+      reason: "the step is a YAML or JSON fragment",
+      hint: "specify only the command, without the surrounding syntax",
+    };
   return undefined;
 }
 

@@ -25,7 +25,7 @@ export function addBootstrap(program: Command, run: ActionWrapper): void {
           ? controllerPublicKeys(originalEnvironment())
           : readPublicKeyFile(publicKey));
         if ("message" in opens) {
-          const hint = "name the public key of the controller: --public-key FILE";
+          const hint = "specify the controller's public key: --public-key FILE";
           return refused({ code: "key", message: opens.message, hint }, EXIT.usage);
         }
         return runBootstrap(fleet, { name, generation, opens, hostKey: newKeyPair(name) });

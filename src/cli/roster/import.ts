@@ -37,7 +37,7 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
         const { ansible, class: classes = [], generation = null } = flags;
         if ((address === undefined) === (ansible === undefined)) {
           const hint = "rollcall node import ADDRESS, or rollcall node import --ansible INVENTORY";
-          return refused({ code: "usage", message: "give an address or an inventory", hint }, EXIT.usage);
+          return refused({ code: "usage", message: "specify an address or an inventory", hint }, EXIT.usage);
         }
         if (ansible !== undefined) {
           const { readInventoryFiles } = await import("../../adapters/files/inventory-files.ts");

@@ -14,7 +14,7 @@ import type { Selection } from "./selectors.ts";
 export async function runAsk(ports: NodePorts, written: string, selection: Selection): Promise<CommandResult> {
   const fact = parseFactQuery(written);
   if (fact === undefined) {
-    const hint = "write package:openssl, service:ssh.service or file:/etc/hosts";
+    const hint = "specify a fact such as package:openssl, service:ssh.service or file:/etc/hosts";
     return refused({ code: "unknown-fact", message: `unknown fact ${written}`, hint }, EXIT.usage);
   }
   return runOverNodes(ports, selection, EXIT.notObserved, async ({ works, run }) => {

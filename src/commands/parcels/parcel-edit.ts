@@ -40,7 +40,7 @@ export async function runParcelWithdraw(
   { id, generation, reason, by, at }: ParcelEdit & Authorship & { readonly reason: string },
 ): Promise<CommandResult> {
   if (reason.trim() === "") {
-    const hint = 'say why no node should get it any more: --reason "replaced by 2026-12-timeout-60"';
+    const hint = 'explain why the parcel is withdrawn: --reason "replaced by 2026-12-timeout-60"';
     return refused({ code: "reason-missing", message: "--reason is empty", hint }, EXIT.usage);
   }
   return runEdit(editor, { generation }, withdrawParcel(id, { reason: reason.trim(), by, at }));

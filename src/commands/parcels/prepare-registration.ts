@@ -91,14 +91,14 @@ export function prepareRegistration(
 }
 
 function withdrawn(id: string): ProblemText {
-  const hint = "Make a new parcel, or take it out of withdrawn: in roster/fleet.yaml.";
+  const hint = "Create a new parcel, or remove this parcel from `withdrawn` in roster/fleet.yaml.";
   return { code: "parcel-withdrawn", message: `the parcel ${id} is withdrawn`, hint };
 }
 
 const UNWRITABLE: ProblemText = {
   code: "edit-not-possible",
   message: "cannot edit parcel.yaml and keep its formatting",
-  hint: "Write each key on a line of its own, and no comment inside payload:.",
+  hint: "Put each key on its own line, and remove comments inside `payload`.",
 };
 
 /**

@@ -200,13 +200,13 @@ function notMerged(signer: string): ProblemText {
 const MOVED: ProblemText = {
   code: "changed-meanwhile",
   message: "the parcel was changed while it was being signed",
-  hint: "Run it again.",
+  hint: "Run the command again.",
 };
 
 const REASON_MISSING: Refusal = {
   code: "reason-missing",
-  message: "to let a gate pass needs --reason",
-  hint: 'say why it is right here: --reason "same path on every node"',
+  message: "overriding a check requires --reason",
+  hint: 'explain why the override is safe: --reason "same path on every node"',
 };
 
 /** Prepares a merged parcel for a new signature, for example after its signer has left. Its content must not change. */
@@ -220,7 +220,7 @@ function signAgain(
   if (changed.length > 0) return { diagnostics: changed };
   if (canary !== null || concurrent !== null || risk !== null || allowed.length > 0) {
     const message = `the parcel ${id} is registered in ${main.origin} and never changes`;
-    const hint = "Make a new parcel: rollcall parcel new ID. Without other flags than --key, this one is signed again.";
+    const hint = "Create a new parcel: `rollcall parcel new ID`. To sign this parcel again, pass no flag except --key.";
     return { diagnostics: [fileDiagnostic(parcelManifest(id), { code: "parcel-immutable", message, hint })] };
   }
   const { state, diagnostics } = loadDesired(files);

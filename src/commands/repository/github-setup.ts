@@ -139,7 +139,7 @@ async function sshKeySteps(
   if (key === null)
     return exists
       ? []
-      : notReady(`the secret ${KEY_SECRET} is missing`, "name the private key for the nodes: --ssh-key FILE");
+      : notReady(`the secret ${KEY_SECRET} is missing`, "specify the private key for the nodes: --ssh-key FILE");
   const what = `${exists ? "replace" : "store"} the secret ${KEY_SECRET} in ${SSH_KEY_ENVIRONMENT}`;
   return [{ what, run: () => forge.setSecret(SSH_KEY_ENVIRONMENT, KEY_SECRET, key) }];
 }

@@ -23,9 +23,9 @@ export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Pr
   const node = unit === null ? about : null;
   const found = logEntries(observedState.rollouts, { unit, names: node === null ? null : namesOf(node, state.nodes) });
   if (found.length === 0 && about !== null && unit === null && !state.nodes.some(({ name }) => name === about)) {
-    const hint = "name a node (rollcall node list) or a unit such as role:edge (rollcall board)";
+    const hint = "specify a node (see `rollcall node list`) or a unit such as role:edge (see `rollcall board`)";
     return refused(
-      { code: "unknown-node", message: `there is no node ${about}, and nothing is recorded of one`, hint },
+      { code: "unknown-node", message: `there is no node ${about} in the roster or in the rollout history`, hint },
       EXIT.refused,
     );
   }

@@ -103,13 +103,13 @@ function refuseIrreversible(
 const ONE_WAY: Refusal = {
   code: "not-an-upgrade",
   message: "only upgrades keep a backup on every node",
-  hint: "make a parcel that undoes it: rollcall parcel new ID",
+  hint: "create a parcel that undoes the change: rollcall parcel new ID",
 };
 
 const notAsked = (unit: string): Refusal => ({
   code: "not-asked",
-  message: `main does not ask for ${unit}: it was withdrawn, or a newer one took its place; nodes keep what they have of it`,
-  hint: "register what should be there instead: rollcall parcel new ID",
+  message: `main no longer declares ${unit}: the parcel was withdrawn or superseded; nodes keep the changes that were already applied`,
+  hint: "create and register a parcel for the state that you need: rollcall parcel new ID",
 });
 
 /**
@@ -283,7 +283,7 @@ function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorSignal): Ref
   if (reason !== null && reason.trim() === "")
     return { code: "reason-missing", message: "the reason is empty", hint: 'say why: --reason "…"' };
   if (reason !== null && reason.length > 2000)
-    return { code: "usage", message: "the reason is longer than 2000 characters", hint: "write it shorter" };
+    return { code: "usage", message: "the reason is longer than 2000 characters", hint: "shorten the reason" };
   if (say === "start" || reason !== null || !needsReason({ signal: say, acceptAlreadyTrue })) return null;
   const what = acceptAlreadyTrue ? "--accept-already-true" : say;
   const hint = 'it bypasses a gate and stays visible; give a reason: --reason "…"';

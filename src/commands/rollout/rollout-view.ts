@@ -106,7 +106,7 @@ export function parseUnitArgument(written: string, { rollouts, wanted }: Rollout
   const known = [...new Set([...(wanted?.keys() ?? []), ...rollouts.map((rollout) => rollout.unit)])].sort();
   if (!unitIdSchema.safeParse(unit).success || !known.includes(unit)) return unknownUnitRefusal(unit, known);
   if (digest === null || /^[0-9a-f]{4,64}$/.test(digest)) return { unit, digest };
-  const hint = `write the first digits of its digest, such as ${unit}@0123456789ab`;
+  const hint = `specify the first digits of the rollout's digest, such as ${unit}@0123456789ab`;
   return { code: "unknown-rollout", message: `${digest} is not a digest`, hint };
 }
 

@@ -207,7 +207,7 @@ function unknown(what: string, now: DesiredFiles): Refused {
   const hint = didYouMeanHint(
     what,
     roles.map((role) => unitId("role", role)),
-    "name a commit, or a role as role:<name>; fetch a commit first",
+    "specify a commit, or a role as role:<name>; fetch the commit first if this clone lacks it",
   );
   return {
     code: "unknown-revert",

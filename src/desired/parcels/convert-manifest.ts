@@ -49,7 +49,7 @@ export function convertManifest(
       const problem = {
         code: "missing-template",
         message: `the template ${template} was not found`,
-        hint: "Name its directory with --templates DIR.",
+        hint: "Specify the template directory with `--templates DIR`.",
       };
       diagnostics.push(problemAt(source, ["config_changes", index, "template"], "value", problem));
       continue;

@@ -26,7 +26,7 @@ function inAnother({ stem }: DraftEntry<Parcel>, upgrade: string, parcels: Fleet
   );
   if (other === undefined) return null;
   const message = `${upgrade} is part of the group ${other.stem} already`;
-  const hint = `Remove it here, or withdraw the other one: rollcall parcel withdraw ${other.stem} --reason "…".`;
+  const hint = `Remove the upgrade from this group, or withdraw the other group: rollcall parcel withdraw ${other.stem} --reason "…".`;
   return { code: "component-order", message, hint };
 }
 
@@ -42,7 +42,7 @@ function fitProblem(
     return {
       code: "unknown-upgrade",
       message: `there is no upgrade ${upgrade}`,
-      hint: `Make it first: rollcall parcel new ${upgrade} --kind upgrade.`,
+      hint: `Create the upgrade first: rollcall parcel new ${upgrade} --kind upgrade.`,
     };
   if (parcel.registration === null)
     return {
@@ -52,7 +52,7 @@ function fitProblem(
     };
   if (parcel.change.version === version) return null;
   const message = `${upgrade} installs ${parcel.change.version}, but desired_versions has ${name} ${version}`;
-  return { code: "other-version", message, hint: "Correct one of them." };
+  return { code: "other-version", message, hint: "Make the two versions match." };
 }
 
 /** Returns the profiles of a group's upgrades. The nodes with these profiles are the group's targets. */

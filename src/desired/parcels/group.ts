@@ -50,13 +50,13 @@ export function groupProblems(source: YamlSource, keys: GroupKeys): readonly Dia
 
 const misplaced = (index: number, place: number): ProblemText => ({
   code: "component-order",
-  message: `the component at place ${place} has the index ${index}`,
-  hint: `Write index: ${place}, or put the components in their order.`,
+  message: `the component at position ${place} has the index ${index}`,
+  hint: `Set \`index: ${place}\`, or sort the components by index.`,
 });
 const repeated = (component: string): ProblemText => ({
   code: "component-order",
   message: `${component} is listed twice`,
-  hint: "Remove one of them.",
+  hint: "Remove the duplicate entry.",
 });
 const missingVersion = (component: string): ProblemText => ({
   code: "missing-key",
@@ -66,5 +66,5 @@ const missingVersion = (component: string): ProblemText => ({
 const withoutPlace = (component: string): ProblemText => ({
   code: "component-order",
   message: `component_order does not have ${component}`,
-  hint: "Add it there with the parcel that upgrades it, or remove its version.",
+  hint: "Add the component and its upgrade parcel to `component_order`, or remove the component from `desired_versions`.",
 });

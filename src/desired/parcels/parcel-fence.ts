@@ -42,7 +42,7 @@ function changedFile(id: string, path: string, base: DesiredFiles, head: Desired
   const what = now === undefined ? "was deleted" : base.read(path) === undefined ? "was added" : "was changed";
   const problem = fileDiagnostic(path, {
     code: "parcel-immutable",
-    message: `${path.slice(parcelDirectory(id).length)} ${what}, but the parcel ${id} is registered in ${base.origin} and never changes; another change needs a new one`,
+    message: `${path.slice(parcelDirectory(id).length)} ${what}, but the parcel ${id} is registered in ${base.origin} and is immutable; create a new parcel for further changes`,
     hint: restored(id, base.origin),
   });
   return { ...problem, line: firstChangedLine(base.read(path), now) };

@@ -39,10 +39,8 @@ function unknownUnits(entry: DraftEntry<Parcel>, { names }: FleetDraft) {
     if (known.includes(unit) || parseUnit(unit)?.kind === "agent") return [];
     const near = findClosestName(unit, known);
     const shown = near !== undefined && written !== unit ? parseUnit(near)?.name : near;
-    const hint = shown === undefined ? `Correct the name, or remove it from ${key}.` : `Did you mean ${shown}?`;
-    return [
-      at(entry, [key, index], { code: "unknown-unit", message: `there is no unit ${unit} beside this one`, hint }),
-    ];
+    const hint = shown === undefined ? `Correct the name, or remove it from \`${key}\`.` : `Did you mean ${shown}?`;
+    return [at(entry, [key, index], { code: "unknown-unit", message: `there is no other unit named ${unit}`, hint })];
   };
   return [
     ...entry.value.after.flatMap((unit, index) => find("after", index, unit as UnitId, unit, units)),
@@ -71,6 +69,12 @@ function checkAfterCycle(entry: DraftEntry<Parcel>, { parcels }: FleetDraft) {
     for (const unit of reached) for (const next of afterOf.get(unit) ?? []) reached.add(next);
     if (first === own || !reached.has(own)) return [];
     const message = `${first} waits for this parcel too`;
-    return [at(entry, ["after", index], { code: "after-cycle", message, hint: "Take one of them out of after:." })];
+    return [
+      at(entry, ["after", index], {
+        code: "after-cycle",
+        message,
+        hint: "Remove one dependency of the cycle from `after`.",
+      }),
+    ];
   });
 }

@@ -81,7 +81,7 @@ function withoutRollback(key: string) {
   return {
     code: "missing-rollback",
     message: `${key} is for a rollback, but the parcel has none`,
-    hint: `Add rollback: with the command to run, or remove ${key}.`,
+    hint: `Add \`rollback\` with the command to run, or remove \`${key}\`.`,
   };
 }
 

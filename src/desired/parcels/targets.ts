@@ -41,18 +41,13 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
   const isKnown = fits.length > 0;
   if (kind === undefined) {
     const all = [...names.nodes, ...nodes.flatMap(({ value: node }) => node.aliases)];
-    const hint = suggestName(
-      written,
-      all,
-      null,
-      "Correct the name, or add it to the aliases of the node that it means.",
-    );
+    const hint = suggestName(written, all, null, "Correct the name, or add it to the `aliases` of the intended node.");
     // A node with an invalid file still exists, and its errors are reported separately.
     return answer(fits, isKnown || names.nodes.has(written), `there is no node ${written}`, hint);
   }
   if (kind === "class") {
     const classes = nodes.map(({ value: node }) => node.class);
-    const hint = suggestName(value, classes, "class", "Classes are written in roster/nodes/.");
+    const hint = suggestName(value, classes, "class", "Classes are declared in roster/nodes/.");
     return answer(fits, isKnown, `no node has the class ${value}`, hint);
   }
   if (kind === "group") {
@@ -64,7 +59,7 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
     return answer(fits, names.roles.has(value), `there is no role ${value}`, hint);
   }
   if (kind === "profile" && names.profiles.has(value)) {
-    const hint = `Add it: rollcall node set NODE profiles+=${value}. A role brings the service itself, with create_only: true.`;
+    const hint = `Add the profile to a node: \`rollcall node set NODE profiles+=${value}\`. Install the service itself with a role, using \`create_only: true\`.`;
     return answer(fits, isKnown, `no node runs the profile ${value}`, hint);
   }
   if (kind === "profile") {
@@ -73,10 +68,16 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
   }
   if (kind === "label") {
     const labels = nodes.flatMap(({ value: node }) => Object.entries(node.labels).map((entry) => entry.join("=")));
-    const hint = suggestName(value, labels, "label", "Write label:KEY=VALUE as it is in roster/nodes/.");
+    const hint = suggestName(
+      value,
+      labels,
+      "label",
+      "Use `label:KEY=VALUE` with a label that is declared in roster/nodes/.",
+    );
     return answer(fits, isKnown, `no node has the label ${value}`, hint);
   }
-  const hint = "Write a node's name, all, class:NAME, role:NAME, group:NAME, profile:NAME or label:KEY=VALUE.";
+  const hint =
+    "Specify a node's name, `all`, `class:NAME`, `role:NAME`, `group:NAME`, `profile:NAME` or `label:KEY=VALUE`.";
   return { fits: [], problem: { message: `there is no selector ${kind}:`, hint } };
 }
 

@@ -63,7 +63,7 @@ function program({ program: name }: Upgrade, profile: Profile): ProblemText[] {
   const own = target.slice(target.lastIndexOf("/") + 1);
   if (own === name) return [];
   const message = `binary_name is ${name}, but the profile ${profile.profile} runs ${target}`;
-  return [{ code: "unknown-program", message, hint: `Write binary_name: ${own}, or name another profile.` }];
+  return [{ code: "unknown-program", message, hint: `Set \`binary_name: ${own}\`, or specify another profile.` }];
 }
 
 function addresses({ artifacts }: Upgrade, { runtime }: Profile): ProblemText[] {
@@ -142,12 +142,12 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
   const why = resourceProvides(spec, "directory") ? openDirectory(spec as PathSpec, file) : null;
   if (why !== null) {
     const message = `no upgrade replaces ${file}: its directory ${why}, as ${whose} declares`;
-    const hint = `${place} give the directory to root alone, and the service another one for what it writes.`;
+    const hint = `${place}, make the directory writable only by root, and give the service a separate directory for its data.`;
     return { code: "unsafe-path", message, hint };
   }
   const isBroughtOnce = "create_only" in spec && spec.create_only === true;
   if (isBroughtOnce || !resourceType(spec.type).claims(spec).includes(`path:${file}`)) return null;
-  const hint = `${place} write create_only: true, so that it brings the first version alone, or remove it there.`;
+  const hint = `${place}, set \`create_only: true\` so that the role installs only the first version, or remove the resource.`;
   return { code: "two-owners", message: `${file} is declared by ${whose}, too`, hint };
 }
 
@@ -159,5 +159,5 @@ function openDirectory({ path, state, owner, mode }: PathSpec, file: string): st
   if (!file.startsWith(`${path}/`)) return null;
   if (state === "absent") return "is to be removed";
   if (owner !== "root" && owner !== "0") return `belongs to ${owner}`;
-  return (Number.parseInt(mode, 8) & 0o022) === 0 ? null : "can be changed by others than root";
+  return (Number.parseInt(mode, 8) & 0o022) === 0 ? null : "is writable by users other than root";
 }

@@ -36,23 +36,23 @@ function versions({
   if (!from.includes(to) || (config_changes.length > 0 && target_url === undefined)) return [];
   const message = `source_version and target_version both have ${to}`;
   const hint =
-    "Correct one of them. To change configs alone, list them under config_changes: and leave out target_url.";
+    "Correct one of the versions. To change only configuration files, list them under `config_changes` and omit `target_url`.";
   return [[["target_version"], { code: "same-version", message, hint }]];
 }
 
 function artifact({ target_url: url, target_checksum: checksum, config_changes }: UpgradeKeys): LocatedProblem[] {
   if (url === undefined && checksum !== undefined)
-    return [[["target_checksum"], withoutUrl("a checksum needs the address of its file")]];
+    return [[["target_checksum"], withoutUrl("a checksum requires the URL of its file")]];
   if (url === undefined && config_changes.length === 0)
-    return [[["target_version"], withoutUrl("the upgrade brings neither a program nor configs")]];
+    return [[["target_version"], withoutUrl("the upgrade installs neither a program nor configuration files")]];
   if (typeof url === "object" && Object.keys(url).length === 0)
-    return [[["target_url"], withoutUrl("target_url names no architecture")]];
+    return [[["target_url"], withoutUrl("`target_url` lists no architecture")]];
   const images = typeof url === "object" ? Object.values(url) : [{ url: url ?? "", checksum }];
   const other = images.find((one) => one.checksum !== undefined && isOther(one.url, one.checksum));
   if (other !== undefined) {
-    const message = `${other.url} names another digest than ${other.checksum}`;
+    const message = `the digest in ${other.url} differs from ${other.checksum}`;
     const hint =
-      "Write the digest in the address alone. The id of an image is not its digest, which docker pull prints.";
+      "Specify the digest only in the URL. An image's ID is not its digest; `docker pull` prints the digest.";
     return [[["target_url"], { code: "two-checksums", message, hint }]];
   }
   if (typeof url === "string" && checksum === undefined && parseImageDigest(url) === undefined) {
@@ -60,8 +60,10 @@ function artifact({ target_url: url, target_checksum: checksum, config_changes }
     return [[["target_url"], { code: "missing-checksum", message, hint: "Add target_checksum: sha256:…" }]];
   }
   if (typeof url === "object" && checksum !== undefined) {
-    const hint = "Remove target_checksum: each architecture names its own.";
-    return [[["target_checksum"], { code: "unused-key", message: "target_url names the checksums itself", hint }]];
+    const hint = "Remove `target_checksum`: each architecture has its own checksum.";
+    return [
+      [["target_checksum"], { code: "unused-key", message: "`target_url` already contains the checksums", hint }],
+    ];
   }
   return [];
 }
@@ -83,7 +85,7 @@ function isOther(url: string, checksum: string): boolean {
 }
 
 function withoutUrl(message: string): ProblemText {
-  return { code: "missing-key", message, hint: "Add target_url: and its value." };
+  return { code: "missing-key", message, hint: "Add `target_url`." };
 }
 
 function breaking(keys: UpgradeKeys): LocatedProblem[] {
@@ -93,17 +95,17 @@ function breaking(keys: UpgradeKeys): LocatedProblem[] {
   const code = "breaking-upgrade";
   if (type === "compatible" && strategy.type !== "canary" && strategy.type !== "waves") {
     const message = "the upgrade changes the format of the state, and no canary tests it first";
-    const hint = "Better: strategy: { type: canary }.";
+    const hint = "Consider `strategy: { type: canary }`.";
     return [[at, { code: "canary-recommended", severity: "warning", message, hint }]];
   }
   if (type !== "breaking") return [];
   const missed: [boolean, string, string][] = [
-    [recovery_plan === undefined, "a recovery_plan", "Say under recovery_plan: how a node is repaired."],
-    [strategy.type !== "canary", "a canary", "Write strategy: { type: canary }."],
+    [recovery_plan === undefined, "a recovery_plan", "Describe how to repair a node in `recovery_plan`."],
+    [strategy.type !== "canary", "a canary", "Set `strategy: { type: canary }`."],
     [
       acknowledge_state_risk !== true,
       "acknowledge_state_risk: true",
-      "Write it once you know that the old version may not start again on the new state.",
+      "Set this key to confirm that the old version might not start on the migrated state.",
     ],
   ];
   return missed.flatMap(([isMissed, what, hint]) =>
@@ -122,7 +124,10 @@ function configs({ config_changes }: UpgradeKeys, templates: readonly PayloadFil
     }
     if (paths.indexOf(path) !== index) {
       const message = `${path} is listed twice`;
-      found.push([["config_changes", index, "path"], { code: "repeated-path", message, hint: "Remove one of them." }]);
+      found.push([
+        ["config_changes", index, "path"],
+        { code: "repeated-path", message, hint: "Remove the duplicate entry." },
+      ]);
     }
     return found;
   });
@@ -142,7 +147,7 @@ export function strategyProblems({ strategy = WAVES }: Pick<UpgradeKeys, "strate
       strategy[key as keyof typeof OPTIONS] !== undefined && !types.some((type) => type === strategy.type);
     if (!isUnused) return [];
     const message = `${key} has no effect with type: ${strategy.type}`;
-    const hint = `Remove it, or write type: ${types.join(" or ")}.`;
+    const hint = `Remove \`${key}\`, or set \`type\` to ${types.join(" or ")}.`;
     return [[["strategy", key], { code: "unused-key", message, hint }]];
   });
 }

@@ -31,13 +31,13 @@ export const checkUnusedFiles = (
       names.roles.has(file.role);
     if (used) return [];
     const message = names.roles.has(file.role)
-      ? `no resource of the role ${file.role} names this file`
+      ? `no resource of the role ${file.role} references this file`
       : `there is no role ${file.role}, so nothing ships this file`;
     return fileDiagnostic(path, {
       code: "unused-file",
       severity: "warning",
       message,
-      hint: "Name it with source:, or delete it.",
+      hint: "Reference the file in a resource's `source`, or delete the file.",
     });
   });
 };

@@ -34,8 +34,8 @@ export function compareOperands(
     const { source } = left.text === undefined ? left : right;
     const seen = source === "fact" ? recordNodeRead(world, shellValueText(left)) : world;
     const advice = {
-      reason: `[ ${written(left)} ${operator} ${written(right)} ] is the same on every node`,
-      hint: "compare with what the change sets",
+      reason: `[ ${written(left)} ${operator} ${written(right)} ] has the same result on every node`,
+      hint: "compare with a value that the change sets",
     };
     return [withStatus(seen, constant ? 0 : 1, advice)];
   }
@@ -58,15 +58,18 @@ const unknownSource = (value: ShellValue) => (value.text === undefined ? value.s
 
 function compareFault(left: ShellValue, operator: string, right: ShellValue, scope: ShellScope): Advice | undefined {
   if (operator === "==" && scope.dialect === "sh")
-    return { reason: "sh has no == in [ ]", hint: "write = instead of ==" };
+    return { reason: "sh does not support `==` in `[ ]`", hint: "use `=` instead of `==`" };
   const isNumeric = NUMBERS[operator] !== undefined;
   if (!isNumeric && TEXTS[operator] === undefined && !/^-(nt|ot|ef)$/.test(operator))
-    return { reason: `test does not know ${operator}`, hint: "compare with =, != or -eq" };
+    return {
+      reason: `\`test\` does not support the operator \`${operator}\``,
+      hint: "compare with `=`, `!=` or `-eq`",
+    };
   const word = isNumeric && [left, right].find(({ text }) => text !== undefined && !/^\s*[-+]?\d+\s*$/.test(text));
   if (word)
     return {
-      reason: `${operator} compares numbers, and "${shellValueText(word)}" is not one`,
-      hint: "compare words with =",
+      reason: `\`${operator}\` compares integers, but "${shellValueText(word)}" is not an integer`,
+      hint: "compare strings with `=`",
     };
   return undefined;
 }

@@ -15,7 +15,12 @@ export function testCommand(
 ): ShellExecution[] {
   if (name !== "[") return testExpression(operands, world, scope);
   if (operands.at(-1)?.text !== "]")
-    return [withStatus(world, 2, { reason: "[ has no ] of its own", hint: "put a space before the ]" })];
+    return [
+      withStatus(world, 2, {
+        reason: "`[` has no closing `]` as a separate argument",
+        hint: "add a space before the closing `]`",
+      }),
+    ];
   return testExpression(operands.slice(0, -1), world, scope);
 }
 
@@ -37,7 +42,7 @@ export function testExpression(
   const third = operands[2];
   if (operands.length === 3 && third !== undefined)
     return compareOperands(first, shellValueText(second), third, world, scope);
-  return [withStatus(world, 2, { reason: "test has too many words", hint: "put quotes around the values" })];
+  return [withStatus(world, 2, { reason: "`test` has too many arguments", hint: "quote the values" })];
 }
 
 const isComparison = (operator: ShellValue | undefined): boolean => /^(=|==|!=|-[a-z]{2})$/.test(operator?.text ?? "");
@@ -57,8 +62,8 @@ function both(operands: readonly ShellValue[], at: number, world: ShellExecution
   if (right.length === 0)
     return [
       withStatus(world, 2, {
-        reason: `${operands[at]?.text} has no right side`,
-        hint: "write what it joins, or leave it out",
+        reason: `\`${operands[at]?.text}\` has no right operand`,
+        hint: "add the second condition, or remove the operator",
       }),
     ];
   const isOr = operands[at]?.text === "-o";
@@ -68,8 +73,8 @@ function both(operands: readonly ShellValue[], at: number, world: ShellExecution
 }
 
 const DIRECTORY: Advice = {
-  reason: "a directory is often there before the change",
-  hint: "ask for a file in it, or for what the file holds",
+  reason: "a directory often exists before the change",
+  hint: "test for a file in the directory, or test that file's content",
 };
 
 function unary(operator: string, operand: ShellValue, world: ShellExecution, scope: ShellScope): ShellExecution[] {
@@ -77,19 +82,22 @@ function unary(operator: string, operand: ShellValue, world: ShellExecution, sco
   if (/^(!?=|==|-[a-z]{2})$/.test(operator))
     return [
       withStatus(world, 2, {
-        reason: "a value is empty, and vanishes without quotes",
-        hint: "put the values in quotes",
+        reason: "the shell drops an empty value that is not quoted",
+        hint: "quote the values",
       }),
     ];
   if (!/^-[a-zA-Z]$/.test(operator))
     return [
-      withStatus(world, 2, { reason: `test does not know ${operator}`, hint: "write [ A = B ], or [ -f FILE ]" }),
+      withStatus(world, 2, {
+        reason: `\`test\` does not support the operator \`${operator}\``,
+        hint: "use a form such as `[ A = B ]` or `[ -f FILE ]`",
+      }),
     ];
   if (operator === "-t" || operand.text === "") return [withStatus(world, 1)];
   const path = shellValueText(operand);
   if (/^-[defrwxs]$/.test(operator) && (existsOnEveryNode(path) || path === "$HOME"))
     return [
-      withStatus(world, 0, { reason: `${path} is there on every node`, hint: "ask for what the change creates" }),
+      withStatus(world, 0, { reason: `${path} exists on every node`, hint: "test for a path that the change creates" }),
     ];
   const kind: NodeConditionKind = operand.temporary ? "environment" : operator === "-d" ? "weak" : "fact";
   return branchOnTest(
@@ -102,8 +110,8 @@ function unary(operator: string, operand: ShellValue, world: ShellExecution, sco
 }
 
 const UNQUOTED: Advice = {
-  reason: "an unquoted empty value vanishes, so [ -n … ] is always true",
-  hint: 'put the value in quotes: [ -n "$(…)" ]',
+  reason: "the shell drops an empty value that is not quoted, so `[ -n … ]` is always true",
+  hint: 'quote the value: [ -n "$(…)" ]',
 };
 
 function emptiness(

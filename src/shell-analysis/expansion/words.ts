@@ -218,7 +218,10 @@ const badSubstitution = (world: ShellExecution, text: string): ShellExecution =>
   ...world,
   status: 2,
   ending: "exit",
-  advice: { reason: `${text} is bash, and sh stops there`, hint: "use a form that sh has, or run it with bash" },
+  advice: {
+    reason: `\`${text}\` is bash syntax, so sh exits with an error`,
+    hint: "use POSIX sh syntax, or run the step with bash",
+  },
 });
 
 function withDefault(
@@ -233,7 +236,7 @@ function withDefault(
   if (operator.endsWith("+")) return empty ? [{ world, value: EMPTY_VALUE }] : instead();
   if (!empty) return [{ world, value }];
   if (operator.endsWith("?")) {
-    const reason = `${name} is not set, so the shell stops there`;
+    const reason = `${name} is not set, so the shell exits with an error`;
     return [
       { world: { ...world, status: 2, ending: "exit", advice: { reason, hint: `set ${name} in the step` } }, value },
     ];

@@ -24,9 +24,12 @@ export const readsNode = (text: string): boolean =>
     text,
   );
 
-const PRINTS_FALSE = { reason: "it prints True or False and exits 0", hint: "write if (…) { exit 0 } else { exit 1 }" };
+const PRINTS_FALSE = {
+  reason: "the step prints True or False, and exits 0 in both cases",
+  hint: "use `if (…) { exit 0 } else { exit 1 }`",
+};
 const HIDDEN = /\s-(ErrorAction|EA)\s+(SilentlyContinue|Ignore|0)\b/i;
-const HIDES = { reason: "SilentlyContinue hides the error", hint: "write if (-not (…)) { exit 1 }" };
+const HIDES = { reason: "`SilentlyContinue` hides the error", hint: "use `if (-not (…)) { exit 1 }`" };
 
 /**
  * Returns the possible outcome of one PowerShell command. `powershell -Command` exits 1 if the last statement failed.
@@ -57,7 +60,7 @@ export function cmdletOutcome(text: string): PowerShellOutcome {
     return powerShellOutcome({
       green: false,
       red: true,
-      advice: { reason: `PowerShell has no ${name}`, hint: "write the cmdlet for it" },
+      advice: { reason: `PowerShell has no command \`${name}\``, hint: "use the equivalent cmdlet" },
     });
   return powerShellOutcome({ red: true, weak: true, unknown: true, reads: true });
 }

@@ -44,8 +44,8 @@ function statement(text: string): PowerShellOutcome | undefined {
 }
 
 const RETURN = {
-  reason: "return prints its value and leaves the exit code 0",
-  hint: "write exit 1 instead of return 1",
+  reason: "`return` prints its value and does not set the exit code",
+  hint: "use `exit 1` instead of `return 1`",
 };
 
 function ifStatement(text: string): PowerShellOutcome | undefined {

@@ -30,6 +30,6 @@ export function alwaysPrints(line: string): boolean {
 }
 
 export const ALWAYS_PRINTS_ADVICE: Advice = {
-  reason: "it asks only whether something is printed, and this command always prints",
-  hint: "compare the output with the text that must be there",
+  reason: "the step tests only for non-empty output, but this command always prints output",
+  hint: "compare the output with the expected text",
 };

@@ -26,8 +26,8 @@ export const BEHAVIOURS: Readonly<Record<string, ProgramBehaviour>> = {
 };
 
 const STARTS = {
-  reason: "it proves only that the program starts",
-  hint: "compare the version, such as with | grep -q 1.2",
+  reason: "the step proves only that the program starts",
+  hint: "test the version, for example with `| grep -q 1.2`",
 };
 
 /** Evaluates a program call symbolically, and returns one shell state for each possible result. */
@@ -41,8 +41,8 @@ export function evaluateProgram(
   if (/^[A-Z][a-z]+-[A-Z]\w+$/.test(name))
     return [
       withStatus(world, 127, {
-        reason: `${name} is PowerShell, and this step runs in ${scope.dialect}`,
-        hint: "write it for the shell of the node",
+        reason: `\`${name}\` is a PowerShell cmdlet, but this step runs in ${scope.dialect}`,
+        hint: "use a command that the node's shell supports",
       }),
     ];
   if (asksVersion(name, call.args)) return evaluateAsQuery(call, "weak", STARTS);
@@ -50,8 +50,8 @@ export function evaluateProgram(
   const behaviour = BEHAVIOURS[rule.behaviour];
   if (behaviour !== undefined) return behaviour({ ...call, advice: rule.advice });
   return evaluateAsUnknown(call, {
-    reason: `rollcall does not know ${name}, so its exit status must say whether the fact holds`,
-    hint: "look for a text in what it prints, if the exit status does not say it",
+    reason: `rollcall does not know \`${name}\`, and relies on its exit status to reflect the node's state`,
+    hint: "if the exit status does not reflect the state, test the output with `| grep -q TEXT`",
   });
 }
 

@@ -97,8 +97,8 @@ function setOptions(operands: readonly ShellValue[], world: ShellExecution, scop
 }
 
 const NO_PIPEFAIL = {
-  reason: "sh refuses pipefail and ends there",
-  hint: "run it with bash, or let the last command of the pipe decide",
+  reason: "sh does not support `pipefail`, and exits with an error",
+  hint: "run the step with bash, or rely on the exit status of the pipeline's last command",
 };
 
 function trap(operands: readonly ShellValue[], world: ShellExecution): ShellExecution {
@@ -113,7 +113,10 @@ function evaluate(operands: readonly ShellValue[], world: ShellExecution, scope:
   return branchOn({ ...world, ranUnknown: true }, scope, `eval ${text}`, { kind: "unknown", advice: NOT_KNOWN });
 }
 
-const NOT_KNOWN = { reason: "only the node knows the text that eval runs", hint: "write the commands into the step" };
+const NOT_KNOWN = {
+  reason: "the text that `eval` runs is known only at run time",
+  hint: "put the commands directly in the step",
+};
 
 function execute(operands: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (operands.length === 0) return [{ ...world, status: 0 }];
@@ -149,8 +152,8 @@ function changeDirectory(
   if (directory === undefined || existsOnEveryNode(shellValueText(directory)) || directory.origin === "$HOME")
     return [{ ...world, status: 0 }];
   const advice = {
-    reason: "a directory is often there before the change",
-    hint: "ask for a file in it, or for what the file holds",
+    reason: "a directory often exists before the change",
+    hint: "test for a file in the directory, or test that file's content",
   };
   return branchOnNodeState(world, scope, `test -d ${shellValueText(directory)}`, { kind: "weak", advice });
 }

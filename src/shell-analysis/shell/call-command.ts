@@ -18,16 +18,14 @@ export function callCommand(words: readonly ShellValue[], world: ShellExecution,
   if (first === undefined) return [{ ...world, status: world.substitution ?? 0 }];
   const name = first.origin === "$SHELL" ? "sh" : shellValueText(first).replace(PROGRAM_DIRECTORY, "");
   if (first.text !== undefined && /\s/.test(first.text.trim()))
-    return [
-      withStatus(world, 127, { reason: `no program has the name "${first.text}"`, hint: "leave out the quotes" }),
-    ];
+    return [withStatus(world, 127, { reason: `there is no program named "${first.text}"`, hint: "remove the quotes" })];
   const body = world.functions.get(name);
   if (body !== undefined) return callFunction(body, operands, world, scope);
   if (scope.dialect === "sh" && missingInSh(name))
     return [
       withStatus(world, 127, {
-        reason: `sh has no ${name}`,
-        hint: name === "source" ? "write . FILE" : "run it with bash",
+        reason: `sh does not support \`${name}\``,
+        hint: name === "source" ? "use `. FILE`" : "run the step with bash",
       }),
     ];
   const builtin = first.text === undefined ? undefined : BUILTINS.get(name);
@@ -52,4 +50,4 @@ function callFunction(
 }
 
 export const endlessRecursion = (world: ShellExecution): ShellExecution =>
-  markHanging(world, "it calls itself without end", "add a way out");
+  markHanging(world, "the function calls itself endlessly", "add a condition that ends the recursion");

@@ -24,7 +24,7 @@ export function runList(list: CompoundList | ParsedScript, world: ShellExecution
 
 const BACKGROUND = {
   reason: "the command runs in the background, so its exit status is lost",
-  hint: "leave out the &, or end with wait $!",
+  hint: "remove the `&`, or end the step with `wait $!`",
 };
 
 function runStatement(statement: Statement, world: ShellExecution, scope: ShellScope): ShellExecution[] {
@@ -78,10 +78,10 @@ function runCommand(
     case "Subshell":
       return scope.evaluator.subshell(world, scope, (at) => runList(node.body, at, scope));
     case "TestCommand":
-      if (scope.dialect === "sh") return [missing(world, "[[ ]]", "write [ … ]")];
+      if (scope.dialect === "sh") return [missing(world, "[[ ]]", "use `[ … ]`")];
       return evaluateDoubleBrackets(node.expression, world, scope);
     case "ArithmeticCommand": {
-      if (scope.dialect === "sh") return [missing(world, "(( ))", "write [ A -gt B ]")];
+      if (scope.dialect === "sh") return [missing(world, "(( ))", "use `[ A -gt B ]`")];
       const value = arithmeticValue(node.expression, (name) => variableValue(world, name, true));
       if (value.text !== undefined) return [withStatus(world, value.text === "0" ? 1 : 0)];
       return branchOn(world, scope, node.body, { kind: value.source });
@@ -89,7 +89,13 @@ function runCommand(
     case "ArithmeticFor":
       return runList(node.body, world, { ...scope, inLoop: true }).map(leaveLoop);
     case "Select":
-      return [markHanging(world, "select asks a question and nobody answers", "write the choice into the step")];
+      return [
+        markHanging(
+          world,
+          "`select` prompts for input, but steps are not interactive",
+          "put the choice directly in the step",
+        ),
+      ];
     case "Coproc":
       return [withStatus(world, 0, BACKGROUND)];
   }
@@ -97,8 +103,8 @@ function runCommand(
 
 const missing = (world: ShellExecution, what: string, hint: string): ShellExecution =>
   withStatus(world, 127, {
-    reason: `sh has no ${what} and looks for a program of that name`,
-    hint: `${hint}, or run it with bash`,
+    reason: `sh does not support \`${what}\`, and tries to run it as a program`,
+    hint: `${hint}, or run the step with bash`,
   });
 
 /** Clears a pending `break` or `continue` after a loop's body. */

@@ -65,7 +65,11 @@ export function whileLoop(node: While, world: ShellExecution, scope: ShellScope)
   if (scope.bounded) return [...left, { ...first, status: 124 }];
   return [
     ...left,
-    markHanging(first, "the loop has no end when the fact never comes", "count the tries, or put timeout before it"),
+    markHanging(
+      first,
+      "the loop never ends if the node does not reach the expected state",
+      "limit the number of attempts, or limit the loop with `timeout`",
+    ),
   ];
 }
 

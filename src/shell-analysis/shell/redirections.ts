@@ -73,8 +73,8 @@ function open(one: Redirect, target: ShellValue, before: RedirectionResult, scop
     if (name === "/dev/null") return [{ ...before, input: EMPTY_VALUE }];
     // A missing input file fails the command, but that alone is only a weak check.
     const advice = {
-      reason: "it fails only when the file is missing",
-      hint: "ask for something in the file, such as with grep -q",
+      reason: "the step fails only when the file is missing",
+      hint: "test the file's content, for example with `grep -q TEXT`",
     };
     return settled(branchOnNodeState(world, scope, `open ${name}`, { kind: "weak", advice }), before, NODE_TEXT);
   }

@@ -88,7 +88,10 @@ const isBothOutputs = (one: Redirection): boolean => one.type === "Redirect" && 
  */
 function ampersand(node: Command, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   const others = node.redirects.filter((one) => !isBothOutputs(one));
-  const advice = { reason: "sh reads &> as & and >, so the command runs in the background", hint: "write >FILE 2>&1" };
+  const advice = {
+    reason: "sh parses `&>` as `&` and `>`, so the command runs in the background",
+    hint: "use `>FILE 2>&1`",
+  };
   const inside = (at: ShellExecution) => commandWith(node, others, at, scope);
   return scope.evaluator.subshell(world, scope, inside).flatMap((at) => {
     const here = { ...at, ending: undefined, status: 0, advice, output: world.output };

@@ -24,11 +24,11 @@ const sourceOf = (node: SyntaxNode): string | undefined =>
 function refusal(node: SyntaxNode, source: string): string | undefined {
   switch (node.type) {
     case "Function":
-      if (source.startsWith("function", node.pos)) return "write name() { …; }: sh has no word function";
-      return NAME.test(node.name.value) ? undefined : "use letters, digits and _ in the function's name";
+      if (source.startsWith("function", node.pos)) return "use `name() { …; }`, since sh has no `function` keyword";
+      return NAME.test(node.name.value) ? undefined : "use only letters, digits and underscores in the function's name";
     case "For":
-      if (!NAME.test(node.name.value)) return "give the loop variable a name of letters, digits and _";
-      return source.slice(node.pos, node.end).endsWith("}") ? "write do … done around the loop's body" : undefined;
+      if (!NAME.test(node.name.value)) return "use only letters, digits and underscores in the loop variable's name";
+      return source.slice(node.pos, node.end).endsWith("}") ? "enclose the loop's body in `do … done`" : undefined;
     case "Pipeline":
       return pipelineRefusal(
         node.operators,
@@ -37,11 +37,11 @@ function refusal(node: SyntaxNode, source: string): string | undefined {
       );
     case "CaseItem":
       return node.terminator !== undefined && node.terminator !== ";;"
-        ? "end the branch with ;; since sh has no ;&"
+        ? "end the branch with `;;`, since sh does not support `;&`"
         : undefined;
     case "Redirect":
       return node.operator.endsWith("&") && !/^(\d+|-)$|\$/.test(node.target?.text ?? "")
-        ? "write >FILE 2>&1, since sh has no >&FILE"
+        ? "use `>FILE 2>&1`, since sh does not support `>&FILE`"
         : undefined;
     default:
       return ABSENT[node.type];
@@ -49,17 +49,17 @@ function refusal(node: SyntaxNode, source: string): string | undefined {
 }
 
 const ABSENT: Partial<Record<SyntaxNode["type"], string>> = {
-  Select: "ask nothing: sh has no select, and nobody answers",
-  Coproc: "write a pipe, since sh has no coproc",
-  ArithmeticFor: "write a while loop, since sh has no for ((…))",
-  ProcessSubstitution: "write a pipe or a temporary file, since sh has no <( )",
+  Select: "remove `select`, since sh does not support it and steps are not interactive",
+  Coproc: "use a pipe, since sh does not support `coproc`",
+  ArithmeticFor: "use a `while` loop, since sh does not support `for ((…))`",
+  ProcessSubstitution: "use a pipe or a temporary file, since sh does not support `<( )`",
   ArrayValue: "use separate variables, since sh has no arrays",
-  HereString: "write printf … | COMMAND, since sh has no <<<",
-  ExtendedGlob: "put quotes around patterns such as !(a), which sh does not have",
+  HereString: "use `printf … | COMMAND`, since sh does not support `<<<`",
+  ExtendedGlob: "quote patterns such as `!(a)`, which sh does not support",
 };
 
 function pipelineRefusal(operators: readonly string[], negations: number, commands: number): string | undefined {
-  if (operators.includes("|&")) return "write 2>&1 |, since sh has no |&";
-  if (negations > 1) return "write one ! only";
-  return commands === 0 ? "write a command after !" : undefined;
+  if (operators.includes("|&")) return "use `2>&1 |`, since sh does not support `|&`";
+  if (negations > 1) return "use only one `!`";
+  return commands === 0 ? "add a command after `!`" : undefined;
 }

@@ -15,7 +15,10 @@ export function parseShell(text: string, dialect: "sh" | "bash"): ShellParseResu
   if (refused === undefined) return { kind: "script", script };
   return {
     kind: "fault",
-    fault: { reason: "this is bash, and sh cannot read it", hint: `${refused}; or run it with bash` },
+    fault: {
+      reason: "the step uses bash syntax, which sh cannot parse",
+      hint: `${refused}; or run the step with bash`,
+    },
   };
 }
 
@@ -23,14 +26,17 @@ function firstError(node: SyntaxNode): Advice | undefined {
   if (node.type === "Script") {
     const error = (node as ParsedScript).errors?.[0];
     if (error !== undefined)
-      return { reason: `the shell cannot read it: ${error.message}`, hint: "check quotes, brackets and keywords" };
+      return {
+        reason: `the shell cannot parse the step: ${error.message}`,
+        hint: "check quotes, brackets and keywords",
+      };
   }
   // Both shells accept an unterminated here-document, so the parser reports no error, but the text is almost certainly
   // truncated.
   if (node.type === "HereDoc" && node.closing === undefined)
     return {
-      reason: `the text after <<${node.delimiter?.value ?? ""} has no end`,
-      hint: `end it with a line that holds ${node.delimiter?.value ?? "the end word"} alone`,
+      reason: `the here-document <<${node.delimiter?.value ?? ""} is not terminated`,
+      hint: `end the here-document with a line that contains only ${node.delimiter?.value ?? "the delimiter"}`,
     };
   let found: Advice | undefined;
   forEachChild(node, (child) => {

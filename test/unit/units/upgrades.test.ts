@@ -86,7 +86,7 @@ describe("a service upgrade", () => {
     expect(flat(text)).toContain("0 of 1 unit applied");
     expect(flat(text)).toContain("parcel:v1.5.1 was applied there after it next: rollcall parcel withdraw v1.5.0");
     const late = await desk.signal("rollback", "parcel:v1.5.1", { reason: "slow" });
-    expect(late).toMatchObject({ exit: 2, text: expect.stringContaining("it was withdrawn") });
+    expect(late).toMatchObject({ exit: 2, text: expect.stringContaining("the parcel was withdrawn") });
   });
 
   // upgrade-rollout/13.rollback upgrade-rollout/17.full-swap upgrade-rollout/17.full-same-path

@@ -67,7 +67,7 @@ function acts(call: ProgramCall, given: ReadonlyMap<string, string>): boolean {
   return !/^(GET|HEAD|OPTIONS|\W.*)$/.test(method);
 }
 
-const NO_FAIL = { reason: "without -f, curl exits 0 for an HTTP error too", hint: "add -f" };
+const NO_FAIL = { reason: "without `-f`, curl exits 0 even on an HTTP error", hint: "add `-f`" };
 
 /**
  * Models an HTTP fetch, whose output is the response. If `strict`, an HTTP error fails the command and prints nothing.

@@ -40,8 +40,8 @@ const filter: ProgramBehaviour = (call) => {
   const input = inputOf(call);
   const own = input.source === "constant";
   const advice = {
-    reason: `${name} exits 0 whatever it reads`,
-    hint: "add | grep -q TEXT, with the text that must be there",
+    reason: `\`${name}\` exits 0 regardless of its input`,
+    hint: "append `| grep -q TEXT`, where TEXT is the expected output",
   };
   const after = own ? withStatus(world, 0) : recordNodeRead(withStatus(world, 0, advice), call.line);
   return [withOutput(after, outcome(call, input))];
@@ -95,8 +95,8 @@ export function markFailedOutputUsed(world: ShellExecution, input: ShellValue | 
 }
 
 const JQ_EMPTY = {
-  reason: "jq -e 1.6 exits 0 for empty input, so a service that is down passes",
-  hint: 'compare the text: [ "$(… | jq -r .KEY)" = VALUE ]',
+  reason: "in jq 1.6, `jq -e` exits 0 for empty input, so the step passes when the service is down",
+  hint: 'compare the output: [ "$(… | jq -r .KEY)" = VALUE ]',
 };
 
 const jq: ProgramBehaviour = (call) => {
@@ -125,8 +125,8 @@ const follow: ProgramBehaviour = (call) => {
   return [
     markHanging(
       withOutput(call.world, programOutputOf(call)),
-      "tail -f does not end",
-      "leave out -f, or put timeout before it",
+      "`tail -f` never exits",
+      "remove `-f`, or limit the command with `timeout`",
     ),
   ];
 };

@@ -4,7 +4,10 @@ import { recordNodeRead, type ShellExecution, withStatus } from "../../world/wor
 import { hasOption, innerCommandAt } from "../arguments.ts";
 import { evaluateAsChange, type ProgramBehaviour, type ProgramCall, programOutputOf } from "../call.ts";
 
-const NO_MATCH = { reason: "find exits 0 without a match too", hint: "add | grep -q . to want a match" };
+const NO_MATCH = {
+  reason: "`find` exits 0 even when nothing matches",
+  hint: "append `| grep -q .` to require a match",
+};
 
 const find: ProgramBehaviour = (call) => {
   const { args, words, world, scope } = call;

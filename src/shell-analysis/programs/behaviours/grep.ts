@@ -15,7 +15,12 @@ export const grepBehaviour: ProgramBehaviour = (call) => {
   const searchesFiles = files.length > 0 || hasOption(call, "-r", "-R", "--recursive");
   const input = searchesFiles ? NODE_TEXT : scope.input;
   if (input === undefined)
-    return [withStatus(world, 1, { reason: "grep has nothing to read", hint: "name a file, or put a pipe before it" })];
+    return [
+      withStatus(world, 1, {
+        reason: "`grep` has no input",
+        hint: "specify a file, or pipe a command's output into `grep`",
+      }),
+    ];
   if (input.source === "constant") return constantMatch(call, pattern ?? "", input);
   if (input.filled && ANY_TEXT.test(pattern ?? "") && !hasOption(call, "-v", "--invert-match", "-x", "-F")) {
     const after = withStatus(recordNodeRead(world, call.line), 0, ALWAYS_PRINTS_ADVICE);
@@ -42,8 +47,8 @@ function constantMatch(call: ProgramCall, pattern: string, input: ShellValue): S
     input.text === undefined || input.text.split("\n").some((line) => line !== "" && lineFits(call, pattern, line));
   if (found === inverted(call)) return [withStatus(call.world, 1)];
   const after = withStatus(call.world, 0, {
-    reason: "it searches text that is the same on every node",
-    hint: "search what the node says",
+    reason: "`grep` searches text that is the same on every node",
+    hint: "search a file on the node, or the output of a command that reads the node's state",
   });
   return [quiet(call) ? after : withOutput(after, SOME_CONSTANT_TEXT)];
 }
@@ -65,18 +70,21 @@ function lineFits(call: ProgramCall, pattern: string, line: string): boolean {
 }
 
 const ANY_OTHER_LINE: Advice = {
-  reason: "grep -v exits 0 as soon as any other line is there",
-  hint: "write ! grep -q TEXT to say that the text is absent",
+  reason: "`grep -v` exits 0 if any line does not match",
+  hint: "use `! grep -q TEXT` to test that the text is absent",
 };
-const EVERY_LINE: Advice = { reason: "an empty pattern fits every line", hint: "write the text that must be there" };
-const FINDS_ITSELF: Advice = { reason: "ps … | grep finds its own process", hint: "write pgrep -x NAME" };
+const EVERY_LINE: Advice = {
+  reason: "an empty pattern matches every line",
+  hint: "use the expected text as the pattern",
+};
+const FINDS_ITSELF: Advice = { reason: "`ps … | grep` matches the grep process itself", hint: "use `pgrep -x NAME`" };
 /**
  * The advice for a pattern that also matches its opposite, as `systemctl is-active api | grep active` matches
  * "inactive".
  */
 const IN_ITS_OPPOSITE: Advice = {
-  reason: "the opposite contains this word too: inactive, not running",
-  hint: "compare the whole line with grep -qx, or ask for the exit status alone",
+  reason: 'the pattern also matches the opposite state, such as "inactive" or "not running"',
+  hint: "match the whole line with `grep -qx`, or use the command's exit status without `grep`",
 };
 
 function fitsOpposite(call: ProgramCall, pattern: string, input: ShellValue): boolean {

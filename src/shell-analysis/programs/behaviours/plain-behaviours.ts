@@ -16,13 +16,13 @@ const isFlag = (arg: string): boolean => arg.startsWith("-");
 const always: ProgramBehaviour = ({ world }) => [withOutput(withStatus(world, 0), SOME_CONSTANT_TEXT)];
 
 const fails: ProgramBehaviour = ({ world }) => [
-  withStatus(world, 1, { reason: "false always fails", hint: "leave it out" }),
+  withStatus(world, 1, { reason: "`false` always fails", hint: "remove `false`" }),
 ];
 
 const lists: ProgramBehaviour = (call) => {
   const advice = call.advice ?? {
-    reason: `${shortName(call)} exits 0 whatever it finds`,
-    hint: "add | grep -q TEXT, with the text that must be there",
+    reason: `\`${shortName(call)}\` exits 0 regardless of the result`,
+    hint: "append `| grep -q TEXT`, where TEXT is the expected output",
   };
   const filled = ALWAYS_PRINTS.test(call.name) || (call.name === "ls" && call.operands.every(existsOnEveryNode));
   return [withOutput(recordNodeRead(withStatus(call.world, 0, advice), call.line), programOutputOf(call, { filled }))];
@@ -52,8 +52,8 @@ const reads: ProgramBehaviour = (call) =>
     call,
     "weak",
     call.advice ?? {
-      reason: `rollcall does not know what the exit status of ${shortName(call)} says`,
-      hint: "add | grep -q TEXT, with the text that must be there",
+      reason: `rollcall does not know what the exit status of \`${shortName(call)}\` means`,
+      hint: "append `| grep -q TEXT`, where TEXT is the expected output",
     },
   );
 
@@ -80,8 +80,8 @@ const asksFirst: ProgramBehaviour = (call) => {
   const answers = scope.input?.filled || (scope.input?.text ?? "") !== "";
   if (hasOption(call, ...ANSWERED) || quiet || frontend || answers || scope.bounded) return evaluateAsChange(call);
   const { reason, hint } = call.advice ?? {
-    reason: `${shortName(call)} asks a question, and nobody answers`,
-    hint: "add -y, or the option with which it does not ask",
+    reason: `\`${shortName(call)}\` prompts for input, but steps are not interactive`,
+    hint: "add `-y`, or the program's option that disables prompts",
   };
   return [markHanging(world, reason, hint)];
 };
@@ -89,8 +89,8 @@ const asksFirst: ProgramBehaviour = (call) => {
 const endless: ProgramBehaviour = (call) => {
   if (call.scope.bounded) return evaluateAsQuery(call);
   const advice = call.advice ?? {
-    reason: `${call.name} does not end, or waits for a person`,
-    hint: "use a command that ends by itself, or put timeout before it",
+    reason: `\`${call.name}\` never exits, or waits for user input`,
+    hint: "use a command that exits on its own, or limit the command with `timeout`",
   };
   return [markHanging(withOutput(call.world, programOutputOf(call)), advice.reason, advice.hint)];
 };
@@ -110,7 +110,7 @@ const sleep: ProgramBehaviour = ({ args, world, scope }) => {
   if (!args[0]?.startsWith("inf")) return [withStatus(world, 0)];
   return scope.bounded
     ? [withStatus(world, 124)]
-    : [markHanging(world, "sleep infinity never ends", "give it a number of seconds")];
+    : [markHanging(world, "`sleep infinity` never exits", "specify a number of seconds")];
 };
 
 const clock: ProgramBehaviour = ({ world, line }) => [withOutput(withStatus(world, 0), { ...NODE_LINE, origin: line })];

@@ -15,7 +15,10 @@ import { listingBehaviour } from "./plain-behaviours.ts";
 const CHANGES_DATA =
   /\b(insert|update|delete|create|drop|alter|grant|revoke|truncate|set\s+(global|persist)|flush|vacuum|reindex|analyze|optimize|purge|kill|reload_conf|pg_reload_conf|pg_terminate_backend|insertOne|updateOne|deleteMany|createUser|dropDatabase|createIndex)\b/i;
 const ASKS_ROWS = /\b(from|where|show|like|pragma|describe)\b|^\s*\\d/i;
-const NO_ROWS = { reason: "a query without rows exits 0 too", hint: "compare the answer, such as with | grep -qx 1" };
+const NO_ROWS = {
+  reason: "the client exits 0 even when the query returns no rows",
+  hint: "test the result, for example with `| grep -qx 1`",
+};
 
 /** Models database clients, such as `psql -c QUERY`, `mysql -e QUERY` and `sqlite3 FILE QUERY`. */
 const sql: ProgramBehaviour = (call) => {
@@ -33,17 +36,17 @@ const sql: ProgramBehaviour = (call) => {
   return evaluateAsQuery(
     call,
     "weak",
-    ASKS_ROWS.test(query) ? NO_ROWS : { reason: "it proves only that the database answers", hint: NO_ROWS.hint },
+    ASKS_ROWS.test(query) ? NO_ROWS : { reason: "the step proves only that the database responds", hint: NO_ROWS.hint },
   );
 };
 
 const logs: ProgramBehaviour = (call) => {
   if (!hasOption(call, "-f", "--follow"))
     return evaluateAsQuery(call, "weak", {
-      reason: "it proves only that the logs can be read",
-      hint: "look for a line with | grep -q TEXT",
+      reason: "the step proves only that the logs can be read",
+      hint: "test for an expected line with `| grep -q TEXT`",
     });
-  return call.scope.bounded ? evaluateAsQuery(call) : [markHanging(call.world, "logs -f does not end", "leave out -f")];
+  return call.scope.bounded ? evaluateAsQuery(call) : [markHanging(call.world, "`logs -f` never exits", "remove `-f`")];
 };
 
 /** Models `kubectl get`, which fails for a missing named object but always succeeds when it lists a kind. */
@@ -54,29 +57,32 @@ const kubernetesGet: ProgramBehaviour = (call) => {
   const one = named.length > 1 || named[0]?.includes("/") === true;
   if (!one || hasOption(call, "--ignore-not-found")) return listingBehaviour(call);
   return evaluateAsQuery(call, "weak", {
-    reason: "it exits 0 as soon as the object exists",
-    hint: "compare its state",
+    reason: "the command exits 0 whenever the object exists",
+    hint: "test the object's state",
   });
 };
 
 const certificate: ProgramBehaviour = (call) => {
   if (call.args.some((arg) => /^-check(end|host|ip|email)$/.test(arg))) return evaluateAsQuery(call);
   return evaluateAsQuery(call, "weak", {
-    reason: "it prints the certificate and compares nothing",
-    hint: "add -checkend SECONDS",
+    reason: "the command prints the certificate without checking it",
+    hint: "add `-checkend SECONDS`",
   });
 };
 
 const tmuxSession: ProgramBehaviour = (call) => {
   const target = call.args[call.args.indexOf("-t") + 1] ?? "";
   if (!call.args.includes("-t") || target.startsWith("=")) return evaluateAsQuery(call);
-  return evaluateAsQuery(call, "weak", { reason: "-t NAME also fits longer names", hint: "write -t =NAME" });
+  return evaluateAsQuery(call, "weak", { reason: "`-t NAME` also matches longer names", hint: "use `-t =NAME`" });
 };
 
 const gitDiff: ProgramBehaviour = (call) =>
   hasOption(call, "--quiet", "--exit-code", "--check")
     ? evaluateAsQuery(call)
-    : listingBehaviour({ ...call, advice: { reason: "git diff exits 0 when files differ", hint: "add --quiet" } });
+    : listingBehaviour({
+        ...call,
+        advice: { reason: "`git diff` exits 0 even when files differ", hint: "add `--quiet`" },
+      });
 
 /** Models a program that generates a key or random bytes. It changes the node only if it writes to a file. */
 const generates: ProgramBehaviour = (call) =>
@@ -106,12 +112,14 @@ const expression: ProgramBehaviour = (call) =>
 /** Models a command such as `ip link show eth0`, whose success shows only that the object exists. */
 const exists: ProgramBehaviour = (call) =>
   evaluateAsQuery(call, "weak", {
-    reason: "it proves only that the thing exists",
-    hint: "compare its state, such as with | grep -q UP",
+    reason: "the step proves only that the object exists",
+    hint: "test the object's state, for example with `| grep -q UP`",
   });
 
 const pings: ProgramBehaviour = (call: ProgramCall) =>
-  call.scope.bounded ? evaluateAsQuery(call) : [markHanging(call.world, "ping goes on for ever", "add -c 1")];
+  call.scope.bounded
+    ? evaluateAsQuery(call)
+    : [markHanging(call.world, "`ping` never exits without a count", "add `-c 1`")];
 
 export const PROGRAM_SPECIFIC_BEHAVIOURS: Readonly<Record<string, ProgramBehaviour>> = {
   sql,

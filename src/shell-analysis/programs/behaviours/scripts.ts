@@ -39,15 +39,16 @@ function checksOnly({ name, args }: ProgramCall): boolean {
 }
 
 const NOT_READ = {
-  reason: "rollcall does not read the script, so its exit status must say whether the fact holds",
-  hint: "end the script with a failure when the fact does not hold",
+  reason: "rollcall does not analyze the script, and relies on its exit status to reflect the node's state",
+  hint: "make the script exit non-zero when the node is not in the expected state",
 };
 
 function scriptFile(call: ProgramCall): ShellExecution[] {
   const { args, operands, world } = call;
   const module = args[args.indexOf("-m") + 1];
   if (args.includes("-m")) {
-    if (module === "http.server") return [markHanging(world, "a server does not end", "start it as a service")];
+    if (module === "http.server")
+      return [markHanging(world, "a server runs until it is stopped", "run the server as a service")];
     if (/^(pip|venv|ensurepip)$/.test(module ?? "")) return pythonPackages(call, module === "pip");
     return /^(json\.tool|py_compile|unittest|pytest)$/.test(module ?? "")
       ? evaluateAsQuery(call)
@@ -87,8 +88,8 @@ const ANSWERS = /\b(?:os\.path\.(?:exists|isfile|isdir)|(?:fs\.)?existsSync)\s*\
 /** Matches code that can end a program with a failure. */
 const ENDS = new RegExp(`\\b(?:exit|_exit|assert|raise|die|throw|exitCode)\\b|${READS.source}`);
 const RESULT_IGNORED = {
-  reason: "the program asks, and exits 0 whatever the answer is",
-  hint: "end it with the answer: sys.exit(not FACT)",
+  reason: "the program tests a condition, but exits 0 regardless of the result",
+  hint: "set the exit status from the result: sys.exit(not CONDITION)",
 };
 
 /** Classifies an inline program by the functions that it calls, ignoring its strings and comments. */
@@ -97,11 +98,14 @@ function programText(call: ProgramCall, text: string): ShellExecution[] {
   const code = text.replace(/(["'])(?:\\.|(?!\1).)*\1/gs, '""').replace(/#.*$/gm, "");
   if (WRITES.test(code) && WRITES_WHERE.test(code) && !/std(out|err)\.write/.test(code)) return evaluateAsChange(call);
   if (/while\s*\(?\s*(1|True|true)\b/.test(code) && !/break|exit/.test(code))
-    return [markHanging(world, "the program has an endless loop", "count the tries")];
+    return [markHanging(world, "the program has an infinite loop", "limit the number of attempts")];
   if (READS.test(code) || EXIT_BY_CALL.test(code) || loadsModule(code, text)) {
     const swallowed =
       /except\b[^:]*:\s*pass\s*$/.test(code) || (/exit\(0\)\s*;?\s*$/.test(code) && /\bcatch\b|except/.test(code));
-    const advice = { reason: "the program catches the error and exits 0", hint: "let the error end it, or exit 1" };
+    const advice = {
+      reason: "the program catches the error and exits 0",
+      hint: "do not catch the error, or exit 1 in the error handler",
+    };
     if (!swallowed && ANSWERS.test(code) && !ENDS.test(code.replace(ANSWERS, "")))
       return [withOutput(recordNodeRead(withStatus(world, 0, RESULT_IGNORED), line), NODE_TEXT)];
     return swallowed ? [recordNodeRead(withStatus(world, 0, advice), line)] : evaluateAsQuery(call);

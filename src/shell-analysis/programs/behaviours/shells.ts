@@ -6,12 +6,12 @@ import { evaluateAsQuery, evaluateAsUnknown, type ProgramBehaviour } from "../ca
 import { markFailedOutputUsed } from "./filters.ts";
 
 const NOT_READ = {
-  reason: "rollcall does not read the script, so its exit status must say whether the fact holds",
-  hint: "end the script with exit 1 when the fact does not hold",
+  reason: "rollcall does not analyze the script, and relies on its exit status to reflect the node's state",
+  hint: "end the script with `exit 1` when the node is not in the expected state",
 };
 const NOT_KNOWN = {
-  reason: "only the node knows the text of the inner script",
-  hint: "write the commands into the step",
+  reason: "the text of the inner script is known only at run time",
+  hint: "put the commands directly in the step",
 };
 
 /** Models a nested shell, as in `sh -c TEXT`, `sh FILE` or `… | sh`. */

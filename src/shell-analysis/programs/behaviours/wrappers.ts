@@ -18,7 +18,7 @@ const wraps =
     const { name, scope, world } = call;
     const command = call.words.slice(innerCommandAt(call, skipped));
     if (command.length === 0) {
-      if (name === "su") return [markHanging(world, "su opens a shell and waits", "add -c 'COMMAND'")];
+      if (name === "su") return [markHanging(world, "`su` opens a shell and waits for input", "add `-c 'COMMAND'`")];
       return [withOutput(withStatus(world, 0), NODE_LINE)];
     }
     const inside = { ...scope, bounded: scope.bounded || name === "timeout" };
@@ -44,7 +44,10 @@ function withAssignments({ args, world }: ProgramCall, commandLength: number): S
 }
 
 const SSH_VALUES = "-p -i -o -l -F -J -L -R -D -W -b -c -e".split(" ");
-const OTHER_MACHINE = { reason: "it only proves that the other machine answers", hint: "ask this node for the fact" };
+const OTHER_MACHINE = {
+  reason: "the step proves only that the other machine responds",
+  hint: "test the state of this node",
+};
 
 const ssh: ProgramBehaviour = (call) => {
   const { operands, scope, world } = call;
@@ -81,8 +84,11 @@ const CONTAINER_VALUES =
   "-u -e -w -v -p -n -c -f --user --env --workdir --volume --name --network --publish --entrypoint --container --namespace --env-file".split(
     " ",
   );
-const CONTAINER_RUNS = { reason: "it only proves that the container runs", hint: "ask for the fact in the container" };
-const DEFAULT_COMMAND = { reason: "what the container runs by default is not known", hint: "name the command" };
+const CONTAINER_RUNS = {
+  reason: "the step proves only that the container runs",
+  hint: "test the expected state inside the container",
+};
+const DEFAULT_COMMAND = { reason: "the container's default command is unknown", hint: "specify the command" };
 
 /** Models `docker exec NAME COMMAND`, `kubectl exec POD -- COMMAND` and `docker run --rm IMAGE COMMAND`. */
 const inContainer: ProgramBehaviour = (call) => {
@@ -96,7 +102,7 @@ const inContainer: ProgramBehaviour = (call) => {
     own.some((arg) => arg === long || (/^-[a-z]+$/.test(arg) && arg.includes(letter)));
   const isRun = args[verb] === "run";
   if (name !== "kubectl" && has("t", "--tty") && (!isRun || (has("i", "--interactive") && !has("d", "--detach"))))
-    return [withStatus(world, 1, { reason: "a step has no terminal, so -t fails", hint: "leave out -t" })];
+    return [withStatus(world, 1, { reason: "a step has no terminal, so `-t` fails", hint: "remove `-t`" })];
   if (isRun && !args.includes("--rm")) return evaluateAsChange(call);
   if (command.length === 0) return evaluateAsUnknown(call, DEFAULT_COMMAND);
   const container = own.find((arg) => !arg.startsWith("-"));
@@ -119,7 +125,7 @@ const compose: ProgramBehaviour = (call) => {
 
 const up: ProgramBehaviour = (call) => {
   if (hasOption(call, "-d", "--detach", "--wait") || call.scope.bounded) return evaluateAsChange(call);
-  return [markHanging(call.world, "up stays in the foreground", "add -d")];
+  return [markHanging(call.world, "`up` stays in the foreground", "add `-d`")];
 };
 
 export const WRAPPER_BEHAVIOURS: Readonly<Record<string, ProgramBehaviour>> = {

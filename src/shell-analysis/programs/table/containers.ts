@@ -63,7 +63,7 @@ kubeadm:
 
 argocd:
   fact app/wait app/diff
-  weak app/get : it exits 0 for an application that is not healthy; use argocd app wait NAME --health
+  weak app/get : the command exits 0 even for an unhealthy application; wait for its health: argocd app wait NAME --health
   lists */list version
   changes
 
@@ -75,7 +75,7 @@ flux istioctl linkerd cilium:
 etcdctl:
   values --endpoints --cacert --cert --key
   fact endpoint/health endpoint/status snapshot/status
-  weak get : it exits 0 for a key that does not exist; compare the value
+  weak get : the command exits 0 even when the key does not exist; compare the value
   lists member/list alarm/list
   changes
 

@@ -22,14 +22,14 @@ redis-cli valkey-cli keydb-cli:
   changes bgrewriteaof BGREWRITEAOF acl/setuser ACL/SETUSER
   hangs monitor MONITOR subscribe SUBSCRIBE --latency --stat
   fact -e
-  weak : it exits 0 for an error reply too; compare the answer: redis-cli ping | grep -qx PONG
+  weak : the command exits 0 even for an error reply; test the reply: redis-cli ping | grep -qx PONG
 
 redis-benchmark:
   lists
 
 mysqladmin mariadb-admin:
   values -h -u -P -S --host --user --port --socket
-  weak ~ping : it exits 0 also when access is denied; run a query: mysql -e 'SELECT 1'
+  weak ~ping : the command exits 0 even when access is denied; run a query: mysql -e 'SELECT 1'
   fact ~status ~version ~processlist ~extended-status ~variables
   changes
 
@@ -52,13 +52,13 @@ pg_createcluster pg_dropcluster pg_upgradecluster pg_renamecluster pg_conftool:
 pgbackrest barman wal-g patronictl repmgr:
   values --stanza -c -f
   fact check verify cluster/show node/check
-  weak info list-backup* list-backups backup-list : it exits 0 without a fresh backup too; compare its date
+  weak info list-backup* list-backups backup-list : the command exits 0 even without a recent backup; test the date of the latest backup
   lists list topology
   changes
 
 nodetool:
   values -h -p -u -pw
-  weak status info describecluster tpstats netstats : it exits 0 when a node is down; look for the state with grep -q ^UN
+  weak status info describecluster tpstats netstats : the command exits 0 even when a node is down; test the state: … | grep -q ^UN
   lists cfstats tablestats compactionstats getcompactionthroughput
   changes
 

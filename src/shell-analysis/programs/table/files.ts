@@ -27,7 +27,7 @@ changes cpio ginstall updatedb mandb
 
 sha256sum md5sum sha1sum sha512sum sha384sum sha224sum b2sum b3sum cksum sum:
   fact -c --check
-  weak : it prints the checksum and compares nothing; add -c, or compare the text
+  weak : the command prints the checksum without verifying it; add \`-c\`, or compare the output
 
 awk gawk mawk nawk:
   values -v -F --assign --field-separator
@@ -35,7 +35,7 @@ awk gawk mawk nawk:
 
 ed ex:
   changes -c
-  asks : it waits for commands, and nobody gives any; pass them with printf … |, or write sed -i
+  asks : the editor waits for commands, but steps are not interactive; pipe the commands in with \`printf … |\`, or use \`sed -i\`
 
 vi vim nvim:
   changes -c

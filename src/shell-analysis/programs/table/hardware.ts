@@ -73,7 +73,7 @@ lvs vgs pvs lvdisplay vgdisplay pvdisplay lvscan dmsetup:
 
 cryptsetup:
   fact status isLuks luksDump luksUUID
-  hangs luksFormat luksAddKey : cryptsetup asks for a passphrase, and nobody answers; add --key-file and --batch-mode
+  hangs luksFormat luksAddKey : cryptsetup prompts for a passphrase, but steps are not interactive; add \`--key-file\` and \`--batch-mode\`
   changes
 
 drbdadm:
@@ -106,7 +106,7 @@ zpool zfs:
 
 ceph rbd rados:
   lists status -s df osd/tree osd/df versions ls
-  weak health : it exits 0 for HEALTH_WARN too; look for HEALTH_OK with grep -q
+  weak health : the command exits 0 even for HEALTH_WARN; test the output: … | grep -q HEALTH_OK
   changes
 
 gluster:

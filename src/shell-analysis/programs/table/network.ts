@@ -72,7 +72,7 @@ arping:
   pings
 
 nslookup dig drill delv:
-  weak : an answer without a record exits 0 too; compare the answer, such as with | grep -q ADDRESS
+  weak : the command exits 0 even when no record is found; test the output: … | grep -q ADDRESS
 
 host:
   fact
@@ -84,7 +84,7 @@ rndc unbound-control knotc:
 
 nc ncat netcat:
   values -w -p -s -i -q -X -x
-  hangs -l : nc -l waits for a connection; start it as a service
+  hangs -l : \`nc -l\` waits for a connection; run the listener as a service
   fact
 
 socat:
@@ -100,11 +100,11 @@ tcpdump:
 openssl:
   certificate x509
   fact verify ocsp
-  weak s_client : it exits 0 for a certificate that does not verify too; add -verify_return_error
+  weak s_client : the command exits 0 even when certificate verification fails; add \`-verify_return_error\`
   generates genrsa req genpkey rand dhparam ecparam pkcs12
   fact rsa/-check dgst/-verify
   constant passwd version
-  weak : it prints and compares nothing; compare its output
+  weak : the command prints a result without checking it; test the output
 
 certtool:
   fact --verify

@@ -31,7 +31,7 @@ apt-key:
 
 add-apt-repository apt-add-repository:
   changes -y --yes --remove
-  hangs : it asks for the Enter key; add -y
+  hangs : the command waits for the Enter key; add \`-y\`
 
 apt-file:
   fact search find list
@@ -46,14 +46,14 @@ debconf-show debconf-get-selections:
 
 dpkg:
   expression --compare-versions
-  weak -s --status -l --list : it exits 0 for a package that was removed but not purged; compare the state: dpkg-query -W -f='\${db:Status-Status}' NAME
+  weak -s --status -l --list : the command exits 0 for a package that was removed but not purged; test the state: dpkg-query -W -f='\${db:Status-Status}' NAME
   fact -L --listfiles -S --search -V --verify -C --audit -I --info -c --contents
   lists --get-selections --print-architecture --print-foreign-architectures -p --print-avail
   changes
 
 dpkg-query:
   values -f --showformat
-  weak -l --list -s --status -W --show : it exits 0 for a package that was removed but not purged; compare the state: … | grep -qx installed
+  weak -l --list -s --status -W --show : the command exits 0 for a package that was removed but not purged; test the state: … | grep -qx installed
   fact
 
 dpkg-deb:
@@ -88,12 +88,12 @@ pacman yay paru:
   fact -Q* -D* -T* -F*
   lists -Ss -Si
   changes --noconfirm
-  hangs : pacman asks before it changes anything, and nobody answers; add --noconfirm
+  hangs : pacman prompts for confirmation, but steps are not interactive; add \`--noconfirm\`
 
 do-release-upgrade:
   fact -c --check-dist-upgrade-only
   changes -f --frontend
-  hangs : it asks before it changes anything; add -f DistUpgradeViewNonInteractive
+  hangs : the command prompts for confirmation; add \`-f DistUpgradeViewNonInteractive\`
 
 emerge:
   lists -p --pretend -s --search

@@ -41,7 +41,7 @@ squid:
   changes
 
 varnishadm:
-  weak : some versions exit 0 for an error; look at the answer with grep -q
+  weak : some versions exit 0 on an error; test the output with \`grep -q\`
 
 varnishstat varnishlog:
   lists -1 -d
@@ -92,7 +92,7 @@ exim4-config rspamadm:
   changes
 
 slapcat ldapsearch:
-  weak : a search without entries exits 0 too; compare the answer, such as with | grep -q dn
+  weak : the command exits 0 even when no entry is found; test the output: … | grep -q dn
 
 slaptest ldapwhoami:
   fact
@@ -141,7 +141,7 @@ rabbitmq-plugins:
   changes
 
 kafka-topics.sh kafka-consumer-groups.sh kafka-topics kafka-configs.sh kafka-acls.sh:
-  weak --list --describe : it fails only when no broker answers; look for the name with grep -q
+  weak --list --describe : the command fails only when no broker responds; test for the name with \`grep -q\`
   changes
 
 kafka-broker-api-versions.sh:
@@ -162,7 +162,7 @@ smbclient smbstatus smbcontrol:
 borg borgmatic restic duplicity rdiff-backup rsnapshot kopia bacula-dir:
   values -r --repo
   fact check verify configtest
-  weak list info snapshots stats --list : it proves that the repository opens, and not that a fresh backup is in it; look for today's date with grep -q
+  weak list info snapshots stats --list : the command proves only that the repository opens, not that it has a recent backup; test for today's date with \`grep -q\`
   lists --dry-run
   changes
 
@@ -185,6 +185,6 @@ zabbix_sender:
 
 monit:
   fact -t
-  weak status summary report : some versions exit 0 for a failed service; compare the state with grep -q
+  weak status summary report : some versions exit 0 for a failed service; test the state with \`grep -q\`
   changes
 `;

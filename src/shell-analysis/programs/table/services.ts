@@ -3,8 +3,8 @@ export const SERVICE_PROGRAMS = `
 systemctl:
   values -H -M -t -p -n -o -s -P --type --property --state --lines --output --host --machine --signal --kill-who
   fact is-active is-system-running status cat
-  weak is-enabled : it exits 0 for static, indirect and alias units too; compare the word: [ "$(systemctl is-enabled UNIT)" = enabled ]
-  weak is-failed : it exits 0 when the unit has failed; write systemctl is-active UNIT
+  weak is-enabled : the command also exits 0 for static, indirect and alias units; compare the output: [ "$(systemctl is-enabled UNIT)" = enabled ]
+  weak is-failed : the command exits 0 when the unit has failed; use \`systemctl is-active UNIT\`
   weak list-unit-files#2+ list-units#2+ list-timers#2+ : some versions exit 0 for an empty list; compare the state: systemctl is-active UNIT
   lists #0 show list-* get-default show-environment help
   hangs edit
@@ -41,7 +41,7 @@ loginctl machinectl networkctl bootctl coredumpctl portablectl oomctl:
 
 journalctl:
   values -u -n -p -S -U -t -b -o --unit --lines --priority --since --until --output --identifier --boot --grep -g
-  hangs -f --follow : journalctl -f does not end; leave out -f and add --since
+  hangs -f --follow : \`journalctl -f\` never exits; replace \`-f\` with \`--since\`
   changes --vacuum-size --vacuum-time --vacuum-files --rotate --flush --sync
   fact --verify
   lists
@@ -168,7 +168,7 @@ ntpstat:
   fact
 
 ntpctl:
-  weak : it exits 0 as soon as the daemon answers; look for "clock synced" with grep -q
+  weak : the command exits 0 whenever the daemon responds; test for "clock synced" with \`grep -q\`
 
 supervisorctl pm2 sv circusctl:
   weak status list ls ping summary jlist describe avail : some versions exit 0 for a stopped program; compare the state: … | grep -q RUNNING
@@ -240,7 +240,7 @@ setterm loadkeys setupcon chvt:
 sysctl:
   values -p -r -e
   changes -w -p --load --system ~*=*
-  lists : it prints the value and exits 0; compare it: [ "$(sysctl -n KEY)" = VALUE ]
+  lists : the command prints the value and exits 0; compare the value: [ "$(sysctl -n KEY)" = VALUE ]
 
 tuned-adm:
   fact verify

@@ -9,7 +9,7 @@ changes aa-disable apparmor_parser setsebool setenforce chcon fixfiles load_poli
 adduser:
   values --gecos --comment --home --shell --uid --gid --ingroup -c -d -g -G -h -k -s -u
   changes #2+ --system --disabled-password --disabled-login -D -S -d -g -G -m -M -r -s -u
-  asks : adduser asks for a password, and nobody answers; write useradd -m NAME
+  asks : adduser prompts for a password, but steps are not interactive; use \`useradd -m NAME\`
 
 getent:
   lists #1 passwd/root group/root passwd/0 hosts/localhost
@@ -38,7 +38,7 @@ pwck grpck:
 passwd:
   fact -S --status
   changes -l -u -d -e -x -n -w --lock --unlock --delete --expire --stdin
-  asks : passwd asks for a password, and nobody answers; write echo NAME:PASSWORD | chpasswd
+  asks : passwd prompts for a password, but steps are not interactive; use \`echo NAME:PASSWORD | chpasswd\`
 
 chage:
   values -M -m -W -I -E -d
@@ -54,7 +54,7 @@ sudo doas:
   values -u -g -h -p -U -C -r -t -T --user --group --prompt
   fact -l --list
   nothing -v -K
-  hangs #0 : sudo opens a shell and waits; name the command
+  hangs #0 : sudo opens a shell and waits for input; specify the command
   wraps
 
 su runuser:
@@ -144,7 +144,7 @@ ssh-keygen:
   values -t -b -C -N -m
   fact -l -F -y -Y -L
   changes -f -A -R
-  hangs : ssh-keygen asks for a file name, and nobody answers; add -f FILE -N ''
+  hangs : ssh-keygen prompts for a file name, but steps are not interactive; add \`-f FILE -N ''\`
 
 ssh-keyscan ssh-add:
   fact

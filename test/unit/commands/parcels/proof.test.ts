@@ -17,18 +17,18 @@ it("proof exits 1 for a verify step that changes the node, with a reason and a h
       step: "systemctl is-active nginx",
       verdict: "provable",
       provable: true,
-      reason: "its exit status depends on a fact of the node",
+      reason: "the exit status depends on the node's state",
       hint: "",
     },
     {
       step: "apt-get install -y nginx",
       verdict: "mutates",
       provable: false,
-      reason: "it changes the node (apt-get install -y nginx), and a verify runs again and again",
-      hint: "move the change to apply, and only read here",
+      reason: "the step changes the node (apt-get install -y nginx), but checks run repeatedly and must be read-only",
+      hint: "move the change to `apply`, and use only read-only commands here",
     },
   ]);
-  expect(text(PLAIN)).toContain("mutates: apt-get install -y nginx\n  it changes the node");
+  expect(text(PLAIN)).toContain("mutates: apt-get install -y nginx\n  the step changes the node");
 });
 
 it("proof flags a rollback step that only reads", () => {
