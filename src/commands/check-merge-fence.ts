@@ -1,3 +1,4 @@
+import { refuseNewAmbiguousValues } from "../desired/ambiguous-value-fence.ts";
 import type { DesiredState } from "../desired/desired-state.ts";
 import { STALE_GENERATION } from "../desired/generation-fence.ts";
 import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
@@ -19,7 +20,7 @@ import type { Refusal } from "./result.ts";
 type IncrementLookup = (since: string) => Promise<boolean>;
 
 interface Merged {
-  readonly state: Pick<DesiredState, "fleet">;
+  readonly state: Pick<DesiredState, "fleet" | "ambiguousUses">;
   readonly commit: string;
 }
 
@@ -41,7 +42,7 @@ export async function checkMergeFence(
 ): Promise<FenceResult> {
   const { refusal, lineage } = await checkGenerationFence(repository, merged, observedState, inPullRequests);
   if (refusal !== null || lineage.same) return { refusal, lineage };
-  const [first] = await checkImmutableContent(repository, merged.files, observedState);
+  const [first] = await checkImmutableContent(repository, merged, observedState);
   return { refusal: first === undefined ? null : refusalOf(first), lineage };
 }
 
@@ -75,11 +76,11 @@ export async function checkGenerationFence(
 /**
  * Checks that no role version or registered parcel has changed since the last reconciled commit, however main got there
  * (decision 037). The result is merged with `found`, the diagnostics against another base, except for parcels that were
- * restored.
+ * restored. A new use of an ambiguous value is an error too.
  */
 export async function checkImmutableContent(
   repository: Pick<Repository, "at">,
-  files: DesiredFiles,
+  { files, state }: Pick<Merged, "state"> & { readonly files: DesiredFiles },
   { reconciled }: Pick<ObservedState, "reconciled">,
   found: readonly Diagnostic[] = [],
 ): Promise<readonly Diagnostic[]> {
@@ -93,5 +94,6 @@ export async function checkImmutableContent(
   const isRestored = ({ code, file }: Diagnostic) =>
     code === "parcel-immutable" && last.read(file)?.sha256 === files.read(file)?.sha256;
   const isReported = ({ code, file }: Diagnostic) => found.some((one) => one.code === code && one.file === file);
-  return [...found.filter((one) => !isRestored(one)), ...fence.filter((one) => !isReported(one))];
+  const all = [...found.filter((one) => !isRestored(one)), ...fence.filter((one) => !isReported(one))];
+  return refuseNewAmbiguousValues(last, state, all);
 }

@@ -1,3 +1,4 @@
+import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { TimeWindow } from "../kit/hours.ts";
 import type { NotificationType } from "../model/document/cloud-event.ts";
 import type { FileContent } from "../model/file-content.ts";
@@ -11,6 +12,8 @@ import type { Profile } from "./schema/profile.ts";
 
 /** The validated contents of a fleet repository, as `loadDesired` returns them when there are no errors. */
 export interface DesiredState {
+  /** The places where templates misread a value such as `1.5` or `null`, if there are any. */
+  readonly ambiguousUses?: readonly AmbiguousUse[];
   readonly fleet: Fleet;
   /** The nodes, sorted by name. */
   readonly nodes: readonly Node[];
@@ -170,6 +173,13 @@ export interface RoleRollout extends Partial<Fleet["rollout"]> {
   readonly after?: readonly string[];
   /** How many of the role's nodes in one stage may be changing, drained or unhealthy at once. */
   readonly maxUnavailable?: number;
+}
+
+/** A place where a template treats a variable as text, although it is written like a number, a boolean or none. */
+export interface AmbiguousUse {
+  /** Identifies the use across commits. It changes with the role's version and with the operands. */
+  readonly key: string;
+  readonly warning: Diagnostic;
 }
 
 /** The inputs from which a role with `syntax: jinja` was rendered for one node. */

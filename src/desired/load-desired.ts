@@ -33,19 +33,29 @@ export function validateDraft(draft: FleetDraft): LoadedDesired {
   const exceeded = checkSizeLimits(draft);
   const expansion = expandRoles(exceeded.length > 0 ? { ...draft, roles: [] } : draft);
   const found = exceeded.length > 0 ? exceeded : checkRules(draft, expansion);
+  const ambiguous = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
   const diagnostics = sortDiagnostics(
-    [...draft.diagnostics, ...found].map((one) => ({ ...one, file: draft.files.storedAs?.get(one.file) ?? one.file })),
+    [...draft.diagnostics, ...found, ...ambiguous.values()].map((one) => withStoredPath(one, draft.files)),
   );
   const generation = draft.fleet?.value.generation ?? null;
   return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion), generation, diagnostics };
+}
+
+function withStoredPath(diagnostic: Diagnostic, files: DesiredFiles): Diagnostic {
+  return { ...diagnostic, file: files.storedAs?.get(diagnostic.file) ?? diagnostic.file };
 }
 
 export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansion): DesiredState | null {
   const { files, fleet, nodes, profiles, roles, parcels } = draft;
   if (fleet === null) return null;
   const defaults = JSON.stringify(fleet.value.defaults);
+  const ambiguousUses = (expansion?.ambiguousUses ?? []).map(({ key, warning }) => ({
+    key,
+    warning: withStoredPath(warning, files),
+  }));
   return {
     fleet: fleet.value,
+    ...(ambiguousUses.length > 0 && { ambiguousUses }),
     secretFiles: new Map(
       files.paths.filter((path) => path.startsWith(SECRETS_DIRECTORY)).map((path) => [path, files.read(path)]),
     ),

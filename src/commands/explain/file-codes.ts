@@ -15,6 +15,8 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "template-limit":
     "A template exceeds the limit of steps, time, memory or output. Look for a runaway loop or recursion.",
   "template-syntax": "A template is not valid Jinja, or uses a filter or function that rollcall does not have.",
+  "ambiguous-value":
+    "A template computes with a variable such as 1.5, null or yes, which is text. It is a warning until the role or the values change, and then an error.",
   "template-type": "A template uses a value of the wrong type. See the values with rollcall vars NODE.",
   "variable-cycle": "Variables refer to each other in a cycle. Give one of them a plain value.",
   "health-unprovable":

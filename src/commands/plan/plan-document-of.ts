@@ -1,3 +1,4 @@
+import { refuseNewAmbiguousValues } from "../../desired/ambiguous-value-fence.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
@@ -86,7 +87,11 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
       ? []
       : await validateAgainstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
   const behind = request.base === null ? checkBehindMain(repositoryStatus) : [];
-  const diagnostics = sortDiagnostics([...behind, ...judged.diagnostics, ...against]);
+  const own =
+    baseFiles === undefined
+      ? judged.diagnostics
+      : refuseNewAmbiguousValues(baseFiles, judged.state, judged.diagnostics);
+  const diagnostics = sortDiagnostics([...behind, ...own, ...against]);
   const head = {
     commit: repositoryStatus.dirty.length === 0 ? repositoryStatus.head : null,
     generation: judged.generation,
@@ -112,7 +117,9 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   // An older checkout of main is not about to be merged, so the immutability check does not apply.
   const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
-    isOlder ? diagnostics : await checkImmutableContent(repository, headFiles, observedState, diagnostics),
+    isOlder
+      ? diagnostics
+      : await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics),
   );
   const source = { blocks, warnings: [...warnings, ...damaged], head, scheduleMs: request.scheduleMs };
   const trust = trustChanges(base.side, { state, files: headFiles });

@@ -1,3 +1,4 @@
+import { refuseNewAmbiguousValues } from "../../desired/ambiguous-value-fence.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { STALE_GENERATION } from "../../desired/generation-fence.ts";
 import { validateDraft } from "../../desired/load-desired.ts";
@@ -33,7 +34,8 @@ export async function runValidate(
   if ("refusal" in baseFiles) return refused(baseFiles.refusal, baseFiles.exitCode);
   const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures);
   const behind = base === null ? checkBehindMain(await readStatus()) : [];
-  return validationResult(generation, sortDiagnostics([...behind, ...diagnostics, ...against]));
+  const own = refuseNewAmbiguousValues(baseFiles, state, diagnostics);
+  return validationResult(generation, sortDiagnostics([...behind, ...own, ...against]));
 }
 
 export function validationResult(generation: number | null, diagnostics: readonly Diagnostic[]): CommandResult {

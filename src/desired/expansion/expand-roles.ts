@@ -2,7 +2,7 @@ import { cached, IdentityKeys } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { RoleRendering } from "../desired-state.ts";
+import type { AmbiguousUse, RoleRendering } from "../desired-state.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { unknownSelectors } from "../rules/known-names.ts";
@@ -28,6 +28,8 @@ export interface RoleExpansion {
   /** Paths of the files that were read as templates. */
   readonly usedFiles: readonly string[];
   readonly diagnostics: readonly Diagnostic[];
+  /** Their warnings are not among `diagnostics`. */
+  readonly ambiguousUses: readonly AmbiguousUse[];
 }
 
 /** Expands every role with `syntax: jinja` for each of its nodes. No later layer sees a variable, a loop or a condition. */
@@ -40,8 +42,10 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
     draft.groups.length === draft.names.groups.size &&
     draft.nodes.length === draft.names.nodes.size;
   const roles = isReadable ? draft.roles.filter(({ value }) => value.syntax === "jinja") : [];
-  const variants = new Map(roles.map((role) => [role.stem, expandRole(role, draft, scopes, problems)]));
-  return { variants, usedFiles: scopes.renderer.usedFiles, diagnostics: problems.list() };
+  const uses = new Map<string, AmbiguousUse>();
+  const variants = new Map(roles.map((role) => [role.stem, expandRole(role, draft, scopes, problems, uses)]));
+  const { usedFiles } = scopes.renderer;
+  return { variants, usedFiles, diagnostics: problems.list(), ambiguousUses: [...uses.values()] };
 }
 
 function expandRole(
@@ -49,6 +53,7 @@ function expandRole(
   draft: FleetDraft,
   scopes: VariableScopeFactory,
   problems: NodeDiagnostics,
+  uses: Map<string, AmbiguousUse>,
 ): ReadonlyMap<string, RoleVariant> {
   const templates = (role.value.unexpanded?.resources ?? []).map(
     (written, index) => new ResourceTemplate(role, index, written, draft.files, scopes.renderer),
@@ -71,6 +76,8 @@ function expandRole(
     const health = catchExpansionError(() => expandHealth(role, scope, healthLists));
     if (health instanceof ExpansionError) diagnostics.push(...health.diagnostics);
     problems.add(diagnostics, node.stem);
+    for (const [id, { key, warning }] of scope.ambiguousUses)
+      cached(uses, `${role.stem} ${id}`, () => ({ key: `${role.stem} ${role.value.version} ${key}`, warning }));
     if (hasErrors(diagnostics)) continue;
     const blockedBy = diagnostics[0]?.message ?? null;
     const value =

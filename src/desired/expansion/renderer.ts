@@ -4,7 +4,8 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { TemplateGlobals } from "../../templates/jinja/engine.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
-import type { TemplateSource } from "../../templates/jinja/template.ts";
+import { ambiguousTexts } from "../../templates/jinja/misread-text.ts";
+import type { TemplateReview, TemplateSource } from "../../templates/jinja/template.ts";
 import { Template } from "../../templates/jinja/template.ts";
 import { limitError, syntaxError, TemplateError } from "../../templates/jinja/template-error.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
@@ -21,6 +22,8 @@ export class TemplateRenderer {
   readonly #runaways = new Map<Template, TemplateError>();
   readonly #identities = new IdentityKeys();
   readonly #shared = new Map<string, TemplateValue>();
+  readonly #reviews = new Map<string, TemplateReview>();
+  readonly #decimals = new Map<Template, Set<TemplateValue>>();
   #nodeLists: TemplateValueMap = {};
 
   constructor(files: DesiredFiles, nodesOf: (selectors: readonly string[]) => TemplateValue) {
@@ -94,9 +97,33 @@ export class TemplateRenderer {
     }
   }
 
+  /** Finds what a template misreads when it is rendered with `values`. */
+  review(template: Template, values: TemplateGlobals): TemplateReview {
+    const inputs = "nodes" in values ? [...Object.values(values), this.#nodeLists] : Object.values(values);
+    if (inputs.every((value) => ambiguousTexts(value).length === 0)) return { misreadings: [], last: [] };
+    return cached(this.#reviews, this.#identities.keyOf([template, ...Object.values(values)]), () =>
+      template.review({ ...values, _nodes: this.#nodeLists }),
+    );
+  }
+
+  /** Returns the template of a YAML string if it has been compiled without an error. */
+  renderedValue(text: string): Template | undefined {
+    const template = this.#templates.get(`value ${text}`);
+    return template instanceof Template ? template : undefined;
+  }
+
+  /** Returns whether a template has computed a decimal number and returned it as `text`. */
+  gaveDecimal(template: Template, text: string): boolean {
+    return this.#decimals.get(template)?.has(text) ?? false;
+  }
+
   #render(template: Template, values: TemplateGlobals): TemplateValue {
     for (let round = 0; round < MAX_NODE_LISTS; round++) {
-      const rendering = template.render({ ...values, _nodes: this.#nodeLists });
+      let isDecimal = false;
+      const rendering = template.render({ ...values, _nodes: this.#nodeLists }, () => {
+        isDecimal = true;
+      });
+      if (isDecimal && "value" in rendering) cached(this.#decimals, template, () => new Set()).add(rendering.value);
       if ("value" in rendering) return rendering.value;
       const nodes = this.#nodesOf(rendering.selectors);
       this.#nodeLists = { ...this.#nodeLists, [JSON.stringify(rendering.selectors)]: nodes };

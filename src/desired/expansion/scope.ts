@@ -2,6 +2,7 @@ import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { FACT_NAMES } from "../../model/node/declared-facts.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
+import type { TemplateGlobals } from "../../templates/jinja/engine.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { containsSecret, secretMark } from "../../templates/jinja/secret-marks.ts";
 import type { Template } from "../../templates/jinja/template.ts";
@@ -9,9 +10,11 @@ import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, mapValues } from "../../templates/jinja/value.ts";
+import type { AmbiguousUse } from "../desired-state.ts";
 import type { DraftEntry } from "../draft.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
+import { AMBIGUOUS_VALUE, TextTracer, type WrittenValue } from "./ambiguous-values.ts";
 import {
   catchExpansionError,
   childOrigin,
@@ -34,6 +37,9 @@ export class VariableScope {
   /** The variables that were read, with their unrendered values. */
   readonly usedVariables = new Map<string, TemplateValue>();
   readonly usedFacts: Record<string, string | number> = {};
+  /** The ambiguous values that were misread. Their keys do not include the role yet. */
+  readonly ambiguousUses = new Map<string, AmbiguousUse>();
+  readonly #tracer: TextTracer;
   readonly #node: NodeFile;
   readonly #layers: readonly VariableLayer[];
   readonly #renderer: TemplateRenderer;
@@ -43,13 +49,28 @@ export class VariableScope {
 
   /**
    * Later layers override earlier layers. `isPeer` is set for nodes returned by `nodes()`, which expose neither secrets
-   * nor values that call `nodes()`.
+   * nor values that call `nodes()`. `fleetLayers` are the layers of all nodes.
    */
-  constructor(node: NodeFile, layers: readonly VariableLayer[], renderer: TemplateRenderer, isPeer = false) {
+  constructor(
+    node: NodeFile,
+    layers: readonly VariableLayer[],
+    renderer: TemplateRenderer,
+    fleetLayers: readonly VariableLayer[],
+    isPeer = false,
+  ) {
     this.#node = node;
     this.#layers = layers;
     this.#renderer = renderer;
     this.#isPeer = isPeer;
+    this.#tracer = new TextTracer(
+      (name) =>
+        name === null
+          ? [...new Set([...layers, ...fleetLayers])].map((layer) => writtenIn(layer, null))
+          : this.layersWith(name)
+              .slice(-1)
+              .map((layer) => writtenIn(layer, name)),
+      renderer,
+    );
   }
 
   get names(): readonly string[] {
@@ -108,10 +129,46 @@ export class VariableScope {
         name,
         name === "item" ? item : this.#global(name, reads),
       ]);
-      return this.#renderer.render(template, Object.fromEntries(values));
+      return this.#renderReviewed(template, Object.fromEntries(values), origin);
     } catch (error) {
       throw error instanceof TemplateError ? this.#explained(error, origin) : error;
     }
+  }
+
+  #renderReviewed(template: Template, values: TemplateGlobals, origin: SourceOrigin): TemplateValue {
+    try {
+      const result = this.#renderer.render(template, values);
+      for (const misreading of this.#renderer.review(template, values).misreadings) {
+        const problem = this.#tracer.explain(misreading, template, origin);
+        if (problem === null) continue;
+        const text = { ...problem, code: AMBIGUOUS_VALUE, severity: "warning" } as const;
+        const key = `${origin.path.join(".")} ${misreading.key}`;
+        for (const warning of expansionErrorAt(origin, text, misreading.place).diagnostics)
+          this.ambiguousUses.set(`${key} ${warning.file} ${warning.line}`, { key, warning });
+      }
+      return result;
+    } catch (error) {
+      throw error instanceof TemplateError ? this.#withMisreadVariable(error, template, values, origin) : error;
+    }
+  }
+
+  /** Adds the variable and its fix to a type error that an ambiguous value caused. */
+  #withMisreadVariable(
+    error: TemplateError,
+    template: Template,
+    values: TemplateGlobals,
+    origin: SourceOrigin,
+  ): TemplateError {
+    if (error.code !== "template-type") return error;
+    const [cause] = this.#renderer
+      .review(template, values)
+      .last.filter(({ place }) => place?.line === error.place?.line)
+      .flatMap((misreading) => this.#tracer.explain(misreading, template, origin) ?? []);
+    if (cause === undefined) return error;
+    return new TemplateError(
+      { ...cause, code: error.code, message: `${error.message}: ${cause.message}` },
+      error.place,
+    );
   }
 
   /** Returns the complete value of the `node` template variable. */
@@ -215,6 +272,13 @@ export class VariableScope {
         : `The facts are ${FACT_NAMES.join(", ")}.`;
     return expansionErrorAt(origin, { code, message, hint }, place);
   }
+}
+
+/** Returns one variable of a layer, or all of them if `name` is null. */
+function writtenIn({ value: { vars }, source }: VariableLayer, name: string | null): WrittenValue {
+  return name === null
+    ? { value: vars, origin: { source, path: ["vars"] } }
+    : { value: vars[name] ?? null, origin: { source, path: ["vars", name] } };
 }
 
 const constants = new WeakMap<object, boolean>();

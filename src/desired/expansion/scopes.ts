@@ -13,11 +13,13 @@ export class VariableScopeFactory {
   readonly renderer: TemplateRenderer;
   readonly #draft: FleetDraft;
   readonly #groups: ReadonlyMap<string, VariableLayer>;
+  readonly #layers: readonly VariableLayer[];
   readonly #peers = new Map<DraftEntry<NodeFile>, TemplateValue>();
 
   constructor(draft: FleetDraft) {
     this.#draft = draft;
     this.#groups = new Map(draft.groups.map((group) => [group.stem, group]));
+    this.#layers = [draft.fleet, ...draft.groups, ...draft.nodes].filter((layer) => layer !== null);
     this.renderer = new TemplateRenderer(draft.files, (selectors) => this.#nodesOf(selectors));
   }
 
@@ -28,7 +30,7 @@ export class VariableScopeFactory {
   of(node: DraftEntry<NodeFile>, role: VariableLayer | null, isPeer = false): VariableScope {
     const groups = node.value.groups.flatMap((name) => this.#groups.get(name) ?? []);
     const layers = [role, this.#draft.fleet, ...groups, node].filter((layer) => layer !== null);
-    return new VariableScope(node.value, layers, this.renderer, isPeer);
+    return new VariableScope(node.value, layers, this.renderer, this.#layers, isPeer);
   }
 
   #nodesOf(selectors: readonly string[]): TemplateValue {

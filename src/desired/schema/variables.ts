@@ -39,10 +39,10 @@ export function inferScalarTypes(value: TemplateValue, source: YamlSource, path:
   if (isList(value)) return value.map((item, index) => inferScalarTypes(item, source, [...path, index]));
   if (isMap(value)) return mapValues(value, (item, key) => inferScalarTypes(item, source, [...path, key]));
   if (typeof value !== "string" || !/^(true|false|0|-?[1-9]\d{0,14})$/.test(value)) return value;
-  return isQuoted(value, source, path) ? value : (JSON.parse(value) as TemplateValue);
+  return isQuotedScalar(value, source, path) ? value : (JSON.parse(value) as TemplateValue);
 }
 
-function isQuoted(value: string, source: YamlSource, path: YamlPath): boolean {
+export function isQuotedScalar(value: string, source: YamlSource, path: YamlPath): boolean {
   // Locating a value parses the file again, so first rule out quoting with a cheap text search.
   if (![`"${value}"`, `'${value}'`, "|-", ">-"].some((mark) => source.text.includes(mark))) return false;
   const { line, column } = source.locate(path, "value");

@@ -84,6 +84,7 @@ const UNSUPPORTED =
  */
 function numberTyped(name: string, input: JinjaCode, result: JinjaCode): JinjaCode {
   if (name === "float") return { ...result, code: `(${result.code} * 1.0)`, type: "number" };
+  if (name === "number") return { ...result, type: "number", keepsDecimal: true };
   if (name === "round") return { ...result, code: `(${result.code} + ${input.code} * 0)`, type: "number" };
   return result;
 }

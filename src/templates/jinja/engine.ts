@@ -2,7 +2,7 @@ import { fromEngine, toEngine } from "./engine-values.ts";
 import { callTemplateFunction, TEMPLATE_FUNCTIONS, TEMPLATE_TESTS } from "./functions/index.ts";
 import { createJinjaEnvironment, withTimeLimit } from "./sandbox.ts";
 import { limitError, syntaxError, TemplateError, type TemplatePlace, typeError } from "./template-error.ts";
-import { isList, isMap, type TemplateValue } from "./value.ts";
+import { isList, isMap, type TemplateValue, type TemplateValueMap } from "./value.ts";
 
 /** The rewritten templates of one rendering, keyed by their names in the engine. The first is the main template. */
 export interface TemplateProgram {
@@ -18,6 +18,14 @@ export type EngineResult = { readonly value: TemplateValue } | { readonly select
 
 export type TemplateGlobals = Readonly<Record<string, TemplateValue | undefined>>;
 
+/** Receives each call of a template function, and each operation that the program reports with `_observe`. */
+export type CallObserver = (
+  name: string,
+  args: readonly TemplateValue[],
+  named: TemplateValueMap,
+  place: TemplatePlace | undefined,
+) => void;
+
 const INSTRUCTIONS = 3_000_000;
 const MAX_PROGRAMS = 2000;
 
@@ -27,11 +35,15 @@ let engine: Engine | undefined;
  * Renders a program in the engine under a time limit. `globals._nodes` holds the known node lists, keyed by their
  * selectors as JSON.
  */
-export function runTemplateProgram(program: TemplateProgram, globals: TemplateGlobals | null): EngineResult {
+export function runTemplateProgram(
+  program: TemplateProgram,
+  globals: TemplateGlobals | null,
+  observe?: CallObserver,
+): EngineResult {
   if (engine === undefined || engine.programs.size > MAX_PROGRAMS) engine = new Engine();
   return withTimeLimit(() => {
     engine ??= new Engine();
-    return engine.run(program, globals);
+    return engine.run(program, globals, observe);
   }, discardEngine);
 }
 
@@ -48,6 +60,7 @@ class Engine {
    * frames.
    */
   #report: EngineResult | TemplateError | undefined;
+  #observe: CallObserver | undefined;
 
   constructor() {
     const environment = this.#environment;
@@ -68,9 +81,10 @@ class Engine {
   }
 
   /** Renders a program. If `globals` is null, the program is only parsed. */
-  run(program: TemplateProgram, globals: TemplateGlobals | null): EngineResult {
+  run(program: TemplateProgram, globals: TemplateGlobals | null, observe?: CallObserver): EngineResult {
     const [main = ""] = program.sources.keys();
     this.#report = undefined;
+    this.#observe = observe;
     let result: EngineResult | TemplateError;
     try {
       if (!this.programs.has(main)) this.#load(main, program);
@@ -110,6 +124,8 @@ class Engine {
     try {
       const [args, named] = [fromEngine(written), fromEngine(options)];
       if (!isList(args)) return null;
+      this.#observe?.(name.replace(/^_observe /, ""), args, isMap(named) ? named : {}, place);
+      if (name.startsWith("_observe ")) return null;
       if (name === "_nodes") return this.#nodesKey(args.map(String));
       if (name !== "_result") return toEngine(callTemplateFunction(name, args, isMap(named) ? named : {}));
       this.#report = { value: args[0] ?? null };

@@ -10,6 +10,7 @@ import {
   hostFilter,
   type JinjaCode,
   NO_ARGUMENTS,
+  type OperationWatcher,
 } from "./guards.ts";
 import { syntaxError } from "./template-error.ts";
 import { decodeStringLiteral, type JinjaTagTokens } from "./tokens.ts";
@@ -18,6 +19,7 @@ export interface ExpressionContext {
   /** Collects each variable that is read, as a path of its name and keys, such as `["node", "labels", "env"]`. */
   readonly reads: string[][];
   readonly inspect: ValueGuard;
+  readonly watch: OperationWatcher;
   /**
    * Whether backslashes in string literals are literal. As in Ansible, they are inside `{{ }}` in a YAML value, since
    * YAML has its own escapes.
@@ -100,11 +102,18 @@ export class ExpressionRewriter {
       const ordering = ORDERINGS[operator];
       parts.push(
         ordering === undefined
-          ? operands.join(operator === "not" ? " not in " : ` ${operator} `)
+          ? this.#watched(operator, [left, right], {
+              code: operands.join(operator === "not" ? " not in " : ` ${operator} `),
+              place,
+            }).code
           : hostCall(`is ${ordering}`, place, operands),
       );
       left = right;
     }
+  }
+
+  #watched(operation: string, inputs: readonly JinjaCode[], result: JinjaCode, args = NO_ARGUMENTS): JinjaCode {
+    return this.#context.watch(operation, { ...args, positional: [...inputs, ...args.positional] }, result);
   }
 
   #sum(): JinjaCode {
@@ -114,6 +123,8 @@ export class ExpressionRewriter {
 
   #binary(operators: readonly string[], operand: () => JinjaCode): JinjaCode {
     let left = operand();
+    // Only neighbouring operands are watched, because repeating `left` would double the code with each operator.
+    let previous = left;
     const { place } = left;
     for (
       let operator = this.#tokens.accept(...operators);
@@ -128,6 +139,8 @@ export class ExpressionRewriter {
           code: `(${guardDefined(left)} ${operator} ${operator.startsWith("/") ? divisor(right) : guardDefined(right)})`,
           place,
         };
+      if (operator !== "%") left = this.#watched(operator, [previous, right], left);
+      previous = right;
     }
     return left;
   }
@@ -135,27 +148,27 @@ export class ExpressionRewriter {
   #unary(): JinjaCode {
     const { place } = this.#tokens;
     const sign = this.#tokens.accept("-", "+");
-    return sign === null
-      ? this.#postfix()
-      : { code: `(0 ${sign} ${guardDefined(this.#unary())})`, place, type: "number" };
+    if (sign === null) return this.#postfix();
+    const value = this.#unary();
+    return this.#watched("-", [value], { code: `(0 ${sign} ${guardDefined(value)})`, place, type: "number" });
   }
 
   /** Parses the next filter with its arguments, and applies it to `input`. */
   filter(input: JinjaCode): JinjaCode {
-    return filterCall(
-      this.#pluginName(),
-      input,
-      this.#tokens.accept("(") ? this.#arguments() : NO_ARGUMENTS,
-      this.#context.inspect,
-    );
+    const name = this.#pluginName();
+    const args = this.#tokens.accept("(") ? this.#arguments() : NO_ARGUMENTS;
+    const result = filterCall(name, input, args, this.#context.inspect);
+    return this.#watched(name === "d" ? "default" : name, [input], result, args);
   }
 
   #filtered(input: JinjaCode): JinjaCode {
     if (this.#tokens.accept("|")) return this.#filtered(this.filter(input));
     if (!this.#tokens.accept("is")) return input;
     const not = this.#tokens.accept("not") ?? "";
-    const test = testCall(this.#pluginName(), input, this.#testArguments(), this.#context.inspect);
-    return this.#filtered({ code: `(${not} ${test})`, place: input.place, type: "boolean" });
+    const name = this.#pluginName();
+    const args = this.#testArguments();
+    const code = `(${not} ${testCall(name, input, args, this.#context.inspect)})`;
+    return this.#filtered(this.#watched(`is ${name}`, [input], { code, place: input.place, type: "boolean" }, args));
   }
 
   #testArguments(): CallArguments {

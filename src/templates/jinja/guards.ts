@@ -1,3 +1,4 @@
+import { canMisread } from "./misread-text.ts";
 import { limitError, type TemplatePlace } from "./template-error.ts";
 
 // MiniJinja lets an undefined name pass through comparisons and filters, sorts the keys of maps, and prints values
@@ -13,6 +14,8 @@ export interface JinjaCode {
   readonly label?: string;
   /** The value of a string literal. */
   readonly literal?: string;
+  /** Whether a decimal result stays a number when it is the whole of a YAML value. */
+  readonly keepsDecimal?: boolean;
 }
 
 export interface CallArguments {
@@ -29,6 +32,19 @@ const MAX_CODE_LENGTH = 1_000_000;
 export function hostCall(name: string, place: TemplatePlace, positional: readonly string[], named = "{}"): string {
   return `([${positional.join(", ")}]|_host("${name}", ${JSON.stringify(place.file)}, ${place.line}, ${named}))`;
 }
+
+/** Wraps the code of an operation, given its operands. */
+export type OperationWatcher = (operation: string, args: CallArguments, result: JinjaCode) => JinjaCode;
+
+/** Makes an operation report its operands before it runs, since the engine evaluates most operations itself. */
+export const reportOperands: OperationWatcher = (operation, { positional, named }, result) => {
+  if (!canMisread(operation)) return result;
+  const options = `{${named.map(([key, value]) => `"${key}": ${value.code}`).join(", ")} }`;
+  const operands = positional.map(({ code }) => code);
+  const report = hostCall(`_observe ${operation}`, result.place, operands, options);
+  if (report.length > MAX_CODE_LENGTH / 100) return result;
+  return { ...result, code: `(${report} or ${result.code})` };
+};
 
 export function undefinedError(label: string, place: TemplatePlace): string {
   return hostCall("_undefined", place, [JSON.stringify(label)]);

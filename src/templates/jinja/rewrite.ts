@@ -67,9 +67,14 @@ function endOf(pattern: RegExp, source: string, offset: number, place: TemplateP
 
 function output(opening: string, tokens: JinjaTagTokens, context: RewriteContext, isWhole: boolean): string {
   const value = new ExpressionRewriter(tokens, { ...context, literalBackslashes: context.file === "" }).tuple();
-  const isText = isWhole ? "_out is string or _out is float" : "_out is string or _out is integer or _out is float";
-  const printed = hostCall(isWhole ? "_result" : "_print", value.place, ["_out"]);
-  return `{%${opening[2] ?? "+"} set _out = ${guardDefined(value)} %}{{ _out if ${isText} else ${printed}`;
+  const { place } = value;
+  const isDecimalText = value.keepsDecimal
+    ? "false"
+    : `_out is float and not ${hostCall("_observe decimal", place, [])}`;
+  const isText = `_out is string or ${isWhole ? isDecimalText : "_out is integer or _out is float"}`;
+  const { code } = context.watch("{{", { positional: [{ code: "_out", place }], named: [] }, { code: "_out", place });
+  const printed = hostCall(isWhole ? "_result" : "_print", place, ["_out"]);
+  return `{%${opening[2] ?? "+"} set _out = ${guardDefined(value)} %}{{ ${code} if ${isText} else ${printed}`;
 }
 
 function statement(tokens: JinjaTagTokens, context: RewriteContext): string {

@@ -1,10 +1,17 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { type EngineResult, runTemplateProgram, type TemplateGlobals, type TemplateProgram } from "./engine.ts";
+import {
+  type CallObserver,
+  type EngineResult,
+  runTemplateProgram,
+  type TemplateGlobals,
+  type TemplateProgram,
+} from "./engine.ts";
 import { MAX_TEMPLATE_OUTPUT } from "./functions/signature.ts";
-import { guardAgainstSecret } from "./guards.ts";
+import { guardAgainstSecret, reportOperands } from "./guards.ts";
+import { findMisreadings, type Misreading } from "./misread-text.ts";
 import { rewriteJinjaSource } from "./rewrite.ts";
 import { assertIntactSecrets, containsSecret } from "./secret-marks.ts";
-import { limitError, syntaxError, type TemplatePlace } from "./template-error.ts";
+import { limitError, syntaxError, TemplateError, type TemplatePlace } from "./template-error.ts";
 
 export interface TemplateSource {
   readonly text: string;
@@ -18,6 +25,21 @@ export interface TemplateOptions {
   /** Finds a file that the file `from` includes. */
   load?(name: string, from: string): TemplateSource | undefined;
 }
+
+export interface PlacedMisreading extends Misreading {
+  readonly place: TemplatePlace | undefined;
+  /** A digest of the operation and its operands. */
+  readonly key: string;
+}
+
+export interface TemplateReview {
+  readonly misreadings: readonly PlacedMisreading[];
+  /** The misreadings of the last operation, which explain the error if the rendering fails. */
+  readonly last: readonly PlacedMisreading[];
+}
+
+/** `secrets` adds guards against reading a secret, and `review` reports the operands of operations. */
+type ProgramKind = "plain" | "secrets" | "review";
 
 const ENGINE_FUNCTIONS = new Set(["range", "dict", "namespace"]);
 
@@ -42,13 +64,14 @@ export class Template {
   readonly files: readonly string[];
   readonly #finalBreaks: number;
   readonly #program: TemplateProgram;
-  readonly #compileForSecrets: () => TemplateProgram;
+  readonly #compile: (kind: ProgramKind) => TemplateProgram;
+  #programForReview: TemplateProgram | undefined;
   #programForSecrets: TemplateProgram | undefined;
 
   constructor(source: TemplateSource, options: TemplateOptions) {
     const reads: string[][] = [];
-    this.#program = compile(source, options, reads, false);
-    this.#compileForSecrets = () => compile(source, options, [], true);
+    this.#program = compile(source, options, reads, "plain");
+    this.#compile = (kind) => compile(source, options, [], kind);
     this.reads = [...new Map(reads.map((path) => [path.join("\0"), path])).values()];
     this.files = [...this.#program.sources.values()].map(({ file }) => file);
     this.#finalBreaks = finalBreaks(source.text.replaceAll("\r", ""));
@@ -57,14 +80,12 @@ export class Template {
     validPrograms.add(id);
   }
 
-  render(values: TemplateGlobals): EngineResult {
-    // The engine keeps its globals, so a name without a value is passed too, to be removed.
-    const unset = this.reads.flatMap(([name = ""]) => (ENGINE_FUNCTIONS.has(name) ? [] : [[name, undefined]]));
+  /** `onDecimal` is called if the whole result is a decimal number, which is returned as text. */
+  render(values: TemplateGlobals, onDecimal?: () => void): EngineResult {
     const hasSecrets = Object.values(values).some((value) => value !== undefined && containsSecret(value));
-    if (hasSecrets) this.#programForSecrets ??= this.#compileForSecrets();
-    const result = runTemplateProgram((hasSecrets && this.#programForSecrets) || this.#program, {
-      ...Object.fromEntries(unset),
-      ...values,
+    if (hasSecrets) this.#programForSecrets ??= this.#compile("secrets");
+    const result = this.#run((hasSecrets && this.#programForSecrets) || this.#program, values, (name) => {
+      if (name === "decimal") onDecimal?.();
     });
     if (!("value" in result)) return result;
     const text = typeof result.value === "string" ? result.value : JSON.stringify(result.value);
@@ -73,6 +94,35 @@ export class Template {
     if (typeof result.value !== "string") return result;
     // Ansible ends the output with at least as many line breaks as the template has at its end.
     return { value: text + "\n".repeat(Math.max(0, this.#finalBreaks - finalBreaks(text))) };
+  }
+
+  /**
+   * Finds the operations that misread text such as `1.5` or `null`. It runs a separate program, so that it can neither
+   * change the result of `render` nor use up its limits.
+   */
+  review(values: TemplateGlobals): TemplateReview {
+    const found = new Map<string, PlacedMisreading>();
+    let last: readonly PlacedMisreading[] = [];
+    try {
+      this.#programForReview ??= this.#compile("review");
+      this.#run(this.#programForReview, values, (name, args, named, place) => {
+        last = findMisreadings(name, args, named).map((one) => ({
+          ...one,
+          place,
+          key: sha256Hex(JSON.stringify([one, args.filter((arg) => typeof arg !== "object")])),
+        }));
+        for (const one of last) found.set(`${one.key} ${place?.file} ${place?.line}`, one);
+      });
+    } catch (error) {
+      if (!(error instanceof TemplateError)) throw error;
+    }
+    return { misreadings: [...found.values()], last };
+  }
+
+  #run(program: TemplateProgram, values: TemplateGlobals, observe: CallObserver): EngineResult {
+    // The engine keeps its globals, so a name without a value is passed too, to be removed.
+    const unset = this.reads.flatMap(([name = ""]) => (ENGINE_FUNCTIONS.has(name) ? [] : [[name, undefined]]));
+    return runTemplateProgram(program, { ...Object.fromEntries(unset), ...values }, observe);
   }
 }
 
@@ -86,7 +136,7 @@ function compile(
   main: TemplateSource,
   { keepsType, load }: TemplateOptions,
   reads: string[][],
-  hasSecrets: boolean,
+  kind: ProgramKind,
 ): TemplateProgram {
   const { text, ...settings } = withoutHeader(main);
   const parts = [{ ...main, text }];
@@ -105,7 +155,8 @@ function compile(
       keepsType,
       reads,
       include,
-      inspect: hasSecrets ? guardAgainstSecret : (value) => value,
+      inspect: kind === "secrets" ? guardAgainstSecret : (value) => value,
+      watch: kind === "review" ? reportOperands : (_operation, _args, result) => result,
     });
     rewritten.push({ file, code });
   }

@@ -39,7 +39,9 @@ export function preserveScalarTypes(value: TemplateValue, key = ""): TemplateVal
   if (isList(value)) return value.map((item) => preserveScalarTypes(item));
   if (isMap(value)) return mapValues(value, preserveScalarTypes);
   if (value === null) return "{{ none }}";
-  return typeof value === "number" && (!Number.isInteger(value) || key === "mode") ? `{{ ${value} }}` : value;
+  if (typeof value !== "number") return value;
+  if (!Number.isInteger(value)) return `{{ ${value} | number }}`;
+  return key === "mode" ? `{{ ${value} }}` : value;
 }
 
 function comment(text: string): string {

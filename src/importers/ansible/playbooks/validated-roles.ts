@@ -1,5 +1,6 @@
 import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import { AMBIGUOUS_VALUE } from "../../../desired/expansion/ambiguous-values.ts";
 import { roleFilesDirectory, roleManifest } from "../../../desired/layout.ts";
 import { validateDraft } from "../../../desired/load-desired.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
@@ -70,7 +71,7 @@ export function validatedRoles(
         ...draft,
         nodes,
         roles: draft.roles.filter(({ stem }) => relevant.has(stem)),
-      }).diagnostics.filter(({ severity }) => severity === "error");
+      }).diagnostics.filter(({ severity, code }) => severity === "error" || code === AMBIGUOUS_VALUE);
       // A role with an error declares nothing, so errors about references to its systemd units are handled last.
       const changed =
         repair(

@@ -1,9 +1,17 @@
-import { pythonText, type TemplateValue } from "../value.ts";
+import { typeError } from "../template-error.ts";
+import { pythonText, type TemplateValue, typeName } from "../value.ts";
 import { asNumber, type FunctionTable } from "./signature.ts";
 
 export const NUMBER_FUNCTIONS: FunctionTable = {
   bool: { run: (input) => /^(yes|on|1|true)$/i.test(pythonText(input)) },
   float: { parameters: ["default"], run: (input, fallback = 0) => decimal(input) ?? fallback },
+  number: {
+    run(input) {
+      const number = decimal(input);
+      if (number === null) throw typeError(`number cannot convert ${typeName(input)} that is not a decimal number`);
+      return number;
+    },
+  },
   int: {
     parameters: ["default", "base"],
     run(input, fallback = 0, base = 10) {

@@ -368,3 +368,12 @@ it.runIf(canAddKeys).each(["", "id=F8D2585B8783D481"])(
   },
   60_000,
 );
+
+it("an imported decimal stays a number, and arithmetic on one that became text is left as a TODO", () => {
+  const { tasks, on } = imported(
+    ['file: path="/heap-{{ heap_gb * 2 }}" state=directory', 'file: path="/other-{{ whole * 2 }}" state=directory'],
+    { "roles/app/defaults/main.yml": "heap_gb: 1.5\nwhole: 2.0\n" },
+  );
+  expect(on("a")).toMatchObject([{ path: "/heap-3.0" }]);
+  expect(tasks[1]).toMatchObject({ status: "untranslated", reason: expect.stringContaining("whole (") });
+});
