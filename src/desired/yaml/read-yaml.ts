@@ -13,7 +13,7 @@ import {
   yamlPathAtOffset,
 } from "./place.ts";
 import { parseSimpleYaml } from "./plain-yaml.ts";
-import { type LexicalFinding, MAX_DEPTH, tokenize, type YamlTokens } from "./tokens.ts";
+import { type LexicalFinding, MAX_DEPTH, MAX_OCCURRENCES, tokenize, type YamlTokens } from "./tokens.ts";
 import { type YamlValue, yamlTreeToValue } from "./values.ts";
 
 /** A parsed YAML file that can map key paths back to positions. */
@@ -130,6 +130,13 @@ function compose(
   if (tokens.tooDeepAt !== null) {
     const message = `lists and maps are nested more than ${MAX_DEPTH} deep`;
     report({ code: "too-deep", message, hint: "Flatten the file." }, tokens.tooDeepAt, ROOT);
+    return null;
+  }
+  const { excessive } = tokens;
+  if (excessive?.kind === "anchor" || excessive?.kind === "alias") {
+    const what = excessive.kind === "anchor" ? "anchors" : "aliases";
+    const message = `the file has more than ${MAX_OCCURRENCES[excessive.kind]} ${what}`;
+    report({ code: "yaml-alias", message, hint: "Use variables and for_each instead." }, excessive.offset, ROOT);
     return null;
   }
   const [document, second] = new Composer(COMPOSE_OPTIONS).compose(tokens.tokens, true, text.length);

@@ -6,9 +6,9 @@ import { CST, Lexer, Parser } from "yaml";
  */
 export const MAX_DEPTH = 64;
 
-/** Tokenizing stops after this many errors or findings, because each is costly and only the first few are shown. */
+/** Tokenizing stops after this many errors or findings of one kind, because each is costly and only the first few are shown. */
 const MAX_ERROR_TOKENS = 100;
-const MAX_FINDINGS = 1000;
+export const MAX_OCCURRENCES = { tag: 1000, directive: 1000, anchor: 1000, alias: 20_000 } as const;
 
 /** The occurrence of a YAML tag, anchor, alias or directive, with its position. */
 export interface LexicalFinding {
@@ -22,6 +22,8 @@ export interface YamlTokens {
   readonly findings: readonly LexicalFinding[];
   /** False if tokenizing stopped before the end of the text. */
   readonly whole: boolean;
+  /** The finding that exceeded `MAX_OCCURRENCES`, if tokenizing stopped there. */
+  readonly excessive?: LexicalFinding;
   /** The offset at which nesting exceeded `MAX_DEPTH`, or null if it did not. */
   readonly tooDeepAt: number | null;
 }
@@ -47,16 +49,21 @@ export function tokenize(text: string): YamlTokens {
   // character.
   let content = false;
   let errors = 0;
+  const counts = { tag: 0, directive: 0, anchor: 0, alias: 0 };
   for (const lexeme of new Lexer().lex(text)) {
     const kind = content ? undefined : KINDS.get(lexeme.charCodeAt(0));
-    if (kind !== undefined) findings.push({ kind, source: lexeme, offset: parser.offset });
+    if (kind !== undefined) {
+      const finding = { kind, source: lexeme, offset: parser.offset };
+      findings.push(finding);
+      if (++counts[kind] > MAX_OCCURRENCES[kind])
+        return { tokens, findings, whole: false, tooDeepAt: null, excessive: finding };
+    }
     content = !content && lexeme === SCALAR;
     for (const token of parser.next(lexeme)) {
       if (token.type === "error") errors++;
       tokens.push(token);
     }
-    if (errors > MAX_ERROR_TOKENS || findings.length > MAX_FINDINGS)
-      return { tokens, findings, whole: false, tooDeepAt: null };
+    if (errors > MAX_ERROR_TOKENS) return { tokens, findings, whole: false, tooDeepAt: null };
     if (parser.stack.length > MAX_DEPTH) return { tokens, findings, whole: false, tooDeepAt: parser.offset };
   }
   for (const token of parser.end()) tokens.push(token);

@@ -34,7 +34,8 @@ const WHY: Readonly<Record<LeftOutReason, string>> = {
   name: "a name that templates cannot use: letters, digits and _",
   jump: "this jump host is no node yet. Add it, then: rollcall node set NODE jump=NAME",
   "jump-chain": "a chain of jump hosts. Set jump=NAME on the node and on each later hop",
-  address: "its address is computed or invalid. Add the node by hand, and set address= to a host name or an IP address",
+  address:
+    "its address is computed, invalid or a range of more than 10,000 hosts. Add the node by hand, and set address= to a host name or an IP address",
   "not-over-ssh": "not reached over SSH",
   exists: "already a node; left as it is",
 };

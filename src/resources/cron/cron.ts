@@ -46,7 +46,7 @@ const schema = z
     env: z
       .record(environmentName, z.string().regex(/^[^\p{Cc}"]*$/u, "must be one line without double quotes"))
       .optional()
-      .describe("Variables such as `MAILTO` or `PATH`. Every user can read them."),
+      .describe("Variables such as `MAILTO` or `PATH`. Every user can read them, and cron does not expand `$NAME`."),
     state: presenceSchema,
   })
   .transform(withDefaultId);
@@ -77,11 +77,20 @@ function problems(spec: CronSpec): readonly ResourceProblem[] {
     ...(size > COMMAND_BYTES
       ? [resourceError("invalid-value", "run", message, "put it in a script, and run that")]
       : []),
+    ...Object.entries(spec.env ?? {}).flatMap(([name, value]) => unexpandedVariable(name, value)),
     ...inlineSecretProblems("env", spec.env ?? {}).map((problem) => ({
       ...problem,
       hint: "every user can read a cron job: keep the secret in a file that the job reads, and rotate it",
     })),
   ];
+}
+
+function unexpandedVariable(name: string, value: string): readonly ResourceProblem[] {
+  const [reference] = /\$(\{[A-Za-z_]\w*\}|[A-Za-z_]\w*)/.exec(value) ?? [];
+  if (reference === undefined) return [];
+  const message = `cron does not expand ${reference}, so the job gets it literally`;
+  const hint = `write the whole value, or set it in run: export ${name}=…; COMMAND`;
+  return [{ code: "invalid-value", severity: "warning", key: `env.${name}`, message, hint }];
 }
 
 function fileOf({ name, schedule, run = "", user, env = {}, state }: CronSpec): RegularFile {

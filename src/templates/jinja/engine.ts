@@ -158,5 +158,6 @@ function engineError(error: Error, { sources }: TemplateProgram): TemplateError 
   const place = { file: sources.get(name)?.file ?? "", line: Number(line) };
   if (message.startsWith("syntax error: ")) return syntaxError(message.replace("syntax error: ", ""), place);
   const isRunaway = /out of fuel|recursion limit|too many elements/.test(message);
-  return Object.assign(isRunaway ? limitError("takes too many steps") : typeError(message), { place });
+  const withFileNames = message.replace(/\w+/g, (word) => sources.get(word)?.file || word);
+  return Object.assign(isRunaway ? limitError("takes too many steps") : typeError(withFileNames), { place });
 }
