@@ -38,7 +38,7 @@ export const CODE_GROUPS: ReadonlyMap<string, Meanings> = new Map<string, Meanin
   ["GitHub settings and comment commands", GITHUB_MEANINGS],
 ]);
 
-export const CODE_MEANINGS: ReadonlyMap<string, string> = new Map(
+const CODE_MEANINGS: ReadonlyMap<string, string> = new Map(
   [REASON_MEANINGS, ...CODE_GROUPS.values()].flatMap((codes) => Object.entries(codes)),
 );
 
