@@ -30,7 +30,7 @@ export function isDrift({ severity }: Pick<RecordedItem, "severity">): boolean {
 }
 
 /** Returns whether an item differs only because a secret has a new value, rather than because the node changed. */
-export function isSecretChange({ action_to_apply: { params } }: RecordedItem): boolean {
+export function isSecretChange({ action_to_apply: { params } }: DriftItem | RecordedItem): boolean {
   return params?.new_secret === true || (Array.isArray(params?.reasons) && params.reasons.includes("secret-rotated"));
 }
 

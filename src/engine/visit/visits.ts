@@ -6,6 +6,7 @@ import { unitKey } from "../../model/node/node-query.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { isSecretChange } from "../../observed/recorded-items.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
 import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -175,7 +176,8 @@ export class Visits {
   async #change({ unit, target, attempt, before, run }: StartedVisit): Promise<ChangedNode> {
     const { earlier, othersFollow } = attempt;
     const wholeBefore = this.#checks.get(target.node)?.observation;
-    const policy = { unit, digest: target.digest, earlier };
+    const rotatesSecret = before.entries.some(({ item }) => isSecretChange(item));
+    const policy = { unit, digest: target.digest, earlier, rotatesSecret };
     const applied = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
     const wasUnfinished = earlier?.digest === target.digest && earlier.result !== "converged";
     const rebooted = await rebootIfNeeded(applied, unit, wasUnfinished, run);

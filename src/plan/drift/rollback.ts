@@ -61,6 +61,8 @@ interface UndoPolicy {
   readonly digest: string;
   /** The result of the unit's previous visit to the node. */
   readonly earlier: Pick<Marker, "result" | "digest"> | undefined;
+  /** Whether the visit delivers a new value of a secret, which is a change although the digest stays the same. */
+  readonly rotatesSecret?: boolean;
 }
 
 /**
@@ -73,11 +75,11 @@ const DEAD_RUN_MS = 5000;
 export function planRollback(
   steps: readonly Step[],
   facts: NodeFacts,
-  { unit, digest, earlier }: UndoPolicy,
+  { unit, digest, earlier, rotatesSecret }: UndoPolicy,
 ): UnitRollback | null {
   const { operations, keep, lasting } = undoOf(steps, facts);
   // A rollback must restore neither repaired drift nor a resource that is no longer declared.
-  const isHeal = earlier?.result === "converged" && earlier.digest === digest;
+  const isHeal = earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true;
   const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(RELEASED_ROLE_PREFIX));
   const isGuarded = steps.some(({ confirm }) => confirm === true);
   if (operations.length === 0 || !(isWhole || isGuarded)) return null;

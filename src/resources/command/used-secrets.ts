@@ -4,7 +4,7 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
-import { defineOperation } from "../../shell/operations/contract.ts";
+import { defineOperation, type OperationRollback } from "../../shell/operations/contract.ts";
 import { defineProbe, setSimulatedValue } from "../../simulation/assumptions.ts";
 
 /**
@@ -17,10 +17,18 @@ const USED = defineProbe({
   simulate: (node, key) => node.values.get(key)?.split("\n") ?? [],
 });
 
-const storeDigest = defineOperation<{ readonly key: string; readonly digest: string }>("store-secret-digest", {
+interface UsedDigest {
+  readonly key: string;
+  readonly digest: string;
+}
+
+const storeDigest: (input: UsedDigest) => NodeOperation = defineOperation<UsedDigest>("store-secret-digest", {
   shell: ({ key, digest }) => `rc_store commands/${key} ${digest} || rc_fail write-failed`,
   simulate: (node, { key, digest }) => setSimulatedValue(node, key, digest),
-  inverse: () => [],
+  inverse: ({ key }, facts): OperationRollback => {
+    const [digest = "none"] = probeAnswerLines({ probe: USED, key }, facts);
+    return [{ phase: "record", operation: storeDigest({ key, digest: /^\w+$/.test(digest) ? digest : "none" }) }];
+  },
 });
 
 export function usedSecretsQuery({ key }: CheckQuery): ProbeQuery {

@@ -1,0 +1,33 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { ParcelFleet } from "../parcels/parcel-fleet.ts";
+
+let fleet: ParcelFleet;
+const SETTINGS =
+  "defaults: { user: ops }\nsecrets: { env: [APP_PASSWORD] }\nrollout: { health_wait: 100ms, health_timeout: 2s }\n";
+const on = async (command: string) => (await fleet.canary.exec(command)).stdout;
+const rolledBack = { code: 1, text: expect.stringContaining("rolled-back") };
+
+beforeAll(async () => {
+  fleet = await ParcelFleet.start("restoration", 1);
+  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SETTINGS}` });
+});
+afterAll(() => fleet?.stop());
+
+let version = 0;
+function merge(resources: readonly object[], check: string): void {
+  version += 1;
+  const role = { role: "host", version: String(version), description: "Base.", syntax: "jinja", resources, health: [check] };
+  fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
+}
+
+it("a wrong value of a secret from the environment is rolled back, and the right one is accepted again", async () => {
+  fleet.environment.APP_PASSWORD = "right-password";
+  merge([{ type: "file", path: "/etc/password", content: { secret_ref: "env:APP_PASSWORD" } }], "grep -q ^r /etc/password");
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+  fleet.environment.APP_PASSWORD = "mistyped-password";
+  expect(await fleet.run("reconcile")).toMatchObject(rolledBack);
+  expect(await on("cat /etc/password; grep -rl mistyped /var/lib/rollcall")).toBe("right-password");
+  fleet.environment.APP_PASSWORD = "right-password";
+  await fleet.run("rollout", "retry", "role:host");
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+});
