@@ -1,5 +1,6 @@
 import { addToGroup } from "../kit/group-by.ts";
 import {
+  NOT_NEEDED,
   type NodeFence,
   OPERATION_FAILURES,
   type OperationFailure,
@@ -18,7 +19,7 @@ import { latin1ToText } from "./text.ts";
  *     run EPOCH RUN_ID
  *     saved edit|unknown RESULT PATH      RESULT numbers the copy, or says why there is none
  *     start INDEX
- *     end INDEX done
+ *     end INDEX done [not-needed]
  *     end INDEX failed STATUS CODE        CODE is - when the step named none
  *     log WORDS                           one line of the failed step's output
  *     end INDEX skipped blocked|fenced
@@ -128,6 +129,7 @@ export function runProgress(record: RunRecord | null): string {
 }
 
 function stepResult(index: number, state: string, status: string, code: string): StepResult {
+  if (state === "done" && status === NOT_NEEDED) return { index, state, code: null, detail: "", wasNotNeeded: true };
   if (state === "done") return { index, state, code: null, detail: "" };
   if (state === "skipped") return { index, state, code: null, detail: SKIPPED[status] ?? "" };
   return { index, state: "failed", code: failureCode(code), detail: ending(Number(status)) };

@@ -28,7 +28,8 @@ rc_step() {
   rc_status=${rc_said%% *} rc_said=${rc_said#* }
   rc_code=${rc_said%% *} rc_detail=${rc_said#* }
   if [ "$rc_status" = 0 ]; then
-    rc_done="$rc_done$rc_index " && rc_record "end $rc_index done"
+    rc_done="$rc_done$rc_index "
+    if [ "$rc_code" = "$rc_not_needed" ]; then rc_record "end $rc_index done $rc_code"; else rc_record "end $rc_index done"; fi
     return
   fi
   [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $rc_role"

@@ -1,4 +1,4 @@
-import { NO_HEALTH_DATA } from "../model/node/node-facts.ts";
+import { NO_HEALTH_DATA, NOT_NEEDED } from "../model/node/node-facts.ts";
 import type { ChangeRequest, NodeOperation, Step } from "../model/node/node-operation.ts";
 import { renderSteps } from "./batch-steps.ts";
 import { SWEEP_STAGING_FUNCTION } from "./functions/directories.ts";
@@ -9,7 +9,7 @@ import { ownedFunctions } from "./owned-record.ts";
 import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
 import { quote } from "./text.ts";
-import { undoFunctions } from "./undo/prepare-undo.ts";
+import { undoFunctions, withCommandNotes } from "./undo/prepare-undo.ts";
 
 /** The most progress lines in one run, few enough to fit in a socket buffer so that they never block the runner. */
 const PROGRESS_LINES = 250;
@@ -39,7 +39,7 @@ ${SWEEP_STAGING_FUNCTION}
 ${ownedFunctions(request.owned, request.fence.authority?.fleet)}
 ${undoFunctions(request)}
 ${overwriteFunctions(request.overwrites ?? overwritesOf(request.steps))}
-${request.steps.map((step, index) => stepFunctions(step, index)).join("\n")}
+${request.steps.map((step, index) => stepFunctions(step, index, request)).join("\n")}
 ${functions}
 rc_perform() {
 trap : HUP PIPE
@@ -104,17 +104,19 @@ function words(confidential: boolean): string {
  * `yes`, it prints a progress mark first.
  */
 const STEP = `rc_no_health_data=${NO_HEALTH_DATA}
+rc_not_needed=${NOT_NEEDED}
 rc_words_kept=${MAX_LOG_BYTES}
 ${stepScript}`;
 
-function stepFunctions(step: Step, index: number): string {
+function stepFunctions(step: Step, index: number, request: ChangeRequest): string {
   const bodies = step.operations.map((operation, part) => {
     const body = renderOperation(operation);
     const enabled = unitEnabledBy(step.operations[part + 1]);
     const isLater = operation.do === "reload-daemon" && operation.user === null && enabled !== null;
     return `rc_effect_${index}_${part}() {\n${isLater ? `rc_my_has_file ${quote(enabled)} || ` : ""}${body}\n}\n`;
   });
-  const calls = step.operations.map((_operation, part) => `rc_effect_${index}_${part}`);
+  const effects = step.operations.map((_operation, part) => `rc_effect_${index}_${part}`);
+  const calls = withCommandNotes(effects, step, request);
   // Each step runs in its own subshell, so this timeout does not affect the next step.
   const timeout = step.timeoutMs === undefined ? "" : `rc_timeout=${Math.ceil(step.timeoutMs / 1000)}; `;
   return `${bodies.join("")}rc_step_${index}() { ${timeout}${calls.length === 0 ? "true" : calls.join(" && ")}; }`;

@@ -143,6 +143,7 @@ export class MemoryNode {
 export interface UndoEntry {
   readonly runId: string;
   readonly rollback: UnitRollback;
+  readonly notes: readonly string[];
   readonly kept: ReadonlyMap<string, FileEntry>;
   readonly owned: readonly OwnedResource[];
   /** The results of the visit's steps, appended as they run. */

@@ -199,6 +199,7 @@ rc_fail() {
 rc_record() { printf '%s\n' "$1" >>"$rc_outcome"; printf '%s\n' "$1"; }
 rc_words() { trap : PIPE; while IFS= read -r rc_line || [ -n "$rc_line" ]; do rc_record "log $rc_line"; done; }
 rc_no_health_data=no-health-data
+rc_not_needed=not-needed
 rc_words_kept=2000
 rc_step() {
   rc_index=$1 rc_role=$2 rc_told=$3 rc_why=''
@@ -230,7 +231,8 @@ rc_step() {
   rc_status=${rc_said%% *} rc_said=${rc_said#* }
   rc_code=${rc_said%% *} rc_detail=${rc_said#* }
   if [ "$rc_status" = 0 ]; then
-    rc_done="$rc_done$rc_index " && rc_record "end $rc_index done"
+    rc_done="$rc_done$rc_index "
+    if [ "$rc_code" = "$rc_not_needed" ]; then rc_record "end $rc_index done $rc_code"; else rc_record "end $rc_index done"; fi
     return
   fi
   [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $rc_role"

@@ -2,10 +2,10 @@ import { NO_HEALTH_DATA, type NodeFence, type StepResult } from "../../model/nod
 import type { ChangeRequest, NodeOperation, Step } from "../../model/node/node-operation.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
-import { simulateOperation } from "../../shell/operations/index.ts";
+import { isOperationNotNeeded, simulateOperation } from "../../shell/operations/index.ts";
 import type { MemoryNode, OperationResult, OrphanedRun } from "../../simulation/memory-node.ts";
 import type { FaultBoundary, OrphanedRunFate } from "./faults.ts";
-import { prepareUndo, rollBack } from "./undo.ts";
+import { noteCommand, prepareUndo, rollBack } from "./undo.ts";
 
 export interface RunHooks {
   readonly onStep: (index: number) => void;
@@ -85,9 +85,13 @@ export class NodeRun {
         this.steps.push(skipped(index, this.fenced));
         continue;
       }
+      const wasNotNeeded = step.operations.some((operation) => isOperationNotNeeded(this.#node, operation));
+      noteCommand(this.#node, this.#request, "ran", step.resource);
       const result = yield* this.#step(step, index);
+      const isSkipped = wasNotNeeded && result === null;
+      if (isSkipped) noteCommand(this.#node, this.#request, "skipped", step.resource);
       if (result !== null && result.code !== NO_HEALTH_DATA) failed.add(step.role);
-      this.steps[index] = { index, ...outcomeOf(result) };
+      this.steps[index] = { index, ...outcomeOf(result), ...(isSkipped ? { wasNotNeeded: true } : {}) };
     }
     if (!this.fenced) yield* this.#settle(failed.size > 0);
     this.#record(epoch, runId, true);

@@ -1,8 +1,9 @@
 import type { StepResult } from "../../model/node/node-facts.ts";
-import type { ChangeRequest, UndoOperation } from "../../model/node/node-operation.ts";
+import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
+import { rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { simulateOperation } from "../../shell/operations/index.ts";
@@ -25,10 +26,26 @@ export function prepareUndo(
     const kept = new Map([...(replaced?.kept ?? []), ...found]);
     const { owned, boots } = replaced ?? node;
     const below = afresh ? [] : stack.filter((entry) => entry !== replaced);
-    node.undo.set(unit, [...below, { runId, rollback, kept, owned, steps, boots }]);
+    const notes = [...(replaced?.notes ?? []), ...(rollback.notes ?? [])];
+    node.undo.set(unit, [...below, { runId, rollback, notes, kept, owned, steps, boots }]);
     if (guard !== null || (!afresh && node.undone.get(unit)?.state === "armed"))
       node.undone.set(unit, { state: "armed", runId, why: "" });
     else node.undone.delete(unit);
+  }
+}
+
+/** Notes that a command without `undo` started or was skipped, as `withCommandNotes` does on a real node. */
+export function noteCommand(
+  node: MemoryNode,
+  { rollbacks = [] }: ChangeRequest,
+  kind: "ran" | "skipped",
+  id: string,
+): void {
+  for (const { unit, commands } of rollbacks) {
+    const stack = node.undo.get(unit) ?? [];
+    const top = stack.at(-1);
+    if (top === undefined || !commands?.includes(id)) continue;
+    node.undo.set(unit, [...stack.slice(0, -1), { ...top, notes: [...top.notes, rollbackNote(kind, id)] }]);
   }
 }
 
@@ -40,10 +57,8 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
   const left: UndoEntry[] = [];
   let why = "";
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
-    const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
     let failed: OperationResult = null;
-    for (const { steps, operation } of entry.rollback.operations) {
-      if (entry.boots === node.boots && !steps.some((step) => step === EARLIER_PASS || begun.includes(step))) continue;
+    for (const { operation } of dueOperations(node, entry)) {
       yield "undo";
       failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, operation, entry);
     }
@@ -56,6 +71,16 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
   const result = left.length === 0 ? "undone" : "undo-failed";
   node.undone.set(unit, { state: result, runId, why });
   return { result, why };
+}
+
+/** Returns the operations whose steps have started. A skipped command is not undone. */
+function dueOperations(node: MemoryNode, entry: UndoEntry): UnitRollback["operations"] {
+  const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
+  return entry.rollback.operations.filter(({ steps, operation }) => {
+    const isCommandUndo = operation.do === "own" && operation.name === "execute-undo";
+    if (isCommandUndo && steps.every((step) => entry.steps[step]?.wasNotNeeded)) return false;
+    return entry.boots !== node.boots || steps.some((step) => step === EARLIER_PASS || begun.includes(step));
+  });
 }
 
 /** Simulates the node's automatic rollback, which starts when a change is not confirmed in time or its run dies. */

@@ -96,7 +96,9 @@ export async function applyRecorded(
   const after = checkFirst.map((name) => visits.latestCheck(name, run));
   return {
     kind: "applied",
-    reports: request.nodes.flatMap((name) => reportsOf(name, { before, after }, units)),
+    reports: request.nodes
+      .flatMap((name) => reportsOf(name, { before, after }, units))
+      .map((report) => visits.skippedCommands.removeFrom(report)),
     outcomes: request.nodes.map((name) => outcomeOf(name, { result, before, held, down, state })),
     held,
     units: result.units,

@@ -52,6 +52,10 @@ export interface Convergence {
   readonly undo: RollbackOutcome | null;
   /** The copies that the node made of files before it overwrote them. */
   readonly saved?: readonly SavedCopy[];
+  /** The ids of the resources whose steps started and had something to do. It is missing if no step was answered. */
+  readonly ran?: readonly string[];
+  /** The ids of the commands without `undo` that ran, and so prevent the rollback. */
+  readonly irreversible?: readonly string[];
   /** The steps and their results. It is missing if the node did not answer. */
   readonly done?: Pick<AppliedStepResults, "steps" | "results" | "recorded">;
 }
@@ -81,11 +85,17 @@ export async function convergeNode(
       ...next,
       acted: true,
       rollbacks: round.rollbacks,
-      saved: [...(round.saved ?? []), ...(next.saved ?? [])],
+      ...combinedEffects(round, next),
     };
     if (next.after === null) return round;
   }
   return round;
+}
+
+type Effects = Pick<Convergence, "ran" | "saved">;
+
+function combinedEffects(...parts: readonly Effects[]): Effects {
+  return { ran: parts.flatMap(({ ran = [] }) => ran), saved: parts.flatMap(({ saved = [] }) => saved) };
 }
 
 function hasReleasesLeft({ outcome, after }: Convergence): boolean {
@@ -147,6 +157,9 @@ async function convergeOnce(
       continue;
     }
     const saved = copiesOfRun(result.facts, run.runId);
+    const ran = result.steps.flatMap(({ index, state, wasNotNeeded }) =>
+      state === "skipped" || wasNotNeeded ? [] : (steps[index]?.resource ?? []),
+    );
     if (pass.deferred.length > 0 && result.steps.every(({ state }) => state === "done")) {
       const rest = await convergeOnce(
         after,
@@ -155,7 +168,7 @@ async function convergeOnce(
         planRollbacks,
         passes,
       );
-      return { ...rest, saved: [...saved, ...(rest.saved ?? [])] };
+      return { ...rest, ...combinedEffects({ ran, saved }, rest) };
     }
     const recorded = isRecorded(owned, result.steps, after);
     const outcome = determineNodeOutcome({
@@ -173,6 +186,7 @@ async function convergeOnce(
       ...sent,
       undo: withShowableRollbackOutput(after.work, result.undo),
       saved,
+      ran,
       done: { steps, results: result.steps, recorded },
     };
   }

@@ -12,6 +12,7 @@ import { planSteps } from "../../plan/drift/steps.ts";
 import { resourceType } from "../../resources/index.ts";
 import { overwritesOf } from "../../shell/operations/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
+import type { HealthExpectation } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
 import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -79,7 +80,9 @@ export async function runJointVisit(
   parts: readonly JointVisitPart[],
   run: RunContext,
 ): Promise<JointEnd> {
-  const made = await convergeNode(before, run, (steps, facts) => parts.map((part) => rollback(part, steps, facts)));
+  const made = await convergeNode(before, run, (steps, facts) =>
+    parts.map((part) => rollback(part, steps, facts, before.work.health)),
+  );
   const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
   const ended = await confirmOrRollBack(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
@@ -116,13 +119,14 @@ function rollback(
   { unit, target, attempt }: JointVisitPart,
   steps: readonly Step[],
   facts: NodeFacts,
+  health: HealthExpectation | undefined,
 ): UnitRollback | null {
   if (unit.independent === true) return null;
   const isReload = (operation: NodeOperation) => operation.do === "reload-daemon";
   const own = steps.map((step) =>
     step.role === ownerOf(unit.id) ? step : { ...step, operations: step.operations.filter(isReload) },
   );
-  const planned = planRollback(own, facts, { unit, digest: target.digest, earlier: attempt.earlier });
+  const planned = planRollback(own, facts, { unit, digest: target.digest, earlier: attempt.earlier, health });
   return planned === null ? null : { ...planned, onFailure: false };
 }
 

@@ -91,9 +91,11 @@ export function planPassRollbacks(
     const whole = expected[index] ?? null;
     if (rollback === null || whole === null) return [];
     const previous = earlier?.rollbacks.find(({ unit }) => unit === rollback.unit);
+    const { notes: _notes, ...partial } = rollback;
     return [
       {
-        ...rollback,
+        ...partial,
+        ...(whole.notes === undefined ? {} : { notes: whole.notes }),
         onFailure: whole.onFailure,
         operations: rollback.operations.map(({ operation, steps }) => ({
           operation,

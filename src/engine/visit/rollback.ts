@@ -1,9 +1,11 @@
+import { abbreviateList } from "../../kit/text.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RollbackOutcome, UndoRecord } from "../../model/node/rollback-state.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
 import { compareWithFacts, type ObservedNode, queriesWithReleased } from "../node/observe-node.ts";
@@ -43,8 +45,7 @@ export async function confirmOrRollBack(
   if (outcome.outcome !== "converged") {
     if (rollback?.onFailure === true && outcome.outcome !== "health-unknown")
       return runRollback(ended, after, unit, run);
-    const isPrinted = rollback !== null && onFailure === "print";
-    const stays = isPrinted ? { ...ended, outcome: withMessage(outcome, manualRollbackHint(rollback, run)) } : ended;
+    const stays = { ...ended, outcome: withMessage(outcome, describeKeptChange(ended, onFailure, run)) };
     // Keep the failed change, provided that an operator can still log in to fix it.
     return isArmed ? confirmChange(stays, after, unit, run) : stays;
   }
@@ -99,7 +100,10 @@ export async function rollBackAfterLateFailure(
   run: RunContext,
 ): Promise<Pick<Convergence, "outcome" | "after">> {
   const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
-  return rollback?.onFailure === true ? runRollback(ended, after, unit, run) : ended;
+  if (rollback?.onFailure === true) return runRollback(ended, after, unit, run);
+  const attempts = storedAttempts(after.facts, unit.id);
+  const ran = rollback?.commands?.filter((id) => attempts.some((notes) => hasRunCommand(notes, id)));
+  return { outcome: withMessage(outcome, whyNotRolledBack(ran) ?? ""), after };
 }
 
 async function runRollback(
@@ -190,6 +194,22 @@ function withRollbackResult(
   if (result === "stays") return withMessage({ ...failed, outcome: "failed" }, `not rolled back: ${reason}`);
   const words = [`its rollback failed: ${reason}`, ...(recovery === null ? [] : [recovery])].join("; ");
   return withMessage({ ...failed, outcome: "failed-rollback" }, words);
+}
+
+/** Says why a failed change stays, or how to roll it back by hand. */
+function describeKeptChange(
+  { rollbacks: [rollback], irreversible }: Convergence,
+  onFailure: Unit["onFailure"],
+  run: RunContext,
+): string {
+  const hint = rollback !== undefined && onFailure === "print" ? manualRollbackHint(rollback, run) : "";
+  return whyNotRolledBack(irreversible) ?? hint;
+}
+
+function whyNotRolledBack(commands: readonly string[] = []): string | null {
+  if (commands.length === 0) return null;
+  const names = abbreviateList(commands.map((id) => `\`${id}\``));
+  return `not rolled back, because ${names} ran and ${commands.length === 1 ? "has" : "have"} no undo`;
 }
 
 function manualRollbackHint({ unit }: UnitRollback, { runId }: RunContext): string {

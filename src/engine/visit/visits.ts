@@ -2,12 +2,13 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { unitKey } from "../../model/node/node-query.ts";
+import { mergeQueries, NO_QUERIES, unitKey } from "../../model/node/node-query.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
+import { STORED_ATTEMPTS } from "../../plan/drift/stored-attempts.ts";
 import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -29,6 +30,7 @@ import {
 import { LoginTracker } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type Convergence, convergeNode } from "./converge-node.ts";
+import { decideRollback } from "./decide-rollback.ts";
 import { outcomeWithoutSteps, outputFilter } from "./determine-node-outcome.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
 import { finishedVisitMarker, gradeOfVisit, type TargetAttempt, type VisitResult, visitKind } from "./markers.ts";
@@ -38,6 +40,7 @@ import { copiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { confirmOrRollBack, forgetRollbacks, rollBackAfterLateFailure, unattendedRollbackOutcome } from "./rollback.ts";
 import { errorSummary } from "./service-failures.ts";
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
+import { SkippedCommands } from "./skipped-commands.ts";
 import { failAfterUnfinishedVisits } from "./unfinished-visits.ts";
 import { withUnitConflicts } from "./unit-conflicts.ts";
 
@@ -83,6 +86,7 @@ type ChangedNode = Convergence & Required<Pick<Convergence, "saved">>;
  * visit applies one unit, and its final observation counts as the next check.
  */
 export class Visits {
+  readonly skippedCommands = new SkippedCommands();
   readonly #state: DesiredState;
   readonly #secrets: SecretValues;
   readonly #nodes: ReadonlyMap<string, Node>;
@@ -177,7 +181,7 @@ export class Visits {
     const { earlier, othersFollow } = attempt;
     const wholeBefore = this.#checks.get(target.node)?.observation;
     const rotatesSecret = before.entries.some(({ item }) => isSecretChange(item));
-    const policy = { unit, digest: target.digest, earlier, rotatesSecret };
+    const policy = { unit, digest: target.digest, earlier, rotatesSecret, health: before.work.health };
     const applied = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
     const wasUnfinished = earlier?.digest === target.digest && earlier.result !== "converged";
     const rebooted = await rebootIfNeeded(applied, unit, wasUnfinished, run);
@@ -185,19 +189,21 @@ export class Visits {
     const judged = unit.repeats
       ? rebooted
       : withUnitConflicts(rebooted, wholeBefore, (after) => this.#forAllUnits(after), redact);
-    const settled = await confirmOrRollBack(before, judged, unit, othersFollow, run);
+    const settled = await confirmOrRollBack(before, decideRollback(judged, policy), unit, othersFollow, run);
     // If the answer to the steps was lost, a later observation still lists the copies.
     const laterCopies = settled.after === null || !applied.acted ? [] : copiesOfRun(settled.after.facts, run.runId);
     return { ...settled, saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)] };
   }
 
   /** Keeps the final observation as the node's latest check, and turns the outcome into a marker and reports. */
-  #finishVisit(visit: StartedVisit, { outcome, after, rollbacks, isSilent, saved }: ChangedNode): VisitResult {
+  #finishVisit(visit: StartedVisit, changed: ChangedNode): VisitResult {
+    const { outcome, after, rollbacks, isSilent, saved } = changed;
     const { unit, target, attempt, before, check, run } = visit;
     const isOpen = OUTCOMES[outcome.outcome].open;
     this.#checks.delete(target.node);
     run.progress.event({ kind: "finished", node: target.node, outcome: outcome.outcome });
-    const first = driftReport(before, run, { dryRun: false, stage: "before" });
+    this.skippedCommands.noteVisit(before, changed);
+    const first = this.skippedCommands.removeFrom(driftReport(before, run, { dryRun: false, stage: "before" }));
     if (after === null) {
       const holdsOthers = attempt.othersFollow && isOpen;
       const end = holdsOthers
@@ -418,7 +424,8 @@ export class Visits {
       return proved?.digest !== one.digest || isStillRechecked(one, proved.at, this.#now);
     };
     const work = nodeWork(this.#state, node, only, this.#secrets, isAsked);
-    return { ...work, letsGo: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
+    const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS] }]);
+    return { ...work, queries, letsGo: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
   }
 }
 

@@ -229,7 +229,12 @@ export interface StepResult {
   readonly code: OperationFailure | null;
   /** The end of the failing program's output, at most 2,000 characters. */
   readonly detail: string;
+  /** Set if the step is done without running its command, because the result already existed. */
+  readonly wasNotNeeded?: true;
 }
+
+/** The code with which a successful operation reports that it had nothing to do. */
+export const NOT_NEEDED = "not-needed";
 
 export const OPERATION_FAILURES = [
   "backup-damaged",

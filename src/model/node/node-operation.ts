@@ -243,6 +243,10 @@ export interface UnitRollback {
    * rollback.
    */
   readonly alreadyKept?: readonly string[];
+  /** The words from `rollbackNote` to store with the rollback. Absent if it restores only a part of the change. */
+  readonly notes?: readonly string[];
+  /** The ids of the commands without `undo`. The node notes which of them run, because that rules out the rollback. */
+  readonly commands?: readonly string[];
   /** Whether a failed step triggers the rollback in the same round trip. */
   readonly onFailure: boolean;
   /** The condition under which the node rolls back by itself, or null if it does so only on request. */

@@ -1,13 +1,15 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
+import { rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
-import { ROLLBACK_PHASES } from "../../shell/operations/contract.ts";
+import { ROLLBACK_PHASES, RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import { rollbackOfOperation } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { RELEASED_ROLE_PREFIX } from "./steps.ts";
+import { changeNote, hasRunCommand, storedAttempts } from "./stored-attempts.ts";
 
 interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
   /**
@@ -15,18 +17,22 @@ interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
    * is guarded.
    */
   readonly lasting: readonly { readonly resource: string; readonly why: string }[];
+  /** The ids of the commands without `undo`, which prevent the rollback only if they run. */
+  readonly commands: readonly string[];
 }
 
 /** Computes the operations that restore the node's current state after these steps. */
 function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
   const found: (RollbackStep & { readonly step: number })[] = [];
   const lasting = new Map<string, string>();
+  const commands = new Set<string>();
   for (const [step, { resource, operations, undo }] of [...steps.entries()].reverse()) {
     for (const operation of undo ?? []) found.push({ phase: "own", operation, step });
     if (undo !== undefined) continue;
     for (const operation of operations.toReversed()) {
       const back = rollbackOfOperation(operation, facts);
-      if (typeof back === "string") lasting.set(resource, back);
+      if (back === RUNS_COMMAND) commands.add(resource);
+      else if (typeof back === "string") lasting.set(resource, back);
       else found.push(...back.map((one) => ({ ...one, step })));
     }
   }
@@ -42,6 +48,7 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
     ),
     keep: [...new Set(ordered.flatMap(({ operation }) => (operation.do === "restore-file" ? [operation.path] : [])))],
     lasting: [...lasting].map(([resource, why]) => ({ resource, why })),
+    commands: [...commands],
   };
 }
 
@@ -55,14 +62,16 @@ export function whyIrreversible(actions: readonly Action[], facts: NodeFacts): s
 }
 
 /** The settings that decide how a unit's visit is rolled back. */
-interface UndoPolicy {
+export interface UndoPolicy {
   readonly unit: Pick<Unit, "id" | "onFailure" | "confirmWaitMs" | "reversible">;
   /** The digest that is being applied to this node. */
   readonly digest: string;
   /** The result of the unit's previous visit to the node. */
-  readonly earlier: Pick<Marker, "result" | "digest"> | undefined;
+  readonly earlier: Pick<Marker, "result" | "digest" | "proved"> | undefined;
   /** Whether the visit delivers a new value of a secret, which is a change although the digest stays the same. */
   readonly rotatesSecret?: boolean;
+  /** The health checks that passed before the change, and those that may keep failing. */
+  readonly health?: Readonly<Record<"passed" | "tolerated", ReadonlySet<string>>> | undefined;
 }
 
 /**
@@ -75,21 +84,34 @@ const DEAD_RUN_MS = 5000;
 export function planRollback(
   steps: readonly Step[],
   facts: NodeFacts,
-  { unit, digest, earlier, rotatesSecret }: UndoPolicy,
+  { unit, digest, earlier, rotatesSecret, health }: UndoPolicy,
 ): UnitRollback | null {
-  const { operations, keep, lasting } = undoOf(steps, facts);
+  const { operations, keep, lasting, commands } = undoOf(steps, facts);
   // A rollback must restore neither repaired drift nor a resource that is no longer declared.
   const isHeal = earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true;
   const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(RELEASED_ROLE_PREFIX));
   const isGuarded = steps.some(({ confirm }) => confirm === true);
-  if (operations.length === 0 || !(isWhole || isGuarded)) return null;
+  const change = changeNote(digest, earlier);
+  const isUnfinished = earlier?.result === "begun" || earlier?.result === "differs";
+  const stored = isUnfinished ? storedAttempts(facts, unit.id) : [];
+  const continues = stored.some((notes) => notes.includes(change));
+  const isNeeded = operations.length > 0 || (isWhole && (commands.length > 0 || continues));
+  if (!isNeeded || !(isWhole || isGuarded)) return null;
+  const notes = [
+    change,
+    ...[...(health?.passed ?? [])].map((id) => rollbackNote("passed", id)),
+    ...[...(health?.tolerated ?? [])].map((id) => rollbackNote("tolerated", id)),
+  ];
   const dead = unit.reversible ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
   return {
     unit: unit.id,
     operations,
     keep,
-    afresh: earlier?.result !== "begun" && earlier?.result !== "differs",
-    onFailure: isWhole && unit.onFailure === "rollback",
-    guard: isGuarded ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
+    ...(isWhole ? { notes, commands } : {}),
+    // Another change that ran a command has stayed, so this one is rolled back only as far as that.
+    afresh: !isUnfinished || stored.some((notes) => !notes.includes(change) && hasRunCommand(notes)),
+    // If a command may have run, the controller decides after it has read the notes.
+    onFailure: isWhole && unit.onFailure === "rollback" && commands.length === 0 && !continues,
+    guard: isGuarded && (operations.length > 0 || continues) ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
   };
 }

@@ -1,10 +1,12 @@
+import { NOT_NEEDED } from "../../model/node/node-facts.ts";
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import { CHECK_SECONDS } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
-import { defineOperation } from "../../shell/operations/contract.ts";
+import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 
 /** The user, working directory and environment for a command's `run`, `unless` and `undo`. */
@@ -55,6 +57,13 @@ set -- $?
 return "$1"`;
 }
 
+function isNotNeeded(node: MemoryNode, { creates, unless, isTriggered }: Execution): boolean {
+  if (isTriggered || (creates === null && unless === null)) return false;
+  return (
+    (creates === null || node.files.get(creates) !== undefined) && (unless === null || node.passing.has(unless.key))
+  );
+}
+
 /** Runs a command resource. The conditions are tested again first, because an earlier step may have satisfied them. */
 export const executeCommandOperation = defineOperation<Execution>("execute", {
   shell: ({ key, run, creates, unless, isTriggered }) => {
@@ -62,17 +71,23 @@ export const executeCommandOperation = defineOperation<Execution>("execute", {
       ...(creates === null ? [] : [`{ [ -e ${quote(creates)} ] || [ -L ${quote(creates)} ]; }`]),
       ...(unless === null ? [] : [`{ ${renderStepCall(unless.step, String(CHECK_SECONDS))}\n} >/dev/null 2>&1`]),
     ];
-    const skip = isTriggered || conditions.length === 0 ? "" : `${conditions.join(" && ")} && return 0\n`;
+    const skip =
+      isTriggered || conditions.length === 0
+        ? ""
+        : `${conditions.join(" && ")} && { rc_code=${NOT_NEEDED}; return 0; }\n`;
     return `${skip}[ -z "$rc_attempt" ] || { : >"$rc_attempt/${key}" && sync "$rc_attempt"; } || return 1\n${timed(run)}`;
   },
   functions: [STEP_FUNCTIONS],
-  simulate: (node, { run, creates, unless }) => {
+  isNotNeeded,
+  simulate: (node, execution) => {
+    if (isNotNeeded(node, execution)) return null;
+    const { run, creates, unless } = execution;
     const failure = simulateCommand(node, run.run, creates);
     if (failure === null && unless !== null) node.passing.add(unless.key);
     return failure;
   },
   inverse: ({ key, undo, creates, unless, undoesAfterFiles }) => {
-    if (undo === null) return "runs a command";
+    if (undo === null) return RUNS_COMMAND;
     const undone = undoesAfterFiles ? { creates: null, check: "" } : { creates, check: unless?.key ?? "" };
     return [{ phase: undoesAfterFiles ? "service" : "command", operation: executeUndo({ key, undo, ...undone }) }];
   },

@@ -1,3 +1,4 @@
+import { NOT_NEEDED } from "../../model/node/node-facts.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
 import type { OperationBlock } from "../block.ts";
 import { DIRECTORY_FUNCTIONS } from "../functions/directories.ts";
@@ -5,7 +6,7 @@ import { hereDocumentOnFd5, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { renderRunStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
 import type { OperationDefinitions } from "./contract.ts";
-import { undeclaredRollback } from "./contract.ts";
+import { RUNS_COMMAND, undeclaredRollback } from "./contract.ts";
 
 /**
  * Renders a `command` resource. It runs in its own shell, so an open quote or an `exit` cannot affect the rest of the
@@ -15,7 +16,7 @@ const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
   const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(run)}`;
   if (creates === null) return timed;
   const path = quote(creates);
-  return `if [ -e ${path} ] || [ -L ${path} ]; then return 0; fi\n${timed}`;
+  return `if [ -e ${path} ] || [ -L ${path} ]; then rc_code=${NOT_NEEDED}; return 0; fi\n${timed}`;
 };
 
 /** Schedules a reboot in one second, so that the script can finish and report its result first. */
@@ -27,7 +28,8 @@ export const COMMAND_OPERATIONS = {
     shell: runCommand,
     functions: [STEP_FUNCTIONS],
     simulate: simulatedCommands.runCommand,
-    inverse: () => "runs a command",
+    isNotNeeded: (node, { creates }) => creates !== null && node.files.get(creates) !== undefined,
+    inverse: () => RUNS_COMMAND,
     runsProgram: true,
     mayStartServices: true,
   },

@@ -33,6 +33,9 @@ export interface RollbackStep {
  */
 export type OperationRollback = readonly RollbackStep[] | string;
 
+/** The reason for a command without `undo`. Unlike other reasons, it counts only if the command really runs. */
+export const RUNS_COMMAND = "runs a command";
+
 /** The definition of one operation on a node: its shell code, its simulation and its rollback. */
 export interface OperationDefinition<Input> {
   /**
@@ -44,6 +47,8 @@ export interface OperationDefinition<Input> {
   readonly functions?: readonly string[];
   /** Applies the operation to a simulated node, from which plans are computed. Returns null on success. */
   readonly simulate: (node: MemoryNode, input: Input) => OperationResult;
+  /** Returns whether a simulated node skips the operation. In that case `shell` sets `rc_code` to `NOT_NEEDED`. */
+  readonly isNotNeeded?: (node: MemoryNode, input: Input) => boolean;
   /**
    * Returns the operation's rollback, given the node's facts before the change. Plans also use it to report whether a
    * rollback is possible.

@@ -51,6 +51,10 @@ export function simulateOperation(node: MemoryNode, operation: NodeOperation): O
   return result;
 }
 
+export function isOperationNotNeeded(node: MemoryNode, operation: NodeOperation): boolean {
+  return operationOf(operation).isNotNeeded?.(node, inputOf(operation)) === true;
+}
+
 export function rollbackOfOperation(operation: NodeOperation, facts: NodeFacts): OperationRollback {
   return operationOf(operation).inverse(inputOf(operation), facts);
 }

@@ -1,5 +1,7 @@
-import type { ChangeRequest, UnitRollback } from "../../model/node/node-operation.ts";
+import { NOT_NEEDED } from "../../model/node/node-facts.ts";
+import type { ChangeRequest, Step, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
+import { rollbackNote } from "../../model/node/rollback-notes.ts";
 import { quote } from "../text.ts";
 import { armGuard } from "./guard-script.ts";
 import { undoDirectory, undoDirectoryShellPath } from "./undo-directory.ts";
@@ -45,6 +47,7 @@ rc_begun=$rc_attempt/begun
 printf '%s\\n' "$rc_boot" >"$rc_begun" || return 1
 else ln -f -- "$rc_begun" "$rc_attempt/begun" || return 1
 fi
+${appendNotes(rollback.notes ?? [])} || return 1
 cat >"$rc_attempt/do" <<'RC_UNDO' || { rm -f -- "$rc_attempt/do"; return 1; }
 ${undoScript(rollback, request)}
 RC_UNDO
@@ -64,6 +67,7 @@ for rc_attempt in "$rc_stack"/[0-9]*-"$rc_run"; do :; done
 for rc_path in ${keep.map(quote).join(" ")}; do
 [ ! -e "$rc_path" ] && [ ! -L "$rc_path" ] || cp -a --parents -- "$rc_path" "$rc_attempt/before" || return 1
 done
+${appendNotes(rollback.notes ?? [])} || return 1
 cat >"$rc_attempt/do.new" <<'RC_UNDO' || return 1
 ${undoScript(rollback, request)}
 RC_UNDO
@@ -72,6 +76,28 @@ printf '' >"$rc_begun" && sync "$rc_attempt/do.new" && mv -f -- "$rc_attempt/do.
 { read -r rc_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
 printf '%s\\n' "$rc_boot" ${EARLIER_PASS} >"$rc_begun" || return 1
 ${guard === null ? "" : armGuard(unit, guard)}`;
+}
+
+function appendNotes(notes: readonly string[]): string {
+  return `printf '%s' ${quote(` ${notes.join(" ")}`)} >>"$rc_attempt/notes"`;
+}
+
+/**
+ * Surrounds the calls of a step that runs a command without `undo` with notes. The first is written before the command
+ * starts, so that a command that was cut off counts as run.
+ */
+export function withCommandNotes(
+  calls: readonly string[],
+  { resource }: Step,
+  { rollbacks = [] }: ChangeRequest,
+): readonly string[] {
+  if (!rollbacks.some(({ commands }) => commands?.includes(resource))) return calls;
+  return [
+    appendNotes([rollbackNote("ran", resource)]),
+    'sync "$rc_attempt/notes"',
+    ...calls,
+    `{ [ "$rc_code" != ${NOT_NEEDED} ] || ${appendNotes([rollbackNote("skipped", resource)])}; }`,
+  ];
 }
 
 function settle({ unit, onFailure, guard }: UnitRollback): string {

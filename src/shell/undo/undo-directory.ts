@@ -9,6 +9,7 @@ import { quote } from "../text.ts";
  *     <depth>-<run>/do: the self-contained script that rolls this run back
  *     <depth>-<run>/before/: the files that the run replaced, under their full paths
  *     <depth>-<run>/begun: the run's boot id, and the steps that it started
+ *     <depth>-<run>/notes: one line of words from `rollbackNote`
  *     <depth>-<run>/log: the output of `do`
  *     before/: the files in a parcel's `backup` list; `$STATE` is the unit's directory
  *     state: `STATE RUN WHY`, the latest status of the rollback (`UndoRecord`)

@@ -56,8 +56,8 @@ describe("automatic rollback on a simulated node", () => {
     expect([textAt(web, "/etc/a"), web.undo.get(UNIT)]).toEqual(["/etc/a", [expect.anything()]]);
   });
 
-  it("is not planned for a step that runs a command", () => {
+  it("is left to the controller for a step that runs a command", () => {
     const run = step([write("/etc/a"), { do: "run-command", run: "true", creates: null }]);
-    expect(prepared([run]).rollback).toBeNull();
+    expect(prepared([run]).rollback).toMatchObject({ onFailure: false, commands: [run.resource] });
   });
 });

@@ -1,0 +1,30 @@
+import type { UndoPolicy } from "../../plan/drift/rollback.ts";
+import { type AttemptNotes, changeNote, hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import type { Convergence } from "./converge-node.ts";
+
+/** Returns the attempts at this change whose rollbacks are on the node, oldest first. */
+export function attemptsAtChange(
+  { facts }: ObservedNode,
+  { unit, digest, earlier }: UndoPolicy,
+): readonly AttemptNotes[] {
+  const change = changeNote(digest, earlier);
+  return storedAttempts(facts, unit.id).filter((notes) => notes.includes(change));
+}
+
+/** Decides whether a change can be rolled back, from the commands that this attempt and earlier ones really ran. */
+export function decideRollback(ended: Convergence, policy: UndoPolicy): Convergence {
+  const { after, rollbacks, ran = [] } = ended;
+  const [rollback] = rollbacks;
+  if (after === null || rollback?.notes === undefined) return ended;
+  const attempts = attemptsAtChange(after, policy);
+  const irreversible = after.work.roles
+    .flatMap(({ resources }) => resources.flatMap(({ spec }) => (resourceType(spec.type).runs ? spec.id : [])))
+    .filter(
+      (id) =>
+        (ran.includes(id) && rollback.commands?.includes(id)) || attempts.some((notes) => hasRunCommand(notes, id)),
+    );
+  const onFailure = irreversible.length === 0 && policy.unit.onFailure === "rollback";
+  return { ...ended, rollbacks: [{ ...rollback, onFailure }], irreversible };
+}

@@ -1,0 +1,17 @@
+import { sha256Hex } from "../../kit/digest.ts";
+
+/**
+ * What a visit notes beside its rollback on the node, so that any later run can decide whether to use it.
+ *
+ *     change       identifies the change, which is the same for each attempt at it
+ *     passed       a health check that passed before the change
+ *     tolerated    a health check that may keep failing
+ *     ran          a command without `undo` was started
+ *     skipped      that command turned out not to be needed
+ */
+export type RollbackNoteKind = "change" | "passed" | "tolerated" | "ran" | "skipped";
+
+/** Returns a note as one word. The subject is hashed, since a resource id can contain any character. */
+export function rollbackNote(kind: RollbackNoteKind, subject: string): string {
+  return `${kind}:${sha256Hex(subject).slice(0, 16)}`;
+}
