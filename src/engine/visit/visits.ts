@@ -8,7 +8,7 @@ import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
-import { STORED_ATTEMPTS } from "../../plan/drift/stored-attempts.ts";
+import { STORED_ATTEMPTS, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -32,6 +32,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type Convergence, convergeNode } from "./converge-node.ts";
 import { decideRollback } from "./decide-rollback.ts";
 import { outcomeWithoutSteps, outputFilter } from "./determine-node-outcome.ts";
+import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
 import { finishedVisitMarker, gradeOfVisit, type TargetAttempt, type VisitResult, visitKind } from "./markers.ts";
 import { rebootIfNeeded } from "./needed-reboot.ts";
@@ -171,7 +172,13 @@ export class Visits {
     const [check] = await this.check([target.node], run);
     const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
-    const before = withHealthExpectation(found, attempt.earlier, target.digest);
+    const { earlier } = attempt;
+    const { digest } = target;
+    const before = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), {
+      unit,
+      digest,
+      earlier,
+    });
     const visit = { unit, target, attempt, before, check, run };
     return rolledBackByNode(visit) ?? this.#finishVisit(visit, await this.#change(visit));
   }
@@ -184,7 +191,8 @@ export class Visits {
     const policy = { unit, digest: target.digest, earlier, rotatesSecret, health: before.work.health };
     const applied = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
     const wasUnfinished = earlier?.digest === target.digest && earlier.result !== "converged";
-    const rebooted = await rebootIfNeeded(applied, unit, wasUnfinished, run);
+    const resumed = await resumeInterruptedChange(before, applied, policy, run);
+    const rebooted = await rebootIfNeeded(resumed, unit, wasUnfinished, run);
     const redact = (text: string): string => run.secrets.redact(text);
     const judged = unit.repeats
       ? rebooted
@@ -241,6 +249,9 @@ export class Visits {
     const found = this.#observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
     if (check === undefined || found === null || check.outcome !== null)
       return new Map(parts.map((part) => [part, notVisited(name, check)]));
+    const isInterrupted = ({ unit, attempt }: JointVisitPart): boolean =>
+      attempt.earlier?.result === "begun" && storedAttempts(found.facts, unit.id).length > 0;
+    if (parts.some(isInterrupted)) return null;
     const before = asIndependentUnits(withHealthExpectation(found));
     if (before === null) return null;
     const { after, ends } = await runJointVisit(before, parts, run);

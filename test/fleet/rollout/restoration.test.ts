@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
+import { untilIdle } from "../ssh-trial.ts";
 
 let fleet: ParcelFleet;
 const SETTINGS =
@@ -63,4 +64,19 @@ it("a broken release is rolled back if its migration was skipped, and stays if t
   mergeRelease("migrated", 2);
   expect((await fleet.run("reconcile")).text).toContain("not rolled back, because `migrate` ran and has no undo");
   expect(await on("readlink /srv/current; cat /srv/schema")).toBe("/srv/migrated\n2\n");
+});
+
+it("the next run rolls back a change whose controller was killed during the health check", async () => {
+  const configure = (content: string) => merge([{ type: "file", path: "/etc/app", content }], "grep -qx good /etc/app");
+  configure("good\n");
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+  configure("bad\n");
+  const running = fleet.repository.start("/dev/null", "reconcile");
+  await running.says(/n1 step 1 of/);
+  running.process.kill("SIGKILL");
+  await running.ended;
+  await untilIdle(fleet.canary);
+  expect(await on("cat /etc/app")).toBe("bad\n");
+  expect(await fleet.run("reconcile")).toMatchObject(rolledBack);
+  expect(await on("cat /etc/app")).toBe("good\n");
 });
