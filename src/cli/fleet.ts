@@ -16,12 +16,12 @@ import { originalEnvironment } from "../adapters/system/environment.ts";
 import { describeThisHolder } from "../adapters/system/lock-holder.ts";
 import { networkRecheck } from "../adapters/system/recheck.ts";
 import { newRunId, systemClock } from "../adapters/system/system-clock.ts";
-import type { OpenRun } from "../commands/ports.ts";
+import type { RunFactory } from "../commands/ports.ts";
 import type { CommandResult } from "../commands/result.ts";
 import { readFleetIdFromFile } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
-import { withMaskedFailures, withoutSecrets } from "../engine/node/masked.ts";
+import { redactSecretsDeep, withMaskedFailures } from "../engine/node/masked.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import { withConvertedCommits, withMigrationGuard } from "../migration/guards.ts";
 import type { FileContent } from "../model/file-content.ts";
@@ -54,7 +54,7 @@ export function createFleetContext(directory: string, onSecret: (secret: string)
   let main: Awaited<ReturnType<Repository["main"]>> = null;
 
   /** Opens the SSH transport for `work` and always closes it. Secrets are redacted from the result and from errors. */
-  async function overNodes(work: Work<OpenRun>, more: ConnectionOverrides = {}): Promise<CommandResult> {
+  async function overNodes(work: Work<RunFactory>, more: ConnectionOverrides = {}): Promise<CommandResult> {
     const { sshTransport } = await import("../adapters/ssh/transport.ts");
     const { createRunSecrets } = await import("../adapters/secrets/run-secrets.ts");
     const { postEvent } = await import("../adapters/system/webhook.ts");
@@ -133,7 +133,7 @@ export function createFleetContext(directory: string, onSecret: (secret: string)
     },
     overNodes,
     /** Like `overNodes`, but lets `work` stop at a safe point when the process is interrupted. */
-    async untilInterrupted(work: Work<{ readonly open: OpenRun; readonly interrupted: () => boolean }>) {
+    async untilInterrupted(work: Work<{ readonly open: RunFactory; readonly interrupted: () => boolean }>) {
       const { untilInterrupted } = await import("../adapters/system/interruption.ts");
       return untilInterrupted((interrupted) => overNodes((open) => work({ open, interrupted })));
     },
@@ -158,7 +158,7 @@ function withoutCause(error: unknown, secrets: Secrets): Error {
 function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandResult {
   return {
     exitCode: result.exitCode,
-    document: withoutSecrets(result.document, secrets.redactAnswer),
+    document: redactSecretsDeep(result.document, secrets.redactAnswer),
     text: (paint) => secrets.redactAnswer(result.text(paint)),
   };
 }

@@ -131,8 +131,8 @@ function addAsk(program: Command, run: ActionWrapper): void {
   const command = program.command("ask").description("ask many nodes for one fact, read-only").argument("<fact>", fact);
   withSelection(command).action(
     run(async (fleet, written: string, nodes: string[], options: SelectionFlags) => {
-      const { runAsk } = await import("../commands/nodes/ask.ts");
-      return fleet.overNodes((open) => runAsk({ ...fleet, open }, written, selectionFromFlags(nodes, options)));
+      const { runFactQuery } = await import("../commands/nodes/ask.ts");
+      return fleet.overNodes((open) => runFactQuery({ ...fleet, open }, written, selectionFromFlags(nodes, options)));
     }),
   );
 }

@@ -7,7 +7,7 @@ import { STEP_GATES } from "../registration/index.ts";
 import type { AnalysedStep } from "../shell-analysis/analyze-shell-step.ts";
 import { GENERATION_OPTION } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
-import { authorAndTime } from "./roster.ts";
+import { currentAuthorAndTime } from "./roster.ts";
 
 interface Guard {
   readonly generation?: number | null;
@@ -71,7 +71,12 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
     .action(
       run(async (fleet, id: string, { generation = null, reason }: Guard & { readonly reason: string }) => {
         const { runParcelWithdraw } = await import("../commands/parcels/parcel-edit.ts");
-        return runParcelWithdraw(fleet.editor, { id, reason, generation, ...(await authorAndTime(fleet, undefined)) });
+        return runParcelWithdraw(fleet.editor, {
+          id,
+          reason,
+          generation,
+          ...(await currentAuthorAndTime(fleet, undefined)),
+        });
       }),
     );
   addRegister(program, run);
@@ -100,7 +105,7 @@ function addRegister(program: Command, run: ActionWrapper): void {
         const allowed = allowances.filter((one) => flags[one.attributeName()] === true).map(({ flags: flag }) => flag);
         return runRegister(
           ports,
-          registrationOptions(id, { ...flags, allowed }, await authorAndTime(fleet, undefined)),
+          registrationOptions(id, { ...flags, allowed }, await currentAuthorAndTime(fleet, undefined)),
         );
       }),
     );

@@ -168,7 +168,12 @@ function addStatements(node: Command, run: ActionWrapper): void {
       run(async (fleet, name: string, options: Guard & { reason: string; recheck: string; by?: string }) => {
         const { runNodeDown } = await import("../commands/roster/node-statements.ts");
         const { generation = null } = options;
-        return runNodeDown(fleet.editor, { name, ...options, generation, ...(await authorAndTime(fleet, options.by)) });
+        return runNodeDown(fleet.editor, {
+          name,
+          ...options,
+          generation,
+          ...(await currentAuthorAndTime(fleet, options.by)),
+        });
       }),
     );
   node
@@ -197,7 +202,7 @@ function addAdopt(node: Command, run: ActionWrapper): void {
       run(async (fleet, name: string, options: Guard & { reason?: string; remove: boolean; by?: string }) => {
         const { runNodeAdopt } = await import("../commands/roster/node-statements.ts");
         const { generation = null, reason = "", remove } = options;
-        const author = await authorAndTime(fleet, options.by);
+        const author = await currentAuthorAndTime(fleet, options.by);
         return runNodeAdopt(fleet.editor, { name, reason, remove, generation, ...author });
       }),
     );
@@ -217,14 +222,14 @@ function addUnitStatement(node: Command, run: ActionWrapper, verb: "decline" | "
       run(async (fleet, name: string, unit: string, options: UnitFlags) => {
         const { runUnitStatement } = await import("../commands/roster/node-statements.ts");
         const { generation = null } = options;
-        const statement = { name, unit, ...options, generation, ...(await authorAndTime(fleet, options.by)) };
+        const statement = { name, unit, ...options, generation, ...(await currentAuthorAndTime(fleet, options.by)) };
         return runUnitStatement(fleet, verb, statement);
       }),
     );
 }
 
 /** Returns the author and timestamp to record with an operator's statement. */
-export async function authorAndTime(
+export async function currentAuthorAndTime(
   { clock, caller }: FleetContext,
   by: string | undefined,
 ): Promise<{ by: string; at: string }> {

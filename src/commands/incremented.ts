@@ -23,7 +23,7 @@ export async function isGenerationIncremented(
 }
 
 /** Drops `stale-generation` for a branch that incremented the generation before the base reached the same number. */
-export async function allowingSharedGeneration(
+export async function withoutSharedGenerationError(
   repository: Pick<Repository, "fleetFileEdits" | "status">,
   base: DesiredFiles,
   files: DesiredFiles,

@@ -2,7 +2,7 @@ import type { DesiredState } from "../desired/desired-state.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository } from "../ports/repository.ts";
 import { loadState } from "./load-state.ts";
-import { nextStepToMain } from "./next-step-to-main.ts";
+import { howToReachMainHint } from "./next-step-to-main.ts";
 import { type CommandResult, EXIT, refused } from "./result.ts";
 
 /** The desired state at the tip of the main branch. */
@@ -19,7 +19,7 @@ export async function loadMergedState(repository: Repository): Promise<MergedSta
   const files = main === null ? undefined : await repository.at(main.commit);
   if (main === null || files === undefined) {
     const message = "no main branch was found; rollcall runs only what is merged";
-    const way = nextStepToMain(await repository.status());
+    const way = howToReachMainHint(await repository.status());
     const hint =
       way === null
         ? "commit to the branch main, or fetch origin; to use another branch without a remote: git config init.defaultBranch NAME"
@@ -29,7 +29,7 @@ export async function loadMergedState(repository: Repository): Promise<MergedSta
   const state = loadState(files);
   if (!("exitCode" in state)) return { ...main, state, files };
   const isFixed = !("exitCode" in loadState(await repository.workingTree()));
-  const way = isFixed ? nextStepToMain(await repository.status()) : null;
+  const way = isFixed ? howToReachMainHint(await repository.status()) : null;
   if (way === null) return { ...state, exitCode: EXIT.refused };
   const message = `the files on ${main.branch} are not valid, and those here are`;
   return refused({ code: "main-invalid", message, hint: `next: ${way}` }, EXIT.refused);

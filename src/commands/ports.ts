@@ -30,7 +30,7 @@ export interface Ports {
   readonly signatures: SignatureVerifier;
   readonly recheck: Recheck;
   readonly clock: Clock;
-  readonly open: OpenRun;
+  readonly open: RunFactory;
   /**
    * Returns true once the process has been asked to stop. The run then records its results and ends before the next
    * node.
@@ -45,4 +45,4 @@ export interface Ports {
 }
 
 /** Opens a run that works on at most `parallel` nodes at a time. */
-export type OpenRun = (parallel: number) => RunContext;
+export type RunFactory = (parallel: number) => RunContext;

@@ -7,7 +7,7 @@ import { proofStatus } from "../plan/status/proof-status.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import { inheritedConfigs } from "../units/earlier-upgrades.ts";
-import { isStillRechecked } from "../units/index.ts";
+import { isWithinRecheckPeriod } from "../units/index.ts";
 import { PARCEL_KIND } from "../units/parcel.ts";
 
 interface Trust {
@@ -40,12 +40,12 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
       return components.some((one) => one !== undefined && isAsked(one));
     }
     const once = { registeredAt: registration?.at ?? null };
-    if (observedState === null) return isStillRechecked(once, null, now);
+    if (observedState === null) return isWithinRecheckPeriod(once, null, now);
     const targets = state.nodes.filter(({ name }) => targetsOf.get(unitId("parcel", id))?.has(name));
     return targets.some((node) => {
       const context = { observedState, ignores: () => undefined };
       const proof = proofStatus({ id: unitId("parcel", id), repeats: false }, digest, node, context);
-      return proof.kind !== "valid" || isStillRechecked(once, proof.proof.at, now);
+      return proof.kind !== "valid" || isWithinRecheckPeriod(once, proof.proof.at, now);
     });
   };
   // An upgrade also writes the configs of earlier ones, so their signatures must hold too.

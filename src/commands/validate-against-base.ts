@@ -1,7 +1,7 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { type FleetDraft, readFleet } from "../desired/draft.ts";
 import { changedPaths, checkGenerationIncremented } from "../desired/generation-fence.ts";
-import { parcelDirectory, parcelManifest } from "../desired/layout.ts";
+import { parcelDirectory, parcelManifestPath } from "../desired/layout.ts";
 import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { fileDiagnostic } from "../desired/problem-at.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
@@ -11,7 +11,7 @@ import { parseUnit } from "../model/unit.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Repository } from "../ports/repository.ts";
-import { allowingSharedGeneration } from "./incremented.ts";
+import { withoutSharedGenerationError } from "./incremented.ts";
 import { validateNewRegistrations } from "./parcels/new-registrations.ts";
 
 /** Returns the problems found by comparing a change with the base that it will be merged into. */
@@ -24,7 +24,7 @@ export async function validateAgainstBase(
 ): Promise<readonly Diagnostic[]> {
   const { files } = draft;
   const fences = [
-    ...(await allowingSharedGeneration(repository, base, files, checkGenerationIncremented(base, files))),
+    ...(await withoutSharedGenerationError(repository, base, files, checkGenerationIncremented(base, files))),
     ...checkRoleVersions(base, files),
     ...checkParcelsImmutable(base, files),
     ...validateNewRegistrations(base, draft),
@@ -49,7 +49,7 @@ async function signatures(
     ({ id }) => isRenamed || changed.some((path) => path.startsWith(parcelDirectory(id))),
   );
   return [...faults].map(([unit, { code, detail, hint }]) =>
-    fileDiagnostic(parcelManifest(parseUnit(unit)?.name ?? ""), { code, message: detail, hint: asSentence(hint) }),
+    fileDiagnostic(parcelManifestPath(parseUnit(unit)?.name ?? ""), { code, message: detail, hint: asSentence(hint) }),
   );
 }
 

@@ -137,7 +137,7 @@ export interface Node extends Omit<NodeTarget, "jump" | "connectTimeoutMs" | "st
   readonly claims: readonly { unit: string; digest: string; note: string; by: string; at: string }[];
   /** A request to take the node over from the fleet that managed it at time `at`, or null if there is none. */
   readonly adopt: { readonly reason: string; readonly by: string; readonly at: string } | null;
-  readonly down: DownVerdict | null;
+  readonly down: DownDeclaration | null;
 }
 
 /** A long-running interactive program on a node. */
@@ -156,7 +156,7 @@ export interface Agent {
 }
 
 /** Marks a node as known to be down. Rollouts skip the node, and `recheck` tests whether it is back. */
-export interface DownVerdict {
+export interface DownDeclaration {
   readonly reason: string;
   /** How to test whether the node is back: `reachable`, a port on its address such as `tcp:443`, or a URL. */
   readonly recheck: string;

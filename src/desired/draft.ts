@@ -2,7 +2,7 @@ import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Fleet } from "./desired-state.ts";
-import { FLEET_FILE, fileKind, roleManifest } from "./layout.ts";
+import { FLEET_FILE, fileKind, roleManifestPath } from "./layout.ts";
 import { withGroups } from "./node-groups.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import { readParcel } from "./parcels/read-parcel.ts";
@@ -124,7 +124,7 @@ function checkFleet(source: YamlSource): ValidationResult<Fleet> {
 
 /** Reads one role with its files. The result's `value` is null if the role is missing or invalid. */
 export function readRoleEntry(files: DesiredFiles, role: string): Read<RoleFile> {
-  const path = roleManifest(role);
+  const path = roleManifestPath(role);
   if (files.read(path) === undefined) return { value: null, diagnostics: [] };
   const { value: entry, diagnostics } = readCached(files, path, role, readManifest);
   if (entry === null) return { value: null, diagnostics };

@@ -1,5 +1,5 @@
 import { firstBytesOf } from "../model/file-content.ts";
-import { TEXT_LIMIT } from "../model/node/node-query.ts";
+import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
 import { withoutPrivateKeys } from "../model/secret/private-keys.ts";
 import { secretReason } from "../model/secret/secret.ts";
 import { hasJinja } from "../templates/jinja/template.ts";
@@ -44,7 +44,7 @@ export const checkPlaintextSecrets: ValidationRule = (draft) => {
   const keys = draft.files.paths.filter((path) => {
     const content = path.startsWith("host-roles/") && path.includes("/files/") ? draft.files.read(path) : undefined;
     const text =
-      content === undefined || content.size > TEXT_LIMIT
+      content === undefined || content.size > MAX_TEXT_BYTES
         ? ""
         : new TextDecoder().decode(firstBytesOf(content, content.size));
     return withoutPrivateKeys(text) !== text;

@@ -1,5 +1,5 @@
 import { type FileContent, firstBytesOf } from "../model/file-content.ts";
-import { FILE_LIMIT } from "./limits.ts";
+import { MAX_FILE_BYTES } from "./limits.ts";
 import type { ProblemText } from "./problem-at.ts";
 
 /** The first bytes of the placeholders that Git LFS and git-crypt store in git instead of a file's real content. */
@@ -21,7 +21,7 @@ export function gitPlaceholderProblem(path: string, content: FileContent): Probl
 }
 
 function beginsWith(content: FileContent, text: string): boolean {
-  if (content.size < text.length || content.size > FILE_LIMIT) return false;
+  if (content.size < text.length || content.size > MAX_FILE_BYTES) return false;
   const bytes = firstBytesOf(content, text.length);
   return Array.from(text).every((character, at) => bytes[at] === character.charCodeAt(0));
 }

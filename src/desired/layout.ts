@@ -31,7 +31,7 @@ export function profileFile(name: string): string {
   return `roster/profiles/${name}.yaml`;
 }
 
-export function roleManifest(role: string): string {
+export function roleManifestPath(role: string): string {
   return `host-roles/${role}.yaml`;
 }
 
@@ -44,7 +44,7 @@ export function parcelDirectory(parcel: string): string {
   return `parcels/${parcel}/`;
 }
 
-export function parcelManifest(parcel: string): string {
+export function parcelManifestPath(parcel: string): string {
   return `${parcelDirectory(parcel)}parcel.yaml`;
 }
 
@@ -53,7 +53,7 @@ export function registrationFile(parcel: string): string {
 }
 
 export function signatureFile(parcel: string): string {
-  return `${parcelManifest(parcel)}.sig`;
+  return `${parcelManifestPath(parcel)}.sig`;
 }
 
 /** Returns the role or parcel that a file belongs to, or null if it belongs to neither. */
@@ -68,8 +68,8 @@ export function unitOfFile(path: string): UnitId | null {
 /** Returns the path of a role's or parcel's manifest, or null for other kinds of unit. */
 export function manifestPathOfUnit(unit: string): string | null {
   const { kind, name = "" } = parseUnit(unit) ?? {};
-  if (kind === "role") return roleManifest(name);
-  return kind === "parcel" ? parcelManifest(name) : null;
+  if (kind === "role") return roleManifestPath(name);
+  return kind === "parcel" ? parcelManifestPath(name) : null;
 }
 
 const NAMED = [

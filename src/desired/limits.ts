@@ -1,7 +1,7 @@
 export const MIB = 1024 * 1024;
 
 /** The largest file that a role or a parcel can ship, in bytes. */
-export const FILE_LIMIT = 1024 * MIB;
+export const MAX_FILE_BYTES = 1024 * MIB;
 
 /** The most bytes of one role or parcel that cannot be streamed: small files, templates and unit files. */
 export const MEMORY_LIMIT = 256 * MIB;

@@ -12,7 +12,7 @@ export function cached<Key, Value>(
 }
 
 /** Assigns a number to each distinct object, so that a list of objects can serve as a short cache key. */
-export class IdentityKeys {
+export class ObjectIdRegistry {
   readonly #ids = new Map<unknown, number>();
 
   keyOf(things: readonly unknown[]): string {

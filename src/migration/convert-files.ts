@@ -11,7 +11,7 @@ import { findSecretReferences } from "../desired/rules/resource-problems.ts";
 import { IGNORED_FLEET_KEYS, itemPaths, yamlValueAtPath } from "../desired/schema/deprecated.ts";
 import { readYaml, type YamlSource } from "../desired/yaml/read-yaml.ts";
 import type { YamlValue } from "../desired/yaml/values.ts";
-import { HOLDER_SESSION } from "../model/node/terminals.ts";
+import { RESERVED_TMUX_SESSION } from "../model/node/terminals.ts";
 import { probe } from "../model/scalar.ts";
 import { parseUnit, unitId } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
@@ -159,7 +159,7 @@ function convertAgents(node: FileEditor, now: Date): void {
     if (node.get([...agent, "launch", "restart"]) === "no")
       node.set([...agent, "launch", "restart"], "never", "the new name of no");
   const declined = itemPaths(node.source, "declines").map((decline) => node.get([...decline, "unit"]));
-  for (const name of [HOLDER_SESSION, ...agents.map((agent) => node.get([...agent, "name"]))]) {
+  for (const name of [RESERVED_TMUX_SESSION, ...agents.map((agent) => node.get([...agent, "name"]))]) {
     const decline = {
       unit: unitId("agent", String(name)),
       reason: "never started before the upgrade",

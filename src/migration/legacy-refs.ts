@@ -3,7 +3,13 @@ import { objectReaderFor } from "../adapters/git/object-reader.ts";
 import { buildCommits, type NewCommit } from "../adapters/observed/build-commits.ts";
 import { CommitFiles } from "../adapters/observed/commit-files.ts";
 import { isKnownDead } from "../adapters/observed/holder-process.ts";
-import { describeLockHolder, epochOf, lockCommit, readLock, type SeenLock } from "../adapters/observed/lock-commit.ts";
+import {
+  describeLockHolder,
+  epochOf,
+  lockCommit,
+  type ObservedLock,
+  readLock,
+} from "../adapters/observed/lock-commit.ts";
 import {
   OBSERVED_REFS,
   type ObservedRefs,
@@ -35,7 +41,7 @@ const LEGACY_LOCK = "refs/rollcall/lock";
 interface RefSet {
   readonly refs: ObservedRefs;
   readonly tips: RefTips;
-  readonly lock: SeenLock;
+  readonly lock: ObservedLock;
 }
 
 export interface StoredState extends ObservedBranches<ObservedFiles> {

@@ -11,7 +11,7 @@ import { guardedEdit } from "../desired/edit/guarded-edit.ts";
 import { overlayWrites } from "../desired/edit/overlay.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { RefusedError } from "../kit/expected-error.ts";
-import { newerFileAmong } from "../model/observed/format-guard.ts";
+import { describeNewerFormatFile } from "../model/observed/format-guard.ts";
 import { UPDATE_HINT } from "../model/observed/stored-format.ts";
 import type { DesiredEditor, FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
@@ -41,7 +41,7 @@ export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<
   if (fleet.value === null) return validationResult(null, fleet.diagnostics);
   const hasHistory = (await repository.status(tree)).head !== null;
   const stored = hasHistory ? await fetchStoredState(directory, fleet.value.value.observedBranch) : null;
-  const newer = stored && newerFileAmong(stored.observed, []);
+  const newer = stored && describeNewerFormatFile(stored.observed, []);
   if (newer !== null) throw new RefusedError({ code: "record-newer", message: newer, hint: UPDATE_HINT });
   const legacy = stored !== null && (isLegacyState(stored.observed) || isLegacyState(stored.live)) ? stored : null;
   const files = needsConversion(tree, stored, legacy !== null) ? convertFiles(tree, { now }) : null;

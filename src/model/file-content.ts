@@ -15,7 +15,7 @@ export interface FileContent {
 }
 
 /** Content above this many bytes is streamed to the node instead of being embedded in the script. */
-export const INLINE_LIMIT = 256 * 1024;
+export const MAX_INLINE_BYTES = 256 * 1024;
 
 const CHUNK = 64 * 1024;
 

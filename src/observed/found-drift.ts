@@ -75,7 +75,7 @@ export function driftEventWrites(
   finder: Finder,
   now: Date,
 ): ObservedWrites {
-  const isKnown = alreadyLoggedIn(files, now);
+  const isKnown = createLoggedDriftMatcher(files, now);
   const unlogged = found.filter((one) => !isKnown(one));
   const writes = new Map<string, string | null>();
   for (const own of groupBy(unlogged, ({ unit, proof }) => segmentPath(unit, proof.unit_digest, SEGMENT)).values()) {
@@ -90,7 +90,7 @@ export function driftEventWrites(
 /**
  * Returns a predicate that tells whether the log already has this finding, or a later one for the same node and unit.
  */
-export function alreadyLoggedIn(files: ObservedFiles, now: Date): (found: FoundDrift) => boolean {
+export function createLoggedDriftMatcher(files: ObservedFiles, now: Date): (found: FoundDrift) => boolean {
   const newest = new Map<string, ReadonlyMap<string, string>>();
   return ({ at, node, unit, proof }) => {
     const path = segmentPath(unit, proof.unit_digest, SEGMENT);

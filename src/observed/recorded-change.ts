@@ -138,19 +138,19 @@ function stateAfter(before: NodeState | undefined, change: Extract<RecordedChang
 }
 
 /** A change that flags a marker as unreliable by setting its `visited_as`. */
-export type MarkerDoubt = Extract<RecordedChange, { kind: "marker" }>;
+export type MarkerInvalidation = Extract<RecordedChange, { kind: "marker" }>;
 
 /**
  * Flags the markers of nodes that used to have the address at which `visited` just answered, since that may be the same
  * machine. Machine ids are ignored because they can be cloned or regenerated. `addresses` has each node's current
  * address.
  */
-export function doubtfulMarkers(
+export function findUnreliableMarkers(
   { states, visitedAt }: Pick<WorkingState, "states" | "visitedAt">,
   { visited, unit, address }: Pick<Marker, "unit" | "address"> & { readonly visited: string },
   addresses: ReadonlyMap<string, string>,
-): readonly MarkerDoubt[] {
-  return [...(visitedAt.get(address) ?? [])].flatMap((node): MarkerDoubt[] => {
+): readonly MarkerInvalidation[] {
+  return [...(visitedAt.get(address) ?? [])].flatMap((node): MarkerInvalidation[] => {
     if (node === visited || addresses.get(node) === address) return [];
     const marker = states.get(node)?.markers.find((one) => one.unit === unit);
     if (marker?.address !== address || marker.visited_as === visited) return [];
@@ -159,7 +159,10 @@ export function doubtfulMarkers(
 }
 
 /** Returns the file writes for these doubts, skipping markers that a later visit has replaced. */
-export function markerDoubtWrites(files: ObservedFiles, doubts: readonly MarkerDoubt[]): ReadonlyMap<string, string> {
+export function markerInvalidationWrites(
+  files: ObservedFiles,
+  doubts: readonly MarkerInvalidation[],
+): ReadonlyMap<string, string> {
   const stillCurrent = doubts.filter(({ node, marker }) => {
     const now = readStoredNodeState(files, node)?.markers.find(({ unit }) => unit === marker.unit);
     return now !== undefined && markerId(now) === markerId(marker) && now.visited_as !== marker.visited_as;

@@ -53,7 +53,7 @@ export interface Forge extends RepositoryAdmin {
   settings(): Promise<forge.RepositorySettings>;
   /** Lists the names of an environment's secrets in sorted order. */
   environmentSecrets(environment: string): forge.ForgeResponse<readonly string[]>;
-  guard(branch: string): Promise<forge.BranchGuard>;
+  guard(branch: string): Promise<forge.EffectiveBranchProtection>;
 
   /** Starts a workflow by its file name. The request is never retried. */
   dispatch(workflow: string, ref: string, inputs: forge.WorkflowInputs): forge.ForgeResponse<forge.StartedRun>;

@@ -37,7 +37,11 @@ export function inlineSecretProblems(
 /**
  * Returns whether two declarations agree on every key that both set, ignoring the common keys and those in `merged`.
  */
-export function agreeExceptFor<R extends ResourceSpec>(one: R, other: R, ...merged: readonly (keyof R)[]): boolean {
+export function haveSameValuesExcept<R extends ResourceSpec>(
+  one: R,
+  other: R,
+  ...merged: readonly (keyof R)[]
+): boolean {
   return (Object.keys(one) as (keyof R)[])
     .filter(
       (key) => !(key in commonKeys) && !merged.includes(key) && one[key] !== undefined && other[key] !== undefined,

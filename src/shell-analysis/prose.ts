@@ -1,5 +1,5 @@
 import { findKnownProgram } from "./programs/catalogue.ts";
-import { isBuiltin, missingInSh } from "./shell/builtins.ts";
+import { isBashOnlyBuiltin, isBuiltin } from "./shell/builtins.ts";
 import { type StepJudgement, stepJudgement } from "./verdict.ts";
 
 /** Matches English words that are common in sentences and rare in commands. */
@@ -113,7 +113,7 @@ function isSentence(bare: string): boolean {
 const isProgram = (head: string): boolean =>
   findKnownProgram(head.replace(/^.*\//, "")) !== undefined ||
   isBuiltin(head) ||
-  missingInSh(head) ||
+  isBashOnlyBuiltin(head) ||
   /^[A-Z][a-z]+-[A-Z]/.test(head); // This matches a PowerShell cmdlet.
 const isPlain = (word: string): boolean => /^[\p{L}'’][\p{L}'’-]*$/u.test(word);
 const isAscii = (text: string): boolean => [...text].every((letter) => letter < "\u0080");

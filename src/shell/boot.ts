@@ -1,4 +1,4 @@
-import { type ScriptSetting, wrapNodeScript } from "./script.ts";
+import { type NodeScriptOptions, wrapNodeScript } from "./script.ts";
 
 /** How long a node may take to finish booting once sshd answers. */
 export const BOOT_SECONDS = 300;
@@ -9,6 +9,6 @@ export const IS_BOOTING = "systemctl is-system-running 2>/dev/null | grep -qE '^
 /** The name of the output section that is present while the node is still booting. */
 export const BOOTING = "booting";
 
-export function bootScript(setting: ScriptSetting): string {
+export function bootScript(setting: NodeScriptOptions): string {
   return wrapNodeScript(`if ${IS_BOOTING}; then rc_section ${BOOTING}; fi`, setting);
 }

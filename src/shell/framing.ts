@@ -34,7 +34,7 @@ export interface FrameReader {
  * The text that the login shell prints before it starts /bin/sh, which distinguishes login failures from script
  * failures.
  */
-export const GREETING = "rollcall-login-shell";
+export const LOGIN_SHELL_MARKER = "rollcall-login-shell";
 
 /** The maximum length of a mark's line, in characters. */
 const LONGEST_MARK = 200;
@@ -92,7 +92,7 @@ export function frameReader(boundary: string, onStep: (index: number) => void = 
         const end = at === -1 ? -1 : endOfMark(rest, at + mark.length);
         const settled = at === -1 ? Math.max(0, rest.length - mark.length + 1) : at;
         if (begun) section?.push(rest.slice(0, settled));
-        else greeted ||= (at === -1 ? rest : rest.slice(0, at)).includes(GREETING);
+        else greeted ||= (at === -1 ? rest : rest.slice(0, at)).includes(LOGIN_SHELL_MARKER);
         if (end === -1) {
           rest = rest.slice(settled);
           return;

@@ -1,6 +1,6 @@
 import type { NodeTarget } from "../model/node/node.ts";
 import type { OutcomeCode } from "../model/node/node-outcome.ts";
-import { type Frame, GREETING } from "./framing.ts";
+import { type Frame, LOGIN_SHELL_MARKER } from "./framing.ts";
 import { latin1ToText } from "./text.ts";
 
 /** The result of sending one script to a node. */
@@ -30,7 +30,7 @@ export interface ReplyFailure {
  * it.
  */
 export function loginCommand(become: NodeTarget["become"]): string {
-  return `echo ${GREETING}; exec ${become === "sudo" ? "sudo -n -- " : ""}/bin/sh -s`;
+  return `echo ${LOGIN_SHELL_MARKER}; exec ${become === "sudo" ? "sudo -n -- " : ""}/bin/sh -s`;
 }
 
 /**

@@ -1,30 +1,30 @@
-import { type NodeFacts, OUTPUT_LIMIT } from "../model/node/node-facts.ts";
+import { MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../model/node/node-facts.ts";
 import type { ChangeRequest } from "../model/node/node-operation.ts";
-import { type NodeQueries, TEXT_LIMIT } from "../model/node/node-query.ts";
+import { MAX_TEXT_BYTES, type NodeQueries } from "../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../model/node/rollback-state.ts";
 import { renderChange } from "./change-script.ts";
 import { MAX_LOG_BYTES } from "./library.ts";
 import { operationFunctions } from "./operations/index.ts";
 import { parseIdentity, renderIdentity } from "./queries/identity.ts";
 import { parseQueries, renderQueries } from "./queries/index.ts";
-import { type ScriptSetting, wrapNodeScript } from "./script.ts";
+import { type NodeScriptOptions, wrapNodeScript } from "./script.ts";
 import { parseRunningInvocations, withRestartedServices } from "./services/health-wait.ts";
 import { renderConfirm } from "./undo/guard-script.ts";
 
 /** Returns the read-only script that runs all queries of a node in one round trip. */
-export function observeScript(queries: NodeQueries, setting: ScriptSetting): string {
+export function observeScript(queries: NodeQueries, setting: NodeScriptOptions): string {
   return wrapNodeScript(observation(queries), setting);
 }
 
 /** Returns the script that claims a node, runs the steps and repeats the queries, in one round trip. */
-export function changeScript(request: ChangeRequest, setting: ScriptSetting): string {
+export function changeScript(request: ChangeRequest, setting: NodeScriptOptions): string {
   const functions = operationFunctions(request.steps.flatMap((step) => step.operations));
   const change = renderChange(request, observation(request.queries));
   return wrapNodeScript(`${functions}\n${change}`, setting);
 }
 
 /** Returns the script that confirms a visit's changes, so that the node does not roll them back. */
-export function confirmScript(visit: ConfirmedVisit, setting: ScriptSetting): string {
+export function confirmScript(visit: ConfirmedVisit, setting: NodeScriptOptions): string {
   return wrapNodeScript(renderConfirm(visit), setting);
 }
 
@@ -55,8 +55,8 @@ export function maxReplyBytes({ packages, paths, units, texts, checks, probes = 
     BASE_BYTES +
     names.reduce((sum, name) => sum + name.length * BYTES_PER_NAME_CHARACTER + BYTES_PER_ENTRY, 0) +
     units.length * BYTES_PER_UNIT +
-    (texts.length + probes.length) * TEXT_LIMIT +
-    checks.length * (2 * OUTPUT_LIMIT + BYTES_PER_ENTRY) +
+    (texts.length + probes.length) * MAX_TEXT_BYTES +
+    checks.length * (2 * MAX_CHECK_OUTPUT_BYTES + BYTES_PER_ENTRY) +
     steps * (MAX_LOG_BYTES * 2 + BYTES_PER_ENTRY)
   );
 }

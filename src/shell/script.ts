@@ -3,7 +3,7 @@ import { openFrame } from "./framing.ts";
 import portableTools from "./portable-tools.sh";
 
 /** The settings that every node script needs, regardless of its content. */
-export interface ScriptSetting {
+export interface NodeScriptOptions {
   /** The frame boundary: 32 hexadecimal digits from a secure random source, new for each request. */
   readonly boundary: string;
   /** The node's state directory. Tests override the default. */
@@ -23,7 +23,7 @@ const BASH_READS_AT_ONCE = `{ [ -z "\${BASH_VERSION-}" ] || eval "$(cat)"; }\n`;
  * Wraps a body into a complete script for `/bin/sh -s`. The script is one brace group, so nothing runs if the stream is
  * truncated. It first closes stdin, so that no child can consume the rest of the script.
  */
-export function wrapNodeScript(body: string, setting: ScriptSetting): string {
+export function wrapNodeScript(body: string, setting: NodeScriptOptions): string {
   const script = `{ main() {
 exec </dev/null
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin

@@ -5,7 +5,7 @@ import { loadDesired } from "../desired/load-desired.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { HOLDER_SESSION } from "../model/node/terminals.ts";
+import { RESERVED_TMUX_SESSION } from "../model/node/terminals.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import {
@@ -26,7 +26,7 @@ import { unitTarget } from "./unit-target.ts";
 export const AGENT_KIND: UnitKind = {
   name: "agent",
   releases: true,
-  base: HOLDER_SESSION,
+  base: RESERVED_TMUX_SESSION,
   earlier: {
     files: filesOfAgent,
     digest: digestIn,
@@ -74,9 +74,9 @@ function groupsOf(state: DesiredState): ReadonlyMap<string, Group> {
   const having = state.nodes.filter(({ agents }) => agents.length > 0);
   const placed = having.flatMap((node) => [null, ...node.agents].map((agent) => ({ node, agent })));
   const byName = groupBy(placed, ({ agent }) => nameOf(agent));
-  const names = [...byName.keys()].filter((name) => name !== HOLDER_SESSION).sort();
+  const names = [...byName.keys()].filter((name) => name !== RESERVED_TMUX_SESSION).sort();
   const groups = new Map(
-    (having.length === 0 ? [] : [HOLDER_SESSION, ...names]).map((name) => [
+    (having.length === 0 ? [] : [RESERVED_TMUX_SESSION, ...names]).map((name) => [
       name,
       groupOf(byName.get(name) ?? [], state.fleet),
     ]),
@@ -92,7 +92,7 @@ function groupOf(placed: readonly { readonly node: Node; readonly agent: Agent |
 }
 
 function nameOf(agent: Agent | null): string {
-  return agent?.name ?? HOLDER_SESSION;
+  return agent?.name ?? RESERVED_TMUX_SESSION;
 }
 
 function writtenOf(agent: Agent | null, fleet: Fleet): readonly RawResource[] {
@@ -122,7 +122,7 @@ function unitOf({ agents, targets, digest }: Group, { rollout, defaults }: Fleet
     confirmWaitMs: defaults.confirmWaitMs,
     ...(agent === null ? { rollback: "it leaves a node with its last agent" } : { independent: true }),
     targets,
-    requires: agent === null ? [] : [unitId("agent", HOLDER_SESSION)],
+    requires: agent === null ? [] : [unitId("agent", RESERVED_TMUX_SESSION)],
   };
 }
 
@@ -171,7 +171,7 @@ function conduct(agent: Agent | null, fleet: Fleet): ApplicableUnit {
   return {
     name: ownerOf(unitId("agent", nameOf(agent))),
     mode: "enforce",
-    requires: agent === null ? [] : [ownerOf(unitId("agent", HOLDER_SESSION))],
+    requires: agent === null ? [] : [ownerOf(unitId("agent", RESERVED_TMUX_SESSION))],
     onRelease: "remove",
     ...(agent === null ? {} : { independent: true }),
     resources: declareAgentResources(agent, writtenOf(agent, fleet)),

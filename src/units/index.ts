@@ -2,10 +2,10 @@ import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { ownerOf } from "../model/unit.ts";
 import type { Assignment, Declaration, Unit } from "./contract.ts";
 import { UNIT_KIND_CATALOGUE } from "./kinds.ts";
-import { type KnownNodes, withReleaseTargets } from "./leaving.ts";
+import { type NodeMarkersAndReports, withReleaseTargets } from "./leaving.ts";
 
 /** Returns all units of a fleet in run order, ending with undeclared units that some node must still release. */
-export function unitsOf(state: DesiredState, observedState: KnownNodes): readonly Unit[] {
+export function unitsOf(state: DesiredState, observedState: NodeMarkersAndReports): readonly Unit[] {
   const declared = UNIT_KIND_CATALOGUE.flatMap((kind) => kind.units(state));
   const units = withReleaseTargets(declared, state, observedState);
   const retired = new Set(state.nodes.flatMap(({ name, inactive }) => (inactive === "retired" ? name : [])));
@@ -24,7 +24,7 @@ const READ_FOR_MS = 30 * 24 * 3_600_000;
  * Returns whether an assignment is still checked on a node. Parcels are rechecked for 30 days after `provedAt`, or
  * after their registration if that is null.
  */
-export function isStillRechecked(
+export function isWithinRecheckPeriod(
   { registeredAt }: Pick<Assignment, "registeredAt">,
   provedAt: string | null,
   now: Date,

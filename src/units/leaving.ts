@@ -14,7 +14,7 @@ import { UNIT_KIND_CATALOGUE, unitKindOf } from "./kinds.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /** The markers and latest reports of all nodes. */
-export type KnownNodes = Pick<ObservedState, "states" | "reports">;
+export type NodeMarkersAndReports = Pick<ObservedState, "states" | "reports">;
 
 /**
  * Adds release targets for nodes that no longer should have a unit, and appends the undeclared units that some node
@@ -23,7 +23,7 @@ export type KnownNodes = Pick<ObservedState, "states" | "reports">;
 export function withReleaseTargets(
   units: readonly Unit[],
   state: DesiredState,
-  observedState: KnownNodes,
+  observedState: NodeMarkersAndReports,
 ): readonly Unit[] {
   const leaving = leavingByUnit(units, state, observedState);
   const present = units.map((unit) => ({
@@ -45,7 +45,7 @@ function placeOf(unit: string): string {
 function leavingByUnit(
   units: readonly Unit[],
   state: DesiredState,
-  observedState: KnownNodes,
+  observedState: NodeMarkersAndReports,
 ): Map<string, UnitTarget[]> {
   const leaving = new Map<string, UnitTarget[]>();
   const hasOnlyItsRoles = rolesAlone(state, observedState);
@@ -71,7 +71,7 @@ function leavingByUnit(
 }
 
 /** Returns a fast test for the common case that a node has nothing except its assigned roles. */
-function rolesAlone({ roles }: DesiredState, { states, reports }: KnownNodes): (node: Node) => boolean {
+function rolesAlone({ roles }: DesiredState, { states, reports }: NodeMarkersAndReports): (node: Node) => boolean {
   /** Caches the unit ids for each list of roles, which many nodes share. */
   const asked = new Map<readonly string[], ReadonlySet<string>>();
   return (node) => {

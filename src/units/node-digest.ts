@@ -4,7 +4,7 @@ import { anonymize } from "../kit/anonymize.ts";
 import { cached } from "../kit/cached.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { TEXT_LIMIT } from "../model/node/node-query.ts";
+import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
 import type { DeclaredResource, SecretValues } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
 import { bindResource } from "../resources/marked-secrets.ts";
@@ -24,7 +24,7 @@ export function roleNodeDigest(role: Role, node: Node): string {
  * Returns a role's node digest without the node's name and address, so that otherwise identical nodes get the same
  * value.
  */
-export function anonymousDigest(role: Role, node: Node): string {
+export function digestWithoutNodeIdentity(role: Role, node: Node): string {
   if (role.rendering === undefined) return digestOf(role, () => nodeTemplateScope({ ...node, name: "", address: "" }));
   if (!role.resources.some(({ isOwn }) => isOwn)) return roleNodeDigest(role, node);
   return sha256Hex(
@@ -40,7 +40,9 @@ export function anonymousDigest(role: Role, node: Node): string {
  */
 function anonymousPart({ spec, content }: DeclaredResource, node: Node): string {
   const text =
-    content === null || content.size > TEXT_LIMIT ? (content?.sha256 ?? "") : new TextDecoder().decode(content.bytes());
+    content === null || content.size > MAX_TEXT_BYTES
+      ? (content?.sha256 ?? "")
+      : new TextDecoder().decode(content.bytes());
   const type = resourceType(spec.type);
   const fields = stableJson({ ...spec, content: undefined });
   return stableJson([

@@ -1,7 +1,7 @@
 import type { DesiredState, Fleet, Node, Role } from "../desired/desired-state.ts";
 import { readDraft, readRoleEntry } from "../desired/draft.ts";
 import { findDeletedRoles, restoredRole, withoutRole } from "../desired/edit/revert-role.ts";
-import { roleFilesDirectory, roleManifest } from "../desired/layout.ts";
+import { roleFilesDirectory, roleManifestPath } from "../desired/layout.ts";
 import { roleContentDigest, roleDigest } from "../desired/roles/role-digest.ts";
 import { BASE_ROLE, roleNamesOf, rolesOf } from "../desired/roles/roles-of.ts";
 import { resourceAppliesToNode } from "../desired/selectors.ts";
@@ -14,14 +14,14 @@ import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
 import { CONTINUOUS_UNIT_DEFAULTS } from "./continuous-unit-defaults.ts";
 import type { Assignment, Unit, UnitKind, UnitReverter, UnitTarget } from "./contract.ts";
-import { anonymousDigest, roleNodeDigest } from "./node-digest.ts";
+import { digestWithoutNodeIdentity, roleNodeDigest } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /**
  * Reverts a role's manifest and files. A deleted role is restored without nodes; an operator decides which get it back.
  */
 const EARLIER_ROLE: UnitReverter = {
-  files: (name) => [roleManifest(name), roleFilesDirectory(name)],
+  files: (name) => [roleManifestPath(name), roleFilesDirectory(name)],
   digest(name, files) {
     const role = readRoleEntry(files, name).value?.value;
     return role === undefined ? null : roleDigest(role);
@@ -32,7 +32,7 @@ const EARLIER_ROLE: UnitReverter = {
   },
   nodes: (name, files) => readDraft(files).nodes.flatMap(({ stem, value }) => (value.roles.includes(name) ? stem : [])),
   restored(name, then, now) {
-    if (then.read(roleManifest(name)) === undefined) return withoutRole(name, now);
+    if (then.read(roleManifestPath(name)) === undefined) return withoutRole(name, now);
     const { names } = readDraft(now);
     const had = readDraft(then).nodes.filter(({ stem, value }) => value.roles.includes(name) && names.nodes.has(stem));
     const retired = findDeletedRoles(name, then, now);
@@ -68,7 +68,7 @@ function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
   const key = `${digest} ${healthWaitMs} ${healthTimeoutMs}`;
   const made = known.get(key) ?? {
     ...newAssignment(role, digest, healthWaitMs, healthTimeoutMs),
-    anonymousDigest: anonymousDigest(role, node),
+    anonymousDigest: digestWithoutNodeIdentity(role, node),
   };
   known.set(key, made);
   return made;
@@ -103,7 +103,7 @@ function roleUnits(state: DesiredState): Unit[] {
     // Values may be swapped between nodes, so the spec of a Jinja role includes which node gets which result.
     const asked =
       role.byNode === undefined
-        ? nodes.map((node) => anonymousDigest(roleOnNode(role, node, state), node))
+        ? nodes.map((node) => digestWithoutNodeIdentity(roleOnNode(role, node, state), node))
         : targets.map(({ node, digest }) => `${node}=${digest}`);
     return unitOf(role, sha256Hex([...new Set(asked)].sort().join(" ")), targets, state.fleet);
   });

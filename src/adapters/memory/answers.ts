@@ -6,7 +6,13 @@ import {
   UNKNOWN_UNIT,
   type UnitFact,
 } from "../../model/node/node-facts.ts";
-import { type NodeQueries, type PathQuery, TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-query.ts";
+import {
+  MAX_TEXT_BYTES,
+  type NodeQueries,
+  type PathQuery,
+  type UnitName,
+  unitKey,
+} from "../../model/node/node-query.ts";
 import type { ProbeAnswers, ProbeQuery } from "../../model/node/probe.ts";
 import { probeKey } from "../../model/node/probe.ts";
 import type { StepText } from "../../model/node/step.ts";
@@ -16,7 +22,7 @@ import type { LoadedUnit, MemoryNode, UnitRuntime } from "../../simulation/memor
 import { packageFact } from "../../simulation/packages/packages.ts";
 import { findUnit, isReferenced, needsReload, unitFileState } from "../../simulation/units/unit-lookup.ts";
 import { containerReportOf } from "../../simulation/upgrades/containers.ts";
-import { terminalsOf } from "./terminals.ts";
+import { listTerminalSessions } from "./terminals.ts";
 
 /** Answers queries about an in-memory node. The only side effect is storing the payloads sent with the queries. */
 export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts {
@@ -42,7 +48,7 @@ export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts
         isHealth ? healthFact(node, step) : checkFact(node, key, step),
       ]),
     ),
-    terminals: queries.terminals ? terminalsOf(node) : null,
+    terminals: queries.terminals ? listTerminalSessions(node) : null,
     ...(queries.probes === undefined ? {} : { probes: probeAnswers(node, queries.probes) }),
     pending: new Map(node.pending),
     fence: node.fence,
@@ -81,7 +87,7 @@ function textAt(node: MemoryNode, path: string): Uint8Array | null {
   const accounts = accountFile(node, path);
   if (accounts !== undefined) return new TextEncoder().encode(accounts);
   const entry = node.files.get(path) ?? node.assumed.get(path);
-  if (entry?.type !== "file" || !entry.readable || entry.content.size > TEXT_LIMIT) return null;
+  if (entry?.type !== "file" || !entry.readable || entry.content.size > MAX_TEXT_BYTES) return null;
   return entry.content.bytes();
 }
 

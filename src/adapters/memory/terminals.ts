@@ -1,9 +1,14 @@
 import { parseEnvironmentFile } from "../../kit/environment-file/environment-file.ts";
-import { HOLDER_SESSION, TERMINALS_SERVICE, type TerminalSession, type Terminals } from "../../model/node/terminals.ts";
+import {
+  RESERVED_TMUX_SESSION,
+  TERMINALS_SERVICE,
+  type TerminalSession,
+  type Terminals,
+} from "../../model/node/terminals.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
 /** Lists a node's terminal sessions: one for each running agent, plus any that rollcall did not create. */
-export function terminalsOf(node: MemoryNode): Terminals {
+export function listTerminalSessions(node: MemoryNode): Terminals {
   const holder = node.runtime.get(TERMINALS_SERVICE);
   if (holder?.activeState !== "active") return { server: "off", sessions: [] };
   const nobody = { fleet: "", projection: "", attached: 0 };
@@ -14,7 +19,7 @@ export function terminalsOf(node: MemoryNode): Terminals {
   });
   return {
     server: "on",
-    sessions: [{ ...nobody, name: HOLDER_SESSION, run: holder.invocation }, ...own, ...node.strangers],
+    sessions: [{ ...nobody, name: RESERVED_TMUX_SESSION, run: holder.invocation }, ...own, ...node.strangers],
   };
 }
 

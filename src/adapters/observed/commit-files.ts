@@ -75,6 +75,6 @@ export class CommitFiles {
 }
 
 /** Returns only the writes that would change a file. */
-export function changedWrites(files: ObservedFiles, requested: ObservedWrites): ObservedWrites {
+export function dropNoOpWrites(files: ObservedFiles, requested: ObservedWrites): ObservedWrites {
   return new Map([...requested].filter(([path, text]) => (files.read(path) ?? null) !== text));
 }

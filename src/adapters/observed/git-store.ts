@@ -1,5 +1,5 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
-import { branchFormat, newerFileAmong, withBranchFormat } from "../../model/observed/format-guard.ts";
+import { branchFormat, describeNewerFormatFile, withBranchFormat } from "../../model/observed/format-guard.ts";
 import type { LockRecord } from "../../model/observed/lock-record.ts";
 import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
 import type { Clock } from "../../ports/clock.ts";
@@ -19,14 +19,14 @@ import { parentsOf } from "../git/git-objects.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
 import { objectReaderFor } from "../git/object-reader.ts";
 import { buildCommits, type NewCommit } from "./build-commits.ts";
-import { CommitFiles, changedWrites } from "./commit-files.ts";
+import { CommitFiles, dropNoOpWrites } from "./commit-files.ts";
 import { GitHeldLock, type LockPorts, releasedLockRecord } from "./held-lock.ts";
 import { isKnownDead } from "./holder-process.ts";
-import { epochOf, lockCommit, lockHolder, newLock, readLock, type SeenLock } from "./lock-commit.ts";
+import { epochOf, lockCommit, lockHolder, newLock, type ObservedLock, readLock } from "./lock-commit.ts";
 import { checkLockAvailability } from "./lock-state.ts";
 import { createMutex } from "./mutex.ts";
 import { type RefChange, type RefNames, type RefTips, refNames } from "./observed-refs.ts";
-import { type LostRace, retryLostRaces } from "./push-retry.ts";
+import { type ConcurrentRefUpdate, retryOnConcurrentUpdate } from "./push-retry.ts";
 import { observedRefs } from "./remote-refs.ts";
 import { SignedBranches, type StateSigning, UNSIGNED } from "./signed-branches.ts";
 
@@ -132,7 +132,7 @@ async function readTrustedFiles(
 async function writeBranch(ports: StorePorts, branchWrite: BranchWrite): Promise<WriteResult> {
   const objection = await ports.signed.objection();
   if (objection !== null) return objection;
-  return retryLostRaces<WriteResult>((attempt) =>
+  return retryOnConcurrentUpdate<WriteResult>((attempt) =>
     tryToWrite(ports, branchWrite, attempt === 1 ? ports.refs.known() : null),
   );
 }
@@ -145,7 +145,7 @@ async function tryToWrite(
   ports: StorePorts,
   branchWrite: BranchWrite,
   known: RefTips | null,
-): Promise<WriteResult | LostRace> {
+): Promise<WriteResult | ConcurrentRefUpdate> {
   const { directory, refs, clock, parts, signed } = ports;
   const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
   if (fetched.kind === "failed") return fetched;
@@ -156,7 +156,7 @@ async function tryToWrite(
   if (isLost && !isLast) return { kind: "lock-lost", by: own.lost };
   const files = await readTrustedFiles(ports, branchWrite.target, tips);
   const writes = writesOf(branchWrite, files);
-  const newer = newerFileAmong(files, writes.keys());
+  const newer = describeNewerFormatFile(files, writes.keys());
   if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
   const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
   const isOutdone = (files.foreign ?? []).length > 0;
@@ -181,7 +181,7 @@ async function tryToWrite(
 }
 
 function writesOf({ target, edit }: BranchWrite, files: ObservedFiles): ObservedWrites {
-  return changedWrites(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
+  return dropNoOpWrites(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
 }
 
 interface Renewal {
@@ -234,7 +234,7 @@ async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockRe
   const objection = await ports.signed.objection();
   if (objection !== null) return { ...objection, kind: "refused" };
   let meant: string | null = null;
-  const answer = await retryLostRaces<LockResult | GitRefusal>(async (attempt) => {
+  const answer = await retryOnConcurrentUpdate<LockResult | GitRefusal>(async (attempt) => {
     const known = attempt === 1 ? ports.refs.known() : null;
     const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
     if (fetched.kind === "failed") return fetched;
@@ -249,7 +249,7 @@ async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockRe
   return answer.kind === "failed" ? { ...answer, kind: "refused" } : answer;
 }
 
-function tokenOf(seen: SeenLock): string | null {
+function tokenOf(seen: ObservedLock): string | null {
   return seen.kind === "record" ? (seen.record.token ?? seen.record.run_id) : null;
 }
 
@@ -257,7 +257,7 @@ function tokenOf(seen: SeenLock): string | null {
  * Tries once to acquire the lock. It succeeds only if the observed-state branches are still at `tips`, so the caller
  * does not need to fetch them again.
  */
-async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, seen: SeenLock) {
+async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, seen: ObservedLock) {
   const { directory, refs, clock } = ports;
   const now = clock.now();
   const dead = seen.kind === "record" && isKnownDead(seen.record.process);

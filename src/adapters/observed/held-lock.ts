@@ -6,7 +6,7 @@ import { onForcedStop } from "../system/interruption.ts";
 import { buildCommits } from "./build-commits.ts";
 import { describeLockHolder, leaseExpiry, lockCommit, readLock } from "./lock-commit.ts";
 import type { ObservedRefs } from "./observed-refs.ts";
-import { retryLostRaces } from "./push-retry.ts";
+import { retryOnConcurrentUpdate } from "./push-retry.ts";
 
 /** The dependencies that a held lock shares with its store. */
 export interface LockPorts {
@@ -145,7 +145,7 @@ export class GitHeldLock implements HeldLock {
 
   async #put(change: (record: LockRecord) => LockRecord): Promise<Put> {
     const { directory, refs, clock } = this.#ports;
-    return retryLostRaces<Put>(async (attempt) => {
+    return retryOnConcurrentUpdate<Put>(async (attempt) => {
       // The first attempt skips the fetch, because the ref has usually not moved.
       const own = attempt === 1 ? null : await this.#asFetched();
       if (own !== null) return own;

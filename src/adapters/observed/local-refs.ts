@@ -16,7 +16,7 @@ import {
 /** Stores the observed-state refs in the local repository, for a fleet without a remote. */
 export function localRefs(directory: string, names: RefNames): RefStorage {
   return {
-    fetch: async () => ({ kind: "fetched", tips: await tipsOf(directory, names) }),
+    fetch: async () => ({ kind: "fetched", tips: await readRefTips(directory, names) }),
     swap: (changes) => swap(directory, names, changes),
   };
 }
@@ -29,10 +29,10 @@ async function swap(directory: string, names: RefNames, changes: readonly RefCha
   const words = ["-c", "core.logAllRefUpdates=false", "update-ref", "--stdin"];
   const answer = await runGit(directory, words, { input: ["start", ...lines, "prepare", "commit", ""].join("\n") });
   if (answer.code === 0) return { kind: "swapped" } as const;
-  return interpretFailedSwap(changes, answer, await tipsOf(directory, names), "");
+  return interpretFailedSwap(changes, answer, await readRefTips(directory, names), "");
 }
 
-export async function tipsOf(directory: string, names: RefNames): Promise<RefTips> {
+export async function readRefTips(directory: string, names: RefNames): Promise<RefTips> {
   const reader = objectReaderFor(directory);
   const ids = Object.entries(names).map(
     async ([ref, name]) => [ref, (await reader.ask("info", name))?.id ?? null] as const,

@@ -7,14 +7,14 @@ import type { NewCommit } from "./build-commits.ts";
 import { identifyOwnProcess } from "./holder-process.ts";
 
 /** The parsed content of the `observed-lock` branch. */
-export type SeenLock =
+export type ObservedLock =
   | { readonly kind: "absent" }
   | { readonly kind: "record"; readonly record: LockRecord }
   /** The lock was edited by hand or written by a newer rollcall. `epoch` is 0 if it cannot be recovered. */
   | { readonly kind: "damaged"; readonly epoch: number };
 
 /** Reads the lock record, which is stored as the message of a commit with no files and no parents. */
-export async function readLock(directory: string, commit: string | null): Promise<SeenLock> {
+export async function readLock(directory: string, commit: string | null): Promise<ObservedLock> {
   if (commit === null) return { kind: "absent" };
   const text = (await commitText(directory, commit)).toString("utf8");
   const json = jsonOf(text.slice(text.indexOf("\n\n") + 2));
@@ -56,19 +56,19 @@ export function leaseExpiry(now: Date, leaseMs: number): string {
 }
 
 /** Returns the holder of the lock, or null if the lock is free. */
-export function lockHolder(seen: SeenLock): LockHolder | null {
+export function lockHolder(seen: ObservedLock): LockHolder | null {
   if (seen.kind === "damaged") return { runId: "", until: "" };
   if (seen.kind === "absent" || seen.record.holder === null) return null;
   return { runId: seen.record.run_id, until: seen.record.expires_at };
 }
 
-export function epochOf(seen: SeenLock): number {
+export function epochOf(seen: ObservedLock): number {
   if (seen.kind === "absent") return 0;
   return seen.kind === "record" ? seen.record.epoch : seen.epoch;
 }
 
 /** Returns a short, human-readable description of the lock's holder. */
-export function describeLockHolder(seen: SeenLock): string {
+export function describeLockHolder(seen: ObservedLock): string {
   if (seen.kind === "absent") return "nobody, its branch was deleted";
   if (seen.kind === "damaged") return "unknown, the lock's record cannot be read";
   const { holder, run_id, taken_at } = seen.record;

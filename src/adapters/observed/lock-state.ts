@@ -1,6 +1,6 @@
 import type { LockRecord } from "../../model/observed/lock-record.ts";
 import type { LockRequest, LockResult } from "../../ports/observed-store.ts";
-import { describeLockHolder, type SeenLock } from "./lock-commit.ts";
+import { describeLockHolder, type ObservedLock } from "./lock-commit.ts";
 
 export type LockAvailability =
   | { readonly kind: "free"; readonly tookOver: string | null }
@@ -16,7 +16,7 @@ const TAKE_OVER = 'rollcall reconcile --take-over-lock --reason "…"';
  * exited.
  */
 export function checkLockAvailability(
-  seen: SeenLock,
+  seen: ObservedLock,
   request: Pick<LockRequest, "leaseMs" | "takeOver" | "runId">,
   now: Date,
   dead: boolean,
@@ -45,7 +45,7 @@ export function checkLockAvailability(
   return ahead > longest + CLOCK_TOLERANCE ? wrongClock(record, now) : locked(seen, record);
 }
 
-function locked(seen: SeenLock, record: LockRecord): LockAvailability {
+function locked(seen: ObservedLock, record: LockRecord): LockAvailability {
   return {
     kind: "refused",
     code: "locked",

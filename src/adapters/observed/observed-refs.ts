@@ -1,6 +1,6 @@
 import { classifyGitFailure, type GitRefusal } from "../git/git-remote.ts";
 import type { GitResult } from "../git/start-git.ts";
-import type { LostRace } from "./push-retry.ts";
+import type { ConcurrentRefUpdate } from "./push-retry.ts";
 
 /** The three git refs that hold observed state. */
 export const OBSERVED_REFS = ["observed", "live", "lock"] as const;
@@ -16,7 +16,7 @@ export interface RefChange {
 }
 
 /** The result of an atomic ref update. `raced` means that a ref had moved and nothing was written. */
-export type RefSwapResult = { readonly kind: "swapped" } | LostRace | GitRefusal;
+export type RefSwapResult = { readonly kind: "swapped" } | ConcurrentRefUpdate | GitRefusal;
 export type RefFetchResult = { readonly kind: "fetched"; readonly tips: RefTips } | GitRefusal;
 
 /** The storage for the observed-state refs: either the remote or the local repository. */

@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { GitRefusal } from "../git/git-remote.ts";
 
 /** Another writer updated the ref first. `words` is git's error message. */
-export interface LostRace {
+export interface ConcurrentRefUpdate {
   readonly kind: "raced";
   readonly words: string;
 }
@@ -14,12 +14,12 @@ const MAX_TRIES = 24;
  * Repeats `attempt`, numbered from 1, until it no longer loses a race. Random backoff keeps writers from colliding
  * again.
  */
-export async function retryLostRaces<Answer extends { readonly kind: string }>(
-  attempt: (number: number) => Promise<Answer | LostRace>,
-): Promise<Exclude<Answer, LostRace> | GitRefusal> {
+export async function retryOnConcurrentUpdate<Answer extends { readonly kind: string }>(
+  attempt: (number: number) => Promise<Answer | ConcurrentRefUpdate>,
+): Promise<Exclude<Answer, ConcurrentRefUpdate> | GitRefusal> {
   for (let number = 1; ; number++) {
     const answer = await attempt(number);
-    if (!isRaced(answer)) return answer as Exclude<Answer, LostRace>;
+    if (!isRaced(answer)) return answer as Exclude<Answer, ConcurrentRefUpdate>;
     if (number === MAX_TRIES) {
       const message = `other writers pushed first ${MAX_TRIES} times: ${answer.words}`;
       return {
@@ -33,6 +33,6 @@ export async function retryLostRaces<Answer extends { readonly kind: string }>(
   }
 }
 
-function isRaced(answer: { readonly kind: string }): answer is LostRace {
+function isRaced(answer: { readonly kind: string }): answer is ConcurrentRefUpdate {
   return answer.kind === "raced";
 }

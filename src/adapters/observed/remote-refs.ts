@@ -10,7 +10,7 @@ import {
   REMOTE,
   runRemoteGit,
 } from "../git/git-remote.ts";
-import { localRefs, tipsOf } from "./local-refs.ts";
+import { localRefs, readRefTips } from "./local-refs.ts";
 import { describeLockHolder, epochOf, lockHolder, readLock } from "./lock-commit.ts";
 import {
   interpretFailedSwap,
@@ -26,7 +26,7 @@ import {
   type RefTips,
   refNames,
 } from "./observed-refs.ts";
-import { type LostRace, retryLostRaces } from "./push-retry.ts";
+import { type ConcurrentRefUpdate, retryOnConcurrentUpdate } from "./push-retry.ts";
 
 /**
  * Returns the observed-state refs with a cache of their tips. Each fetch checks for a remote, since one may be added
@@ -71,7 +71,7 @@ export async function checkLockStatus(
   const known = trackingNames(names);
   const answer = await fetchRefs(directory, [`+${names.lock}:${known.lock}`]);
   if (answer.code !== 0) return { kind: "unknown", why: classifyGitFailure(answer).message };
-  const seen = await readLock(directory, (await tipsOf(directory, known)).lock);
+  const seen = await readLock(directory, (await readRefTips(directory, known)).lock);
   const isOwn = lockHolder(seen)?.runId === own.runId && epochOf(seen) === own.epoch;
   return isOwn ? { kind: "held" } : { kind: "lost", by: describeLockHolder(seen) };
 }
@@ -92,14 +92,14 @@ function trackingNames(names: RefNames): RefNames {
 
 /** Lists the remote's tips, and fetches only the refs that have moved. */
 async function fetchTips(directory: string, names: RefNames, known: RefNames): Promise<RefFetchResult> {
-  return retryLostRaces<RefFetchResult>(async () => {
+  return retryOnConcurrentUpdate<RefFetchResult>(async () => {
     const asked = await askTips(directory, names);
     if (asked.kind !== "fetched") return asked;
     if (asked.tips.observed === null) {
       const moved = await moveLocalStateToRemote(directory, names, known, asked.tips);
       if (moved !== null) return moved;
     }
-    const here = await tipsOf(directory, known);
+    const here = await readRefTips(directory, known);
     const news = OBSERVED_REFS.filter((ref) => asked.tips[ref] !== null && asked.tips[ref] !== here[ref]);
     if (news.length === 0) return asked;
     const refspecs = news.map((ref) => `+${names[ref]}:${known[ref]}`);
@@ -122,8 +122,8 @@ async function moveLocalStateToRemote(
   names: RefNames,
   known: RefNames,
   remote: RefTips,
-): Promise<RefFetchResult | LostRace | null> {
-  const here = await tipsOf(directory, names);
+): Promise<RefFetchResult | ConcurrentRefUpdate | null> {
+  const here = await readRefTips(directory, names);
   if (here.observed === null) return null;
   // The push starts from the remote's current tips, because a refused run may have left a lock ref there.
   const changes = OBSERVED_REFS.flatMap((ref) =>
@@ -147,7 +147,7 @@ async function moveLocalStateToRemote(
 
 /** Returns the tips after a fetch, which may be newer than those listed before it. */
 async function after(directory: string, known: RefNames, listed: RefTips): Promise<RefTips> {
-  const here = await tipsOf(directory, known);
+  const here = await readRefTips(directory, known);
   const tip = (ref: (typeof OBSERVED_REFS)[number]) => (listed[ref] === null ? null : here[ref]);
   return { observed: tip("observed"), live: tip("live"), lock: tip("lock") };
 }

@@ -14,7 +14,7 @@ export interface AgeSourceOptions {
 }
 
 /** The maximum size of an encrypted file in bytes, which allows for armor and many recipients. */
-const FILE_LIMIT = 1024 * 1024;
+const MAX_FILE_BYTES = 1024 * 1024;
 
 /**
  * Resolves `age:PATH` secrets from committed age files, armored or binary. Without a key the secret counts as absent,
@@ -93,9 +93,13 @@ async function encryptedFile(root: string, target: string, what: string): Promis
       "Commit the file itself.",
     );
   }
-  const content = await readSmallFile(found.path, what, FILE_LIMIT);
-  if (!(content instanceof Uint8Array) || content.length <= FILE_LIMIT) return content;
-  return secretProblem("too-large", `${what} has more than ${FILE_LIMIT} bytes`, "Keep one secret in one small file.");
+  const content = await readSmallFile(found.path, what, MAX_FILE_BYTES);
+  if (!(content instanceof Uint8Array) || content.length <= MAX_FILE_BYTES) return content;
+  return secretProblem(
+    "too-large",
+    `${what} has more than ${MAX_FILE_BYTES} bytes`,
+    "Keep one secret in one small file.",
+  );
 }
 
 /** Creates a decrypter, or returns null if an identity is malformed. */

@@ -52,6 +52,6 @@ export type SecretSource = (
   committed?: Uint8Array,
 ) => Promise<SourceResolution>;
 
-export function secretNotListed(what: string, hint: string): SourceProblem {
+export function secretNotAllowedProblem(what: string, hint: string): SourceProblem {
   return secretProblem("secret-not-listed", `${what} is not listed under secrets: in roster/fleet.yaml`, hint);
 }

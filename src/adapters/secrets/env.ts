@@ -1,4 +1,4 @@
-import { type SecretSource, secretNotListed } from "./contract.ts";
+import { type SecretSource, secretNotAllowedProblem } from "./contract.ts";
 
 /**
  * Resolves `env:NAME` secrets. An empty variable counts as absent, because GitHub Actions passes one for a missing or
@@ -6,7 +6,8 @@ import { type SecretSource, secretNotListed } from "./contract.ts";
  */
 export function envSource(environment: Readonly<Record<string, string | undefined>>): SecretSource {
   return async (name, { env }) => {
-    if (!env.includes(name)) return secretNotListed(`the variable ${name}`, `Add ${name} to secrets.env there.`);
+    if (!env.includes(name))
+      return secretNotAllowedProblem(`the variable ${name}`, `Add ${name} to secrets.env there.`);
     const value = Object.hasOwn(environment, name) ? environment[name] : undefined;
     if (value === undefined) return { kind: "absent", why: `the variable ${name} is not set here` };
     if (value === "") return { kind: "absent", why: `the variable ${name} is empty here` };

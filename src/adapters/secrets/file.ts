@@ -1,7 +1,7 @@
 import { join, sep } from "node:path";
-import { type SecretSource, type SourceProblem, secretNotListed, secretProblem } from "./contract.ts";
+import { type SecretSource, type SourceProblem, secretNotAllowedProblem, secretProblem } from "./contract.ts";
 import { gitFileStatus } from "./git-file-status.ts";
-import { decodeSecretText, SECRET_LIMIT } from "./secret-text.ts";
+import { decodeSecretText, MAX_SECRET_BYTES } from "./secret-text.ts";
 import { isInsideDirectory, locateSecretFile, readSmallFile } from "./small-file.ts";
 
 export interface FileSourceOptions {
@@ -16,7 +16,8 @@ export interface FileSourceOptions {
 export function fileSource({ environment }: FileSourceOptions): SecretSource {
   return async (target, { folder }) => {
     const what = `the file ${target}`;
-    if (folder === null) return secretNotListed(what, "Set secrets.folder there to the directory that holds it.");
+    if (folder === null)
+      return secretNotAllowedProblem(what, "Set secrets.folder there to the directory that holds it.");
     const found = await locateSecretFile(join(folder, target), what);
     if (found.kind === "missing") return { kind: "absent", why: `${what} does not exist` };
     if (found.kind === "problem") return found;
@@ -26,7 +27,7 @@ export function fileSource({ environment }: FileSourceOptions): SecretSource {
     }
     const forbidden = forbiddenPlace(found.path, what) ?? gitProblem(found.path, what, environment);
     if (forbidden !== null) return forbidden;
-    const content = await readSmallFile(found.path, what, SECRET_LIMIT);
+    const content = await readSmallFile(found.path, what, MAX_SECRET_BYTES);
     return content instanceof Uint8Array ? decodeSecretText(content, what) : content;
   };
 }

@@ -1,14 +1,14 @@
 import { type SourceResolution, secretProblem } from "./contract.ts";
 
 /** The maximum size of a secret in bytes, which is Linux's limit for one environment variable (MAX_ARG_STRLEN). */
-export const SECRET_LIMIT = 128 * 1024;
+export const MAX_SECRET_BYTES = 128 * 1024;
 
 /** Decodes a file's content as a secret and strips one trailing newline. `what` names the file in error messages. */
 export function decodeSecretText(bytes: Uint8Array, what: string): SourceResolution {
-  if (bytes.length > SECRET_LIMIT) {
+  if (bytes.length > MAX_SECRET_BYTES) {
     return secretProblem(
       "too-large",
-      `${what} has more than ${SECRET_LIMIT} bytes`,
+      `${what} has more than ${MAX_SECRET_BYTES} bytes`,
       "Keep one secret in one small file.",
     );
   }

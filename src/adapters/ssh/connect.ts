@@ -9,7 +9,7 @@ const LOGINS_AT_ONCE = 8;
 const RETRIES = 2;
 
 /** Makes one connection attempt, limited to `timeoutMs`. */
-export type ConnectOnce<Kind extends SshConnection> = (
+export type ConnectAttempt<Kind extends SshConnection> = (
   target: NodeTarget,
   bastion: Kind | null,
   timeoutMs: number,
@@ -19,7 +19,7 @@ export type ConnectOnce<Kind extends SshConnection> = (
  * Adds retries and a concurrency limit to a connect function, within the target's connect timeout. Only connecting is
  * retried; a command that was sent to a node is never repeated.
  */
-export function withConnectRetries<Kind extends SshConnection>(connectOnce: ConnectOnce<Kind>): Connect<Kind> {
+export function withConnectRetries<Kind extends SshConnection>(connectOnce: ConnectAttempt<Kind>): Connect<Kind> {
   const limiters = new Map<string, Limiter>();
   const limiterOf = (target: NodeTarget): Limiter => {
     const key = target.jump?.name ?? target.address;
@@ -33,7 +33,7 @@ export function withConnectRetries<Kind extends SshConnection>(connectOnce: Conn
 async function withRetries<Kind extends SshConnection>(
   target: NodeTarget,
   bastion: Kind | null,
-  connectOnce: ConnectOnce<Kind>,
+  connectOnce: ConnectAttempt<Kind>,
 ): Promise<Kind | ConnectFailure> {
   const deadline = performance.now() + target.connectTimeoutMs;
   for (let attempt = 0; ; attempt++) {

@@ -39,7 +39,7 @@ export interface UnopenedSession {
   readonly detail: string;
 }
 
-export function listenTo(stream: Readable, hear: (piece: Buffer) => void): void {
+export function onStreamData(stream: Readable, hear: (piece: Buffer) => void): void {
   stream.on("error", () => {});
   stream.on("data", hear);
 }

@@ -5,7 +5,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import { CHECK_SECONDS, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
+import { CHECK_TIMEOUT_SECONDS, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import type {
   ChangeResult,
@@ -37,15 +37,15 @@ export async function sshTransport(options: ConnectionOptions): Promise<Transpor
   const opened = await openConnections(options);
   if (opened.kind === "trouble") return withoutKeys(opened.message);
   const { pool, knownHosts } = opened;
-  const once = skipLateNodes();
+  const unlessTimedOut = skipLateNodes();
   const confirmPaced = pacedConfirmations(pool);
   return {
     observe: (target, queries, patience) =>
-      once(target, () =>
+      unlessTimedOut(target, () =>
         patience === undefined ? observe(pool, target, queries) : observeWhenBack(pool, target, queries, patience),
       ),
-    confirm: (target, visit) => once(target, () => confirmPaced(target, visit)),
-    change: (target, request, onStep) => once(target, () => change(pool, target, request, onStep)),
+    confirm: (target, visit) => unlessTimedOut(target, () => confirmPaced(target, visit)),
+    change: (target, request, onStep) => unlessTimedOut(target, () => change(pool, target, request, onStep)),
     isSameHost: (one, other) =>
       haveCommonHostKey(
         lookUpHostIdentity(knownHosts, one.address, one.port),
@@ -74,11 +74,11 @@ function skipLateNodes() {
 }
 
 async function observe(pool: ConnectionPool, target: NodeTarget, queries: NodeQueries): Promise<Observation> {
-  const answer = await askReadOnly(pool, target, queries, (setting) => observeScript(queries, setting));
+  const answer = await runWithoutSteps(pool, target, queries, (setting) => observeScript(queries, setting));
   return "kind" in answer ? answer : { kind: "observed", facts: parseNodeFacts(answer.sections, queries) };
 }
 
-async function askReadOnly(
+async function runWithoutSteps(
   pool: ConnectionPool,
   target: NodeTarget,
   queries: NodeQueries,
@@ -166,7 +166,7 @@ function waitFailure(last: Observation, failures: readonly NodeFailure[], waited
 async function observeAfterBoot(pool: ConnectionPool, target: NodeTarget, queries: NodeQueries): Promise<Observation> {
   const end = performance.now() + BOOT_SECONDS * 1000;
   while (performance.now() < end) {
-    const answer = await askReadOnly(pool, { ...target, connectsOnce: true }, NO_QUERIES, bootScript);
+    const answer = await runWithoutSteps(pool, { ...target, connectsOnce: true }, NO_QUERIES, bootScript);
     if (!("kind" in answer) && !answer.sections.has(BOOTING)) break;
     await setTimeout("kind" in answer ? RECONNECT_MS : POLL_MS);
   }
@@ -183,7 +183,7 @@ function pacedConfirmations(pool: ConnectionPool): Transport["confirm"] {
     const now = performance.now();
     const recent = (connected.get(target.name) ?? []).filter((at) => now - at < RATE_LIMIT.windowMs);
     const answer = await confirm(pool, target, visit);
-    if (!visit.anew) return answer;
+    if (!visit.useNewConnection) return answer;
     if (answer.kind !== "failure") connected.set(target.name, [...recent, now]);
     // The run's main connection also counts towards the firewall's rate limit.
     const mayBeLimited = recent.length + 1 >= RATE_LIMIT.connections;
@@ -223,7 +223,7 @@ async function change(
 
 async function confirm(pool: ConnectionPool, target: NodeTarget, visit: ConfirmedVisit): Promise<Confirmation> {
   const scriptOf = (setting: { readonly boundary: string }) => confirmScript(visit, setting);
-  const answer = await askReadOnly(pool, target, NO_QUERIES, scriptOf, visit.anew);
+  const answer = await runWithoutSteps(pool, target, NO_QUERIES, scriptOf, visit.useNewConnection);
   if ("kind" in answer) return answer;
   return { kind: answer.sections.get("confirm")?.trim() === "confirmed" ? "confirmed" : "late" };
 }
@@ -240,7 +240,7 @@ async function withUploads(
   for (const content of contents) failure ??= await upload(pool, target, content);
   const reply = failure ?? (await run());
   const hasEnded = "kind" in reply ? reply.outcome === "failed" : reply.end === "complete";
-  if (hasEnded) await askReadOnly(pool, target, NO_QUERIES, (setting) => removeUploadsScript(contents, setting));
+  if (hasEnded) await runWithoutSteps(pool, target, NO_QUERIES, (setting) => removeUploadsScript(contents, setting));
   return reply;
 }
 
@@ -305,7 +305,7 @@ function unopenedFailure(unopened: UnopenedSession, target: NodeTarget): NodeFai
 
 /** Returns the time limit for checking a node. Custom checks extend it, and payload uploads remove it. */
 function longestCheckMs({ checks, payloads }: NodeQueries): number {
-  return payloads.length > 0 ? Number.POSITIVE_INFINITY : 60_000 + checks.length * 1000 * CHECK_SECONDS;
+  return payloads.length > 0 ? Number.POSITIVE_INFINITY : 60_000 + checks.length * 1000 * CHECK_TIMEOUT_SECONDS;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { itemWithoutSecrets } from "../../engine/node/masked.ts";
+import { redactItemSecrets } from "../../engine/node/masked.ts";
 import { observeFleet } from "../../engine/node/observe-fleet.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { type AgentsView, renderAgents } from "../../render/agents/agents.ts";
@@ -27,7 +27,7 @@ export function runAgentStatus(ports: NodePorts, selection: Selection, verb: Age
         continue;
       }
       const { work, facts, entries } = observation.observed;
-      const items = entries.map(({ item }) => itemWithoutSecrets(item, run.secrets));
+      const items = entries.map(({ item }) => redactItemSecrets(item, run.secrets));
       agents.push(...agentStatuses(work.node, facts, items));
       run.progress.event({ kind: "finished", node: work.node.name, outcome: "converged" });
     }

@@ -1,9 +1,9 @@
-import { withoutSecrets } from "../../engine/node/masked.ts";
+import { redactSecretsDeep } from "../../engine/node/masked.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import { SUMMARY_LIMIT } from "../../ports/workflow-run.ts";
 import {
-  AUDIT_MARK,
+  AUDIT_ISSUE_MARKER,
   auditIssue,
   auditTitle,
   closedAuditIssueBody,
@@ -48,12 +48,12 @@ async function reportAudit(
   const redact = context.secrets.redactAnswer;
   const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode };
   // Artifacts are written first, so that the findings survive a failure to report them on GitHub.
-  await run.document("audit.json", withoutSecrets(answer.document, redact));
+  await run.document("audit.json", redactSecretsDeep(answer.document, redact));
   await saveBoardPage(ports, context);
   await run.summary(redact(auditIssue(view, frame, SUMMARY_LIMIT / 4)));
   const alert = needsAuditIssue(view);
   const reported = ofMain && (await syncAuditIssue());
-  const problems = withoutSecrets(reporter.problems(), redact);
+  const problems = redactSecretsDeep(reporter.problems(), redact);
   for (const { what, code, message } of problems)
     run.annotate({ level: "warning", text: `${what}: ${code}: ${message}` });
   const exitCode = exitOf(answer.exitCode, view.recorded.ok, reported);
@@ -74,9 +74,10 @@ async function reportAudit(
         { title: redact(auditTitle(view)).slice(0, 250), body: auditIssue(view, frame, FORGE_BODY_LIMIT - 4096) }
       : { title: null, body: closedAuditIssueBody(view, frame) };
     const body =
-      AUDIT_MARK + redact(issue.body.slice(AUDIT_MARK.length)).slice(0, FORGE_BODY_LIMIT - AUDIT_MARK.length);
+      AUDIT_ISSUE_MARKER +
+      redact(issue.body.slice(AUDIT_ISSUE_MARKER.length)).slice(0, FORGE_BODY_LIMIT - AUDIT_ISSUE_MARKER.length);
     const state = alert ? "open" : "closed";
-    const kept = { ...issue, mark: AUDIT_MARK, body, state, what: "the audit's issue" } as const;
+    const kept = { ...issue, mark: AUDIT_ISSUE_MARKER, body, state, what: "the audit's issue" } as const;
     await new IssueSync(reporter, clock, AUDIT_ISSUE).keep(kept, true);
     return reporter.problems().length === 0;
   }
@@ -87,7 +88,7 @@ async function saveBoardPage(ports: CiAuditPorts, { secrets }: RunContext): Prom
   const read = await readBoard(ports);
   if ("exitCode" in read) return;
   const view = pageView(read.state, read.observedState, read.board, ports.clock.now());
-  await ports.run.document("board.html", renderBoardPage(withoutSecrets(view, secrets.redactAnswer)));
+  await ports.run.document("board.html", renderBoardPage(redactSecretsDeep(view, secrets.redactAnswer)));
 }
 
 /** Lowers the exit code if the observed state could not be written but the GitHub issue did report the findings. */

@@ -1,13 +1,13 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { type CommandResult, didYouMeanHint, EXIT, refused } from "../result.ts";
-import { FILE_MEANINGS } from "./file-codes.ts";
-import { GITHUB_MEANINGS } from "./github-codes.ts";
-import { FAILURE_MEANINGS, OUTCOME_MEANINGS } from "./node-codes.ts";
-import { PENDING_MEANINGS, PLAN_MEANINGS } from "./plan-codes.ts";
-import { RESOURCE_MEANINGS } from "./resource-codes.ts";
-import { RUN_MEANINGS } from "./run-codes.ts";
-import { TEXT_MEANINGS } from "./text-codes.ts";
+import { FILE_CODE_EXPLANATIONS } from "./file-codes.ts";
+import { GITHUB_CODE_EXPLANATIONS } from "./github-codes.ts";
+import { FAILURE_EXPLANATIONS, OUTCOME_EXPLANATIONS } from "./node-codes.ts";
+import { PENDING_REASON_EXPLANATIONS, PLAN_CODE_EXPLANATIONS } from "./plan-codes.ts";
+import { RESOURCE_CODE_EXPLANATIONS } from "./resource-codes.ts";
+import { RUN_CODE_EXPLANATIONS } from "./run-codes.ts";
+import { TEXT_CODE_EXPLANATIONS } from "./text-codes.ts";
 
 const REASONS = RESOURCE_CATALOGUE.flatMap(({ type, docs }) =>
   docs.reasons.flatMap(({ codes, means }) => codes.map((code) => ({ code, type, means }))),
@@ -27,29 +27,29 @@ type Meanings = Readonly<Record<string, string>>;
 
 /** The codes by where they appear. For a code in several groups, `explain` uses the last one. */
 export const CODE_GROUPS: ReadonlyMap<string, Meanings> = new Map<string, Meanings>([
-  ["Why a unit is pending on a node", PENDING_MEANINGS],
-  ["Outcomes of a node", OUTCOME_MEANINGS],
-  ["Failures of a step", FAILURE_MEANINGS],
-  ["Refused or failed commands", RUN_MEANINGS],
-  ["Errors in fleet files", FILE_MEANINGS],
-  ["Errors in resources, agents and upgrades", RESOURCE_MEANINGS],
-  ["Errors in syntax, encoding and secrets", TEXT_MEANINGS],
-  ["Decisions and trust changes in plans", PLAN_MEANINGS],
-  ["GitHub settings and comment commands", GITHUB_MEANINGS],
+  ["Why a unit is pending on a node", PENDING_REASON_EXPLANATIONS],
+  ["Outcomes of a node", OUTCOME_EXPLANATIONS],
+  ["Failures of a step", FAILURE_EXPLANATIONS],
+  ["Refused or failed commands", RUN_CODE_EXPLANATIONS],
+  ["Errors in fleet files", FILE_CODE_EXPLANATIONS],
+  ["Errors in resources, agents and upgrades", RESOURCE_CODE_EXPLANATIONS],
+  ["Errors in syntax, encoding and secrets", TEXT_CODE_EXPLANATIONS],
+  ["Decisions and trust changes in plans", PLAN_CODE_EXPLANATIONS],
+  ["GitHub settings and comment commands", GITHUB_CODE_EXPLANATIONS],
 ]);
 
-const CODE_MEANINGS: ReadonlyMap<string, string> = new Map(
+const CODE_EXPLANATIONS: ReadonlyMap<string, string> = new Map(
   [REASON_MEANINGS, ...CODE_GROUPS.values()].flatMap((codes) => Object.entries(codes)),
 );
 
 /** Runs `explain CODE`, which prints the meaning of an error or status code. */
 export function explain(code: string): CommandResult {
-  const meaning = CODE_MEANINGS.get(code);
+  const meaning = CODE_EXPLANATIONS.get(code);
   if (meaning !== undefined)
     return { exitCode: EXIT.ok, document: { code, meaning }, text: () => `${code}\n  ${meaning}\n` };
   const hint = didYouMeanHint(
     code,
-    [...CODE_MEANINGS.keys()],
+    [...CODE_EXPLANATIONS.keys()],
     "codes appear in errors, on the board and in rollcall log",
   );
   return refused({ code: "unknown-code", message: `there is no explanation of ${code}`, hint }, EXIT.usage);

@@ -1,5 +1,5 @@
 /** Explanations of the codes for problems in the repository's files. */
-export const FILE_MEANINGS: Readonly<Record<string, string>> = {
+export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "after-cycle": "Parcels or roles wait for each other in a cycle. Remove one from after:.",
   "empty-group": "No node is a member of a group. A node must fit every selector of match:, or be listed under nodes:.",
   "group-conflict": "Two groups of a node set a variable or fact differently. Give one a higher priority:.",

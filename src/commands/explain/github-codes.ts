@@ -1,5 +1,5 @@
 /** Explanations of the codes for GitHub repository settings and for `/rollcall` comment replies. */
-export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
+export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "actions-enabled": "Workflows cannot run, or may not use the actions that they need. Allow both in the settings.",
   "actions-pinned": "Actions can be used by tag, and a tag can be moved. Require them to be pinned by commit.",
   "admin-bypass": "An administrator can merge what the rules of main forbid.",

@@ -2,7 +2,7 @@ import type { OperationFailure } from "../../model/node/node-facts.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 
 /** Explanations of a node's outcome in a run. The type requires an entry for every outcome code. */
-export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
+export const OUTCOME_EXPLANATIONS: Readonly<Record<OutcomeCode, string>> = {
   converged: "The node was read after the change, and matches its declaration.",
   drift: "The node differs from the repository. rollcall check --diff shows how, rollcall apply NODE fixes it.",
   failed:
@@ -50,7 +50,7 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
 };
 
 /** Explanations of the codes for a step that failed on a node. */
-export const FAILURE_MEANINGS: Readonly<Record<OperationFailure, string>> = {
+export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = {
   "edited-since":
     "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",
   "backup-damaged":

@@ -1,7 +1,7 @@
 import type { PendingReason } from "../../plan/status/cell.ts";
 
 /** Explanations of the codes for decisions and trust changes in a plan. */
-export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
+export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   account: "A node's SSH user or its way of becoming root changes.",
   adopt: "A machine that another fleet manages is taken over.",
   canary: "The canary is a weak test of this change; the plan says why.",
@@ -33,7 +33,7 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
 };
 
 /** Explanations of the reasons why the board shows a unit as pending on a node. */
-export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
+export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>> = {
   disabled: "The node file says enabled: false, so no run contacts the node. Remove that key to manage it again.",
   "unsupported-os":
     "Only command parcels run on macOS, and nothing runs on Windows. Do it by hand, then: rollcall node claim NODE UNIT --note …",

@@ -1,5 +1,5 @@
 /** Explanations of the codes for problems in a declared resource, agent or upgrade. */
-export const RESOURCE_MEANINGS: Readonly<Record<string, string>> = {
+export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "agent-exists": "The node has an agent of this name. Change it, or choose another name.",
   "agent-user": "An agent cannot run as this user. Give it a user of its own.",
   "artifact-address": "The URL of the new binary cannot be used; the message says why.",

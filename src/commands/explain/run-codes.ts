@@ -1,5 +1,5 @@
 /** Explanations of the codes for a command or run that was refused, stopped or could not record its results. */
-export const RUN_MEANINGS: Readonly<Record<string, string>> = {
+export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "diff-of-apply": "--diff works with --dry-run only: what is applied is shown by rollcall check --diff.",
   "no-answer": "An operator's command came while no node answered. Try again when they do.",
   superseded: "A newer version of the unit took the rollout's place.",

@@ -1,5 +1,5 @@
 /** Explanations of the codes for problems with a file's syntax or encoding, or with a secret. */
-export const TEXT_MEANINGS: Readonly<Record<string, string>> = {
+export const TEXT_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "complex-key": "A key must be a plain word, no list and no map.",
   "duplicate-name": "A variable appears twice in the environment file on the node; the last one counts there.",
   "empty-document": "The file has no content.",

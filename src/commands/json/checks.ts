@@ -15,8 +15,8 @@ export function checkJson(
     reports: result.reports.map(reportJson),
     outcomes: result.outcomes.map(outcomeJson),
     diffs: result.diffs?.map(diffJson),
-    aside: result.aside.map(setAsideFindingJson),
-    left_out: leftOutJson(leftOut),
+    aside: result.aside.map(excludedFindingJson),
+    left_out: uncheckedScopeJson(leftOut),
   };
 }
 
@@ -26,7 +26,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     outcomes: result.outcomes.map(outcomeJson),
     corrective: result.corrective.map(findingJson),
     intentional: result.intentional.map(findingJson),
-    aside: result.aside.map(setAsideFindingJson),
+    aside: result.aside.map(excludedFindingJson),
     silence: result.unreachable.map((node) =>
       pickJsonFields(node, "node", "reason", "since", "hint", "behind", "detail"),
     ),
@@ -39,9 +39,9 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     })),
     rechecks: result.verdicts.map(recheckJson),
     expired_ignores: result.expiredIgnores.map((entry) => pickJsonFields(entry, "host", "resource", "reason", "until")),
-    damaged: result.damaged.map(damageJson),
+    damaged: result.damaged.map(damagedLogJson),
     recorded: pickJsonFields(result.recorded, "ok", "why", "code", "message", "hint"),
-    left_out: leftOutJson(leftOut),
+    left_out: uncheckedScopeJson(leftOut),
   };
 }
 
@@ -68,15 +68,15 @@ export function outcomeJson(outcome: NodeOutcome): JsonObject {
   return { ...pickJsonFields(outcome, "node", "outcome", "message"), ...(saved === undefined ? {} : { saved }) };
 }
 
-export function setAsideFindingJson(finding: ExcludedFinding): JsonObject {
+export function excludedFindingJson(finding: ExcludedFinding): JsonObject {
   return pickJsonFields(finding, "node", "unit", "item", "why", "detail");
 }
 
-export function leftOutJson(leftOut: UncheckedScope): JsonObject {
+export function uncheckedScopeJson(leftOut: UncheckedScope): JsonObject {
   return pickJsonFields(leftOut, "nodes", "roles");
 }
 
-export function damageJson(damage: AuditResult["damaged"][number]): JsonObject {
+export function damagedLogJson(damage: AuditResult["damaged"][number]): JsonObject {
   return pickJsonFields(damage, "path", "message", "newer");
 }
 

@@ -3,7 +3,7 @@ import type { ReconcileResult } from "../../engine/run/reconcile.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
 import type { ShardedWaveSummary } from "../../render/run/reconcile.ts";
-import { damageJson, outcomeJson, reportJson, setAsideFindingJson } from "./checks.ts";
+import { damagedLogJson, excludedFindingJson, outcomeJson, reportJson } from "./checks.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
 import { unitStatusJson } from "./rollouts.ts";
 
@@ -21,7 +21,7 @@ export function reconcileJson(result: ReconcileResult): JsonObject {
     silent: result.silent,
     unrecorded: result.unrecorded,
     unpublished: result.unpublished && pickJsonFields(result.unpublished, "code", "message"),
-    damaged: result.damaged.map(damageJson),
+    damaged: result.damaged.map(damagedLogJson),
   };
 }
 
@@ -35,12 +35,12 @@ export function applyJson(result: RecordedApply & { readonly aside: readonly Exc
     down: result.down,
     stopped: stopJson(result.stopped),
     unrecorded: result.unrecorded,
-    aside: result.aside.map(setAsideFindingJson),
+    aside: result.aside.map(excludedFindingJson),
     despite_verdict: result.despiteVerdict,
   };
 }
 
-export function leftToJobsJson(left: ShardedWaveSummary | null): JsonObject | null {
+export function shardedWaveJson(left: ShardedWaveSummary | null): JsonObject | null {
   return left && pickJsonFields(left, "unit", "nodes", "jobs");
 }
 

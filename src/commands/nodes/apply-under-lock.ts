@@ -13,11 +13,11 @@ import type { Repository } from "../../ports/repository.ts";
 import { renderRecordedApply } from "../../render/run/apply.ts";
 import type { ShownOverride } from "../../render/text/overrides.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
-import { leftOutJson } from "../json/checks.ts";
+import { uncheckedScopeJson } from "../json/checks.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { applyJson } from "../json/runs.ts";
 import { Notifier } from "../notifier.ts";
-import type { OpenRun } from "../ports.ts";
+import type { RunFactory } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withTrustedParcels } from "../trusted-parcels.ts";
 import { withFleetLock } from "../under-lock.ts";
@@ -27,7 +27,7 @@ import type { Selection } from "./selectors.ts";
 
 interface LockedApply {
   readonly repository: Repository;
-  readonly open: OpenRun;
+  readonly open: RunFactory;
   /** The fleet as loaded from the working tree. */
   readonly fleet: SelectedFleet;
   readonly selection: Selection;
@@ -119,7 +119,7 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
     document: {
       ...applyJson(applied),
       escapes: escapes.map((override) => pickJsonFields(override, "gate", "reason", "by")),
-      left_out: leftOutJson(view.leftOut),
+      left_out: uncheckedScopeJson(view.leftOut),
     },
     text: (paint) => renderRecordedApply(shown, view, paint),
   });

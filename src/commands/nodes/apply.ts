@@ -7,8 +7,8 @@ import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
 import { checkJson } from "../json/checks.ts";
-import { commitCommand, nextStepToMain } from "../next-step-to-main.ts";
-import type { OpenRun } from "../ports.ts";
+import { commitCommand, howToReachMainHint } from "../next-step-to-main.ts";
+import type { RunFactory } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { applyExitCode } from "./apply-exit.ts";
 import { applyUnderLock } from "./apply-under-lock.ts";
@@ -43,7 +43,7 @@ export interface ApplyRecording {
  */
 export async function runApply(
   repository: Repository,
-  open: OpenRun,
+  open: RunFactory,
   options: ApplyOptions,
   record: ApplyRecording,
 ): Promise<CommandResult> {
@@ -145,7 +145,7 @@ export function refuseUnmergedCheckout(repositoryStatus: RepositoryStatus): Refu
   }
   if (!repositoryStatus.merged) {
     const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is not on ${repositoryStatus.mainBranch}`;
-    return { code: "unmerged", message, hint: `${nextStepToMain(repositoryStatus)}, ${way}` };
+    return { code: "unmerged", message, hint: `${howToReachMainHint(repositoryStatus)}, ${way}` };
   }
   if (repositoryStatus.behind) {
     const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is behind ${repositoryStatus.mainBranch}, which changed the fleet since`;

@@ -11,7 +11,7 @@ import type { Selection } from "./selectors.ts";
  * Runs `ask`, which reads one fact from many nodes and groups them by value. It exits with 4 if a node could not be
  * read.
  */
-export async function runAsk(ports: NodePorts, written: string, selection: Selection): Promise<CommandResult> {
+export async function runFactQuery(ports: NodePorts, written: string, selection: Selection): Promise<CommandResult> {
   const fact = parseFactQuery(written);
   if (fact === undefined) {
     const hint = "specify a fact such as package:openssl, service:ssh.service or file:/etc/hosts";

@@ -8,11 +8,11 @@ import type { Notification } from "../../plan/rollout/notifications.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { auditJson } from "../json/checks.ts";
-import { nextStepToMain } from "../next-step-to-main.ts";
+import { howToReachMainHint } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { observedPages } from "../rollout/observed-pages.ts";
+import { renderBoardAndMetricsFiles } from "../rollout/observed-pages.ts";
 import { refuseUnmergedCheckout } from "./apply.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
@@ -37,7 +37,11 @@ export async function runAudit(
     if (locked !== null) return refused(locked, EXIT.notObserved);
     const { mainBranch: branch, head: commit } = repositoryStatus;
     const pages = (observedState: ObservedState) =>
-      observedPages({ state, branch: branch ?? "main", commit: commit ?? "" }, observedState, run.clock.now());
+      renderBoardAndMetricsFiles(
+        { state, branch: branch ?? "main", commit: commit ?? "" },
+        observedState,
+        run.clock.now(),
+      );
     const main: AuditScope["main"] =
       objection === null ? { is: true, recheck, pages } : { is: false, why: objection.message };
     const result = await audit(works, run, { state, store, main });
@@ -46,7 +50,7 @@ export async function runAudit(
       ...result,
       ...status,
       generation: state.fleet.generation,
-      toMain: nextStepToMain(repositoryStatus),
+      toMain: howToReachMainHint(repositoryStatus),
     };
     const answer = {
       exitCode: auditExit(status, result),

@@ -2,14 +2,14 @@ import { isActive, type NodeWork } from "../../engine/node/node-work.ts";
 import { type KeyRotation, rotateKey } from "../../engine/run/rotate-key.ts";
 import { renderRotatedKey } from "../../render/run/rotated-key.ts";
 import { pickJsonFields } from "../json/fields.ts";
-import type { OpenRun, Ports } from "../ports.ts";
+import type { Ports, RunFactory } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withFleetLock } from "../under-lock.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import { WHOLE_FLEET } from "./selectors.ts";
 
 export type RotateKeyPorts = NodePorts &
-  Pick<Ports, "store"> & { /** Opens a run that uses the new key. */ readonly openNew: OpenRun };
+  Pick<Ports, "store"> & { /** Opens a run that uses the new key. */ readonly openNew: RunFactory };
 
 /**
  * Runs `key rotate`. It exits with 1 if the first node rejects the new key, 2 if refused, and 4 if a later node fails,

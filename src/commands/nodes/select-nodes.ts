@@ -4,7 +4,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { UncheckedScope } from "../../model/node/drift-report.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf, declarationsOf, isStillRechecked } from "../../units/index.ts";
+import { assignmentsOf, declarationsOf, isWithinRecheckPeriod } from "../../units/index.ts";
 import type { Refusal } from "../result.ts";
 import { type ResolvedSelector, resolveSelectors, type Selection } from "./selectors.ts";
 
@@ -29,7 +29,7 @@ export function selectNodes(
   if (chosen.length === 0 && criteria.length > 0) return nothingSelected(criteria);
   const roles = criteria.flatMap(({ role }) => role ?? []);
   const only = roles.length === 0 ? null : new Set(roles);
-  const isAsked = (one: Assignment) => isStillRechecked(one, null, now);
+  const isAsked = (one: Assignment) => isWithinRecheckPeriod(one, null, now);
   const works = chosen.map((node) => nodeWork(state, node, only, secrets, isAsked));
   return { works, leftOut: { nodes: namesWithout(state.nodes, chosen), roles: rolesWithout(state, chosen, only) } };
 }

@@ -7,7 +7,7 @@ import type { Authorship } from "../../desired/edit/node-statements.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { unknownParcelProblem } from "../../desired/edit/parcel-edits.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
-import { parcelDirectory, parcelManifest, registrationFile, signatureFile } from "../../desired/layout.ts";
+import { parcelDirectory, parcelManifestPath, registrationFile, signatureFile } from "../../desired/layout.ts";
 import { validateDraft } from "../../desired/load-desired.ts";
 import { type ManifestChanges, registeredManifest, registrationText } from "../../desired/parcels/manifest-text.ts";
 import type { Parcel, Registration } from "../../desired/parcels/parcel.ts";
@@ -50,7 +50,7 @@ export function prepareRegistration(
   request: RegistrationRequest,
 ): PreparedRegistration | BlockedRegistration {
   const { id, by, at } = request;
-  const path = parcelManifest(id);
+  const path = parcelManifestPath(id);
   const content = files.read(path);
   if (content === undefined) return refuseEdit(path, unknownParcelProblem(id, files));
   const { source, diagnostics } = readYaml(path, content);

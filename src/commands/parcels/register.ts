@@ -5,7 +5,7 @@ import { readGenerationFromFile } from "../../desired/generation-fence.ts";
 import {
   ALLOWED_SIGNERS,
   parcelDirectory,
-  parcelManifest,
+  parcelManifestPath,
   registrationFile,
   signatureFile,
 } from "../../desired/layout.ts";
@@ -62,7 +62,7 @@ export async function runRegister(ports: RegisterPorts, given: RegisterRequest):
   if (!found.outcome.ok || "diagnostics" in found.prepared) return blocked(found.outcome);
   const signed = await signedBy(ports, found.prepared, { files, main, key: request.key });
   if ("problem" in signed) {
-    const problem = fileDiagnostic(parcelManifest(request.id), { code: "signature", ...signed.problem });
+    const problem = fileDiagnostic(parcelManifestPath(request.id), { code: "signature", ...signed.problem });
     return blocked({ ...found.outcome, diagnostics: [problem] });
   }
   // Signing may wait for a passphrase, so it ran outside the edit lock. The edit is recomputed under the lock.
@@ -113,7 +113,7 @@ function attempt(
   const found = "diagnostics" in ready ? ready : { ...ready, fleet: identified(ready.fleet, freshId) };
   const moved =
     signed !== null && "writes" in found && parcelTextToSign(found.parcel, found.fleet) !== signed.statement;
-  const prepared = moved ? { diagnostics: [fileDiagnostic(parcelManifest(id), MOVED)] } : found;
+  const prepared = moved ? { diagnostics: [fileDiagnostic(parcelManifestPath(id), MOVED)] } : found;
   const signature = signed?.signature ?? null;
   // A parcel that is already on main keeps its old signature if no new one is needed.
   const signing = isMerged && signature === null ? [] : [{ path: signatureFile(id), text: signature }];
@@ -221,12 +221,12 @@ function signAgain(
   if (canary !== null || concurrent !== null || risk !== null || allowed.length > 0) {
     const message = `the parcel ${id} is registered in ${main.origin} and never changes`;
     const hint = "Create a new parcel: `rollcall parcel new ID`. To sign this parcel again, pass no flag except --key.";
-    return { diagnostics: [fileDiagnostic(parcelManifest(id), { code: "parcel-immutable", message, hint })] };
+    return { diagnostics: [fileDiagnostic(parcelManifestPath(id), { code: "parcel-immutable", message, hint })] };
   }
   const { state, diagnostics } = loadDesired(files);
   const parcel = state?.parcels.get(id);
-  const manifest = files.read(parcelManifest(id))?.bytes();
+  const manifest = files.read(parcelManifestPath(id))?.bytes();
   if (state === null || !parcel?.registration || manifest === undefined) return { diagnostics };
-  const writes = [{ path: parcelManifest(id), text: manifest }];
+  const writes = [{ path: parcelManifestPath(id), text: manifest }];
   return { writes, parcel, registration: parcel.registration, fleet: state.fleet, warnings: [] };
 }

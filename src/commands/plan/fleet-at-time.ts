@@ -2,10 +2,10 @@ import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import type { BoardPorts } from "./read-board.ts";
 
-export type PastPorts = BoardPorts & Pick<Ports, "history">;
+export type HistoricalBoardPorts = BoardPorts & Pick<Ports, "history">;
 
 /** Returns ports that show main and the observed state as they were at a past time. */
-export async function fleetAtTime(ports: PastPorts, asked: Date): Promise<BoardPorts | CommandResult> {
+export async function fleetAtTime(ports: HistoricalBoardPorts, asked: Date): Promise<BoardPorts | CommandResult> {
   const { repository, history, store, clock } = ports;
   // A time in the future, such as the end of today, is clamped to now.
   const moment = new Date(Math.min(asked.getTime(), clock.now().getTime()));

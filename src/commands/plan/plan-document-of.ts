@@ -4,9 +4,9 @@ import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
-import { declaredStateOf, withoutMachineData } from "../../engine/predict/known-state.ts";
-import { expectedVisitsByNode, olderCommits, planItems } from "../../engine/predict/plan-items.ts";
-import { withPossibleItems } from "../../engine/predict/possible-items.ts";
+import { indexDesiredState, withoutMachineData } from "../../engine/predict/known-state.ts";
+import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "../../engine/predict/plan-items.ts";
+import { withWorstCaseItems } from "../../engine/predict/possible-items.ts";
 import type { PredictionInput } from "../../engine/predict/prediction.ts";
 import { earlierDeclaredState } from "../../engine/predict/renamed-nodes.ts";
 import { selectJointPlans } from "../../engine/run/joint-waves.ts";
@@ -29,7 +29,7 @@ import type { RepositoryStatus } from "../../ports/repository.ts";
 import { checkImmutableContent } from "../check-merge-fence.ts";
 import { checkBehindMain, findComparisonBase } from "../compared-base.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
-import type { OpenRun, Ports } from "../ports.ts";
+import type { Ports, RunFactory } from "../ports.ts";
 import { EXIT, type Refusal } from "../result.ts";
 import { validateAgainstBase } from "../validate-against-base.ts";
 
@@ -39,7 +39,7 @@ export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
   readonly store: (branch: string) => Pick<ObservedStore, "read">;
   /** The signature verifier, or null if an earlier plan has already verified the signatures. */
   readonly signatures: SignatureVerifier | null;
-  readonly open: OpenRun | null;
+  readonly open: RunFactory | null;
 };
 
 export interface PlanRequest {
@@ -180,9 +180,9 @@ async function planned(
   const visits = expectedVisitsByNode(plan);
   const former = formerNames(state.nodes, (name) => observedState.states.has(name));
   const known = withoutMachineData(withCurrentNodeNames(observedState, state.nodes), replaced);
-  const head = declaredStateOf(state);
+  const head = indexDesiredState(state);
   const sources = [...(base.side === null ? [] : [earlierDeclaredState(base.side.state, former)]), head];
-  for (const commit of olderCommits(visits, sources, known).slice(0, MAX_COMMITS)) {
+  for (const commit of findOlderAppliedCommits(visits, sources, known).slice(0, MAX_COMMITS)) {
     const files = await repository.at(commit);
     const older = files === undefined ? null : loadDesired(files).state;
     if (older !== null) sources.push(earlierDeclaredState(older, former));
@@ -193,7 +193,7 @@ async function planned(
   const live = run === null || secrets === null ? null : { run, secrets };
   const input = { head, sources, observedState: known, simulator, now };
   const { items: expected, asked } = await planItems(visits, input, live);
-  const items = await withPossibleItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
+  const items = await withWorstCaseItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
   const document = assemblePlan({
     ...source,
     warnings: [...source.warnings, ...missingSecretWarnings(plan, before)],

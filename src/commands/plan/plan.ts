@@ -10,7 +10,7 @@ import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
 import { checkGenerationFence } from "../check-merge-fence.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { reconcileJson } from "../json/runs.ts";
-import { commitCommand, nextStepToMain } from "../next-step-to-main.ts";
+import { commitCommand, howToReachMainHint } from "../next-step-to-main.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import {
   type PlanOrRefusal,
@@ -32,7 +32,7 @@ export async function runPlan(ports: PlanPorts, request: PlanRequest, view: Plan
 function nextStep(repositoryStatus: RepositoryStatus, { counts }: PlanDocument): string | null {
   return (
     commitCommand(repositoryStatus) ??
-    nextStepToMain(repositoryStatus) ??
+    howToReachMainHint(repositoryStatus) ??
     (counts.units === 0 ? null : "rollcall reconcile")
   );
 }

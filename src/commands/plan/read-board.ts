@@ -18,14 +18,14 @@ export type BoardPorts = Pick<PlanPorts, "repository" | "store" | "clock"> &
     readonly isPast?: true;
   };
 
-export interface FleetAsRecorded {
+export interface RecordedFleet {
   readonly board: Board;
   readonly state: DesiredState;
   readonly observedState: ObservedState;
 }
 
 /** Builds the board from the repository and the observed state, without contacting any node. */
-export async function readBoard(ports: BoardPorts): Promise<FleetAsRecorded | CommandResult> {
+export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | CommandResult> {
   const { desired, files, history } = await wantedState(ports.repository);
   const loaded = loadState(files);
   if ("exitCode" in loaded) return loaded;

@@ -1,7 +1,7 @@
 import type { RepositorySettings } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
-import { conditionFrom, type KnownCondition, ruleFinding, SSH_KEY_ENVIRONMENT } from "./repo-findings.ts";
+import { type ConditionResult, evaluateForgeCondition, ruleFinding, SSH_KEY_ENVIRONMENT } from "./repo-findings.ts";
 
 /**
  * The GitHub environments that hold rollcall's secrets. The second is for jobs that write observed state but contact no
@@ -35,7 +35,7 @@ export async function environmentFindings(
       about: `${name} is not a repository secret`,
       change: `Settings → Secrets and variables → Actions → move ${name} from Repository secrets to the environments that need it`,
     };
-    const holds = conditionFrom(secrets, (names) => !names.includes(name));
+    const holds = evaluateForgeCondition(secrets, (names) => !names.includes(name));
     findings.push(ruleFinding(rule, holds, "it is: a workflow on any branch can read it"));
   }
   return findings;
@@ -46,8 +46,8 @@ async function admitsOnly(
   environments: RepositorySettings["environments"],
   name: string,
   branch: string,
-): Promise<{ readonly holds: KnownCondition; readonly found: string }> {
-  if (environments.kind === "failed") return { holds: conditionFrom(environments, () => false), found: "" };
+): Promise<{ readonly holds: ConditionResult; readonly found: string }> {
+  if (environments.kind === "failed") return { holds: evaluateForgeCondition(environments, () => false), found: "" };
   // GitHub creates a missing environment at its first use, for all branches.
   const policy = environments.value.find((one) => one.name === name)?.branches ?? "all";
   if (policy === "all")
@@ -60,7 +60,7 @@ async function admitsOnly(
   const patterns = await forge.environmentBranches(name);
   const others = patterns.kind === "ok" ? patterns.value.filter((pattern) => pattern !== branch) : [];
   return {
-    holds: conditionFrom(patterns, (all) => all.includes(branch) && others.length === 0),
+    holds: evaluateForgeCondition(patterns, (all) => all.includes(branch) && others.length === 0),
     found: others.length > 0 ? `it is open to ${others.join(", ")}` : `${branch} cannot, so its jobs fail`,
   };
 }

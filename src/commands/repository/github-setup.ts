@@ -2,7 +2,7 @@ import type { Fleet } from "../../desired/desired-state.ts";
 import { RefusedError } from "../../kit/expected-error.ts";
 import { plural } from "../../kit/text.ts";
 import type {
-  BranchGuard,
+  EffectiveBranchProtection,
   ForgeAnswer,
   ForgeEnvironment,
   ForgeResponse,
@@ -172,7 +172,7 @@ async function branchSteps(
  * Adds missing rules to a branch that is already protected, for example by 0.2.0. The number of required approvals is
  * kept.
  */
-function reviewSteps(forge: Forge, guard: BranchGuard, check: RequiredCheck): readonly Step[] {
+function reviewSteps(forge: Forge, guard: EffectiveBranchProtection, check: RequiredCheck): readonly Step[] {
   const open = reviewFindings(guard).flatMap(({ code, level }) => (level === "problem" ? code : []));
   const steps: Step[] = [];
   if (open.includes("check-source") && check.app !== null)

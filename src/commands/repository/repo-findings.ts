@@ -1,7 +1,7 @@
 import type {
-  BranchGuard,
   BranchProtection,
   BranchRules,
+  EffectiveBranchProtection,
   ForgeAnswer,
   RepositorySettings,
 } from "../../model/github/forge.ts";
@@ -14,7 +14,7 @@ export const SSH_KEY_ENVIRONMENT = "rollcall";
 export const KEY_SECRET = "ROLLCALL_SSH_KEY";
 
 /** Whether a condition holds, or the reason why that could not be determined. */
-export type KnownCondition = boolean | { readonly unknown: string };
+export type ConditionResult = boolean | { readonly unknown: string };
 
 interface Rule {
   readonly code: string;
@@ -25,7 +25,7 @@ interface Rule {
 }
 
 /** Builds the finding for one rule. `found` describes the problem if the rule does not hold. */
-export function ruleFinding(rule: Rule, holds: KnownCondition, found: string, fine: string = "ok"): RepoFinding {
+export function ruleFinding(rule: Rule, holds: ConditionResult, found: string, fine: string = "ok"): RepoFinding {
   const { code, about, change } = rule;
   if (holds === true) return { code, level: "fine", about, found: fine, change: "" };
   if (holds === false) return { code, level: rule.advice === true ? "advice" : "problem", about, found, change };
@@ -38,12 +38,12 @@ export function ruleFinding(rule: Rule, holds: KnownCondition, found: string, fi
   };
 }
 
-export function conditionFrom<T>(answer: ForgeAnswer<T>, holds: (value: T) => boolean): KnownCondition {
+export function evaluateForgeCondition<T>(answer: ForgeAnswer<T>, holds: (value: T) => boolean): ConditionResult {
   return answer.kind === "ok" ? holds(answer.value) : { unknown: `${answer.code}: ${answer.message}` };
 }
 
 /** Combines two conditions with OR. The result is unknown if one is unknown and the other is false. */
-export function eitherCondition(a: KnownCondition, b: KnownCondition): KnownCondition {
+export function eitherCondition(a: ConditionResult, b: ConditionResult): ConditionResult {
   if (a === true || b === true) return true;
   if (typeof a === "object") return a;
   return b;
@@ -52,12 +52,16 @@ export function eitherCondition(a: KnownCondition, b: KnownCondition): KnownCond
 export const RULES_SETTINGS_PATH = "Settings → Rules → Rulesets (or Branches)";
 
 /** Checks the protection rules of the default branch. */
-export function defaultBranchFindings({ branch, protection, rules }: BranchGuard): readonly RepoFinding[] {
-  const queue = conditionFrom(rules, ({ mergeQueue }) => mergeQueue);
+export function defaultBranchFindings({
+  branch,
+  protection,
+  rules,
+}: EffectiveBranchProtection): readonly RepoFinding[] {
+  const queue = evaluateForgeCondition(rules, ({ mergeQueue }) => mergeQueue);
   const inOne = (a: (classic: BranchProtection) => boolean, b: (rulesets: BranchRules) => boolean) =>
     eitherCondition(
-      conditionFrom(protection, (value) => value !== null && a(value)),
-      conditionFrom(rules, b),
+      evaluateForgeCondition(protection, (value) => value !== null && a(value)),
+      evaluateForgeCondition(rules, b),
     );
   return [
     ruleFinding(
@@ -132,19 +136,19 @@ export function defaultBranchFindings({ branch, protection, rules }: BranchGuard
         advice: true,
       },
       // Only classic protection is checked, because GitHub does not reveal the bypass list of a ruleset.
-      conditionFrom(protection, (value) => value === null || value.admins),
+      evaluateForgeCondition(protection, (value) => value === null || value.admins),
       "an administrator can merge a blocked pull request",
     ),
   ];
 }
 
 /** Checks that only rollcall's workflows can push to an observed-state branch. */
-export function observedBranchFinding({ branch, protection, rules }: BranchGuard): RepoFinding {
+export function observedBranchFinding({ branch, protection, rules }: EffectiveBranchProtection): RepoFinding {
   const pushers = protection.kind === "ok" ? (protection.value?.pushers ?? null) : null;
   const people = (pushers ?? []).filter((one) => !one.startsWith("app "));
   const holds = eitherCondition(
-    conditionFrom(protection, (value) => value !== null && value.pushers !== null && people.length === 0),
-    conditionFrom(rules, ({ noUpdate, noDeletion }) => noUpdate && noDeletion),
+    evaluateForgeCondition(protection, (value) => value !== null && value.pushers !== null && people.length === 0),
+    evaluateForgeCondition(rules, ({ noUpdate, noDeletion }) => noUpdate && noDeletion),
   );
   const who =
     people.length > 0 ? `${people.join(", ")} can push to it` : "everyone with write permission can push to it";
@@ -192,7 +196,7 @@ export function settingsFindings(
         about: "workflows can run and use the actions they need",
         change: "Settings → Actions → General → allow actions created by GitHub, and the one of rollcall",
       },
-      conditionFrom(actions, ({ enabled, allowed }) => enabled && allowed !== "local-only"),
+      evaluateForgeCondition(actions, ({ enabled, allowed }) => enabled && allowed !== "local-only"),
       actions.kind === "ok" && actions.value.enabled
         ? "only actions of this repository may be used"
         : "GitHub Actions is disabled for this repository",
@@ -203,7 +207,7 @@ export function settingsFindings(
         about: `the environment ${SSH_KEY_ENVIRONMENT} exists`,
         change: `Settings → Environments → New environment → ${SSH_KEY_ENVIRONMENT}`,
       },
-      conditionFrom(environments, () => environment !== undefined),
+      evaluateForgeCondition(environments, () => environment !== undefined),
       "it is missing: every workflow could read the key to the nodes",
     ),
     ruleFinding(
@@ -217,7 +221,7 @@ export function settingsFindings(
         environments.kind === "ok" &&
         environment === undefined
         ? false
-        : conditionFrom(environmentSecrets, (names) => names.includes(KEY_SECRET) !== isSigned),
+        : evaluateForgeCondition(environmentSecrets, (names) => names.includes(KEY_SECRET) !== isSigned),
       isSigned ? "it is: a key that nobody needs opens the fleet" : "it is missing: no node can be reached",
     ),
     ruleFinding(
@@ -226,7 +230,7 @@ export function settingsFindings(
         about: `${KEY_SECRET} is not a repository secret`,
         change: `Settings → Secrets and variables → Actions → Repository secrets → remove ${KEY_SECRET}`,
       },
-      conditionFrom(secrets, (names) => !names.includes(KEY_SECRET)),
+      evaluateForgeCondition(secrets, (names) => !names.includes(KEY_SECRET)),
       "it is: a workflow on any branch can read it",
     ),
     ruleFinding(
@@ -235,7 +239,7 @@ export function settingsFindings(
         about: "workflow tokens are read-only by default",
         change: "Settings → Actions → General → Workflow permissions → Read repository contents",
       },
-      conditionFrom(workflowToken, (value) => value.default === "read"),
+      evaluateForgeCondition(workflowToken, (value) => value.default === "read"),
       "they can write",
     ),
     ruleFinding(
@@ -246,7 +250,7 @@ export function settingsFindings(
           "Settings → Actions → General → Workflow permissions → clear Allow GitHub Actions to create and approve pull requests",
         advice: true,
       },
-      conditionFrom(workflowToken, ({ mayApprove }) => !mayApprove),
+      evaluateForgeCondition(workflowToken, ({ mayApprove }) => !mayApprove),
       "they can: an approval may come from a workflow",
     ),
     ruleFinding(
@@ -256,7 +260,7 @@ export function settingsFindings(
         change: "Settings → Actions → General → Require actions to be pinned to a full-length commit SHA",
         advice: true,
       },
-      conditionFrom(actions, ({ pinned }) => pinned === true),
+      evaluateForgeCondition(actions, ({ pinned }) => pinned === true),
       "not required",
     ),
   ];

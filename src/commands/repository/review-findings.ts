@@ -1,16 +1,16 @@
-import type { BranchGuard, MergeRules } from "../../model/github/forge.ts";
+import type { EffectiveBranchProtection, MergeRules } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import {
-  conditionFrom,
+  type ConditionResult,
   eitherCondition,
-  type KnownCondition,
+  evaluateForgeCondition,
   REQUIRED_CHECK,
   RULES_SETTINGS_PATH,
   ruleFinding,
 } from "./repo-findings.ts";
 
 /** Returns the highest number of approvals that any readable rule of the branch requires. */
-export function requiredApprovals({ protection, rules }: BranchGuard): number {
+export function requiredApprovals({ protection, rules }: EffectiveBranchProtection): number {
   const counts = [protection, rules].map((answer) => (answer.kind === "ok" ? (answer.value?.reviews ?? 0) : 0));
   return Math.max(...counts);
 }
@@ -19,12 +19,12 @@ export function requiredApprovals({ protection, rules }: BranchGuard): number {
  * Finds ways around the required check and the required approvals. Each finding applies only where the branch requires these, because
  * other findings report their absence, and someone who works alone needs no approval.
  */
-export function reviewFindings(guard: BranchGuard): readonly RepoFinding[] {
+export function reviewFindings(guard: EffectiveBranchProtection): readonly RepoFinding[] {
   const { branch, protection, rules } = guard;
-  const holds = (test: (rules: MergeRules) => boolean): KnownCondition =>
+  const holds = (test: (rules: MergeRules) => boolean): ConditionResult =>
     eitherCondition(
-      conditionFrom(protection, (value) => value !== null && test(value)),
-      conditionFrom(rules, test),
+      evaluateForgeCondition(protection, (value) => value !== null && test(value)),
+      evaluateForgeCondition(rules, test),
     );
   const pullRequests = `${RULES_SETTINGS_PATH} → ${branch} → Require a pull request before merging`;
   const checkSource = ruleFinding(

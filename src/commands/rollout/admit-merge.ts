@@ -8,7 +8,7 @@ import type { Lineage, RepositoryStatus } from "../../ports/repository.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
 import type { MergedState } from "../merged-state.ts";
-import { nextStepToMain } from "../next-step-to-main.ts";
+import { howToReachMainHint } from "../next-step-to-main.ts";
 import type { Refusal } from "../result.ts";
 import { refuseMissingState } from "./missing-state.ts";
 import type { MergeApproval, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
@@ -71,7 +71,7 @@ const NOT_FIXED_BY_EDITS: ReadonlySet<string> = new Set<MergeRefusal["code"]>([
 /** Adapts the hint to the local clone, which may be behind main or may already contain the fix. */
 function withLocalAdvice(refusal: Refusal, repositoryStatus: RepositoryStatus, isIncremented: boolean): Refusal {
   if (NOT_FIXED_BY_EDITS.has(refusal.code)) return refusal;
-  const commands = isIncremented ? nextStepToMain(repositoryStatus) : null;
+  const commands = isIncremented ? howToReachMainHint(repositoryStatus) : null;
   if (commands !== null) return { ...refusal, hint: `it is incremented here, and not on main yet: ${commands}` };
   return repositoryStatus.behind ? { ...refusal, hint: `git pull first. ${refusal.hint}` } : refusal;
 }

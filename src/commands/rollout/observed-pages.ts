@@ -7,7 +7,7 @@ import type { MergedState } from "../merged-state.ts";
 import { metricProfileLookup } from "./metrics.ts";
 
 /** Renders the board and metrics files that are committed with the observed state, keyed by path. */
-export function observedPages(
+export function renderBoardAndMetricsFiles(
   { state, branch, commit }: Pick<MergedState, "state" | "branch" | "commit">,
   observedState: ObservedState,
   now: Date,

@@ -34,15 +34,15 @@ export interface ReconcileOptions {
 
 export type ReconcilePorts = Pick<Ports, "repository" | "store" | "open" | "signatures" | "interrupted"> & {
   /** Only runs on GitHub have an observer. */
-  readonly observer?: MergeObserver;
+  readonly observer?: MergeHooks;
 };
 
 /** Compares a merge run with its reviews, and reports its result on GitHub. */
-export interface MergeObserver {
+export interface MergeHooks {
   /** Returns whether the pull requests merged after `since` incremented the generation in commits that main does not have. */
   isIncremented(since: string, merged: MergedState): Promise<boolean>;
   /** Refuses or approves the run. It is called after the generation check, and before any node is changed. */
-  judge(merge: FencedMerge): Promise<Refusal | MergeApproval>;
+  judge(merge: CheckedMerge): Promise<Refusal | MergeApproval>;
   /** Receives the result of the run. */
   ended(result: ReconcileResult): void;
 }
@@ -51,7 +51,7 @@ export interface MergeObserver {
 export type MergeApproval = Pick<RolloutRun, "overrides" | "reviews">;
 
 /** A commit of main that has passed the generation check. */
-export interface FencedMerge extends MergedState {
+export interface CheckedMerge extends MergedState {
   readonly observedState: ObservedState;
   /** The last reconciled commit and its generation, or null before the first run. */
   readonly recorded: ObservedState["reconciled"];

@@ -3,7 +3,7 @@ import { loadMergedState } from "../merged-state.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withFleetLock } from "../under-lock.ts";
 import { tryIdleRun } from "./idle-run.ts";
-import type { MergeObserver, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
+import type { MergeHooks, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 import { type LockedRun, runMerge } from "./run-merge.ts";
 
 /** `rollcall reconcile` applies everything that is due on main, while it holds the fleet lock. */
@@ -55,7 +55,7 @@ function tryWithoutLock(
 ): Promise<CommandResult | null> {
   return tryIdleRun(store, run, (readOnly) => {
     const { observer } = ports;
-    const idleObserver: MergeObserver | undefined = observer && {
+    const idleObserver: MergeHooks | undefined = observer && {
       isIncremented: readOnly.somethingIsDue,
       judge: (merge) => (merge.recorded?.commit === merge.commit ? observer.judge(merge) : readOnly.somethingIsDue()),
       ended: (result) => observer.ended(result),

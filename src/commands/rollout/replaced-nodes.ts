@@ -1,7 +1,7 @@
 import { KNOWN_HOSTS } from "../../desired/layout.ts";
 import type { ReconciledRevision } from "../../model/observed/node-record.ts";
 import { contentText } from "../../model/text-content.ts";
-import { rekeyedNodes } from "../../plan/trust/host-keys.ts";
+import { nodesWithReplacedHostKey } from "../../plan/trust/host-keys.ts";
 import type { Repository } from "../../ports/repository.ts";
 import type { MergedState } from "../merged-state.ts";
 
@@ -16,5 +16,5 @@ export async function replacedNodes(
 ): Promise<readonly string[]> {
   const before = recorded === null ? undefined : (await at(recorded.commit))?.read(KNOWN_HOSTS);
   const after = files.read(KNOWN_HOSTS);
-  return before && after ? rekeyedNodes(contentText(before), contentText(after), state.nodes) : [];
+  return before && after ? nodesWithReplacedHostKey(contentText(before), contentText(after), state.nodes) : [];
 }

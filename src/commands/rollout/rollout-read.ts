@@ -2,7 +2,7 @@ import type { RolloutDocument } from "../../model/document/rollout-document.ts";
 import { type AllowedSignal, allowedSignals } from "../../plan/fleet/allowed-signals.ts";
 import { isSettledStatus, type UnitStatus } from "../../plan/fleet/unit-status.ts";
 import { unblockCommand } from "../../plan/rollout/fold-rollout-signal.ts";
-import { holdingRollout } from "../../plan/rollout/holder.ts";
+import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import { rolloutDocument } from "../../plan/rollout/rollout-document.ts";
 import { renderGroup } from "../../render/run/group.ts";
@@ -115,7 +115,7 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
     };
   if (rollout === null) return refused(noRolloutRefusal(named.unit), EXIT.failed);
   const status = statusOf(rollout, current, view);
-  const { hold = null } = holdingRollout(view.rollouts.filter((one) => one.unit === named.unit)) ?? {};
+  const { hold = null } = findPausedOrCancelledRollout(view.rollouts.filter((one) => one.unit === named.unit)) ?? {};
   const signals = status === null ? [] : allowedSignals({ ...rollout, hold }, status);
   const document = documentOf(rollout, view);
   return {

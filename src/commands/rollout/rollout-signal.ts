@@ -3,7 +3,7 @@ import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
-import { holdingRollout } from "../../plan/rollout/holder.ts";
+import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import { renderRecordedSignal } from "../../render/run/rollout.ts";
@@ -124,7 +124,7 @@ function targetRolloutOf(
 ) {
   const chosen = selectRollout(named, rollouts, wanted);
   if (!HOLDS.has(say) || (chosen !== null && isRefusal(chosen))) return chosen;
-  return holdingRollout(rollouts) ?? chosen;
+  return findPausedOrCancelledRollout(rollouts) ?? chosen;
 }
 
 /** The signals that place or lift a hold on a whole unit. */

@@ -8,15 +8,15 @@ import type { Notification } from "../../plan/rollout/notifications.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import { renderReconcile, type ShardedWaveSummary } from "../../render/run/reconcile.ts";
-import { leftToJobsJson, reconcileJson } from "../json/runs.ts";
+import { reconcileJson, shardedWaveJson } from "../json/runs.ts";
 import type { MergedState } from "../merged-state.ts";
-import { nextStepToMain } from "../next-step-to-main.ts";
+import { howToReachMainHint } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
 import { withPhaseNotifications } from "../phase-notifications.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { withTrustedParcels } from "../trusted-parcels.ts";
 import { admitMerge } from "./admit-merge.ts";
-import { observedPages } from "./observed-pages.ts";
+import { renderBoardAndMetricsFiles } from "./observed-pages.ts";
 import { reconcileExitCode } from "./reconcile-exit-code.ts";
 import type { ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 import { handWaveToJobs, recordShardResults } from "./reconcile-shards.ts";
@@ -57,7 +57,7 @@ export async function runMerge(
     lock,
     nodes: state.nodes,
     isMain: true,
-    pages: (observedState) => observedPages({ ...merged, state }, observedState, run.clock.now()),
+    pages: (observedState) => renderBoardAndMetricsFiles({ ...merged, state }, observedState, run.clock.now()),
     notify,
   });
   const shardVisits = ending === undefined ? null : await recordShardResults(ending, recorder, lock);
@@ -84,7 +84,7 @@ export async function runMerge(
     recorder,
     visits: new Visits({ state, secrets, observedState, now: run.clock.now() }),
     budgetMs: options.budgetMs,
-    options: { heal: state.fleet.drift.heal, keepsHours: options.isScheduled ?? false },
+    options: { heal: state.fleet.drift.heal, respectsHours: options.isScheduled ?? false },
     marksReconciled: true,
     checkFirst: lineage.same ? [] : await replacedNodes(ports.repository, recorded, merged),
     remark,
@@ -113,8 +113,8 @@ function commandResultOf(
   const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, hint: "" }));
   return {
     exitCode: left === null ? reconcileExitCode(result) : EXIT.ok,
-    document: { ...reconcileJson({ ...result, units }), left_to_jobs: leftToJobsJson(left), took_over: tookOver },
+    document: { ...reconcileJson({ ...result, units }), left_to_jobs: shardedWaveJson(left), took_over: tookOver },
     text: (paint) =>
-      renderReconcile({ ...result, units, left, tookOver, toMain: nextStepToMain(repositoryStatus) }, paint),
+      renderReconcile({ ...result, units, left, tookOver, toMain: howToReachMainHint(repositoryStatus) }, paint),
   };
 }

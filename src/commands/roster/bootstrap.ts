@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { setNode, unknownNodeProblem } from "../../desired/edit/node-edits.ts";
-import { type FirstBoot, renderCloudInitUserData } from "../../desired/edit/user-data.ts";
+import { type FirstBootSettings, renderCloudInitUserData } from "../../desired/edit/user-data.ts";
 import { KNOWN_HOSTS, nodeFile } from "../../desired/layout.ts";
 import { knownHostName, replaceHostKey } from "../../kit/ssh/host-names.ts";
 import { formatKnownHostsLine, knownHostsLines } from "../../kit/ssh/known-hosts-line.ts";
@@ -17,9 +17,9 @@ export interface BootstrapOptions {
   readonly name: string;
   readonly generation: number | null;
   /** The public keys that may log in to the new machine. */
-  readonly opens: FirstBoot["opens"];
+  readonly opens: FirstBootSettings["opens"];
   /** The new machine's host key pair, in OpenSSH format. */
-  readonly hostKey: FirstBoot["hostKey"];
+  readonly hostKey: FirstBootSettings["hostKey"];
 }
 
 /**

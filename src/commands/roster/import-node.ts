@@ -1,9 +1,9 @@
 import { withFacts } from "../../desired/edit/node-facts.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { nodeFile, roleManifest } from "../../desired/layout.ts";
+import { nodeFile, roleManifestPath } from "../../desired/layout.ts";
 import { type NodeWork, nodeWork } from "../../engine/node/node-work.ts";
 import { observeNode } from "../../engine/node/observe-node.ts";
-import { type MachineReading, readMachine } from "../../engine/node/read-machine.ts";
+import { type MachineSurveyResult, surveyMachine } from "../../engine/node/read-machine.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { importedNodeYaml, toValidName } from "../../importers/machine/node-text.ts";
@@ -55,12 +55,12 @@ export async function runImportNode(
   const first = await workOf(files, [nodeWrite(wanted, unnamed, null)], { name: unnamed, role: unnamed }, run);
   if ("exitCode" in first) return first;
   run.progress.event({ kind: "begin", task: "ask", nodes: [wanted.address] });
-  const machine = await readMachine(first.target, run.transport);
+  const machine = await surveyMachine(first.target, run.transport);
   if (machine.kind === "failure") return unread(machine.outcome, machine.message);
   const name = wanted.name ?? toValidName(machine.survey.hostname.split(".")[0] ?? "");
   const role = wanted.role ?? name;
-  const isShared = wanted.role !== null && files.read(roleManifest(role)) !== undefined;
-  const taken = [nodeFile(name), ...(isShared ? [] : [roleManifest(role)])].find(
+  const isShared = wanted.role !== null && files.read(roleManifestPath(role)) !== undefined;
+  const taken = [nodeFile(name), ...(isShared ? [] : [roleManifestPath(role)])].find(
     (path) => files.read(path) !== undefined,
   );
   if (taken !== undefined) {
@@ -107,7 +107,7 @@ const NOTHING: ProposedRole = { resources: [], missed: [] };
 const UNNAMED = "new-node";
 const NO_GROUP = "server";
 
-function nodeWrite(wanted: ImportedMachine, name: string, machine: MachineReading | null): FileWrite {
+function nodeWrite(wanted: ImportedMachine, name: string, machine: MachineSurveyResult | null): FileWrite {
   const { address, port, user, jump } = wanted;
   const { id = "", version = "" } = machine?.survey.release ?? {};
   const text = importedNodeYaml({

@@ -1,13 +1,13 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import {
   type Authorship,
-  addUnitStatementEdit,
+  addClaimOrDecline,
   adoptNode,
+  type ClaimOrDecline,
   claimUnit,
   forgetAdoption,
   markDown,
   markUp,
-  type UnitStatement,
   withdrawStatement,
 } from "../../desired/edit/node-statements.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
@@ -34,14 +34,14 @@ interface UnitStatementEdit extends UnitStatementFlags, Authorship {
 /** Runs `node decline` or `node claim`, which records or removes a statement about one unit on a node. */
 export async function runUnitStatement(
   { editor, repository }: { readonly editor: DesiredEditor; readonly repository: Pick<Repository, "main" | "at"> },
-  kind: UnitStatement["kind"],
+  kind: ClaimOrDecline["kind"],
   { name, unit, reason = "", note = "", by, at, generation, remove }: UnitStatementEdit,
 ): Promise<CommandResult> {
   const guard = { generation };
   if (remove) return runEdit(editor, guard, withdrawStatement(name, kind, unit));
   if ((kind === "decline" ? reason : note).trim() === "") return refused(WORDS_MISSING[kind], EXIT.usage);
   if (kind === "decline")
-    return runEdit(editor, guard, addUnitStatementEdit(name, { kind, unit, reason: reason.trim(), by, at }));
+    return runEdit(editor, guard, addClaimOrDecline(name, { kind, unit, reason: reason.trim(), by, at }));
   // A claim refers to the unit's version on main. The working tree is used only if there is no main branch.
   const main = await repository.main();
   const merged = main === null ? undefined : await repository.at(main.commit);
@@ -102,7 +102,7 @@ const WORDS_MISSING = {
     message: "a claim needs --note",
     hint: 'say what was done and how it was checked: --note "moved by hand"',
   },
-} as const satisfies Record<UnitStatement["kind"], Refusal>;
+} as const satisfies Record<ClaimOrDecline["kind"], Refusal>;
 
 const DOWN_REASON: Refusal = {
   code: "reason-missing",

@@ -1,6 +1,6 @@
 import { readDraft } from "../../desired/draft.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { type ReplacedRoles, withRestoredRoles } from "../../desired/edit/revert-role.ts";
+import { type RolesToRestore, withRestoredRoles } from "../../desired/edit/revert-role.ts";
 import { currentNamesByAlias } from "../../desired/former-names.ts";
 import { BASE_ROLE } from "../../desired/roles/roles-of.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -60,8 +60,8 @@ async function leftWith(
   losing: ReadonlySet<string>,
   { now, having, since }: RevertContext,
   { repository, history }: Pick<Ports, "repository" | "history">,
-): Promise<Map<string, ReplacedRoles>> {
-  const replaced = new Map<string, ReplacedRoles>();
+): Promise<Map<string, RolesToRestore>> {
+  const replaced = new Map<string, RolesToRestore>();
   const renamed = currentNamesByAlias(readDraft(now).nodes.map(({ value }) => value));
   const nameOf = (node: string) => renamed.get(node) ?? node;
   const rolesIn = (files: DesiredFiles) =>

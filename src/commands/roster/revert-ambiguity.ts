@@ -54,7 +54,7 @@ export interface RevertedUnit {
  * Detects a role whose last change came from a variable or a group, in which case restoring its own files would not
  * help.
  */
-export async function findOutsideChange(
+export async function findChangeOutsideRoleFiles(
   { unit, name, earlier }: RevertedUnit,
   now: DesiredFiles,
   ports: HistoryPorts,

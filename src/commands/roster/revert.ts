@@ -19,7 +19,7 @@ import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from 
 import { runEdit } from "./edit-result.ts";
 import { withReplacedRoles } from "./replaced-roles.ts";
 import type { RevertAmbiguity, RevertedUnit } from "./revert-ambiguity.ts";
-import { findDoubtfulReplacement, findDoubtfulVersion, findOutsideChange } from "./revert-ambiguity.ts";
+import { findChangeOutsideRoleFiles, findDoubtfulReplacement, findDoubtfulVersion } from "./revert-ambiguity.ts";
 
 type RevertPorts = Pick<Ports, "repository" | "history" | "editor" | "store">;
 
@@ -120,7 +120,7 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   const { observed, live } = await ports.store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
   const observedState = readObservedState(observed, live);
   const reverted = { unit, name, earlier, observedState };
-  const elsewhere = await findOutsideChange(reverted, now, ports);
+  const elsewhere = await findChangeOutsideRoleFiles(reverted, now, ports);
   if (elsewhere !== null) return ambiguous(elsewhere);
   const source = await sourceOf(ports, now, reverted);
   if ("code" in source) return source;

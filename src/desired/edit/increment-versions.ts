@@ -2,7 +2,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readRoleEntry } from "../draft.ts";
 import { changedPaths, generationOf } from "../generation-fence.ts";
-import { FLEET_FILE, fileKind, roleManifest } from "../layout.ts";
+import { FLEET_FILE, fileKind, roleManifestPath } from "../layout.ts";
 import { roleContentDigest } from "../roles/role-digest.ts";
 import { overlayWrites } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
@@ -20,7 +20,7 @@ export function incrementVersions(files: DesiredFiles, writes: readonly FileWrit
     if (isSame && now.value.version >= old.value.version) return sofar;
     const version = Math.max(old.value.version, now.value.version) + (isSame ? 0 : 1);
     const text = setScalar(now.source.text, "version", String(version), []);
-    const path = roleManifest(name);
+    const path = roleManifestPath(name);
     // If the version cannot be edited, the `role-version` rule reports it later.
     return text === null ? sofar : [...sofar.filter((write) => write.path !== path), { path, text }];
   }, writes);
@@ -38,7 +38,7 @@ export function missingVersionIncrements(bases: readonly DesiredFiles[], files: 
     const isSame = (old: (typeof earlier)[number]) => roleContentDigest(old) === roleContentDigest(now.value);
     const version = Math.max(...earlier.map((old) => old.version + (isSame(old) ? 0 : 1)));
     const text = now.value.version >= version ? null : setScalar(now.source.text, "version", String(version), []);
-    return text === null ? [] : [{ path: roleManifest(name), text }];
+    return text === null ? [] : [{ path: roleManifestPath(name), text }];
   });
 }
 
@@ -46,7 +46,7 @@ export function missingVersionIncrements(bases: readonly DesiredFiles[], files: 
 export function copyCountersFromBase(base: DesiredFiles, files: DesiredFiles): readonly FileWrite[] {
   const [old, now] = [generationOf(base), generationOf(files)];
   const roles = rolesIn(changedPaths(base, files)).map((name) => ({
-    path: roleManifest(name),
+    path: roleManifestPath(name),
     key: "version",
     number: readRoleEntry(base, name).value?.value.version,
     text: readRoleEntry(files, name).value?.source.text,

@@ -1,4 +1,4 @@
-import { FLEET_FILE, roleManifest } from "../layout.ts";
+import { FLEET_FILE, roleManifestPath } from "../layout.ts";
 import { exampleFleet } from "./example-fleet.ts";
 import { formatYamlString } from "./yaml-text.ts";
 
@@ -12,7 +12,7 @@ export function newFleetFiles(
   authority: string | null,
   example = false,
 ): readonly { path: string; text: string }[] {
-  const host = roleManifest("host");
+  const host = roleManifestPath("host");
   const files = example ? exampleFleet(fleet(id, home)) : { [FLEET_FILE]: fleet(id, home), [host]: HOST };
   return Object.entries({ ...files, "roster/known_hosts": KNOWN_HOSTS }).map(([path, text]) => ({
     path,

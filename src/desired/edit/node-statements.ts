@@ -22,13 +22,13 @@ export interface Authorship {
  * An operator's statement that a node declines a unit, or that the unit is already applied there. A new statement
  * replaces the previous statement of its kind.
  */
-export type UnitStatement =
+export type ClaimOrDecline =
   | ({ readonly kind: "decline"; readonly unit: string; readonly reason: string } & Authorship)
   | ({ readonly kind: "claim"; readonly unit: string; readonly digest: string; readonly note: string } & Authorship);
 
 const LISTS = { decline: "declines", claim: "claims" } as const;
 
-export function addUnitStatementEdit(name: string, { kind, ...record }: UnitStatement): Edit {
+export function addClaimOrDecline(name: string, { kind, ...record }: ClaimOrDecline): Edit {
   return (files) => {
     const problem = files.read(nodeFile(name)) === undefined ? null : unknownUnit(record.unit, name, files);
     if (problem !== null) return refuseEdit(nodeFile(name), problem);
@@ -53,7 +53,7 @@ export function claimUnit(
     const { state } = loadDesired(merged ?? files);
     const digest = state === null ? undefined : digestOf(unit, state);
     if (digest !== undefined)
-      return addUnitStatementEdit(name, { kind: "claim", unit, digest: digest.slice(0, 12), ...statement })(files);
+      return addClaimOrDecline(name, { kind: "claim", unit, digest: digest.slice(0, 12), ...statement })(files);
     const problem = unknownUnit(unit, name, files) ?? {
       code: "unit-not-merged",
       message: `main does not declare ${unit} yet, so there is nothing to claim`,
@@ -64,7 +64,7 @@ export function claimUnit(
 }
 
 /** Returns an edit that removes a claim or a decline, even if the unit is no longer declared. */
-export function withdrawStatement(name: string, kind: UnitStatement["kind"], unit: string): Edit {
+export function withdrawStatement(name: string, kind: ClaimOrDecline["kind"], unit: string): Edit {
   return (files) => {
     const node = readDraft(files).nodes.find(({ stem }) => stem === name);
     const statement = node?.value[LISTS[kind]].some((one) => one.unit === unit) ?? false;

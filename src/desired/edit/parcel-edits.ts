@@ -1,7 +1,7 @@
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
-import { FLEET_FILE, fileKind, parcelDirectory, parcelManifest, registrationFile } from "../layout.ts";
+import { FLEET_FILE, fileKind, parcelDirectory, parcelManifestPath, registrationFile } from "../layout.ts";
 import { newCommandParcelFiles, newPatchManifest, newUpgradeManifest } from "../parcels/starter.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -21,7 +21,7 @@ export type DraftKind =
 /** Returns the edit for `parcel new`, which creates a draft parcel. */
 export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (files: DesiredFiles) => EditRequest {
   return (files) => {
-    const path = parcelManifest(id);
+    const path = parcelManifestPath(id);
     if (!parcelId.safeParse(id).success) {
       const hint = "Use 2 to 64 letters, digits, dots, dashes or underscores, such as 2026-11-timeout-30.";
       return refuseEdit(path, { code: "invalid-name", message: `${JSON.stringify(id)} cannot be a parcel's id`, hint });
@@ -40,7 +40,7 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
 }
 
 function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): EditRequest {
-  const path = parcelManifest(id);
+  const path = parcelManifestPath(id);
   const draft = readDraft(files);
   const profiles = [...draft.names.profiles].sort();
   const profile = asked ?? (profiles.length === 1 ? profiles[0] : undefined);
@@ -61,7 +61,7 @@ export function withdrawParcel(
   withdrawal: { readonly reason: string } & Authorship,
 ): (files: DesiredFiles) => EditRequest {
   return (files) => {
-    const path = parcelManifest(id);
+    const path = parcelManifestPath(id);
     if (files.read(path) === undefined) return refuseEdit(path, unknownParcelProblem(id, files));
     if (files.read(registrationFile(id)) === undefined) {
       const hint = `Delete the directory ${parcelDirectory(id)} instead.`;

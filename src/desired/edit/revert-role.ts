@@ -2,7 +2,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft, readRoleEntry } from "../draft.ts";
 import { changedPaths } from "../generation-fence.ts";
-import { fileKind, roleManifest } from "../layout.ts";
+import { fileKind, roleManifestPath } from "../layout.ts";
 import { changedNodeText } from "./edit-node.ts";
 import { overlayWrites } from "./overlay.ts";
 
@@ -26,7 +26,7 @@ export function withoutRole(name: string, now: DesiredFiles) {
 }
 
 /** Roles to restore on a node, and the files of an earlier commit that still had them. */
-export interface ReplacedRoles {
+export interface RolesToRestore {
   readonly roles: readonly string[];
   readonly had: DesiredFiles;
 }
@@ -37,7 +37,7 @@ export interface ReplacedRoles {
  */
 export function withRestoredRoles(
   writes: readonly FileWrite[],
-  replaced: ReadonlyMap<string, ReplacedRoles>,
+  replaced: ReadonlyMap<string, RolesToRestore>,
   now: DesiredFiles,
 ): readonly FileWrite[] {
   const all = new Map(writes.map((write) => [write.path, write]));
@@ -57,7 +57,7 @@ export function withRestoredRoles(
 export function findDeletedRoles(name: string, then: DesiredFiles, now: DesiredFiles): readonly string[] {
   const seen = new Set<string>();
   const visit = (role: string): readonly string[] => {
-    if (seen.has(role) || now.read(roleManifest(role)) !== undefined) return [];
+    if (seen.has(role) || now.read(roleManifestPath(role)) !== undefined) return [];
     seen.add(role);
     return [...(readRoleEntry(then, role).value?.value.requires ?? []).flatMap(visit), role];
   };

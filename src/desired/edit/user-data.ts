@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Node } from "../desired-state.ts";
 
-export interface FirstBoot extends Pick<Node, "name" | "user" | "become"> {
+export interface FirstBootSettings extends Pick<Node, "name" | "user" | "become"> {
   /** The public keys that may log in to the account, in authorized_keys format. */
   readonly opens: readonly string[];
   readonly hostKey: { readonly private: string; readonly public: string };
@@ -12,7 +12,7 @@ export interface FirstBoot extends Pick<Node, "name" | "user" | "become"> {
  * Returns cloud-init user-data that sets up the login account and the host key, and writes a file for each finished
  * boot stage. It contains no other credentials, no copy of the repository and no rollcall program.
  */
-export function renderCloudInitUserData({ name, user, become, opens, hostKey }: FirstBoot): string {
+export function renderCloudInitUserData({ name, user, become, opens, hostKey }: FirstBootSettings): string {
   const login = { name: user, ssh_authorized_keys: opens };
   const account = { ...login, primary_group: user, shell: "/bin/sh", lock_passwd: true };
   const users = ["default", user === "root" ? login : become === "none" ? account : { ...account, sudo: SUDO }];
@@ -48,7 +48,7 @@ const SUDO = "ALL=(ALL:ALL) NOPASSWD:ALL";
  * Returns the boot commands that check each stage and write a file on success, so that progress is visible at the
  * console.
  */
-function stages(user: string, become: FirstBoot["become"], hostKey: string): readonly string[] {
+function stages(user: string, become: FirstBootSettings["become"], hostKey: string): readonly string[] {
   const key = hostKey.split(" ").slice(0, 2).join(" ");
   const login = user === "root" || become === "none" ? `id ${user}` : `su -s /bin/sh -c 'sudo -n true' ${user}`;
   return [

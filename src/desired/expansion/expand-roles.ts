@@ -1,4 +1,4 @@
-import { cached, IdentityKeys } from "../../kit/cached.ts";
+import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
@@ -64,7 +64,7 @@ function expandRole(
       ...unknownSelectors(role, index, template.only ?? [], draft),
     ]),
   );
-  const identities = new IdentityKeys();
+  const identities = new ObjectIdRegistry();
   const distinct = new Map<string, RoleVariant>();
   const byNode = new Map<string, RoleVariant>();
   const healthLists = new Map<unknown, RoleFile["health"]>();

@@ -1,4 +1,4 @@
-import { cached, IdentityKeys } from "../../kit/cached.ts";
+import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -20,7 +20,7 @@ export class TemplateRenderer {
   readonly #results = new Map<string, TemplateValue>();
   /** Templates that exceeded a limit. They are not rendered again for other nodes. */
   readonly #runaways = new Map<Template, TemplateError>();
-  readonly #identities = new IdentityKeys();
+  readonly #identities = new ObjectIdRegistry();
   readonly #shared = new Map<string, TemplateValue>();
   readonly #reviews = new Map<string, TemplateReview>();
   readonly #decimals = new Map<Template, Set<TemplateValue>>();

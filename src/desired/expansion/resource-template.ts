@@ -1,4 +1,4 @@
-import { cached, IdentityKeys } from "../../kit/cached.ts";
+import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -42,7 +42,7 @@ export class ResourceTemplate {
   readonly #conditions: readonly string[];
   readonly #content: TemplateValue | undefined;
   readonly #isTemplate: boolean;
-  readonly #identities = new IdentityKeys();
+  readonly #identities = new ObjectIdRegistry();
   readonly #checked = new Map<string, readonly IndexedResource[]>();
   readonly #rendered = new Map<string, IndexedResource>();
 

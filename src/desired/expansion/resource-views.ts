@@ -1,4 +1,4 @@
-import { cached, IdentityKeys } from "../../kit/cached.ts";
+import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
@@ -17,7 +17,7 @@ export function draftsForResourceRules(draft: FleetDraft, { variants }: RoleExpa
   if (plain.size === draft.roles.length) return [draft];
   const expanded = [...variants.values()].flatMap((byNode) => [...new Set(byNode.values())].map(({ role }) => role));
   const disputed = disputedClaims([...plain.values(), ...expanded]);
-  const identities = new IdentityKeys();
+  const identities = new ObjectIdRegistry();
   const shapes = new Map(
     expanded.map((role) => {
       const parts = role.value.resources.flatMap(({ declared }) => [

@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import { parcelDirectory, parcelManifest } from "../layout.ts";
+import { parcelDirectory, parcelManifestPath } from "../layout.ts";
 import { fileDiagnostic, problemAt } from "../problem-at.ts";
 import { validateAgainstSchema } from "../schema/check.ts";
 import { upgradeSchema } from "../schema/parcel.ts";
@@ -42,7 +42,7 @@ export function convertManifest(
   if (checked.value === null) return { id: "", writes: [], diagnostics: checked.diagnostics };
   const { id, config_changes } = checked.value;
   const diagnostics: Diagnostic[] = [];
-  const files = new Map([[parcelManifest(id), stringify(keys, { lineWidth: 0 })]]);
+  const files = new Map([[parcelManifestPath(id), stringify(keys, { lineWidth: 0 })]]);
   for (const [index, { template }] of config_changes.entries()) {
     const found = manifest.template(template);
     if (found === undefined) {

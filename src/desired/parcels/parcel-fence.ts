@@ -2,7 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { changedPaths } from "../generation-fence.ts";
-import { fileKind, parcelDirectory, parcelManifest, registrationFile, signatureFile } from "../layout.ts";
+import { fileKind, parcelDirectory, parcelManifestPath, registrationFile, signatureFile } from "../layout.ts";
 import { fileDiagnostic } from "../problem-at.ts";
 import { restoreParcelCommand } from "./read-parcel.ts";
 
@@ -20,7 +20,7 @@ export function checkParcelsImmutable(base: DesiredFiles, head: DesiredFiles): r
   return registered.flatMap((id) => {
     const own = changed.filter((path) => path.startsWith(parcelDirectory(id)) && path !== signatureFile(id));
     if (own.length === 0) return [];
-    if (head.read(parcelManifest(id)) === undefined) return [deleted(id, base)];
+    if (head.read(parcelManifestPath(id)) === undefined) return [deleted(id, base)];
     return own.map((path) => changedFile(id, path, base, head));
   });
 }
@@ -30,7 +30,7 @@ function restored(id: string, origin: string): string {
 }
 
 function deleted(id: string, { origin }: DesiredFiles): Diagnostic {
-  return fileDiagnostic(parcelManifest(id), {
+  return fileDiagnostic(parcelManifestPath(id), {
     code: "parcel-deleted",
     message: `the parcel ${id} is registered in ${origin} and cannot be deleted, only withdrawn`,
     hint: restored(id, origin),

@@ -1,4 +1,4 @@
-import { cached, IdentityKeys } from "../../kit/cached.ts";
+import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { healthSpec } from "../../resources/health-check.ts";
@@ -67,7 +67,7 @@ function withVariants(
       { ...role, resources: resources.map(marked), rendering: variant.rendering },
     ]),
   );
-  const identities = new IdentityKeys();
+  const identities = new ObjectIdRegistry();
   const distinct = new Map(
     [...uses.keys()].map((resource) => [identities.keyOf([resource.spec, resource.marked?.join()]), resource]),
   );

@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
-import { parcelManifest, profileFile } from "../layout.ts";
+import { parcelManifestPath, profileFile } from "../layout.ts";
 import { resolveNodeSelector } from "../parcels/targets.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
@@ -27,7 +27,7 @@ export const checkReferencedNames: ValidationRule = ({ fleet, nodes, groups, rol
         : diagnosticAtEntry(fleet, ["drift", "ignore", index, "host"], problem);
     }),
     ...(fleet?.value.withdrawn ?? []).flatMap(({ parcel }, index) => {
-      const problem = unknown("parcel", parcel, names.parcels, parcelManifest(parcel));
+      const problem = unknown("parcel", parcel, names.parcels, parcelManifestPath(parcel));
       return fleet === null || problem === null
         ? []
         : diagnosticAtEntry(fleet, ["withdrawn", index, "parcel"], problem);

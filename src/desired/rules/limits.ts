@@ -1,10 +1,10 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { collectFileContents, type FileContent, INLINE_LIMIT } from "../../model/file-content.ts";
+import { collectFileContents, type FileContent, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceProvides } from "../../resources/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
-import { FILE_LIMIT, MEMORY_LIMIT, MIB } from "../limits.ts";
+import { MAX_FILE_BYTES, MEMORY_LIMIT, MIB } from "../limits.ts";
 import { fileDiagnostic } from "../problem-at.ts";
 import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
 
@@ -20,7 +20,7 @@ export const checkSizeLimits: ValidationRule = (draft) => [
   ...draft.parcels.flatMap((parcel) =>
     tooMuchInMemory(
       parcel,
-      collectFileContents(parcel.value).filter(({ size }) => size <= INLINE_LIMIT),
+      collectFileContents(parcel.value).filter(({ size }) => size <= MAX_INLINE_BYTES),
     ),
   ),
   ...crowdedNodes(draft),
@@ -30,7 +30,7 @@ function oversizedFiles({ files }: FleetDraft): readonly Diagnostic[] {
   return files.paths.flatMap((path) => {
     if (!/^(host-roles|parcels)\/[^/]+\/[^/]+\//.test(path)) return [];
     const size = files.read(path)?.size ?? 0;
-    const limit = /^parcels\/[^/]+\/templates\//.test(path) ? MEMORY_LIMIT : FILE_LIMIT;
+    const limit = /^parcels\/[^/]+\/templates\//.test(path) ? MEMORY_LIMIT : MAX_FILE_BYTES;
     if (size <= limit) return [];
     return fileDiagnostic(path, {
       code: "limit-exceeded",
@@ -42,7 +42,7 @@ function oversizedFiles({ files }: FleetDraft): readonly Diagnostic[] {
 
 function unstreamed({ spec, content }: DeclaredResource): readonly FileContent[] {
   const isPlainFile = resourceProvides(spec, "file") && !("template" in spec && spec.template === true);
-  return content === null || (isPlainFile && content.size > INLINE_LIMIT) ? [] : [content];
+  return content === null || (isPlainFile && content.size > MAX_INLINE_BYTES) ? [] : [content];
 }
 
 function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileContent[]): readonly Diagnostic[] {

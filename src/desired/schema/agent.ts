@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { HOLDER_SESSION } from "../../model/node/terminals.ts";
+import { RESERVED_TMUX_SESSION } from "../../model/node/terminals.ts";
 import { account, boolean, text } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import type { Agent } from "../desired-state.ts";
@@ -8,7 +8,10 @@ import type { Agent } from "../desired-state.ts";
 const agentName = z
   .string()
   .regex(/^[A-Za-z0-9_-]{1,64}$/, "must hold only letters, digits, _ and -, at most 64")
-  .refine((name) => name !== HOLDER_SESSION, `must not be ${HOLDER_SESSION}, which is the tmux server's own session`);
+  .refine(
+    (name) => name !== RESERVED_TMUX_SESSION,
+    `must not be ${RESERVED_TMUX_SESSION}, which is the tmux server's own session`,
+  );
 
 /** The schema of a single-word setting that is passed to the agent as an environment variable. */
 const choice = z

@@ -8,7 +8,12 @@ import { mergedReport } from "../../observed/merge-report.ts";
 import { nextHeartbeat } from "../../observed/next-heartbeat.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { applyChange, doubtfulMarkers, type MarkerDoubt, workingCopy } from "../../observed/recorded-change.ts";
+import {
+  applyChange,
+  findUnreliableMarkers,
+  type MarkerInvalidation,
+  workingCopy,
+} from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
@@ -20,7 +25,7 @@ import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
-import { buildNodeReport, withComparedMarkers } from "../node/node-report.ts";
+import { buildNodeReport, withMarkerIds } from "../node/node-report.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { observeFleet } from "../node/observe-fleet.ts";
 import { driftReport } from "../node/observe-node.ts";
@@ -74,7 +79,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     run.progress.event({ kind: "finished", node: outcome.node, outcome: outcome.outcome });
     outcomes.push(outcome);
     reports.push(driftReport(observed, run, { dryRun: true }));
-    const newNodeReport = withComparedMarkers(buildNodeReport(observed, run.secrets), observedState);
+    const newNodeReport = withMarkerIds(buildNodeReport(observed, run.secrets), observedState);
     nodeReports.set(outcome.node, mergedReport(observedState.reports.get(outcome.node), newNodeReport));
   }
   assertSshKeyAccepted(outcomes);
@@ -131,16 +136,16 @@ function doubtsOf(
   reports: ReadonlyMap<string, NodeReport>,
   observedState: ObservedState,
   addresses: ReadonlyMap<string, string>,
-): readonly MarkerDoubt[] {
+): readonly MarkerInvalidation[] {
   const known = workingCopy(observedState);
   return [...reports.values()].flatMap(({ node: visited, address, items }) =>
     [...new Set(items.map(unitOfItem))].flatMap((unit) =>
-      doubtfulMarkers(known, { visited, unit, address }, addresses),
+      findUnreliableMarkers(known, { visited, unit, address }, addresses),
     ),
   );
 }
 
-function statesAfter(observedState: ObservedState, doubts: readonly MarkerDoubt[]): ObservedState["states"] {
+function statesAfter(observedState: ObservedState, doubts: readonly MarkerInvalidation[]): ObservedState["states"] {
   if (doubts.length === 0) return observedState.states;
   const known = workingCopy(observedState);
   for (const doubt of doubts) applyChange(known, doubt);

@@ -4,7 +4,7 @@ import { hasNewerTimestamp } from "../../observed/next-heartbeat.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { type MarkerDoubt, markerDoubtWrites } from "../../observed/recorded-change.ts";
+import { type MarkerInvalidation, markerInvalidationWrites } from "../../observed/recorded-change.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "../../observed/stored-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
@@ -16,7 +16,7 @@ import { driftWrites } from "./record-drift.ts";
 interface AuditResults {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly reports: ReadonlyMap<string, NodeReport>;
-  readonly doubts: readonly MarkerDoubt[];
+  readonly doubts: readonly MarkerInvalidation[];
   readonly states: ObservedState["states"];
   /** The files of observed state when the audit began. */
   readonly observed: ObservedFiles;
@@ -41,7 +41,7 @@ export async function publishAudit(
   const drift = (files: ObservedFiles) =>
     new Map([
       ...driftWrites(files, reports.values(), state, { ...finder, states, now: run.clock.now() }),
-      ...markerDoubtWrites(files, doubts),
+      ...markerInvalidationWrites(files, doubts),
     ]);
   if (live.kind === "failed" || live.kind === "lock-lost" || drift(observed).size === 0) return toSaveResult(live);
   const edit = (files: ObservedFiles) => {

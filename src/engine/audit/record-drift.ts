@@ -4,7 +4,7 @@ import type { NodeReport, NodeState } from "../../model/observed/node-record.ts"
 import { nodeReportPath } from "../../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import {
-  alreadyLoggedIn,
+  createLoggedDriftMatcher,
   driftEventWrites,
   type FoundDrift,
   findDriftChanges,
@@ -41,7 +41,7 @@ export function driftWrites(
 ): ObservedWrites {
   const writes = new Map<string, string | null>();
   const newDrift: FoundDrift[] = [];
-  const isKnown = alreadyLoggedIn(files, now);
+  const isKnown = createLoggedDriftMatcher(files, now);
   for (const report of reports) {
     const [before, nodeState] = [
       readStoredReport(files, report.node),

@@ -2,11 +2,11 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { ContentComparison, ContentDiff } from "../../model/node/content-diff.ts";
-import { NO_QUERIES, TEXT_LIMIT } from "../../model/node/node-query.ts";
+import { MAX_TEXT_BYTES, NO_QUERIES } from "../../model/node/node-query.ts";
 import { type ComparableContent, comparableContents } from "../../plan/drift/comparable-content.ts";
 import { compareContents, type SideLabels } from "../../plan/drift/content-comparison.ts";
 import { secretHistoryPath } from "../../plan/drift/secret-history.ts";
-import { withoutSecrets } from "./masked.ts";
+import { redactSecretsDeep } from "./masked.ts";
 import type { NodeObservation, ObservedNode } from "./observe-node.ts";
 import { whyFileWithheld } from "./program-output.ts";
 import type { RunContext } from "./run-context.ts";
@@ -40,7 +40,7 @@ async function diffsOf(observed: ObservedNode, run: RunContext, labels?: SideLab
     const { role, resource } = content;
     const hidden = whyHidden(content, reading, observed);
     const compared = withoutExposed(comparison({ ...content, hidden }, reading, labels), observed.work.exposedSecrets);
-    const shown = labels?.isSimulated === true ? compared : withoutSecrets(compared, run.secrets.redact);
+    const shown = labels?.isSimulated === true ? compared : redactSecretsDeep(compared, run.secrets.redact);
     return { node: observed.work.node.name, role, resource, ...shown };
   });
 }
@@ -88,7 +88,7 @@ function wantedTexts(contents: readonly ComparableContent[]): readonly string[] 
 }
 
 function isTooLarge({ declared, onNode }: ComparableContent): boolean {
-  return Math.max(declared?.size ?? 0, onNode?.size ?? 0) > TEXT_LIMIT;
+  return Math.max(declared?.size ?? 0, onNode?.size ?? 0) > MAX_TEXT_BYTES;
 }
 
 /** Caches the diff of a new file, which is the same for every simulated node that lacks the file. */
@@ -106,8 +106,8 @@ function comparison(content: ComparableContent, reading: Reading, labels?: SideL
 
 function compare(content: ComparableContent, { texts, whyNot }: Reading, labels?: SideLabels): ContentComparison {
   const { path, declared, onNode, hidden } = content;
-  const after = declared === null || declared.size > TEXT_LIMIT ? null : declared.bytes();
-  if (hidden !== null && (declared?.size ?? 0) <= TEXT_LIMIT)
+  const after = declared === null || declared.size > MAX_TEXT_BYTES ? null : declared.bytes();
+  if (hidden !== null && (declared?.size ?? 0) <= MAX_TEXT_BYTES)
     return compareContents({ path, onNode: null, declared: after, hidden }, labels);
   if (isTooLarge(content)) {
     return { status: "too-large", from_bytes: onNode?.size ?? null, to_bytes: declared?.size ?? null };

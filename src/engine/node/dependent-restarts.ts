@@ -19,7 +19,7 @@ export function dependentRestarts(
   released: readonly DriftEntry[],
   watched: ReadonlySet<string>,
 ): readonly DriftEntry[] {
-  const concerned = work.beside.filter((role) =>
+  const concerned = work.dependentRoles.filter((role) =>
     role.resources.some((resource) => isUp(resource, compared) || watched.has(keyOf({ role, resource }))),
   );
   if (concerned.length === 0) return [];
@@ -43,7 +43,7 @@ function isUp(resource: DeclaredResource, { facts }: NodeComparison): boolean {
 
 /** Returns the keys of the services in other roles that applying these entries restarts. */
 export function servicesRestartedInOtherRoles(work: NodeWork, entries: readonly DriftEntry[]): ReadonlySet<string> {
-  return new Set(entries.filter(({ role }) => work.beside.some((one) => one === role)).map(keyOf));
+  return new Set(entries.filter(({ role }) => work.dependentRoles.some((one) => one === role)).map(keyOf));
 }
 
 /**

@@ -5,7 +5,7 @@ import type { NodeFailure, Transport } from "../../ports/transport.ts";
 type Redact = (text: string) => string;
 
 /** Returns a copy of a value with the run's secrets masked in every string. The structure is unchanged. */
-export function withoutSecrets<Value>(value: Value, redact: Redact): Value {
+export function redactSecretsDeep<Value>(value: Value, redact: Redact): Value {
   return redacted(value, redact) as Value;
 }
 
@@ -54,11 +54,11 @@ export function withRedactedText<Value extends object>(value: Value, secrets: Pi
 }
 
 /** Masks secrets in the values of a drift item, and keeps the fields that identify the resource. */
-export function itemWithoutSecrets(item: DriftItem, secrets: Pick<Secrets, "redact">): DriftItem {
+export function redactItemSecrets(item: DriftItem, secrets: Pick<Secrets, "redact">): DriftItem {
   const { declared, observed, action_to_apply: action } = item;
   return {
     ...item,
-    ...withoutSecrets({ declared, observed }, secrets.redact),
-    action_to_apply: { ...action, params: withoutSecrets(action.params, secrets.redact) },
+    ...redactSecretsDeep({ declared, observed }, secrets.redact),
+    action_to_apply: { ...action, params: redactSecretsDeep(action.params, secrets.redact) },
   };
 }

@@ -10,14 +10,14 @@ import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { readReportedVersion } from "../../resources/upgrade/running-version.ts";
 import { extractVersion } from "../../resources/upgrade/version-text.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { itemWithoutSecrets } from "./masked.ts";
+import { redactItemSecrets } from "./masked.ts";
 import type { ObservedNode } from "./observe-node.ts";
 
 /**
  * Adds to a report the ids of the markers that were current when the node was read. Units awaiting removal from the
  * node keep their earlier findings, because they may be assigned again.
  */
-export function withComparedMarkers(newReport: NewReport, { states }: Pick<ObservedState, "states">): NewReport {
+export function withMarkerIds(newReport: NewReport, { states }: Pick<ObservedState, "states">): NewReport {
   const { report } = newReport;
   const markers = states.get(report.node)?.markers ?? [];
   const compared = markers.filter(({ unit }) => report.digests[unit] !== undefined);
@@ -53,7 +53,7 @@ export function buildNodeReport({ work, facts, entries }: ObservedNode, secrets:
     digests: Object.fromEntries(compared.map(({ unit, digest }) => [unit, digest])),
     against: {},
     ...(versions.length === 0 ? {} : { versions: Object.fromEntries(versions) }),
-    items: recordedItems(entries.map(({ item }) => itemWithoutSecrets(item, secrets))),
+    items: recordedItems(entries.map(({ item }) => redactItemSecrets(item, secrets))),
   };
   return { report, isCompared };
 }

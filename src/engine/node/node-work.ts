@@ -21,7 +21,7 @@ export interface NodeWork {
   /** The roles selected for this run, in apply order. */
   readonly roles: readonly Assignment[];
   /** Other enforced roles whose services may need a restart when the selected roles change. */
-  readonly beside: readonly Assignment[];
+  readonly dependentRoles: readonly Assignment[];
   /** All roles assigned to the node, selected or not. */
   readonly everyRole: readonly Assignment[];
   /**
@@ -38,7 +38,7 @@ export interface NodeWork {
    * Whether to visit the node even if it no longer has a selected role, in order to release that role's resources. By
    * default it is skipped.
    */
-  readonly letsGo?: boolean;
+  readonly releasesDroppedRoles?: boolean;
   readonly queries: NodeQueries;
   /** Whether any selected resource contains a secret. */
   readonly confidential: boolean;
@@ -84,8 +84,11 @@ export function appliedRoles({ everyRole, markers }: NodeWork): ReadonlySet<stri
 }
 
 /** Returns the roles that may contribute steps: the selected roles, and other roles whose services may restart. */
-export function affectedRoles({ roles, beside }: Pick<NodeWork, "roles" | "beside">): readonly Assignment[] {
-  return beside.length === 0 ? roles : [...roles, ...beside];
+export function affectedRoles({
+  roles,
+  dependentRoles,
+}: Pick<NodeWork, "roles" | "dependentRoles">): readonly Assignment[] {
+  return dependentRoles.length === 0 ? roles : [...roles, ...dependentRoles];
 }
 
 /**
@@ -110,7 +113,7 @@ export function nodeWork(
     target: nodeTarget(state, node),
     fleet: state.fleet.identity,
     roles,
-    beside: [],
+    dependentRoles: [],
     everyRole,
     only: null,
     manifests: declarationsOf(state),
@@ -145,7 +148,7 @@ export function narrowToRoles(whole: NodeWork, only: ReadonlySet<string>): NodeW
   const isApart = (role: Assignment) => role.independent === true && roles.every(({ independent }) => independent);
   const others = whole.roles.filter((role) => !roles.includes(role) && !isApart(role));
   const beside = others.filter((role) => role.mode === "enforce" && hasServices(role));
-  return { ...whole, roles, beside, only, confidential: isConfidential(roles) };
+  return { ...whole, roles, dependentRoles: beside, only, confidential: isConfidential(roles) };
 }
 
 function isConfidential(roles: readonly Assignment[]): boolean {

@@ -10,7 +10,7 @@ import { classifyOwnedResources, type OwnedClassification, releaseQueries } from
 import { adoptCommand, authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
-import { itemWithoutSecrets } from "./masked.ts";
+import { redactItemSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
 import { appliedRoles, secretQueries } from "./node-work.ts";
 import { withShowableOutput } from "./program-output.ts";
@@ -145,7 +145,7 @@ export function driftReport(
   options: { readonly dryRun: boolean; readonly stage?: "before" | "after" },
 ): DriftReport {
   const host = observed.work.node.name;
-  const items = observed.entries.map((entry) => itemWithoutSecrets(entry.item, secrets));
+  const items = observed.entries.map((entry) => redactItemSecrets(entry.item, secrets));
   return {
     drift_report_id: `${runId}/${host}`,
     run_id: runId,
@@ -168,7 +168,7 @@ function reasonToSkip(work: NodeWork): { outcome: OutcomeCode; message: string }
     return { outcome: "unsupported-os", message: `${node.os} nodes can be registered, but not observed or changed` };
   }
   // A node without any role is still read, because resources of a removed role may remain on it.
-  if (work.roles.length === 0 && work.only !== null && work.letsGo !== true)
+  if (work.roles.length === 0 && work.only !== null && work.releasesDroppedRoles !== true)
     return { outcome: "skipped", message: "it has none of the selected roles" };
   return null;
 }

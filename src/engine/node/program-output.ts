@@ -1,4 +1,4 @@
-import { type NodeFacts, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
+import { MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../../model/node/node-facts.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { UnknownValues } from "../../model/secret/earlier-secrets.ts";
 import { historyHash } from "../../plan/drift/secret-history.ts";
@@ -64,7 +64,7 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
 
 /** Drops the last word of truncated output, because a partial secret would escape redaction. */
 function withoutCutWord(output: string): string {
-  const mayBeCut = new TextEncoder().encode(output).length >= OUTPUT_LIMIT - TRIMMED_BYTES;
+  const mayBeCut = new TextEncoder().encode(output).length >= MAX_CHECK_OUTPUT_BYTES - TRIMMED_BYTES;
   return mayBeCut ? output.replace(/\S+$/, "…") : output;
 }
 

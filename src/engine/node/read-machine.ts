@@ -8,7 +8,7 @@ import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import type { NodeFailure, Transport } from "../../ports/transport.ts";
 import { MACHINE_FACTS } from "../../shell/machine-facts.ts";
 
-export interface MachineReading {
+export interface MachineSurveyResult {
   readonly kind: "read";
   readonly survey: MachineSurvey;
   readonly facts: NodeFacts;
@@ -21,7 +21,10 @@ const MAX_SCRIPT_DEPTH = 4;
  * Reads a machine for import without changing it. It surveys the machine, follows the files that systemd units and
  * their scripts refer to, and then queries everything found.
  */
-export async function readMachine(target: NodeTarget, transport: Transport): Promise<MachineReading | NodeFailure> {
+export async function surveyMachine(
+  target: NodeTarget,
+  transport: Transport,
+): Promise<MachineSurveyResult | NodeFailure> {
   const first = await transport.observe(target, { ...NO_QUERIES, survey: true });
   if (first.kind === "failure") return first;
   const { survey } = first.facts;

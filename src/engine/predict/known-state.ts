@@ -158,6 +158,6 @@ function visitsRolledBack(id: string, events: readonly RolloutEvent[]): readonly
   );
 }
 
-export function declaredStateOf(state: DesiredState): DeclaredState {
+export function indexDesiredState(state: DesiredState): DeclaredState {
   return { state, nodes: new Map(state.nodes.map((node) => [node.name, node])) };
 }

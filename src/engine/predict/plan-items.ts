@@ -9,7 +9,7 @@ import { reviewedNodes } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { DeclaredResource, SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { withoutSecrets } from "../node/masked.ts";
+import { redactSecretsDeep } from "../node/masked.ts";
 import { nodeWork } from "../node/node-work.ts";
 import { compareWithFacts, type ObservedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -23,7 +23,7 @@ import { withPredictedWithheldItems } from "./withheld-resources.ts";
 export type PlanItems = ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
 
 /** The context that `plan --live` needs to read nodes. Unreachable nodes fall back to prediction. */
-export interface LiveReading {
+export interface LivePlanContext {
   readonly run: RunContext;
   readonly secrets: SecretValues;
 }
@@ -47,7 +47,7 @@ export function expectedVisitsByNode(plan: FleetPlan): ReadonlyMap<string, reado
  * Returns the commits that were applied to nodes but match none of `sources`, most frequent first. Loading them lets
  * the plan predict changes for nodes that are behind.
  */
-export function olderCommits(
+export function findOlderAppliedCommits(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   sources: readonly DeclaredState[],
   observedState: PredictionInput["observedState"],
@@ -71,7 +71,7 @@ export function olderCommits(
 export async function planItems(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   input: PredictionInput,
-  live: LiveReading | null,
+  live: LivePlanContext | null,
 ): Promise<{ readonly items: PlanItems; readonly asked: ReadonlyMap<string, string> }> {
   const read = live === null ? new Map<string, Reading>() : await readAll(visits, input, live);
   const unread = new Map([...visits].filter(([node]) => read.get(node)?.withheld.length !== 0));
@@ -102,7 +102,7 @@ interface Reading {
 async function readAll(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   { head, sources, observedState }: PredictionInput,
-  { run, secrets }: LiveReading,
+  { run, secrets }: LivePlanContext,
 ): Promise<Map<string, Reading>> {
   run.progress.event({ kind: "begin", task: "check", nodes: [...visits.keys()] });
   const read = await inParallel([...visits], run.parallel, async ([name, expected]) => {
@@ -110,7 +110,7 @@ async function readAll(
     if (node === undefined) return [];
     const workFor = (only: ReadonlySet<string> | null) => ({
       ...nodeWork(head.state, node, only, secrets),
-      letsGo: true,
+      releasesDroppedRoles: true,
     });
     const observation = await observeNode(workFor(null), run);
     if (observation.kind === "left") return [];
@@ -123,7 +123,7 @@ async function readAll(
     const found = byUnit(observed, alone, expected, applied, await readContents(observation, run));
     const masked = ({ params, why, ...item }: PlannedItem): PlannedItem => ({
       ...item,
-      ...withoutSecrets({ params, why }, run.secrets.redact),
+      ...redactSecretsDeep({ params, why }, run.secrets.redact),
     });
     const prediction = new Map([...found].map(([unit, items]) => [unit, items.map(masked)]));
     const outcome = observed.entries.length === 0 ? "converged" : "drift";

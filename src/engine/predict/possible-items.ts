@@ -13,7 +13,7 @@ import type { ExpectedVisit, PredictionInput } from "./prediction.ts";
  * and an interrupted change may have left anything behind. Such nodes are predicted again as if nothing were known
  * about them.
  */
-export async function withPossibleItems(
+export async function withWorstCaseItems(
   expected: PlanItems,
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   input: PredictionInput,

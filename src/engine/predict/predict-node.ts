@@ -3,7 +3,7 @@ import { anonymize } from "../../kit/anonymize.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { TEXT_LIMIT } from "../../model/node/node-query.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -212,7 +212,7 @@ function withExample(
   if (!isRendered || item.content === null) return item;
   const text =
     JSON.stringify(item.content) +
-    (content === null || content.size > TEXT_LIMIT ? "" : new TextDecoder().decode(content.bytes()));
+    (content === null || content.size > MAX_TEXT_BYTES ? "" : new TextDecoder().decode(content.bytes()));
   return anonymize(text, { name, address }) === text ? item : { ...item, example: { name, address } };
 }
 

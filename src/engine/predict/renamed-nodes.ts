@@ -1,10 +1,10 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { FormerNames } from "../../desired/former-names.ts";
-import { type DeclaredState, declaredStateOf } from "./known-state.ts";
+import { type DeclaredState, indexDesiredState } from "./known-state.ts";
 
 /** Indexes an earlier desired state so that renamed nodes can be looked up by their current names. */
 export function earlierDeclaredState(state: DesiredState, former: FormerNames): DeclaredState {
-  const source = declaredStateOf(state);
+  const source = indexDesiredState(state);
   return former.size === 0 ? source : { ...source, nodes: underNewNames(source.nodes, former) };
 }
 

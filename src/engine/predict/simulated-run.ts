@@ -33,5 +33,5 @@ export function simulatedRun(transport: RunContext["transport"], now: Date): Run
  */
 export function simulatedWork(state: DesiredState, node: Node, only: ReadonlySet<string> | null): NodeWork {
   const ready: Node = { ...node, os: "linux", machineId: null };
-  return { ...nodeWork(state, ready, only, SIMULATED_SECRETS), letsGo: true };
+  return { ...nodeWork(state, ready, only, SIMULATED_SECRETS), releasesDroppedRoles: true };
 }

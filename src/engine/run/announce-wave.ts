@@ -1,6 +1,6 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import { rolloutId } from "../../model/unit.ts";
-import type { StartingPlan } from "../../plan/fleet/attempts.ts";
+import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
@@ -10,7 +10,7 @@ import type { RolloutRun } from "./rollout-run.ts";
 /** The part of a unit's plan that is needed to run its next wave. */
 export interface WavePlan extends Pick<UnitPlan, "unit" | "proved"> {
   readonly rollout: Pick<Rollout, "acceptsAlreadyTrue" | "forced"> | null;
-  readonly next: Pick<StartingPlan["next"], "strategy" | "waves" | "targets">;
+  readonly next: Pick<ReadyUnitPlan["next"], "strategy" | "waves" | "targets">;
   /**
    * The number of processes that share the wave. The others are assumed to fail at the same rate. Absent for a single
    * process.
@@ -28,7 +28,7 @@ export interface AnnouncedWave {
  * Logs the start of a wave, preceded by the list of waves if that is new. Returns null if the rollout must be started
  * by hand.
  */
-export async function announceWave(plan: StartingPlan, context: RolloutRun): Promise<AnnouncedWave | null> {
+export async function announceWave(plan: ReadyUnitPlan, context: RolloutRun): Promise<AnnouncedWave | null> {
   const { run, visited, recorder, stopCheck } = context;
   const { unit, next, rollout } = plan;
   const id = rolloutId(unit.id, unit.digest);
@@ -51,13 +51,13 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
 }
 
 /** Returns the nodes of a unit's next wave that this run selected. */
-export function nextWaveNodes({ asked, next }: StartingPlan): readonly string[] {
+export function nextWaveNodes({ asked, next }: ReadyUnitPlan): readonly string[] {
   const may = asked === null ? null : new Set(asked.attempt);
   return (next.waves[0] ?? []).filter((node) => may?.has(node) !== false);
 }
 
 /** Logs a new round of waves and returns the number of its first wave. */
-function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
+function formWaves({ unit, next }: ReadyUnitPlan, context: RolloutRun): 1 {
   const { commit, actor, state, overrides, reviews, recorder } = context;
   const { round, strategy, targets, waves, reasons, leftOut } = next;
   recorder.append(unit.id, unit.digest, {

@@ -13,7 +13,7 @@ import { missingSecrets } from "../node/secret-values.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import { withSavedCopies } from "../visit/reported-copies.ts";
 import { Visits } from "../visit/visits.ts";
-import { type HeldUnit, heldUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
+import { type DeferredUnit, deferredUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
 import { type ReconcileResult, reconcile } from "./reconcile.ts";
 import { failedUnits, type RetriedUnit, retryFailed } from "./retry-failed.ts";
 import type { RunRecorder } from "./run-recorder.ts";
@@ -42,7 +42,7 @@ export interface RecordedApply {
   /** One outcome for each selected node. */
   readonly outcomes: readonly NodeOutcome[];
   /** The units that are due on these nodes but were not applied, with the reasons. */
-  readonly held: readonly HeldUnit[];
+  readonly held: readonly DeferredUnit[];
   readonly units: readonly ReconciledUnit[];
   /** The failed units that were retried, since a manual apply implies a retry. */
   readonly retried: readonly RetriedUnit[];
@@ -92,7 +92,7 @@ export async function applyRecorded(
   const before = await visits.check(checkFirst, run);
   const turns = { visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
-  const held = heldUnits(asked, planWith(options));
+  const held = deferredUnits(asked, planWith(options));
   const after = checkFirst.map((name) => visits.latestCheck(name, run));
   return {
     kind: "applied",
@@ -146,7 +146,7 @@ function reportsOf(
 interface ApplySummary {
   readonly result: ReconcileResult;
   readonly before: readonly NodeCheck[];
-  readonly held: readonly HeldUnit[];
+  readonly held: readonly DeferredUnit[];
   readonly down: readonly string[];
   readonly state: DesiredState;
 }

@@ -2,7 +2,7 @@ import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { BoardCell } from "../../plan/status/cell.ts";
 
 /** A unit that is due on a node but was not applied there by this run. */
-export interface HeldUnit {
+export interface DeferredUnit {
   readonly node: string;
   readonly unit: string;
   /** A one-line reason, such as the nodes that must go first or why the rollout is stopped. */
@@ -14,7 +14,7 @@ export interface HeldUnit {
 /** The result of an apply that did nothing because none of the selected nodes may change yet (exit code 2). */
 export interface RefusedApply {
   readonly kind: "refused";
-  readonly held: readonly HeldUnit[];
+  readonly held: readonly DeferredUnit[];
   /** The nodes that must be changed first. */
   readonly first: readonly string[];
 }
@@ -39,7 +39,7 @@ export function refusedApply(nodes: readonly string[], plan: FleetPlan, whole: F
 /**
  * Returns the units that remain pending on these nodes because their wave has not started or their rollout is stopped.
  */
-export function heldUnits(nodes: ReadonlySet<string>, plan: FleetPlan): readonly HeldUnit[] {
+export function deferredUnits(nodes: ReadonlySet<string>, plan: FleetPlan): readonly DeferredUnit[] {
   return plan.units.flatMap((unit) =>
     unit.cells.flatMap((cell) => {
       if (!unit.unit.enforced || !nodes.has(cell.node) || cell.state !== "pending" || NOT_HELD.has(cell.reason))
@@ -55,7 +55,7 @@ const NOT_HELD: ReadonlySet<string> = new Set(["down", "disabled", "unsupported-
 function whyHeld(
   { next, asked }: UnitPlan,
   cell: Extract<BoardCell, { state: "pending" }>,
-): Pick<HeldUnit, "why" | "hint"> {
+): Pick<DeferredUnit, "why" | "hint"> {
   const refused = asked?.refused.find(({ node }) => node === cell.node);
   if (refused !== undefined) return { why: refused.why, hint: "" };
   if (next.kind === "stopped") return { why: `the rollout is ${next.state}: ${next.detail}`, hint: next.hint };

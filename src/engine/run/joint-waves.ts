@@ -1,6 +1,6 @@
 import { inParallelByGroup } from "../../kit/in-parallel-by-group.ts";
 import { plural } from "../../kit/text.ts";
-import { type StartingPlan, sharedVisitKey, startingPlans } from "../../plan/fleet/attempts.ts";
+import { type ReadyUnitPlan, readyUnitPlans, sharedVisitKey } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { waveConcurrency } from "../../plan/fleet/wave-concurrency.ts";
 import { announceWave, nextWaveNodes } from "./announce-wave.ts";
@@ -12,12 +12,12 @@ import { RunningWave } from "./running-wave.ts";
 export function selectJointPlans(
   plans: readonly UnitPlan[],
   recorder: Pick<RunRecorder, "markerOn">,
-): readonly StartingPlan[] {
-  const due = startingPlans(plans);
+): readonly ReadyUnitPlan[] {
+  const due = readyUnitPlans(plans);
   const [first] = due;
   if (first === undefined) return [];
   const ids = new Set(due.map(({ unit }) => unit.id));
-  const visitsOf = (plan: StartingPlan) => sharedVisitKey(plan, ids, (node, unit) => recorder.markerOn(node, unit));
+  const visitsOf = (plan: ReadyUnitPlan) => sharedVisitKey(plan, ids, (node, unit) => recorder.markerOn(node, unit));
   const shared = visitsOf(first);
   return shared === null ? [first] : due.filter((plan) => plan === first || visitsOf(plan) === shared);
 }
@@ -26,7 +26,7 @@ export function selectJointPlans(
  * Reads nodes before applying units with requirements, because a replaced machine may have lost a required unit.
  * Returns true if nodes were read, in which case the run must plan again.
  */
-async function readFirst(plans: readonly StartingPlan[], context: RolloutRun): Promise<boolean> {
+async function readFirst(plans: readonly ReadyUnitPlan[], context: RolloutRun): Promise<boolean> {
   const { read, visits, recorder, stopCheck, run } = context;
   const requiring = plans.filter(({ unit }) => unit.requires.length > 0);
   const nodes = new Set(requiring.flatMap(nextWaveNodes).filter((node) => !read.has(node)));
@@ -38,7 +38,7 @@ async function readFirst(plans: readonly StartingPlan[], context: RolloutRun): P
 }
 
 /** Runs the next wave of the given units, after which the caller plans again. Returns false if no node answered. */
-export async function runWaves(plans: readonly StartingPlan[], context: RolloutRun): Promise<boolean> {
+export async function runWaves(plans: readonly ReadyUnitPlan[], context: RolloutRun): Promise<boolean> {
   if (await readFirst(plans, context)) return true;
   const [only] = plans;
   if (plans.length !== 1 || only === undefined) return runTogether(plans, context);
@@ -46,7 +46,7 @@ export async function runWaves(plans: readonly StartingPlan[], context: RolloutR
   return announced === null || new RunningWave(only, announced, context).run();
 }
 
-async function runTogether(plans: readonly StartingPlan[], context: RolloutRun): Promise<boolean> {
+async function runTogether(plans: readonly ReadyUnitPlan[], context: RolloutRun): Promise<boolean> {
   const { stopCheck, visits, run } = context;
   const open: { readonly wave: RunningWave; readonly able: Awaited<ReturnType<RunningWave["open"]>> }[] = [];
   for (const plan of plans) {
@@ -80,7 +80,7 @@ async function runTogether(plans: readonly StartingPlan[], context: RolloutRun):
         if (done === undefined && (wave.isHeld || !(await stopCheck.mayContinue()))) continue;
         begun.add(part);
         if (done === undefined) await wave.visit(target);
-        else wave.visited(target, attempt, done);
+        else wave.recordVisit(target, attempt, done);
         await first.recordMeanwhile(waves, others);
       }
     });

@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { rolloutId } from "../../model/unit.ts";
-import type { StartingPlan } from "../../plan/fleet/attempts.ts";
+import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan, NextUnitAction, PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { finishedParcels, planFleet, visitKey } from "../../plan/fleet/planner.ts";
@@ -108,14 +108,14 @@ class Reconciliation {
   readonly #unreachable = new Set<string>();
   /** Whether this run records its commit as reconciled. */
   #marksReconciled = false;
-  readonly #isFirstRun: boolean;
+  readonly #isNewGeneration: boolean;
   #finishedParcels: ReadonlySet<string> = new Set();
   #cachedPlan: { readonly key: string; readonly plan: FleetPlan } | null = null;
 
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
     this.#request = request;
-    this.#isFirstRun = request.recorder.observedState.reconciled?.generation !== request.state.fleet.generation;
+    this.#isNewGeneration = request.recorder.observedState.reconciled?.generation !== request.state.fleet.generation;
     this.#visits = [...done];
     this.#startedUnits = new Set(done.map(({ unit }) => unit));
     this.#run = run;
@@ -270,7 +270,7 @@ class Reconciliation {
   }
 
   async #applyPlans(
-    plans: readonly StartingPlan[],
+    plans: readonly ReadyUnitPlan[],
     context: RolloutRun,
   ): Promise<"ended" | "unreachable" | "handed-out"> {
     const { shards } = this.#request;
@@ -284,7 +284,7 @@ class Reconciliation {
   }
 
   /** Selects the units whose waves run next, and ends the rollouts of their earlier versions. */
-  #selectNextPlans(units: readonly UnitPlan[]): readonly StartingPlan[] {
+  #selectNextPlans(units: readonly UnitPlan[]): readonly ReadyUnitPlan[] {
     const { recorder, commit } = this.#request;
     const plans = selectJointPlans(units, recorder);
     for (const plan of plans) {
@@ -336,7 +336,7 @@ class Reconciliation {
           missingSecrets,
           visited,
           finished: this.#finishedParcels,
-          isFirstRun: this.#isFirstRun,
+          isNewGeneration: this.#isNewGeneration,
         }),
       };
     return this.#cachedPlan.plan;
@@ -352,7 +352,7 @@ class Reconciliation {
       ...everywhere,
       missingSecrets,
       assumesStillUnreachable: true,
-      keepsHours: true,
+      respectsHours: true,
       startedAt: this.#startedAt,
     };
     return planFleet(state, recorder.observedState, this.#run.clock.now(), wanted);

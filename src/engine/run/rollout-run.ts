@@ -21,7 +21,7 @@ export interface RolloutRun {
   readonly stopCheck: StopCheck;
   readonly run: RunContext;
   /** The gate overrides, keyed by unit. */
-  readonly overrides: ReadonlyMap<string, RoundOverride>;
+  readonly overrides: ReadonlyMap<string, PreRolloutOverride>;
   /** The pull requests that were merged since the previous run. */
   readonly reviews: Extract<RolloutEvent, { event: "reviewed" }>["pull_requests"];
   /** The `visitKey` of every visit that this run has made. */
@@ -39,7 +39,7 @@ export interface RolloutRun {
 /**
  * The part of the rollout context that one wave needs. It also works in a shard job, which cannot write observed state.
  */
-export type WaveRun = Omit<RolloutRun, "actor" | "overrides" | "reviews" | "read" | "recorder"> & {
+export type WaveContext = Omit<RolloutRun, "actor" | "overrides" | "reviews" | "read" | "recorder"> & {
   readonly recorder: WaveRecorder;
 };
 
@@ -51,7 +51,7 @@ export type WaveRecorder = Pick<
 > & { readonly observedState: Pick<ObservedState, "rollouts"> };
 
 /** A gate that an operator bypassed before the rollout began. */
-export interface RoundOverride {
+export interface PreRolloutOverride {
   readonly gate: string;
   readonly reason: string;
 }

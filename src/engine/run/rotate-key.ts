@@ -90,7 +90,7 @@ async function withoutOldKey(work: NodeWork, { removed }: KeyRotation, runs: Key
 
 /** Verifies that the old key is rejected, since sshd may also list it in another file. Returns the problem, or null. */
 async function checkOldKeyRejected({ target }: NodeWork, { transport, runId }: RunContext): Promise<string | null> {
-  const answer = await transport.confirm(target, { units: [], runId, anew: true, forget: false });
+  const answer = await transport.confirm(target, { units: [], runId, useNewConnection: true, forget: false });
   if (answer.kind !== "failure") return "the old key still opens it: sshd lists it in another file as well";
   return answer.outcome === "auth-failed" ? null : `whether the old key still opens it is unknown: ${answer.message}`;
 }

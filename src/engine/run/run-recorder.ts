@@ -17,7 +17,7 @@ import { readObservedState } from "../../observed/read-observed-state.ts";
 import {
   applyChange,
   changedFiles,
-  doubtfulMarkers,
+  findUnreliableMarkers,
   loadAffectedState,
   type RecordedChange,
   type WorkingState,
@@ -36,7 +36,7 @@ import type {
 } from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { withRedactedText } from "../node/masked.ts";
-import { withComparedMarkers } from "../node/node-report.ts";
+import { withMarkerIds } from "../node/node-report.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 
 /** The identity and settings of the run that a recorder writes for. */
@@ -157,7 +157,7 @@ export class RunRecorder {
   }
 
   #castDoubt(visited: string, { unit, address }: Pick<Marker, "unit" | "address">): void {
-    const doubts = doubtfulMarkers(this.#known, { visited, unit, address }, this.#addresses);
+    const doubts = findUnreliableMarkers(this.#known, { visited, unit, address }, this.#addresses);
     for (const doubt of doubts) this.#change(doubt);
   }
 
@@ -167,7 +167,7 @@ export class RunRecorder {
 
   /** Records the report of a node that was just read. */
   report(node: string, newReport: NewReport): void {
-    const held = withComparedMarkers(newReport, this.#known);
+    const held = withMarkerIds(newReport, this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();
     const seen = mergedReport(reports.get(node), held);

@@ -12,14 +12,14 @@ import { Availability } from "../../plan/stages/availability.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
-import { withoutSecrets } from "../node/masked.ts";
+import { redactSecretsDeep } from "../node/masked.ts";
 import { begunMarker, nodeStartedEvent, type TargetAttempt, type VisitResult } from "../visit/markers.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import { savedCopiesEvent, withSavedCopies } from "../visit/reported-copies.ts";
 import type { AppliedVisit } from "../visit/visits.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
 import { drainEntries, drainNode, restoreDrainedNode } from "./drains.ts";
-import type { WaveRun } from "./rollout-run.ts";
+import type { WaveContext } from "./rollout-run.ts";
 
 /** During a long wave, progress is pushed and signals are read at this interval. */
 const RECORD_EVERY_MS = 60_000;
@@ -32,7 +32,7 @@ export class RunningWave {
   readonly unit: Unit;
   readonly #plan: WavePlan;
   readonly #announced: AnnouncedWave;
-  readonly #context: WaveRun;
+  readonly #context: WaveContext;
   readonly #id: string;
   /** Each node's marker from before this wave replaced it with `begun`. */
   readonly #earlierMarkers = new Map<string, Marker | undefined>();
@@ -53,7 +53,7 @@ export class RunningWave {
   /** Whether an operator has sent a signal since the wave was planned. */
   #isOutdated = false;
 
-  constructor(plan: WavePlan, announced: AnnouncedWave, context: WaveRun) {
+  constructor(plan: WavePlan, announced: AnnouncedWave, context: WaveContext) {
     this.unit = plan.unit;
     this.#plan = plan;
     this.#announced = announced;
@@ -103,7 +103,7 @@ export class RunningWave {
     const nodeChecks = new Map(checks.map((check) => [check.node, check]));
     const reachable = this.#targets().filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)));
     const names = reachable.map(({ node }) => node);
-    await visits.prepare(this.unit, names, run);
+    await visits.uploadPayloads(this.unit, names, run);
     const changing = reachable.filter((target) => visits.hasSteps(this.unit, target));
     this.#markBegun(changing, ({ node }) => nodeChecks.get(node)?.machineId ?? null);
     return reachable;
@@ -185,7 +185,7 @@ export class RunningWave {
       });
       return;
     }
-    this.visited(target, attempt, await visits.apply(this.unit, target, attempt, run));
+    this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
     const message = drains && marker?.drained ? await restoreDrainedNode(node, drains) : null;
     if (message === null) return;
     // The wave stops, because every further node would stay out of service too.
@@ -214,7 +214,7 @@ export class RunningWave {
     };
   }
 
-  visited(target: RolloutTarget, attempt: TargetAttempt, done: VisitResult): void {
+  recordVisit(target: RolloutTarget, attempt: TargetAttempt, done: VisitResult): void {
     if (this.#isInconclusive(done)) {
       this.#alreadyTrue.push({ node: target.node, done });
       return;
@@ -265,7 +265,7 @@ export class RunningWave {
     const earlier = (canaries.get(this.unit.id) ?? []).filter(({ target }) => asked.has(target.digest));
     canaries.set(this.unit.id, [...earlier, ...this.#canaries].slice(0, run.parallel));
     if (earlier.length === 0 || !(await stopCheck.mayContinue())) return;
-    for (const one of await visits.differing(this.unit, earlier, run, alreadyRead))
+    for (const one of await visits.recheckAndRollBack(this.unit, earlier, run, alreadyRead))
       this.#recordResult(one.outcome.node, one);
   }
 
@@ -286,7 +286,7 @@ export class RunningWave {
         items: rotated.map((one) => describeSecretChange(one).slice(0, 200)),
         more: 0,
       });
-    const copies = withoutSecrets(saved, (text) => run.secrets.redact(text));
+    const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
     if (copies.length > 0) this.#append(savedCopiesEvent(node, copies));
     if (isApplied) this.#append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.#append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });

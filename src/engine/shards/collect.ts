@@ -1,6 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
+import { SAVED_COPIES_MESSAGE_PREFIX } from "../../model/node/saved-copy.ts";
 import type { NodeClaim, ShardClaim } from "../../model/observed/shard-claim.ts";
 import type { FinishedVisit } from "../run/rollout-run.ts";
 import type { RunRecorder } from "../run/run-recorder.ts";
@@ -56,7 +56,7 @@ export function collectShards(
 
 function withReportedCopies(outcome: NodeOutcome, { ends }: NodeClaim): NodeOutcome {
   const texts = ends.flatMap((end) => (end.event === "drift-found" ? end.items.join("") : []));
-  const copies = texts.filter((text) => text.startsWith(COPIES_PREFIX));
+  const copies = texts.filter((text) => text.startsWith(SAVED_COPIES_MESSAGE_PREFIX));
   return { ...outcome, message: [outcome.message, ...copies].filter(Boolean).join("; ") };
 }
 

@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { collectFileContents } from "../../model/file-content.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import type { StartingPlan } from "../../plan/fleet/attempts.ts";
+import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { mayInterrupt } from "../../plan/stages/availability.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 import { announceWave, type WavePlan } from "../run/announce-wave.ts";
@@ -42,7 +42,7 @@ export function summarizeShardedWave({ unit, shards }: WaveShardSet) {
  * node is verified, because jobs cannot share that evidence.
  */
 export function shouldShardWave(
-  { unit, next, asked, proved }: StartingPlan,
+  { unit, next, asked, proved }: ReadyUnitPlan,
   size: number,
   state: DesiredState,
 ): boolean {
@@ -64,7 +64,7 @@ const SHARD_CONTENT_LIMIT = 64 * 1024 * 1024;
  * Records the start of a wave and splits it into shards of about `size` nodes. Returns null if the wave does not start.
  */
 export async function startShardedWave(
-  plan: StartingPlan,
+  plan: ReadyUnitPlan,
   size: number,
   context: RolloutRun,
 ): Promise<WaveShardSet | null> {
@@ -117,7 +117,7 @@ function machineOf(name: string, { states, reports }: Shard["observedState"]): s
   return reports.get(name)?.machine_id ?? states.get(name)?.machine_id ?? null;
 }
 
-function targetsOf(part: readonly UnitTarget[], { next }: StartingPlan): StartingPlan["next"]["targets"] {
+function targetsOf(part: readonly UnitTarget[], { next }: ReadyUnitPlan): ReadyUnitPlan["next"]["targets"] {
   const names = new Set(part.map(({ node }) => node));
   return next.targets.filter(({ node }) => names.has(node));
 }

@@ -25,8 +25,8 @@ import type { RunContext } from "../node/run-context.ts";
 import { type AppliedStepResults, determineNodeOutcome, outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { FencingToken } from "./fencing-token.ts";
 import type { EarlierPasses, RollbackPlanner } from "./passes.ts";
-import { isDeferred, nextPass, overwritesOfPass, planPassRollbacks, withPass } from "./passes.ts";
-import { copiesOfRun } from "./reported-copies.ts";
+import { appendPass, isDeferred, nextPass, overwritesOfPass, planPassRollbacks } from "./passes.ts";
+import { savedCopiesOfRun } from "./reported-copies.ts";
 import { withDownloadedPrograms } from "./shipped-programs.ts";
 import { waitAfterPass, waitForHealth } from "./waits.ts";
 
@@ -35,12 +35,12 @@ const STALE_ROUNDS = 3;
 /** How deeply released directories may be nested and still be removed in one apply. */
 const RELEASE_ROUNDS = 12;
 
-export interface Convergence {
+export interface ConvergeResult {
   readonly outcome: NodeOutcome;
   /** The last observation, or null if the node could not be checked again. */
   readonly after: ObservedNode | null;
   /** Set if a rollback was requested afterwards and the node did not report its result. */
-  readonly isSilent?: true;
+  readonly isUnreachable?: true;
   /** Whether any step was sent to the node. */
   readonly acted: boolean;
   /**
@@ -72,7 +72,7 @@ export async function convergeNode(
   before: ObservedNode,
   run: RunContext,
   planRollbacks: RollbackPlanner = () => [],
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   let round = await convergeOnce(before, run, () => true, planRollbacks);
   for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && hasReleasesLeft(round); more++) {
     const next = await convergeOnce(
@@ -92,13 +92,13 @@ export async function convergeNode(
   return round;
 }
 
-type Effects = Pick<Convergence, "ran" | "saved">;
+type Effects = Pick<ConvergeResult, "ran" | "saved">;
 
 function combinedEffects(...parts: readonly Effects[]): Effects {
   return { ran: parts.flatMap(({ ran = [] }) => ran), saved: parts.flatMap(({ saved = [] }) => saved) };
 }
 
-function hasReleasesLeft({ outcome, after }: Convergence): boolean {
+function hasReleasesLeft({ outcome, after }: ConvergeResult): boolean {
   if (outcome.outcome !== "not-converged" || after === null) return false;
   return actionableEntries(after.entries, after.work.roles).some(({ release }) => release !== undefined);
 }
@@ -110,7 +110,7 @@ async function convergeOnce(
   isDue: (entry: DriftEntry) => boolean,
   planRollbacks: RollbackPlanner,
   earlier: EarlierPasses | null = null,
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   const untouched = earlier === null ? NOTHING_DONE : { acted: true, rollbacks: earlier.rollbacks, undo: null };
   let current = before;
 
@@ -129,7 +129,7 @@ async function convergeOnce(
     if (epoch === null) return { outcome: fencedOutcome(current), after: null, ...untouched };
     const watched = servicesRestartedInOtherRoles(current.work, due);
     const rollbacks = planPassRollbacks({ ...pass, steps }, current.facts, earlier, planRollbacks);
-    const passes = withPass(earlier, { facts: current.facts, steps, rollbacks });
+    const passes = appendPass(earlier, { facts: current.facts, steps, rollbacks });
     const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
     const overwrites = overwritesOfPass(pass, earlier);
@@ -156,7 +156,7 @@ async function convergeOnce(
       current = after;
       continue;
     }
-    const saved = copiesOfRun(result.facts, run.runId);
+    const saved = savedCopiesOfRun(result.facts, run.runId);
     const ran = result.steps.flatMap(({ index, state, wasNotNeeded }) =>
       state === "skipped" || wasNotNeeded ? [] : (steps[index]?.resource ?? []),
     );

@@ -2,7 +2,7 @@ import type { UndoPolicy } from "../../plan/drift/rollback.ts";
 import { type AttemptNotes, changeNote, hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
-import type { Convergence } from "./converge-node.ts";
+import type { ConvergeResult } from "./converge-node.ts";
 
 /** Returns the attempts at this change whose rollbacks are on the node, oldest first. */
 export function attemptsAtChange(
@@ -14,7 +14,7 @@ export function attemptsAtChange(
 }
 
 /** Decides whether a change can be rolled back, from the commands that this attempt and earlier ones really ran. */
-export function decideRollback(ended: Convergence, policy: UndoPolicy): Convergence {
+export function decideRollback(ended: ConvergeResult, policy: UndoPolicy): ConvergeResult {
   const { after, rollbacks, ran = [] } = ended;
   const [rollback] = rollbacks;
   if (after === null || rollback?.notes === undefined) return ended;

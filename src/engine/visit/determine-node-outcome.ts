@@ -7,7 +7,12 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { type BlockedRole, blockedRoles, impossibleEdits, isBlockingError } from "../../plan/drift/requirements.ts";
+import {
+  type BlockedRole,
+  blockedRoles,
+  findInapplicableEdits,
+  isBlockingError,
+} from "../../plan/drift/requirements.ts";
 import { actionableEntries } from "../../plan/drift/steps.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -54,7 +59,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   if (!isConverged(enforced.map((entry) => entry.item))) {
     const first =
       enforced.find(isBlockingError) ??
-      impossibleEdits(enforced)[0] ??
+      findInapplicableEdits(enforced)[0] ??
       enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
     return outcome(after, "not-converged", first === undefined ? "" : stillDiffers(first, done), blocked);
   }

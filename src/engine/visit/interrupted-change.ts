@@ -4,7 +4,7 @@ import type { AttemptNotes } from "../../plan/drift/stored-attempts.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { applySteps, type Convergence } from "./converge-node.ts";
+import { applySteps, type ConvergeResult } from "./converge-node.ts";
 import { attemptsAtChange } from "./decide-rollback.ts";
 import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { waitForHealth } from "./waits.ts";
@@ -32,10 +32,10 @@ export function withHealthBeforeInterruption(before: ObservedNode, policy: UndoP
  */
 export async function resumeInterruptedChange(
   before: ObservedNode,
-  ended: Convergence,
+  ended: ConvergeResult,
   policy: UndoPolicy,
   run: RunContext,
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   const { outcome, after, acted } = ended;
   const notes = interruptedAttempt(before, policy);
   const isJudged = outcome.outcome === "converged" || outcome.outcome === "not-converged";

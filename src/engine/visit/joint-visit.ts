@@ -16,9 +16,9 @@ import type { HealthExpectation } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
 import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type Convergence, convergeNode } from "./converge-node.ts";
+import { type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { determineNodeOutcome } from "./determine-node-outcome.ts";
-import { finishedVisitMarker, gradeOfVisit, type TargetAttempt, type VisitResult } from "./markers.ts";
+import { finishedVisitMarker, type TargetAttempt, type VisitResult, verificationGradeOfVisit } from "./markers.ts";
 import { confirmOrRollBack } from "./rollback.ts";
 
 /** One unit's part in a visit that applies several units. */
@@ -64,7 +64,7 @@ function unitsOf({ resources }: Assignment): ReadonlySet<string> {
 }
 
 /** The result of a joint visit for one of its units. */
-interface UnitEnd extends Convergence {
+interface UnitEnd extends ConvergeResult {
   readonly part: JointVisitPart;
 }
 
@@ -106,7 +106,7 @@ export async function runJointVisit(
   return { after: latest, ends };
 }
 
-function copiesFor(unit: Unit, { saved = [], done }: Convergence): readonly SavedCopy[] {
+function copiesFor(unit: Unit, { saved = [], done }: ConvergeResult): readonly SavedCopy[] {
   const own = overwritesOf(done?.steps.filter(({ role }) => role === ownerOf(unit.id)) ?? []);
   return saved.filter((copy) => own.some(({ path }) => path === copy.path));
 }
@@ -133,7 +133,7 @@ function rollback(
 function outcomeFor(
   unit: Unit,
   before: ObservedNode,
-  { after, done, outcome }: Convergence & { readonly after: ObservedNode },
+  { after, done, outcome }: ConvergeResult & { readonly after: ObservedNode },
   { secrets }: RunContext,
 ): NodeOutcome {
   // Another run was active on the node, so none of this run's steps started.
@@ -154,7 +154,7 @@ export function jointVisitResult(
   const before = ofUnit(whole, unit);
   const first = driftReport(before, run, { dryRun: false, stage: "before" });
   if (after === null) return { outcome, marker: null, newReport, saved, drift: [first] };
-  const grade = gradeOfVisit(before, target, attempt);
+  const grade = verificationGradeOfVisit(before, target, attempt);
   return {
     outcome,
     marker: OUTCOMES[outcome.outcome].open

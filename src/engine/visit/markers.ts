@@ -205,7 +205,7 @@ export function finishedVisitMarker({ unit, target, attempt, grade, after, outco
  * Returns whether a visit changed the node or found it already correct. An earlier attempt at the same version counts
  * as a change, because that attempt saw a difference before it began.
  */
-export function gradeOfVisit(
+export function verificationGradeOfVisit(
   { entries }: ObservedNode,
   { digest }: RolloutTarget,
   { marker }: TargetAttempt,

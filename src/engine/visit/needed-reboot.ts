@@ -4,7 +4,7 @@ import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts
 import type { ObservedNode } from "../node/observe-node.ts";
 import { compareWithFacts, queriesWithReleased } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { applySteps, type Convergence } from "./converge-node.ts";
+import { applySteps, type ConvergeResult } from "./converge-node.ts";
 import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { waitForHealth } from "./waits.ts";
 
@@ -14,11 +14,11 @@ import { waitForHealth } from "./waits.ts";
  * never rebooted.
  */
 export async function rebootIfNeeded(
-  ended: Convergence,
+  ended: ConvergeResult,
   { reboot }: Pick<Unit, "reboot">,
   wasChangedEarlier: boolean,
   run: RunContext,
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   const { outcome, after } = ended;
   if (!ended.acted && !wasChangedEarlier) return ended;
   const bootId = after?.facts.identity.bootId ?? null;

@@ -13,7 +13,7 @@ export interface NodeCheck {
 }
 
 /** Returns the check result for a node that was never contacted. */
-export function unobservedCheck(node: string): NodeCheck & { readonly outcome: NodeOutcome } {
+export function uncontactedNodeCheck(node: string): NodeCheck & { readonly outcome: NodeOutcome } {
   const outcome = { node, outcome: "unreachable", message: "not observed" } as const;
   return { node, machineId: null, outcome, newReport: null, drift: null };
 }

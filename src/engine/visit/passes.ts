@@ -24,7 +24,7 @@ export interface EarlierPasses {
   readonly rollbacks: readonly UnitRollback[];
 }
 
-export function withPass(earlier: EarlierPasses | null, pass: EarlierPasses): EarlierPasses {
+export function appendPass(earlier: EarlierPasses | null, pass: EarlierPasses): EarlierPasses {
   return earlier === null ? pass : { ...pass, facts: earlier.facts, steps: [...earlier.steps, ...pass.steps] };
 }
 
@@ -69,7 +69,7 @@ export function isDeferred(
   deferred: readonly DeclaredResource[],
   work: NodeWork,
 ): boolean {
-  return deferred.includes(resource) || work.beside.some((other) => other === role);
+  return deferred.includes(resource) || work.dependentRoles.some((other) => other === role);
 }
 
 /** Each pass replaces the rollback of the one before with one that covers both, so the change is undone as a whole. */

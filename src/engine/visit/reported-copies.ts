@@ -5,13 +5,13 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 
 /** Returns the backup copies made by the node's last change, if that change belongs to the given run. */
-export function copiesOfRun({ lastRun }: NodeFacts, runId: string): readonly SavedCopy[] {
+export function savedCopiesOfRun({ lastRun }: NodeFacts, runId: string): readonly SavedCopy[] {
   return lastRun?.runId === runId ? (lastRun.saved ?? []) : [];
 }
 
 /** Returns the backup copies made by a run that was killed or disconnected before it could report them. */
 export function unreportedCopies(facts: NodeFacts, earlier: Marker | undefined): readonly SavedCopy[] {
-  return earlier?.result === "begun" ? copiesOfRun(facts, earlier.run_id) : [];
+  return earlier?.result === "begun" ? savedCopiesOfRun(facts, earlier.run_id) : [];
 }
 
 export function withSavedCopies(outcome: NodeOutcome, saved: readonly SavedCopy[]): NodeOutcome {

@@ -10,7 +10,7 @@ import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
 import { compareWithFacts, type ObservedNode, queriesWithReleased } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { applySteps, type Convergence } from "./converge-node.ts";
+import { applySteps, type ConvergeResult } from "./converge-node.ts";
 
 type Undoable = Pick<Unit, "id" | "recovery">;
 
@@ -26,11 +26,11 @@ const WITHOUT_SYSTEMD =
  */
 export async function confirmOrRollBack(
   before: ObservedNode,
-  ended: Convergence,
+  ended: ConvergeResult,
   unit: Pick<Unit, "id" | "onFailure" | "recovery">,
   othersFollow: boolean,
   run: RunContext,
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   const { outcome, after, undo } = ended;
   const { id, onFailure } = unit;
   const [rollback = null] = ended.rollbacks;
@@ -59,19 +59,19 @@ export async function confirmOrRollBack(
 
 /** Deletes rollback data that is no longer needed from a node. If this fails, the unit's next visit deletes it. */
 export async function forgetRollbacks(target: NodeTarget, units: readonly string[], run: RunContext): Promise<void> {
-  await run.transport.confirm(target, { units, runId: run.runId, anew: false, forget: true });
+  await run.transport.confirm(target, { units, runId: run.runId, useNewConnection: false, forget: true });
 }
 
 async function confirmChange(
-  ended: Convergence,
+  ended: ConvergeResult,
   after: ObservedNode,
   unit: Undoable,
   run: RunContext,
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   const record = after.facts.undone.get(unit.id);
   const isArmed = record?.state === "armed";
   const forget = ended.outcome.outcome === "converged" && (isArmed || after.work.confidential);
-  const visit = { units: [unit.id], runId: isArmed ? record.runId : run.runId, anew: true, forget };
+  const visit = { units: [unit.id], runId: isArmed ? record.runId : run.runId, useNewConnection: true, forget };
   const answer = await run.transport.confirm(after.work.target, visit);
   if (answer.kind === "confirmed") {
     const isCovered = !isArmed || after.facts.identity.has.has("systemd");
@@ -83,11 +83,11 @@ async function confirmChange(
     return awaitSelfRollback({ ...ended, outcome }, after, unit, run, 0);
   }
   const message = `since the change, new connections to the node fail: ${answer.message}`;
-  const cutOff: Convergence = { ...ended, outcome: { ...ended.outcome, outcome: "locked-out", message } };
+  const cutOff: ConvergeResult = { ...ended, outcome: { ...ended.outcome, outcome: "locked-out", message } };
   if (ended.rollbacks.length === 0 && !isArmed) return { ...cutOff, after: null };
   // The existing SSH connection survives a closed port, so it can still run the rollback.
   const back = await runRollback(cutOff, after, unit, run);
-  if (back.isSilent) return awaitSelfRollback(cutOff, after, unit, run, ROLLBACK_TIME_MS);
+  if (back.isUnreachable) return awaitSelfRollback(cutOff, after, unit, run, ROLLBACK_TIME_MS);
   const again = await run.transport.confirm(after.work.target, visit);
   return again.kind === "failure" ? { ...cutOff, after: null } : back;
 }
@@ -98,7 +98,7 @@ export async function rollBackAfterLateFailure(
   after: ObservedNode,
   { unit, rollback }: { readonly unit: Undoable; readonly rollback: UnitRollback | null },
   run: RunContext,
-): Promise<Pick<Convergence, "outcome" | "after">> {
+): Promise<Pick<ConvergeResult, "outcome" | "after">> {
   const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
   if (rollback?.onFailure === true) return runRollback(ended, after, unit, run);
   const attempts = storedAttempts(after.facts, unit.id);
@@ -107,18 +107,18 @@ export async function rollBackAfterLateFailure(
 }
 
 async function runRollback(
-  ended: Convergence,
+  ended: ConvergeResult,
   after: ObservedNode,
   unit: Undoable,
   run: RunContext,
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   const goBack = () => applySteps(after, [], run, { rollBack: unit.id });
   const first = await goBack();
   // Retry once, since only the reply may have been lost and rollbacks are idempotent.
   const taken = first.kind === "failure" ? await goBack() : first;
   if (taken.kind === "failure") {
     const outcome = withMessage(ended.outcome, `its rollback was not reported: ${taken.message}`);
-    return { ...ended, outcome, isSilent: true };
+    return { ...ended, outcome, isUnreachable: true };
   }
   const undo = taken.undo ?? { result: "undo-failed", why: "the node did not say what became of it" };
   return { ...ended, outcome: withRollbackResult(ended.outcome, undo, unit, run), after: taken.after, undo };
@@ -126,12 +126,12 @@ async function runRollback(
 
 /** Waits for a node that rolls back an unconfirmed change by itself, and reads the result. */
 async function awaitSelfRollback(
-  ended: Convergence,
+  ended: ConvergeResult,
   { work, facts }: ObservedNode,
   unit: Undoable,
   run: RunContext,
   moreMs: number,
-): Promise<Convergence> {
+): Promise<ConvergeResult> {
   const startedAt = run.clock.now();
   const withinMs = Math.min(moreMs + (ended.rollbacks[0]?.guard?.waitMs ?? 0), work.target.visitTimeoutMs);
   const answer = await run.transport.observe(work.target, queriesWithReleased(work, facts), {
@@ -198,7 +198,7 @@ function withRollbackResult(
 
 /** Says why a failed change stays, or how to roll it back by hand. */
 function describeKeptChange(
-  { rollbacks: [rollback], irreversible }: Convergence,
+  { rollbacks: [rollback], irreversible }: ConvergeResult,
   onFailure: Unit["onFailure"],
   run: RunContext,
 ): string {

@@ -1,13 +1,13 @@
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
-import type { Convergence } from "./converge-node.ts";
+import type { ConvergeResult } from "./converge-node.ts";
 
 /** Tracks the commands that a run expected to need, but that earlier steps made unnecessary. */
 export class SkippedCommands {
   readonly #keys = new Set<string>();
 
-  noteVisit(before: ObservedNode, { after, ran }: Convergence): void {
+  noteVisit(before: ObservedNode, { after, ran }: ConvergeResult): void {
     if (after === null || ran === undefined) return;
     for (const { role, resource, finding } of before.entries) {
       const { id, type } = resource.spec;

@@ -4,7 +4,7 @@ import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { describeUnitConflict } from "../../plan/rollout/conflicts.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { NodeObservation, ObservedNode } from "../node/observe-node.ts";
-import type { Convergence } from "./converge-node.ts";
+import type { ConvergeResult } from "./converge-node.ts";
 import { outputFilter, serviceLogSummary } from "./determine-node-outcome.ts";
 import { hasCrashed } from "./service-failures.ts";
 
@@ -15,11 +15,11 @@ type Whole = Extract<NodeObservation, { kind: "observed" }>;
  * visit and differs now.
  */
 export function withUnitConflicts(
-  ended: Convergence,
+  ended: ConvergeResult,
   before: NodeObservation | undefined,
   whole: (after: ObservedNode) => Whole,
   redact: (text: string) => string,
-): Convergence {
+): ConvergeResult {
   const { outcome, after } = ended;
   if (after === null || outcome.outcome !== "converged" || before?.kind !== "observed") return ended;
   const known = new Set(differing(before.observed).map(keyOf));

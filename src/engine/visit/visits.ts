@@ -13,7 +13,7 @@ import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
-import { isStillRechecked } from "../../units/index.ts";
+import { isWithinRecheckPeriod } from "../../units/index.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { MachineIdIndex } from "../node/machine-ids.ts";
 import { buildNodeReport } from "../node/node-report.ts";
@@ -29,15 +29,21 @@ import {
 } from "../node/observe-node.ts";
 import { LoginTracker } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { applySteps, type Convergence, convergeNode } from "./converge-node.ts";
+import { applySteps, type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { decideRollback } from "./decide-rollback.ts";
 import { outcomeWithoutSteps, outputFilter } from "./determine-node-outcome.ts";
 import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
-import { finishedVisitMarker, gradeOfVisit, type TargetAttempt, type VisitResult, visitKind } from "./markers.ts";
+import {
+  finishedVisitMarker,
+  type TargetAttempt,
+  type VisitResult,
+  verificationGradeOfVisit,
+  visitKind,
+} from "./markers.ts";
 import { rebootIfNeeded } from "./needed-reboot.ts";
-import { type NodeCheck, unobservedCheck } from "./node-check.ts";
-import { copiesOfRun, unreportedCopies } from "./reported-copies.ts";
+import { type NodeCheck, uncontactedNodeCheck } from "./node-check.ts";
+import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { confirmOrRollBack, forgetRollbacks, rollBackAfterLateFailure, unattendedRollbackOutcome } from "./rollback.ts";
 import { errorSummary } from "./service-failures.ts";
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
@@ -80,7 +86,7 @@ export interface CommandFailure {
   readonly wasSent: boolean;
 }
 
-type ChangedNode = Convergence & Required<Pick<Convergence, "saved">>;
+type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">>;
 
 /**
  * Performs all of a run's reads and changes on nodes. A check always reads the whole node, so it serves every unit. A
@@ -92,7 +98,7 @@ export class Visits {
   readonly #secrets: SecretValues;
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #machines: MachineIdIndex;
-  readonly #keyTrial = new LoginTracker();
+  readonly #loginTracker = new LoginTracker();
   readonly #commands = new Map<string, Promise<unknown>>();
   readonly #observedState: VisitsOptions["observedState"];
   readonly #statesBefore: ObservedState["states"];
@@ -122,7 +128,7 @@ export class Visits {
     await inParallel(stale, run.parallel, async (name) => {
       this.#storeCheck(name, await observeNode(this.#work(name, null), run), run);
     });
-    const others = this.#keyTrial.others(this.#nodes, this.#observedState, run.parallel);
+    const others = this.#loginTracker.others(this.#nodes, this.#observedState, run.parallel);
     if (others.length > 0) await this.check(others, run);
     return names.map((name) => this.#latestCheck(name, run));
   }
@@ -142,7 +148,7 @@ export class Visits {
   }
 
   /** Uploads the payloads that the unit's checks may need, before the results of those checks are used. */
-  async prepare(unit: Unit, names: readonly string[], run: RunContext): Promise<void> {
+  async uploadPayloads(unit: Unit, names: readonly string[], run: RunContext): Promise<void> {
     if (unit.independent === true) return;
     await inParallel(names, run.parallel, async (name) => {
       const observed = this.#observedFor(unit, name);
@@ -199,13 +205,14 @@ export class Visits {
       : withUnitConflicts(rebooted, wholeBefore, (after) => this.#forAllUnits(after), redact);
     const settled = await confirmOrRollBack(before, decideRollback(judged, policy), unit, othersFollow, run);
     // If the answer to the steps was lost, a later observation still lists the copies.
-    const laterCopies = settled.after === null || !applied.acted ? [] : copiesOfRun(settled.after.facts, run.runId);
+    const laterCopies =
+      settled.after === null || !applied.acted ? [] : savedCopiesOfRun(settled.after.facts, run.runId);
     return { ...settled, saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)] };
   }
 
   /** Keeps the final observation as the node's latest check, and turns the outcome into a marker and reports. */
   #finishVisit(visit: StartedVisit, changed: ChangedNode): VisitResult {
-    const { outcome, after, rollbacks, isSilent, saved } = changed;
+    const { outcome, after, rollbacks, isUnreachable, saved } = changed;
     const { unit, target, attempt, before, check, run } = visit;
     const isOpen = OUTCOMES[outcome.outcome].open;
     this.#checks.delete(target.node);
@@ -221,10 +228,10 @@ export class Visits {
       return { outcome, marker: null, newReport: check.newReport, saved, drift: [first], ...end };
     }
     const last = this.#forAllUnits(after);
-    if (!isSilent) this.#storeCheck(target.node, last, run);
+    if (!isUnreachable) this.#storeCheck(target.node, last, run);
     const [rollback = null] = rollbacks;
     this.#keepRollback(unit, target.node, { outcome, rollback });
-    const grade = gradeOfVisit(before, target, attempt);
+    const grade = verificationGradeOfVisit(before, target, attempt);
     return {
       outcome,
       marker: isOpen ? null : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }),
@@ -259,7 +266,7 @@ export class Visits {
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     this.#checks.delete(name);
     const last = after === null ? null : this.#forAllUnits(after);
-    if (last !== null && !ends.some(({ isSilent }) => isSilent)) this.#storeCheck(name, last, run);
+    if (last !== null && !ends.some(({ isUnreachable }) => isUnreachable)) this.#storeCheck(name, last, run);
     const whole = { before, newReport: last === null ? check.newReport : buildNodeReport(last.observed, run.secrets) };
     const done = new Map(ends.map((end) => [end.part, jointVisitResult(end, whole, run)]));
     for (const [{ unit }, end] of done) this.#keepRollback(unit, name, end);
@@ -270,7 +277,7 @@ export class Visits {
    * Checks the nodes of earlier visits again, rolls back those that have failed since, and returns their results. Nodes
    * in `alreadyRead` were just checked for another unit.
    */
-  async differing(
+  async recheckAndRollBack(
     unit: Unit,
     applied: readonly AppliedVisit[],
     run: RunContext,
@@ -382,14 +389,14 @@ export class Visits {
 
   #storeCheck(name: string, observation: NodeObservation, run: RunContext): void {
     this.#checks.set(name, { observation, at: run.clock.now().getTime() });
-    this.#keyTrial.heard(name, observation.kind === "left" ? observation.outcome : null);
+    this.#loginTracker.heard(name, observation.kind === "left" ? observation.outcome : null);
     if (observation.kind === "observed") this.#machines.seen(name, observation.observed.facts.identity.machineId);
   }
 
   #latestCheck(name: string, run: RunContext): NodeCheck {
     const observation = this.#checks.get(name)?.observation;
-    if (observation === undefined) return unobservedCheck(name);
-    if (observation.kind === "left") return { ...unobservedCheck(name), outcome: observation.outcome };
+    if (observation === undefined) return uncontactedNodeCheck(name);
+    if (observation.kind === "left") return { ...uncontactedNodeCheck(name), outcome: observation.outcome };
     const { observed } = observation;
     const { machineId } = observed.facts.identity;
     const others = this.#machines.othersOf(name, run.transport);
@@ -432,16 +439,16 @@ export class Visits {
     const isAsked = (one: Assignment) => {
       if (this.#visited.get(one.unit)?.has(name)) return true;
       const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
-      return proved?.digest !== one.digest || isStillRechecked(one, proved.at, this.#now);
+      return proved?.digest !== one.digest || isWithinRecheckPeriod(one, proved.at, this.#now);
     };
     const work = nodeWork(this.#state, node, only, this.#secrets, isAsked);
     const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS] }]);
-    return { ...work, queries, letsGo: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
+    return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
   }
 }
 
 function notVisited(node: string, check: NodeCheck | undefined): VisitResult {
-  return { outcome: check?.outcome ?? unobservedCheck(node).outcome, marker: null, newReport: null, drift: [] };
+  return { outcome: check?.outcome ?? uncontactedNodeCheck(node).outcome, marker: null, newReport: null, drift: [] };
 }
 
 /** Returns the failure of an earlier visit that the node has since rolled back by itself, or null if there was none. */

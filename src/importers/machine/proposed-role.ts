@@ -1,5 +1,5 @@
 import { formatYamlString } from "../../desired/edit/yaml-text.ts";
-import { roleFilesDirectory, roleManifest } from "../../desired/layout.ts";
+import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import { type Account, accountOf } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
@@ -198,7 +198,7 @@ export function roleWrites(
       ? []
       : [{ path: roleFilesDirectory(role) + source, text: bytes }];
   });
-  return [{ path: roleManifest(role), text }, ...files];
+  return [{ path: roleManifestPath(role), text }, ...files];
 }
 
 function keyLine(key: string, value: string | boolean | readonly string[], isFirst: boolean): string {

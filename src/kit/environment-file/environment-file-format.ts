@@ -1,4 +1,4 @@
-import { NOT_SYSTEMD_TEXT } from "./environment-file.ts";
+import { SYSTEMD_INVALID_CODE_POINTS } from "./environment-file.ts";
 import { ENVIRONMENT_NAME } from "./environment-name.ts";
 
 /** The reason why a variable cannot be written to an environment file. Messages never contain its value. */
@@ -48,7 +48,7 @@ function problemOf(name: string, value: string): EnvironmentProblem | undefined 
   if (value.includes("\0")) {
     return { code: "nul", name, message: "no environment variable can hold a NUL character", hint: FILE_HINT };
   }
-  if (NOT_SYSTEMD_TEXT.test(value)) {
+  if (SYSTEMD_INVALID_CODE_POINTS.test(value)) {
     const message = "the value holds code points that are no characters, which systemd refuses as broken UTF-8";
     return { code: "not-text", name, message, hint: "Encode it, for example as base64." };
   }

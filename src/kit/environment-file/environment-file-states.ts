@@ -6,7 +6,7 @@ export interface RawAssignment {
 }
 
 /** A line that systemd probably reads differently from what its author meant. Messages never contain a value. */
-export interface EnvironmentOddity {
+export interface EnvironmentLineWarning {
   readonly code: /** The name is invalid, so systemd ignores the assignment but still starts the unit. */
     | "invalid-name"
     /** The line has no `=`, so systemd ignores it. */
@@ -25,7 +25,7 @@ export interface EnvironmentOddity {
 
 export interface RawEnvironmentFile {
   readonly assignments: readonly RawAssignment[];
-  readonly oddities: readonly EnvironmentOddity[];
+  readonly oddities: readonly EnvironmentLineWarning[];
 }
 
 /**
@@ -82,7 +82,7 @@ interface Scan {
   /** True if whitespace followed the closing quote. */
   apart: boolean;
   readonly assignments: RawAssignment[];
-  readonly oddities: EnvironmentOddity[];
+  readonly oddities: EnvironmentLineWarning[];
 }
 
 const UNCLOSED: ReadonlySet<State> = new Set<State>(["single-quoted", "double-quoted", "double-quoted-escape"]);
@@ -199,7 +199,7 @@ function push(scan: Scan, trimmed: boolean): State {
 }
 
 /** Records an oddity, at most once per kind for each assignment. */
-function note(scan: Scan, code: EnvironmentOddity["code"], message: string): void {
+function note(scan: Scan, code: EnvironmentLineWarning["code"], message: string): void {
   const last = scan.oddities.at(-1);
   if (last?.code !== code || last.line !== scan.begun) scan.oddities.push({ code, line: scan.begun, message });
 }

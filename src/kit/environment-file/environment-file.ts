@@ -1,4 +1,4 @@
-import { type EnvironmentOddity, readAssignments } from "./environment-file-states.ts";
+import { type EnvironmentLineWarning, readAssignments } from "./environment-file-states.ts";
 import { ENVIRONMENT_NAME } from "./environment-name.ts";
 
 export interface EnvironmentEntry {
@@ -13,7 +13,7 @@ export type EnvironmentReading =
       readonly kind: "read";
       /** The valid variables that a unit receives, without duplicates and in systemd's order. */
       readonly entries: readonly EnvironmentEntry[];
-      readonly oddities: readonly EnvironmentOddity[];
+      readonly oddities: readonly EnvironmentLineWarning[];
     }
   /** systemd rejects the whole file, and a unit that uses it fails to start. */
   | { readonly kind: "refused"; readonly code: "not-text" | "nul"; readonly line: number; readonly message: string };
@@ -51,13 +51,13 @@ export function parseEnvironmentFile(content: Uint8Array | string): EnvironmentR
 }
 
 /** Matches code points that systemd rejects as invalid UTF-8: noncharacters and surrogates. */
-export const NOT_SYSTEMD_TEXT = /\p{Noncharacter_Code_Point}|\p{Surrogate}/u;
+export const SYSTEMD_INVALID_CODE_POINTS = /\p{Noncharacter_Code_Point}|\p{Surrogate}/u;
 
 function asSystemdText(latin1: string): string | undefined {
   const bytes = Uint8Array.from(latin1, (character) => character.charCodeAt(0));
   try {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-    return NOT_SYSTEMD_TEXT.test(text) ? undefined : text;
+    return SYSTEMD_INVALID_CODE_POINTS.test(text) ? undefined : text;
   } catch {
     return undefined;
   }

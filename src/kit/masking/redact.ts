@@ -1,6 +1,6 @@
 import { multiSearch, type Span } from "./multi-search.ts";
-import { formsWithoutNoise, secretForms } from "./secret-forms.ts";
-import { type DecodedText, percentDecoded, toDecodedText, withoutNoise } from "./secret-readings.ts";
+import { normalizeSecretForms, secretForms } from "./secret-forms.ts";
+import { type DecodedText, percentDecoded, stripFormattingCharacters, toDecodedText } from "./secret-readings.ts";
 
 /** Masks secrets in a text in linear time. Words in `names` are left intact even if they contain a secret. */
 export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
@@ -20,14 +20,14 @@ export function redactor(secrets: Iterable<string>): Redactor {
   const forms = known.flatMap(secretForms);
   if (forms.length === 0) return (text) => text;
   const search = multiSearch(forms);
-  const compact = NOISES.map((noise) => ({ noise, search: multiSearch(formsWithoutNoise(forms, noise)) }));
+  const compact = NOISES.map((noise) => ({ noise, search: multiSearch(normalizeSecretForms(forms, noise)) }));
   const mask = maskFor(known);
   return (text, names = NO_NAMES) => {
     const plain = toDecodedText(text);
     const spans = [
       found(plain, search),
       found(percentDecoded(plain), search),
-      ...compact.map((one) => found(withoutNoise(plain, one.noise), one.search)),
+      ...compact.map((one) => found(stripFormattingCharacters(plain, one.noise), one.search)),
     ];
     const hidden = spans.flat().filter((span) => names.size === 0 || !isInName(text, span, names));
     return masked(text, hidden, mask);

@@ -14,7 +14,7 @@ export function secretForms(secret: string): string[] {
 }
 
 /** Strips quoting and whitespace characters from each form, and drops forms that become too short to search for. */
-export function formsWithoutNoise(forms: readonly string[], noise: RegExp): string[] {
+export function normalizeSecretForms(forms: readonly string[], noise: RegExp): string[] {
   return forms.map((form) => form.replace(noise, "")).filter((form) => form.length >= SHORTEST_MASKED);
 }
 

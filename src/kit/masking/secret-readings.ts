@@ -31,7 +31,7 @@ export function percentDecoded(text: DecodedText): DecodedText {
 }
 
 /** Removes the characters that quoting, wrapping and indenting may have inserted. */
-export function withoutNoise(text: DecodedText, noise: RegExp): DecodedText {
+export function stripFormattingCharacters(text: DecodedText, noise: RegExp): DecodedText {
   return replaced(text, noise, () => "");
 }
 

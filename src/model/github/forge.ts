@@ -160,7 +160,7 @@ export interface ForgeEnvironment {
 }
 
 /** The protections of a branch, from both classic branch protection and rulesets. */
-export interface BranchGuard {
+export interface EffectiveBranchProtection {
   readonly branch: string;
   /** The classic branch protection, or null if the branch has none. */
   readonly protection: ForgeAnswer<BranchProtection | null>;

@@ -43,10 +43,10 @@ export interface NodeFacts {
 export type CheckFact =
   /** The check did not run because its payload files are not on the node. */
   | { readonly kind: "payload-missing" }
-  /** The check ran. `output` has its first {@link OUTPUT_LIMIT} bytes, and exit status 124 means that it timed out. */
+  /** The check ran. `output` has its first {@link MAX_CHECK_OUTPUT_BYTES} bytes, and exit status 124 means that it timed out. */
   | { readonly kind: "ran"; readonly exit: number; readonly output: string };
 
-export const OUTPUT_LIMIT = 400;
+export const MAX_CHECK_OUTPUT_BYTES = 400;
 
 export interface NodeIdentity {
   /** The SHA-256 of /etc/machine-id including its newline, or null if the file does not exist. */

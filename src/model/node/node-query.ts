@@ -12,7 +12,7 @@ export interface NodeQueries {
   readonly packages: readonly string[];
   readonly paths: readonly PathQuery[];
   readonly units: readonly UnitName[];
-  /** The paths of regular files to read, each up to {@link TEXT_LIMIT} bytes. */
+  /** The paths of regular files to read, each up to {@link MAX_TEXT_BYTES} bytes. */
   readonly texts: readonly string[];
   /** The commands to run for their exit status. */
   readonly checks: readonly CheckQuery[];
@@ -52,10 +52,10 @@ export interface CheckQuery {
 }
 
 /** The timeout for one check, in seconds. */
-export const CHECK_SECONDS = 30;
+export const CHECK_TIMEOUT_SECONDS = 30;
 
 /** The size in bytes above which a file's content is not read. */
-export const TEXT_LIMIT = 262_144;
+export const MAX_TEXT_BYTES = 262_144;
 
 export interface PathQuery {
   /** An absolute path without control characters. */

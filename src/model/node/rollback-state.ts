@@ -28,7 +28,7 @@ export interface ConfirmedVisit {
   readonly units: readonly string[];
   readonly runId: string;
   /** Whether to use a new connection, which proves that the node still accepts logins. */
-  readonly anew: boolean;
+  readonly useNewConnection: boolean;
   /** Whether to delete the units' rollback data from the node. */
   readonly forget: boolean;
 }

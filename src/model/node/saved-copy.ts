@@ -26,7 +26,7 @@ export const COPY_LIMITS = { fileMiB: 10, runFiles: 200, runMiB: 50, runs: 20, t
 /**
  * The prefix of every description of backups. It identifies them in the log, since no resource name starts this way.
  */
-export const COPIES_PREFIX = "before overwriting, ";
+export const SAVED_COPIES_MESSAGE_PREFIX = "before overwriting, ";
 
 const MAX_NAMED = 5;
 
@@ -42,7 +42,7 @@ export function describeCopies(copies: readonly SavedCopy[]): string {
     ...skipped.slice(0, MAX_NAMED).map((one) => `did not save ${contentName(one)} (${whySkipped(one)})`),
     ...(skipped.length > MAX_NAMED ? [`did not save ${skipped.length - MAX_NAMED} more`] : []),
   ];
-  return parts.length === 0 ? "" : `${COPIES_PREFIX}${parts.join(", ")}`;
+  return parts.length === 0 ? "" : `${SAVED_COPIES_MESSAGE_PREFIX}${parts.join(", ")}`;
 }
 
 function contentName({ path, isEdit }: SavedCopy): string {

@@ -10,7 +10,7 @@ export const TERMINALS_USER = "rollcall-tmux";
  */
 export const AS_TERMINALS_USER = `setpriv --reuid=${TERMINALS_USER} --regid=${TERMINALS_USER} --clear-groups`;
 /** The name of the tmux server's own session, which no agent may use. */
-export const HOLDER_SESSION = "rollcall-holder";
+export const RESERVED_TMUX_SESSION = "rollcall-holder";
 
 export function agentService(agent: string): string {
   return `rollcall-agent@${agent}.service`;

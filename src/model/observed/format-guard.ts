@@ -13,7 +13,7 @@ interface Files {
 type Writes = ReadonlyMap<string, string | null>;
 
 /** Describes the first file of a newer build that forbids writing to `paths`, or returns null. */
-export function newerFileAmong(files: Files, paths: Iterable<string>): string | null {
+export function describeNewerFormatFile(files: Files, paths: Iterable<string>): string | null {
   for (const path of new Set([FLEET_STATE_FILE, ...paths])) {
     const schema = schemaOf(path);
     const document = schema === null ? undefined : parseJson(files.read(path));

@@ -75,7 +75,7 @@ const ENDS = [
 const DRIFT_FOUND = z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count });
 
 /** The events that a visit can add to the log. */
-export const nodeEndSchema = z.discriminatedUnion("event", [...ENDS, DRIFT_FOUND]);
+export const nodeResultEventSchema = z.discriminatedUnion("event", [...ENDS, DRIFT_FOUND]);
 
 /** The body of every kind of event, without the shared fields. */
 const BODIES = [

@@ -4,7 +4,7 @@ import { digest, label, storedMessage } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
 import { markerSchema } from "./marker.ts";
 import { nodeReportSchema } from "./node-record.ts";
-import { nodeEndSchema } from "./rollout-event.ts";
+import { nodeResultEventSchema } from "./rollout-event.ts";
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
@@ -16,7 +16,7 @@ const nodeClaimSchema = z.strictObject({
   look: z.strictObject({ report: nodeReportSchema, not_compared: z.array(unitIdSchema) }).nullable(),
   /** The node's outcome, or null if it was not attempted. */
   outcome: z.strictObject({ node: name, outcome: z.enum(outcomes), message: storedMessage }).nullable(),
-  ends: z.array(nodeEndSchema).max(10),
+  ends: z.array(nodeResultEventSchema).max(10),
 });
 export type NodeClaim = z.output<typeof nodeClaimSchema>;
 

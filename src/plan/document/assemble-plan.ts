@@ -13,7 +13,7 @@ import type {
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
-import { attemptedWaves, sharedVisitKey, startingPlans } from "../fleet/attempts.ts";
+import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { Availability } from "../stages/availability.ts";
 import { downStatus } from "../status/down-verdict.ts";
@@ -138,7 +138,7 @@ function isShown({ unit, next }: UnitPlan, base: DesiredState | null): boolean {
 
 function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly PlannedNode[]): PlannedUnit[] {
   const before = new Map<string, string[]>();
-  const starting = startingPlans(plans);
+  const starting = readyUnitPlans(plans);
   const due = new Set(starting.map(({ unit }) => unit.id));
   const markerOn = (node: string, id: string) =>
     source.observedState.states.get(node)?.markers.find(({ unit }) => unit === id);

@@ -34,7 +34,7 @@ function restartsIn(nodes: ReadonlySet<string>, groups: readonly PlannedGroup[])
     const here = group.nodes.filter((node) => nodes.has(node));
     if (here.length === 0) continue;
     for (const item of group.items) {
-      const how = restartOf(item);
+      const how = restartKindOf(item);
       if (how === null) continue;
       const unit = serviceOf(item);
       const key = `${how} ${unit}`;
@@ -72,7 +72,7 @@ function isInterrupting(item: PlannedItem): boolean {
   return how !== null && (how !== "stop" || item.basis !== "unknown");
 }
 
-export function restartOf(item: PlannedItem): "restart" | "reload" | null {
+export function restartKindOf(item: PlannedItem): "restart" | "reload" | null {
   const how = resourceType(item.type).interrupts?.(item) ?? null;
   return how === "stop" ? null : how;
 }

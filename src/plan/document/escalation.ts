@@ -1,7 +1,7 @@
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
-import { restartOf } from "./blast-radius.ts";
+import { restartKindOf } from "./blast-radius.ts";
 import { isPurging } from "./planned-item.ts";
 import { type PlannedVisit, plannedVisits } from "./planned-visits.ts";
 
@@ -106,7 +106,7 @@ interface RiskyEffect {
 function riskyEffects({ unit, node, item }: PlannedVisit): RiskyEffect[] {
   const { resource: subject, kind, verb, params } = item;
   const unavailable = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);
-  const restarts = restartOf(item) === "restart";
+  const restarts = restartKindOf(item) === "restart";
   const one = (code: RiskyEffect["code"], what: string): RiskyEffect => ({
     code,
     unit,

@@ -12,7 +12,7 @@ import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { ownsFile } from "../../resources/paths/filled-directory.ts";
 import type { DriftEntry } from "../drift/drift.ts";
-import { mayLockOut, serviceThatLoads } from "../drift/lockout.ts";
+import { mayLockOut, serviceForConfigFile } from "../drift/lockout.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
 
 /** The state of the node for which an item is planned. */
@@ -114,7 +114,7 @@ function describeReapplied({ role, resource, finding }: DriftEntry, entries: rea
 }
 
 function describeLoading({ resource, finding }: DriftEntry): string {
-  const service = finding.verb === "noop" ? undefined : serviceThatLoads(declaredPath(resource) ?? "");
+  const service = finding.verb === "noop" ? undefined : serviceForConfigFile(declaredPath(resource) ?? "");
   return service === undefined ? "" : `; ${service} loads it at once`;
 }
 

@@ -5,7 +5,7 @@ import { isAccessChange } from "../../model/document/trust-change.ts";
  * Merges several reviewed plans, so that anything in any of them counts as reviewed. `documents` are newest first, and
  * the newest wins a conflict. Returns null if there are none.
  */
-export function unionOfReviews(documents: readonly PlanDocument[]): PlanDocument | null {
+export function mergeReviewedPlans(documents: readonly PlanDocument[]): PlanDocument | null {
   const [first, ...others] = documents;
   if (first === undefined) return null;
   const units = new Map<string, PlannedUnit>();

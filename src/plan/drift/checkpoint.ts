@@ -1,5 +1,5 @@
 import { isWithin } from "../../kit/paths.ts";
-import { TEXT_LIMIT } from "../../model/node/node-query.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -75,7 +75,7 @@ function afterSideEffects(resources: readonly DeclaredResource[], acted: Readonl
  */
 function movesKeyFiles(resource: DeclaredResource): boolean {
   const { content } = resource;
-  if (content === null || content.size > TEXT_LIMIT || !declaredPath(resource)?.startsWith("/etc/ssh/sshd_config"))
+  if (content === null || content.size > MAX_TEXT_BYTES || !declaredPath(resource)?.startsWith("/etc/ssh/sshd_config"))
     return false;
   return /^\s*AuthorizedKeysFile\b/im.test(new TextDecoder().decode(content.bytes()));
 }

@@ -60,7 +60,7 @@ const LOADED_BY = [
   ["iptables", /^\/etc\/sysconfig\/iptables$/],
 ] as const;
 
-export function serviceThatLoads(path: string): string | undefined {
+export function serviceForConfigFile(path: string): string | undefined {
   return LOADED_BY.find(([, files]) => files.test(path))?.[0];
 }
 
@@ -68,7 +68,7 @@ export function serviceThatLoads(path: string): string | undefined {
  * Adds operations that load changed sshd and firewall settings after their last file is written. Otherwise the
  * confirming connection would test the old settings, and a lockout would appear only at the next boot.
  */
-export function withConfigLoads(steps: readonly Step[]): readonly Step[] {
+export function withAccessConfigReloads(steps: readonly Step[]): readonly Step[] {
   const due = new Map<string, number>();
   for (const [index, { operations }] of steps.entries()) {
     for (const operation of operations) {
@@ -120,5 +120,5 @@ const LOADING: ReadonlySet<NodeOperation["do"]> = new Set(["start-unit", "restar
 
 function unloadedBy(operation: NodeOperation): string | undefined {
   if (operation.do === "enable-unit") return LOADED_BY.find(([name]) => operation.unit.name === `${name}.service`)?.[0];
-  return writtenPaths(operation).flatMap((path) => serviceThatLoads(path) ?? [])[0];
+  return writtenPaths(operation).flatMap((path) => serviceForConfigFile(path) ?? [])[0];
 }

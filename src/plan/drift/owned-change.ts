@@ -5,12 +5,12 @@ import { resourceType } from "../../resources/index.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import type { ReleaseDrift } from "./release-drift.ts";
-import { isWatchedLogin, type OwnedClassification, ownedResource, watchedLogin } from "./released.ts";
+import { isTrackedLogin, type OwnedClassification, ownedResource, trackedLoginEntry } from "./released.ts";
 
 type After = OwnedChange["after"];
 
 /** The parts of a run's plan that affect the node's list of managed resources. */
-export interface OwnedPlan {
+export interface OwnershipPlan {
   /** The node's facts from before the run's steps. */
   readonly facts: NodeFacts;
   readonly reading: OwnedClassification;
@@ -28,7 +28,7 @@ export interface OwnedPlan {
  * are added, never existing ones. All candidates are written before the first step, so an interrupted run loses none
  * (docs/decisions/011).
  */
-export function ownedChange(plan: OwnedPlan): OwnedChange {
+export function ownedChange(plan: OwnershipPlan): OwnedChange {
   const { reading, release } = plan;
   const settled = new Set(release.settled);
   const stepOf = new Map(
@@ -50,7 +50,7 @@ function until(step: number | undefined): After[number]["only"] {
   return step === undefined ? null : { step, done: false };
 }
 
-function declaredEntries(plan: OwnedPlan, stepOf: ReadonlyMap<string | OwnedResource, number>): After {
+function declaredEntries(plan: OwnershipPlan, stepOf: ReadonlyMap<string | OwnedResource, number>): After {
   const known = new Map(plan.reading.declared.map(({ entry, by }) => [keyOf(by), entry.owned]));
   return plan.roles.flatMap((role) => {
     const inScope = role.mode === "enforce" && (plan.only === null || plan.only.has(role.name));
@@ -58,7 +58,7 @@ function declaredEntries(plan: OwnedPlan, stepOf: ReadonlyMap<string | OwnedReso
       const own = ownedResource(resource, role);
       const before = known.get(keyOf(resource));
       if (own === null) return [];
-      if (before !== undefined) return [{ resource: inScope && !isWatchedLogin(before) ? own : before, only: null }];
+      if (before !== undefined) return [{ resource: inScope && !isTrackedLogin(before) ? own : before, only: null }];
       return inScope ? newEntry(resource, own, stepOf.get(keyOf(resource)), plan.facts) : [];
     });
   });
@@ -67,7 +67,7 @@ function declaredEntries(plan: OwnedPlan, stepOf: ReadonlyMap<string | OwnedReso
 function newEntry(resource: DeclaredResource, own: OwnedResource, step: number | undefined, facts: NodeFacts): After {
   if (!resourceType(resource.spec.type).stands(resource, facts))
     return step === undefined ? [] : [{ resource: own, only: { step, done: true } }];
-  const watched = watchedLogin(resource, own, facts);
+  const watched = trackedLoginEntry(resource, own, facts);
   return watched === null ? [] : [{ resource: watched, only: null }];
 }
 

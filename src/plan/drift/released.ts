@@ -120,14 +120,18 @@ const WATCHED = "login:";
  * Returns the entry for a login account that rollcall manages but did not create. It has no removal, so the account is
  * never deleted; it only lets rollcall warn once the account is undeclared.
  */
-export function watchedLogin({ spec }: DeclaredResource, own: OwnedResource, facts: NodeFacts): OwnedResource | null {
+export function trackedLoginEntry(
+  { spec }: DeclaredResource,
+  own: OwnedResource,
+  facts: NodeFacts,
+): OwnedResource | null {
   const type = resourceType(spec.type);
   const name = own.removal?.name;
   if (name === undefined || !type.grants?.(spec).length || !type.admitsLogin?.(spec, facts)) return null;
   return { ...own, id: `${WATCHED}${name}`, removal: null, on_release: "keep" };
 }
 
-export function isWatchedLogin({ id, type, removal, on_release }: OwnedResource): boolean {
+export function isTrackedLogin({ id, type, removal, on_release }: OwnedResource): boolean {
   const isMarked = removal === null && on_release === "keep" && id.startsWith(WATCHED);
   return isMarked && resourceType(type).admitsLogin !== undefined;
 }
@@ -172,7 +176,7 @@ function validateEntry(owned: OwnedResource): OwnedEntry | null {
 }
 
 function read(owned: OwnedResource): OwnedEntry | null {
-  const removal = isWatchedLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
+  const removal = isTrackedLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
   if (removal === null) return { owned, gone: null };
   const type = resourceType(owned.type);
   const spec = type.schema.safeParse({

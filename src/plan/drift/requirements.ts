@@ -39,7 +39,7 @@ export function isBlockingError({ resource, finding, release }: DriftEntry): boo
  * Returns the file edits that cannot be made, such as one with an ambiguous `match`. Their roles do not start, because
  * later steps would run against the unedited file. An edit is exempt if an earlier step may still change that file.
  */
-export function impossibleEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
+export function findInapplicableEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   return entries.filter(({ resource, finding, release }, index) => {
     if (release !== undefined || finding.severity !== "error" || !resourceType(resource.spec.type).editsPath)
       return false;

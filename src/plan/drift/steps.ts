@@ -1,16 +1,16 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
-import { TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { MAX_TEXT_BYTES, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { DeclaredResource, RestartTrigger } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { withDaemonReloads } from "./daemon-reload.ts";
 import type { DriftEntry } from "./drift.ts";
-import { configCheckOperations, mayLockOut, withConfigLoads } from "./lockout.ts";
+import { configCheckOperations, mayLockOut, withAccessConfigReloads } from "./lockout.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
-import { blockedRoles, impossibleEdits, isBlockingError, requirementsOf } from "./requirements.ts";
+import { blockedRoles, findInapplicableEdits, isBlockingError, requirementsOf } from "./requirements.ts";
 import { historyOperations } from "./secret-history.ts";
 
 /** The prefix of the role name in steps that remove released resources. */
@@ -43,12 +43,12 @@ export function planSteps(
     current = own.flatMap(({ operations }) => operations).reduce(afterWriting, current);
     lastOf.set(entry, steps.length - 1);
   }
-  return { steps: withDaemonReloads(withConfigLoads(withPackageTransactions(steps)), facts), lastOf };
+  return { steps: withDaemonReloads(withAccessConfigReloads(withPackageTransactions(steps)), facts), lastOf };
 }
 
 /** Updates the facts after a file write, so that later edits of that file build on the new content. */
 function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
-  if (operation.do !== "write-file" || !facts.texts.has(operation.path) || operation.content.size > TEXT_LIMIT)
+  if (operation.do !== "write-file" || !facts.texts.has(operation.path) || operation.content.size > MAX_TEXT_BYTES)
     return facts;
   const { path, content, mode, owner, group } = operation;
   const acl = operation.keepsAcl ? { acl: facts.paths.get(path)?.found?.acl ?? [] } : {};
@@ -131,7 +131,7 @@ function stepsOf(
  * never are.
  */
 export function actionableEntries(entries: readonly DriftEntry[], roles: readonly ApplicableUnit[]): DriftEntry[] {
-  const refused = new Set(impossibleEdits(entries).map(({ role }) => role.name));
+  const refused = new Set(findInapplicableEdits(entries).map(({ role }) => role.name));
   const left = new Set([
     ...blockedRoles(roles, entries).map(({ role }) => role),
     ...entries.filter(isBlockingError).map(({ role }) => role.name),

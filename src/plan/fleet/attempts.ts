@@ -3,7 +3,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
 /** The plan of a unit whose next wave is ready to run. */
-export type StartingPlan = UnitPlan & { readonly next: Extract<NextUnitAction, { kind: "start" }> };
+export type ReadyUnitPlan = UnitPlan & { readonly next: Extract<NextUnitAction, { kind: "start" }> };
 
 /** Returns the nodes that the next run attempts for a unit, grouped by wave. */
 export function attemptedWaves({ next }: UnitPlan): readonly (readonly string[])[] {
@@ -24,10 +24,10 @@ export function reviewedNodes(plan: UnitPlan): readonly string[] {
  * Returns the units that are ready to start, in run order. Removals come last and in reverse, so that requirements
  * outlast their dependents.
  */
-export function startingPlans(plans: readonly UnitPlan[]): readonly StartingPlan[] {
-  const due = plans.filter((plan): plan is StartingPlan => plan.next.kind === "start");
+export function readyUnitPlans(plans: readonly UnitPlan[]): readonly ReadyUnitPlan[] {
+  const due = plans.filter((plan): plan is ReadyUnitPlan => plan.next.kind === "start");
   // Every unit finishes a stage before any goes on to the next.
-  const stageOfWave = ({ stages, next }: StartingPlan): number =>
+  const stageOfWave = ({ stages, next }: ReadyUnitPlan): number =>
     stages.findIndex(({ nodes }) => nodes.includes(next.waves[0]?.[0] ?? ""));
   return [
     ...due.filter((plan) => !isLeaving(plan)).sort((a, b) => stageOfWave(a) - stageOfWave(b)),
@@ -36,10 +36,10 @@ export function startingPlans(plans: readonly UnitPlan[]): readonly StartingPlan
 }
 
 /** Orders removals so that dependents go first, using the requirements recorded when they were applied. */
-function requiringFirst(leaving: readonly StartingPlan[]): readonly StartingPlan[] {
+function requiringFirst(leaving: readonly ReadyUnitPlan[]): readonly ReadyUnitPlan[] {
   if (leaving.every(({ after }) => after.size === 0)) return leaving;
   const left = new Map(leaving.map((plan) => [plan.unit.id, plan]));
-  const inOrder: StartingPlan[] = [];
+  const inOrder: ReadyUnitPlan[] = [];
   while (left.size > 0) {
     const [any] = left.values();
     const next = [...left.values()].find(({ after }) => ![...after].some((id) => left.has(id))) ?? any;
@@ -50,7 +50,7 @@ function requiringFirst(leaving: readonly StartingPlan[]): readonly StartingPlan
   return inOrder;
 }
 
-function isLeaving({ next }: StartingPlan): boolean {
+function isLeaving({ next }: ReadyUnitPlan): boolean {
   return next.targets.every(({ action }) => action === "release");
 }
 
@@ -60,7 +60,7 @@ function isLeaving({ next }: StartingPlan): boolean {
  * visit.
  */
 export function sharedVisitKey(
-  { unit, next, asked }: StartingPlan,
+  { unit, next, asked }: ReadyUnitPlan,
   due: ReadonlySet<string>,
   markerOn: (node: string, unit: string) => Marker | undefined,
 ): string | null {

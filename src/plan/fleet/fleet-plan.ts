@@ -40,13 +40,13 @@ export interface PlanOptions {
    * Whether this is the first run of its generation, even if observed state already records that generation as
    * reconciled.
    */
-  readonly isFirstRun?: boolean;
+  readonly isNewGeneration?: boolean;
   /** The secrets that this run lacks. Defaults to those that the last run lacked. */
   readonly missingSecrets?: ReadonlySet<string>;
   /** Whether to skip waves and gates, as when an operator applies unmerged changes. */
   readonly atOnce?: boolean;
   /** Whether new nodes must wait for `rollout.hours`, as in a scheduled run. */
-  readonly keepsHours?: boolean;
+  readonly respectsHours?: boolean;
   /** Whether to assume that unreachable nodes stay unreachable. Used to report status rather than to plan a run. */
   readonly assumesStillUnreachable?: boolean;
   /** The nodes that have never answered and that the run reads before it plans. */

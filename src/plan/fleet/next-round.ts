@@ -13,7 +13,7 @@ import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
 /** The inputs for deciding what happens next with one unit. `cells` has the state of each target. */
-export interface UnitSituation extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved"> {
+export interface NextRoundInput extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved"> {
   /** The due targets that no other unit or missing secret blocks. */
   readonly due: readonly DueTarget[];
   readonly leftOut: readonly LeftOutTarget[];
@@ -35,7 +35,7 @@ type Start = Extract<NextUnitAction, { kind: "start" }>;
  * Decides what the next run does with a unit. The result is derived each time from signals, verified state and
  * failures.
  */
-export function planNextRound(given: UnitSituation): NextUnitAction {
+export function planNextRound(given: NextRoundInput): NextUnitAction {
   const situation = withApprovedClaims(given);
   const { unit, rollout, held, visited } = situation;
   if (!unit.enforced) return { kind: "observe" };
@@ -81,7 +81,7 @@ export function planNextRound(given: UnitSituation): NextUnitAction {
 }
 
 function waitingForUnreachable(
-  situation: UnitSituation,
+  situation: NextRoundInput,
   due: readonly DueTarget[],
   unreachable: readonly DueTarget[],
 ): NextUnitAction {
@@ -119,7 +119,11 @@ export function rolloutHoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): Uni
 }
 
 /** Starts a wave if `rollout.hours` allows it. Visits that an earlier run left unfinished are completed at any time. */
-function startInHours(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): NextUnitAction {
+function startInHours(
+  situation: NextRoundInput,
+  due: readonly DueTarget[],
+  able: readonly DueTarget[],
+): NextUnitAction {
   const { opens } = situation;
   const now = opens === null ? able : able.filter(({ isOpen }) => isOpen);
   if (opens === null || now.length > 0) return start(situation, due, now);
@@ -130,7 +134,7 @@ function startInHours(situation: UnitSituation, due: readonly DueTarget[], able:
  * Treats claims that an operator approved as verified canaries when waves are formed. They still never count as
  * applied.
  */
-function withApprovedClaims(situation: UnitSituation): UnitSituation {
+function withApprovedClaims(situation: NextRoundInput): NextRoundInput {
   const { unit, rollout } = situation;
   if (unit.provable || rollout === null) return situation;
   const accepted = unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes;
@@ -149,7 +153,7 @@ function targetsByName({ targets }: Unit, names: readonly string[]): readonly No
 /**
  * Pauses the rollout at a canary that is only claimed, wherever a failed one would, until an operator has checked it.
  */
-function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): NextUnitAction | null {
+function claimedCanary({ unit, rollout, proved, due, atOnce }: NextRoundInput): NextUnitAction | null {
   if (unit.provable || rollout === null || rollout.forced || atOnce) return null;
   if (due.every(({ candidate }) => rollout.succeeded.has(candidate.node))) return null;
   const claimed = [...rollout.succeeded.keys()].filter((node) => !rollout.approvedNodes.has(node));
@@ -163,7 +167,7 @@ function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): N
  * Pauses an upgrade after its canary if it needs approval, for example because the old version cannot read the new
  * data.
  */
-function unapproved({ unit, rollout, proved }: UnitSituation): NextUnitAction | null {
+function unapproved({ unit, rollout, proved }: NextRoundInput): NextUnitAction | null {
   const { batch } = unit.policy;
   if (batch?.approval !== true || rollout === null || rollout.approved || rollout.rolledBack !== null) return null;
   if (proved.length < batch.canaries) return null;
@@ -173,7 +177,7 @@ function unapproved({ unit, rollout, proved }: UnitSituation): NextUnitAction | 
 }
 
 /** Returns why these failures block other nodes, or null. Applies and releases are evaluated separately. */
-function holdOf(inTheWay: readonly DueTarget[], { unit, proved, released, atOnce }: UnitSituation): HoldReason | null {
+function holdOf(inTheWay: readonly DueTarget[], { unit, proved, released, atOnce }: NextRoundInput): HoldReason | null {
   if (atOnce) return null;
   const { holds } = strategy(unit.strategy);
   const of = (isLeaving: boolean) =>
@@ -200,7 +204,7 @@ function isCutOff({ candidate: { node, unavailable }, isOpen }: DueTarget, visit
 }
 
 /** Forms the next round of waves. Applies come before releases, and neither serves as a canary for the other. */
-function start(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): Start {
+function start(situation: NextRoundInput, due: readonly DueTarget[], able: readonly DueTarget[]): Start {
   const { unit, rollout, leftOut } = situation;
   const isAble = new Set(able);
   const [coming, leaving] = [false, true].map((isLeaving) =>
@@ -222,7 +226,7 @@ function start(situation: UnitSituation, due: readonly DueTarget[], able: readon
 
 /** Forms the waves for due targets. Nodes that had this same spec before need no canary and go first. */
 function wavesOf(
-  { unit, proved, released }: UnitSituation,
+  { unit, proved, released }: NextRoundInput,
   now: readonly DueTarget[],
   { name, isLeaving }: { readonly name: Start["strategy"]; readonly isLeaving: boolean },
 ): Pick<Start, "waves" | "reasons"> {
@@ -267,7 +271,7 @@ function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): Start["b
  * Returns the result when no node can be visited. It counts as success only if the unit is applied somewhere or has no
  * targets.
  */
-function settled({ unit, cells }: UnitSituation): NextUnitAction {
+function settled({ unit, cells }: NextRoundInput): NextUnitAction {
   if (unit.targets.length === 0 || cells.some(({ state }) => state === "applied")) return { kind: "nothing" };
   const counts = new Map<string, number>();
   for (const cell of cells) {
@@ -285,7 +289,7 @@ function stopped({ state }: Rollout, detail: string, commands: readonly string[]
 /**
  * Moves nodes that the change may have cut off into a wave before all others, if their failure would block the rollout.
  */
-function openFirst(waves: Start["waves"], now: readonly DueTarget[], situation: UnitSituation): Start["waves"] {
+function openFirst(waves: Start["waves"], now: readonly DueTarget[], situation: NextRoundInput): Start["waves"] {
   const open = now.filter(({ isOpen }) => isOpen);
   const hasCanaryWave = situation.proved.length === 0 && situation.unit.strategy !== "safe";
   if (hasCanaryWave || situation.rollout?.forced === true || holdOf(open, situation) === null) return waves;

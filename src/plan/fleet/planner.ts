@@ -7,7 +7,7 @@ import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
-import { holdingRollout } from "../rollout/holder.ts";
+import { findPausedOrCancelledRollout } from "../rollout/holder.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { Availability, drainedNodes } from "../stages/availability.ts";
@@ -18,7 +18,7 @@ import { splitWavesByAvailability } from "../stages/within-budget.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
 import { driftIgnoreMatcher } from "../status/ignored-drift.ts";
-import { openVisitsOf, unreadAtNewAddress } from "../status/open-visits.ts";
+import { nodesNotReadAtNewAddress, openVisitsOf } from "../status/open-visits.ts";
 import {
   comparedItems,
   isHealthUnconfirmed,
@@ -127,7 +127,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
   const own = context.rollouts.get(declared.id) ?? [];
   const rollout = context.current.get(declared.id) ?? null;
   const unit = rolledBackUnit(declared, rollout, context.observedState);
-  const held = holdingRollout(own);
+  const held = findPausedOrCancelledRollout(own);
   const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const open = openVisitsOf(rollout, context);
@@ -167,7 +167,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
       leftOut: cells.flatMap((cell) => excludedTarget(cell) ?? []),
       visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
       atOnce: options.atOnce === true,
-      opens: options.keepsHours === true ? nextOpeningTime(unit, context.now) : null,
+      opens: options.respectsHours === true ? nextOpeningTime(unit, context.now) : null,
       remedies: (failed) => suggestRemedies(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
     },
     all,
@@ -179,7 +179,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
   const moved = unit.repeats ? [] : unit.targets.filter((_, index) => needsCheck(proofs[index]));
   const unread = new Set([
     ...unreadOn(unit, cells, context),
-    ...unreadAtNewAddress(open, context),
+    ...nodesNotReadAtNewAddress(open, context),
     ...witnesses,
     // Read the peers first, because an availability budget needs current health data.
     ...(next.kind === "start" ? context.availability.peers(unit, next.waves.flat()) : []),
@@ -225,7 +225,7 @@ function withSkippedMacs(
 ): readonly ProofStatus[] {
   if (
     unit.portable !== true ||
-    options.isFirstRun === true ||
+    options.isNewGeneration === true ||
     observedState.reconciled?.generation !== state.fleet.generation
   )
     return proofs;

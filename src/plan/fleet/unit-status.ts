@@ -28,7 +28,7 @@ export function currentPlan(state: DesiredState, observedState: ObservedState, n
   return planFleet(state, observedState, now, {
     heal: state.fleet.drift.heal,
     assumesStillUnreachable: true,
-    keepsHours: true,
+    respectsHours: true,
   });
 }
 

@@ -6,7 +6,7 @@ import type { Rollout } from "./rollout.ts";
  * Returns the rollout with an active `pause` or `cancel`, or null. It blocks every version of the unit. Only that
  * rollout's log can lift the hold, so logs need no ordering by time.
  */
-export function holdingRollout(own: readonly Rollout[]): HeldRollout | null {
+export function findPausedOrCancelledRollout(own: readonly Rollout[]): HeldRollout | null {
   return own.find(isHolder) ?? null;
 }
 
@@ -30,5 +30,5 @@ export function countSignals({ rollouts }: Logs, runId: string): number {
 /** Returns whether an operator has paused or canceled any version of a unit, including an earlier one. */
 export function isOnHold(unit: string, { rollouts }: Logs): boolean {
   const own = [...rollouts].filter(([rollout]) => rollout.startsWith(`${unit}@`));
-  return holdingRollout(own.flatMap(([, events]) => foldRollout(events) ?? [])) !== null;
+  return findPausedOrCancelledRollout(own.flatMap(([, events]) => foldRollout(events) ?? [])) !== null;
 }

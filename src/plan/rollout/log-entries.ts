@@ -1,5 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
-import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
+import { SAVED_COPIES_MESSAGE_PREFIX } from "../../model/node/saved-copy.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { SECRET_CHANGE_PREFIX } from "../../observed/recorded-items.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
@@ -102,7 +102,7 @@ function describeReview({
 }
 
 function describeFoundDrift(items: readonly string[], more: number): string {
-  if (items[0]?.startsWith(COPIES_PREFIX)) return items.join("");
+  if (items[0]?.startsWith(SAVED_COPIES_MESSAGE_PREFIX)) return items.join("");
   const names = [...items, ...(more === 0 ? [] : [`${more} more`])].join(", ");
   if (names === "") return "as applied again";
   return names.startsWith(SECRET_CHANGE_PREFIX) ? names : `found changed on the node: ${names}`;

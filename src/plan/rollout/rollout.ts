@@ -23,7 +23,7 @@ export interface Rollout extends RolloutHistory {
   readonly unit: string;
   readonly digest: string;
 
-  /** An operator's active `pause` or `cancel`, or null. It blocks every version of the unit; see `holdingRollout`. */
+  /** An operator's active `pause` or `cancel`, or null. It blocks every version of the unit; see `findPausedOrCancelledRollout`. */
   readonly hold: { readonly signal: "pause" | "cancel"; readonly detail: string } | null;
   /** Whether an operator sent `force`, so that waves no longer wait for verification. */
   readonly forced: boolean;

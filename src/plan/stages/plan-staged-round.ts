@@ -1,7 +1,7 @@
 import type { UnitTarget } from "../../units/contract.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitStage } from "../fleet/fleet-plan.ts";
-import { planNextRound, type UnitSituation } from "../fleet/next-round.ts";
+import { type NextRoundInput, planNextRound } from "../fleet/next-round.ts";
 import type { StageContext, StageGate } from "./stage-gate.ts";
 import { stageGate } from "./stage-gate.ts";
 
@@ -19,7 +19,7 @@ type Start = Extract<NextUnitAction, { kind: "start" }>;
  * nodes that wait for other units. `shape` subdivides the waves of one stage.
  */
 export function planStagedRound(
-  situation: UnitSituation,
+  situation: NextRoundInput,
   all: readonly DueTarget[],
   context: StageContext,
   shape: (next: NextUnitAction) => NextUnitAction,
@@ -73,7 +73,7 @@ const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] 
  * and new nodes that get what their stage already runs.
  */
 function exemptions(
-  { unit, cells }: UnitSituation,
+  { unit, cells }: NextRoundInput,
   due: readonly DueTarget[],
   isOwn: (target: UnitTarget) => boolean,
 ): ReadonlySet<string> {
@@ -99,7 +99,7 @@ function joined([first, ...later]: readonly Start[]): Start | undefined {
   };
 }
 
-function waitingAt(stages: readonly UnitStage[], situation: UnitSituation): NextUnitAction | undefined {
+function waitingAt(stages: readonly UnitStage[], situation: NextRoundInput): NextUnitAction | undefined {
   const stage = firstClosedStage(stages);
   if (stage === undefined) return undefined;
   // Report an operator's pause in preference to the closed gate.

@@ -8,7 +8,7 @@ import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
-import type { UnitSituation } from "../fleet/next-round.ts";
+import type { NextRoundInput } from "../fleet/next-round.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { unhealthyRoles } from "./availability.ts";
 
@@ -37,7 +37,7 @@ export function stageContext(
   };
 }
 
-export interface GateInput extends Pick<UnitSituation, "unit" | "cells"> {
+export interface GateInput extends Pick<NextRoundInput, "unit" | "cells"> {
   readonly index: number;
   /** The nodes of this stage that wait for the gate. */
   readonly waiting: readonly string[];

@@ -1,4 +1,4 @@
-import type { DownVerdict } from "../../desired/desired-state.ts";
+import type { DownDeclaration } from "../../desired/desired-state.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 
 /** The number of days after which a node's down mark expires, so that it cannot outlive its evidence. */
@@ -18,7 +18,7 @@ export type DownStatus =
  * Returns whether a node's down mark is still in effect. In doubt it is not, so the node is attempted and any failure
  * is visible.
  */
-export function downStatus(down: DownVerdict | null, heartbeat: Heartbeat | undefined, now: Date): DownStatus {
+export function downStatus(down: DownDeclaration | null, heartbeat: Heartbeat | undefined, now: Date): DownStatus {
   if (down === null) return { standing: "none" };
   const since = Date.parse(down.since);
   // Allow a date up to one day in the future, because of time zones. Anything later is invalid.
@@ -33,7 +33,7 @@ export function downStatus(down: DownVerdict | null, heartbeat: Heartbeat | unde
 /**
  * Returns when a down node's latest recheck passed, or null if it failed. For `reachable`, any successful read counts.
  */
-function lastPass(down: DownVerdict, heartbeat: Heartbeat | undefined): string | null {
+function lastPass(down: DownDeclaration, heartbeat: Heartbeat | undefined): string | null {
   if (heartbeat === undefined) return null;
   if (heartbeat.recheck !== null) return heartbeat.recheck.passed ? heartbeat.recheck.at : null;
   return down.recheck === "reachable" && heartbeat.failing_since === null ? heartbeat.observed_at : null;

@@ -58,7 +58,7 @@ function isReplaced(node: Node, { machine, at }: OpenVisit, { observedState }: K
  * Returns the nodes with unfinished visits that were never read at their current address, and so must be read to
  * identify the machine.
  */
-export function unreadAtNewAddress(open: OpenVisits, { nodes, observedState }: Known): readonly string[] {
+export function nodesNotReadAtNewAddress(open: OpenVisits, { nodes, observedState }: Known): readonly string[] {
   return [...open.keys()].filter((name) => {
     const node = nodes.get(name);
     return node !== undefined && !wasReadAtAddress(node, observedState);

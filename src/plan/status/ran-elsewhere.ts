@@ -15,7 +15,7 @@ interface Known {
  * automatically. Targets are fixed by name, but a name can move to another machine. Upgrades are exempt, since they
  * follow their profile.
  */
-export function withRunsElsewhere(
+export function withRunsOnOtherMachines(
   unit: Unit,
   proofs: readonly ProofStatus[],
   rollout: Rollout | null,

@@ -16,7 +16,7 @@ import {
   type ProofStatus,
   summarizeObservedNode,
 } from "./proof-status.ts";
-import { withRunsElsewhere } from "./ran-elsewhere.ts";
+import { withRunsOnOtherMachines } from "./ran-elsewhere.ts";
 import { unreachableCause } from "./reachability.ts";
 import { withUnrepairableCause } from "./unrepairable-cause.ts";
 
@@ -72,7 +72,7 @@ export function proofStatusesOf(
     const node = seen.get(name);
     return node === undefined ? NO_PROOF : evaluateMarker(unit, digest, node, context);
   });
-  return withRunsElsewhere(unit, proofs, context.rollout, context);
+  return withRunsOnOtherMachines(unit, proofs, context.rollout, context);
 }
 
 export function summarizeObservedNodes({

@@ -35,7 +35,7 @@ export function hostKeyFacts(knownHosts: string, nodes: NodesByHost): readonly T
 }
 
 /** Returns the nodes whose host key was replaced by another of the same type, which suggests a different machine. */
-export function rekeyedNodes(before: string, after: string, nodes: Iterable<Node>): readonly string[] {
+export function nodesWithReplacedHostKey(before: string, after: string, nodes: Iterable<Node>): readonly string[] {
   if (before === after) return [];
   const hosts = nodesByHost(nodes);
   const keysIn = (text: string) =>

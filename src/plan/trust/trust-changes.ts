@@ -12,10 +12,10 @@ import {
   connectionFacts,
   fleetFacts,
   grantFacts,
-  keptGrantFacts,
   operatorStatementFacts,
   secretFacts,
   type TrustFact,
+  unrevokedGrantFacts,
 } from "./trust-facts.ts";
 
 /** One revision to compare: its desired state and its files, which include known_hosts and the allowed signers. */
@@ -38,7 +38,7 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
     [...formerNames(head.state.nodes, (name) => known.has(name))].map(([now, then]) => [then, now]),
   );
   const before = trustedIn(base === null ? fleetFacts(NO_FLEET) : factsOf(base, hosts, same), renamed);
-  const kept = base === null ? [] : keptGrantFacts(base.state, head.state);
+  const kept = base === null ? [] : unrevokedGrantFacts(base.state, head.state);
   const after = trustedIn([...factsOf(head, hosts, same), ...kept], renamed);
   const places = new Set([...before.keys(), ...after.keys()]);
   const changes = [...places].flatMap((place): Changed[] => {

@@ -139,7 +139,7 @@ export function grantFacts(state: DesiredState): readonly TrustFact[] {
 }
 
 /** Returns the grants that `head` no longer declares and does not revoke, which stay in force on the nodes. */
-export function keptGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
+export function unrevokedGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
   const specs = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ spec }) => spec));
   const declared = groupBy(specs, (spec) => resourceName(spec, spec));
   return [...declarationsOf(base).values()].flatMap(({ name, resources, onRelease }) =>

@@ -11,9 +11,9 @@ import { reasonList } from "../text/reason-list.ts";
 import { type AuditView, nextCommands } from "./audit.ts";
 
 /** The hidden marker on the first line of the audit's GitHub issue. */
-export const AUDIT_MARK = "<!-- rollcall:audit -->";
+export const AUDIT_ISSUE_MARKER = "<!-- rollcall:audit -->";
 
-export interface AuditFrame {
+export interface AuditIssueContext {
   /** The URL of the workflow run, or null if there is none. */
   readonly run: string | null;
   readonly at: Date;
@@ -69,7 +69,7 @@ export function auditTitle(view: AuditView): string {
 }
 
 /** Renders the body of the audit's GitHub issue, shortening its lists until it fits into `limit` characters. */
-export function auditIssue(view: AuditView, frame: AuditFrame, limit: number): string {
+export function auditIssue(view: AuditView, frame: AuditIssueContext, limit: number): string {
   let text = "";
   for (const detail of STAGES) {
     text = withDetail(view, frame, detail);
@@ -79,13 +79,13 @@ export function auditIssue(view: AuditView, frame: AuditFrame, limit: number): s
 }
 
 /** Renders the body with which the audit's issue is closed. */
-export function closedAuditIssueBody(view: AuditView, { run, at }: AuditFrame): string {
+export function closedAuditIssueBody(view: AuditView, { run, at }: AuditIssueContext): string {
   const where = run === null ? "" : ` ([run](${run}))`;
   const words = `The audit of ${formatTimestamp(at.toISOString())}${where} found all ${plural(view.outcomes.length, "node")} in order.`;
-  return [AUDIT_MARK, words, ""].join("\n");
+  return [AUDIT_ISSUE_MARKER, words, ""].join("\n");
 }
 
-function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): string {
+function withDetail(view: AuditView, { run, at }: AuditIssueContext, detail: Detail): string {
   const {
     corrective,
     intentional,
@@ -106,7 +106,7 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
   const stale = verdicts.filter(({ standing }) => standing !== "down");
   const text = (words: string): string => markdownText(truncateText(words, detail.characters));
   return [
-    AUDIT_MARK,
+    AUDIT_ISSUE_MARKER,
     facts.join(" · "),
     ...(nothing === null ? [] : ["", `**${text(nothing)}**`]),
     ...(recorded.ok === false

@@ -13,7 +13,7 @@ import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
 import type { FleetView } from "../run/fleet-result.ts";
 import { abbreviateNodes } from "../run/fleet-result.ts";
-import { findingCells, setAsideLines } from "../run/set-aside.ts";
+import { excludedFindingLines, findingCells } from "../run/set-aside.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { escapeUnprintable } from "../text/printable.ts";
@@ -62,7 +62,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       findingCells,
       paint,
     ),
-    ...(view.aside.length === 0 ? [] : [[...setAsideLines(view.aside, paint), ""]]),
+    ...(view.aside.length === 0 ? [] : [[...excludedFindingLines(view.aside, paint), ""]]),
     section(paint.yellow("secrets not compared (missing in this run)"), view.reports.flatMap(secretless), same, paint),
     section(
       paint.yellow("logins that differ from the repository"),

@@ -138,22 +138,22 @@ export interface RefusalView {
   readonly run: string | null;
 }
 
-export const REFUSAL_MARK = "<!-- rollcall:refused -->";
+export const REFUSAL_ISSUE_MARKER = "<!-- rollcall:refused -->";
 /** The hidden marker of the pull request comment that reports unreviewed changes. */
-export const ESCALATION_MARK = "<!-- rollcall:escalation -->";
+export const ESCALATION_COMMENT_MARKER = "<!-- rollcall:escalation -->";
 
 /** Renders the GitHub issue that explains why merge runs are refused and what to do. */
 export function refusalIssue(view: RefusalView): IssueText {
-  const body = [REFUSAL_MARK, ...refusalLines(view), ""].join("\n");
-  return { mark: REFUSAL_MARK, title: `Merge not applied: ${view.code}`, body };
+  const body = [REFUSAL_ISSUE_MARKER, ...refusalLines(view), ""].join("\n");
+  return { mark: REFUSAL_ISSUE_MARKER, title: `Merge not applied: ${view.code}`, body };
 }
 
 export function escalationComment(view: RefusalView): string {
-  return [ESCALATION_MARK, ...refusalLines(view), ""].join("\n");
+  return [ESCALATION_COMMENT_MARKER, ...refusalLines(view), ""].join("\n");
 }
 
 /** Renders the text that replaces an issue or comment once its problem is resolved. */
-export function resolvedText(mark: string, words: string, run: string | null): string {
+export function renderResolvedNotice(mark: string, words: string, run: string | null): string {
   const where = run === null ? "" : ` ([run](${run}))`;
   return [mark, `${markdownText(truncateText(words, 1000))}${where}`, ""].join("\n");
 }

@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { PlannedContent, PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
-import { contentSentence } from "../text/content-diff.ts";
+import { describeNonTextComparison } from "../text/content-diff.ts";
 import { codeBlock, markdownCode } from "../text/markdown-text.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
@@ -183,7 +183,7 @@ function wholeHunks(lines: readonly string[], max: number): readonly string[] {
 }
 
 function contentWords(content: Exclude<PlannedContent, { status: "text" }>): string {
-  return content.status === "changed" ? content.message : contentSentence(content);
+  return content.status === "changed" ? content.message : describeNonTextComparison(content);
 }
 
 function kindCounts(items: readonly PlannedItem[]): string {

@@ -1,5 +1,5 @@
 /** The hidden marker on the first line of the plan comment. It is trusted only in comments that rollcall wrote. */
-export const PLAN_MARK = "<!-- rollcall:plan -->";
+export const PLAN_COMMENT_MARKER = "<!-- rollcall:plan -->";
 
 /** The full commit IDs from which a posted plan was made, so that it can be recomputed. */
 export interface PlanMark {
@@ -18,7 +18,7 @@ export interface PlanMark {
 /** Formats the two hidden marker lines that start the plan comment. */
 export function planMarkLines({ base, head, merge, observed, digest }: PlanMark): readonly [string, string] {
   const facts = `base=${base ?? "none"} head=${head} merge=${merge} observed=${observed ?? "none"} digest=${digest}`;
-  return [PLAN_MARK, `<!-- v=1 ${facts} -->`];
+  return [PLAN_COMMENT_MARKER, `<!-- v=1 ${facts} -->`];
 }
 
 const SECOND_LINE =
@@ -28,7 +28,8 @@ const SECOND_LINE =
 export function readPlanMark(body: string): PlanMark | undefined {
   const [first, second = ""] = body.split(/\r?\n/, 2);
   const [, base = "none", head, merge, observed = "none", digest] = SECOND_LINE.exec(second) ?? [];
-  if (first !== PLAN_MARK || head === undefined || merge === undefined || digest === undefined) return undefined;
+  if (first !== PLAN_COMMENT_MARKER || head === undefined || merge === undefined || digest === undefined)
+    return undefined;
   const id = (word: string) => (word === "none" ? null : word);
   return { base: id(base), head, merge, observed: id(observed), digest };
 }

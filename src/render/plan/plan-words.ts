@@ -1,6 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlanDocument, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
-import { restartOf } from "../../plan/document/blast-radius.ts";
+import { restartKindOf } from "../../plan/document/blast-radius.ts";
 
 /** The maximum number of node names to list. The rest are only counted. */
 const MAX_NAMES = 12;
@@ -108,7 +108,7 @@ export function formatRoundedDuration(ms: number): string {
 
 /** Describes an item's action, adding any restart or reload in parentheses. */
 export function formatItemAction(item: PlannedItem): string {
-  const restart = restartOf(item);
+  const restart = restartKindOf(item);
   if (item.kind === "restart" && restart !== null) return restart;
   if (item.kind === "keep") return "keep";
   if (item.kind === "obstacle") return "cannot";
@@ -122,7 +122,7 @@ export function formatItemAction(item: PlannedItem): string {
 export function formatItemReasons(item: PlannedItem): string {
   const { kind, basis, verb, reasons } = item;
   if (kind === "remove" && basis === "unknown") return "";
-  const starts = verb === "start" && restartOf(item) === null;
+  const starts = verb === "start" && restartKindOf(item) === null;
   return reasons.filter((reason) => !(starts && (reason === "restart-due" || reason === "reload-due"))).join(", ");
 }
 

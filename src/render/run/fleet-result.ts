@@ -12,7 +12,7 @@ import { contentLines } from "../text/content-diff.ts";
 import { type NodeBlock, nodeBlockLines } from "../text/node-blocks.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
-import { setAsideLines } from "./set-aside.ts";
+import { excludedFindingLines } from "./set-aside.ts";
 
 export interface FleetResult {
   readonly reports: readonly DriftReport[];
@@ -71,7 +71,7 @@ function ending(
   goodWord: string,
   paint: Paint,
 ): string {
-  const aside = setAsideLines(result.aside ?? [], paint, result.diffs);
+  const aside = excludedFindingLines(result.aside ?? [], paint, result.diffs);
   return [
     ...nodeBlockLines(blocks, paint),
     "",

@@ -9,7 +9,7 @@ import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
 
 /** Lists differences that do not count as drift, each with the reason and any content diff. */
-export function setAsideLines(
+export function excludedFindingLines(
   aside: readonly ExcludedFinding[],
   paint: Paint,
   diffs: readonly ContentDiff[] = [],

@@ -11,7 +11,8 @@ const MAX_LINES = 400;
  */
 export function contentLines(comparison: ContentComparison, paint: Paint): readonly string[] {
   const bar = paint.dim("│");
-  if (comparison.status !== "text") return [`${bar} ${paint.dim(escapeUnprintable(contentSentence(comparison)))}`];
+  if (comparison.status !== "text")
+    return [`${bar} ${paint.dim(escapeUnprintable(describeNonTextComparison(comparison)))}`];
   const lines = comparison.diff.replace(/\n$/, "").split("\n");
   const shown = lines.slice(0, MAX_LINES).map((line) => `${bar} ${painted(line, paint)}`);
   const more = lines.length - shown.length;
@@ -19,7 +20,7 @@ export function contentLines(comparison: ContentComparison, paint: Paint): reado
 }
 
 /** Describes a comparison that has no diff, such as that of a binary file. */
-export function contentSentence(comparison: Exclude<ContentComparison, { status: "text" }>): string {
+export function describeNonTextComparison(comparison: Exclude<ContentComparison, { status: "text" }>): string {
   switch (comparison.status) {
     case "binary":
       return `binary, ${change(comparison)}`;

@@ -3,7 +3,7 @@ import {
   deploySiteStep,
   githubExpression,
   idTokenPermission,
-  ifReachesNodes,
+  nodeJobCondition,
   packSiteSteps,
   pushingCheckoutSteps,
   sshKeyInput,
@@ -24,7 +24,7 @@ concurrency:
   group: rollcall-audit
 
 jobs:
-  audit:${ifReachesNodes(setup)}
+  audit:${nodeJobCondition(setup)}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: rollcall

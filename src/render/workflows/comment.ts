@@ -4,7 +4,7 @@ import {
   DEFAULT_BRANCH,
   githubExpression,
   idTokenPermission,
-  ifReachesNodes,
+  nodeJobCondition,
   pushingCheckoutSteps,
   sshKeyInput,
   uploadArtifactStep,
@@ -56,7 +56,7 @@ ${actionStep(setup, {
 })}
 
   # \`/rollcall plan --live\`, after the job above has seen write permission: reads nodes, from main's code, and changes nothing.
-  live:${ifReachesNodes(setup, "needs.command.outputs.live == 'true'")}
+  live:${nodeJobCondition(setup, "needs.command.outputs.live == 'true'")}
     needs: [command]
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -77,7 +77,7 @@ const REAL_FLEET = "vars.ROLLCALL_FLEET == 'true'";
  * Renders the `if` of a job that connects to nodes. In rollcall's own repository the fleet is an example, so a variable
  * must enable such jobs.
  */
-export function ifReachesNodes({ controller }: WorkflowSetup, ...conditions: readonly string[]): string {
+export function nodeJobCondition({ controller }: WorkflowSetup, ...conditions: readonly string[]): string {
   const all = controller.kind === "built" ? [REAL_FLEET, ...conditions] : conditions;
   return all.length === 0 ? "" : `\n    if: ${githubExpression(all.join(" && "))}`;
 }

@@ -6,7 +6,7 @@ import {
   downloadArtifactsStep,
   githubExpression,
   idTokenPermission,
-  ifReachesNodes,
+  nodeJobCondition,
   pushingCheckoutSteps,
   reportingPermissions,
   sshKeyInput,
@@ -51,7 +51,7 @@ concurrency:
   queue: max
 
 jobs:
-  reconcile:${ifReachesNodes(setup)}
+  reconcile:${nodeJobCondition(setup)}
     runs-on: ubuntu-24.04
     timeout-minutes: 75
     # The key to the nodes is a secret of this environment, which only the default branch may deploy to.

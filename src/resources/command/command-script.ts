@@ -1,6 +1,6 @@
 import { NOT_NEEDED } from "../../model/node/node-facts.ts";
 import type { CheckQuery } from "../../model/node/node-query.ts";
-import { CHECK_SECONDS } from "../../model/node/node-query.ts";
+import { CHECK_TIMEOUT_SECONDS } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
 import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.ts";
@@ -10,7 +10,7 @@ import type { MemoryNode } from "../../simulation/memory-node.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 
 /** The user, working directory and environment for a command's `run`, `unless` and `undo`. */
-export interface CommandSetting extends ResourceSpec {
+export interface CommandExecutionOptions extends ResourceSpec {
   readonly user?: string | undefined;
   readonly cwd?: string | undefined;
   readonly env?: Readonly<Record<string, string | { readonly secret_ref: string }>> | undefined;
@@ -22,7 +22,7 @@ export interface CommandSetting extends ResourceSpec {
  */
 export function buildCommandScript(
   text: string,
-  { cwd, env = {} }: Pick<CommandSetting, "cwd" | "env">,
+  { cwd, env = {} }: Pick<CommandExecutionOptions, "cwd" | "env">,
   secretOf: (reference: string) => string | null,
 ): string {
   const exports = Object.entries(env).map(
@@ -32,7 +32,7 @@ export function buildCommandScript(
   return [...(cwd === undefined ? [] : [`cd ${quote(cwd)} || exit`]), ...exports.sort(), text].join("\n");
 }
 
-export function commandStep(text: string, { spec, secrets }: DeclaredResource<CommandSetting>): StepText {
+export function commandStep(text: string, { spec, secrets }: DeclaredResource<CommandExecutionOptions>): StepText {
   const run = buildCommandScript(text, spec, (reference) => secrets?.valueOf(reference) ?? null);
   return { run, shell: "sh", runAs: spec.user ?? null, parcel: "none", node: "", payload: null };
 }
@@ -69,7 +69,9 @@ export const executeCommandOperation = defineOperation<Execution>("execute", {
   shell: ({ key, run, creates, unless, isTriggered }) => {
     const conditions = [
       ...(creates === null ? [] : [`{ [ -e ${quote(creates)} ] || [ -L ${quote(creates)} ]; }`]),
-      ...(unless === null ? [] : [`{ ${renderStepCall(unless.step, String(CHECK_SECONDS))}\n} >/dev/null 2>&1`]),
+      ...(unless === null
+        ? []
+        : [`{ ${renderStepCall(unless.step, String(CHECK_TIMEOUT_SECONDS))}\n} >/dev/null 2>&1`]),
     ];
     const skip =
       isTriggered || conditions.length === 0

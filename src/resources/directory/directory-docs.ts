@@ -3,8 +3,8 @@ import {
   ATTRIBUTE_VERBS,
   IN_USE,
   MISSING_REASON,
+  MODE_AND_OWNER_PARAMS,
   NOT_OBSERVED,
-  OWNED_PARAMS,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
@@ -15,7 +15,7 @@ export const DIRECTORY_DOCS: ResourceDocs = {
   mode: "0750"
   group: caddy`,
   verbs: [
-    { verb: "install", does: "creates the directory, with its owner and mode", params: OWNED_PARAMS },
+    { verb: "install", does: "creates the directory, with its owner and mode", params: MODE_AND_OWNER_PARAMS },
     ...ATTRIBUTE_VERBS,
     { verb: "remove", does: "removes the directory, which must be empty unless `purge` is set", params: {} },
     {

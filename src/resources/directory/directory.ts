@@ -16,7 +16,7 @@ import type {
   WrittenResource,
 } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
-import { agreeExceptFor } from "../key-problems.ts";
+import { haveSameValuesExcept } from "../key-problems.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { attributeFinding, missingParentFinding, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
@@ -99,7 +99,7 @@ export const directory: ResourceType<DirectorySpec> = {
   schema,
   problems: ({ spec }) => [...pathProblems(spec.path), ...contentProblems(spec)],
   ...pathOwnerHooks,
-  agrees: (one, other) => one.recurse === other.recurse && agreeExceptFor(one, other, "parents"),
+  agrees: (one, other) => one.recurse === other.recurse && haveSameValuesExcept(one, other, "parents"),
   expand,
   describe,
   readsEarlier: ({ purge }) => purge === true,

@@ -13,9 +13,9 @@ import { requiredWhenPresent } from "../key-problems.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import { isDeclaredPresent } from "../paths/declared-path.ts";
 import {
+  DIRECTORY_CONTENT_PARAMS,
   describeDeclaredAttributes,
   directoryObstacle,
-  FILLING_PARAMS,
   keptFiles,
   modifiedFiles,
   prepareDirectory,
@@ -38,7 +38,7 @@ import {
   unpackArchive,
   unpackedKey,
 } from "./download-operations.ts";
-import { neededPaths } from "./shared-paths.ts";
+import { pathsUsedByOtherResources } from "./shared-paths.ts";
 
 const schema = z
   .strictObject({
@@ -102,12 +102,12 @@ export const download: ResourceType<DownloadSpec> = {
       {
         verb: "write",
         does: "fetches, checks and extracts it in a private directory, then puts it in place",
-        params: { ...FILLING_PARAMS, ...SHARING_PARAMS },
+        params: { ...DIRECTORY_CONTENT_PARAMS, ...SHARING_PARAMS },
       },
       {
         verb: "remove",
         does: "removes the file, or the files that the archive brought and the directories that it created",
-        params: { kept: FILLING_PARAMS.kept, ...SHARING_PARAMS },
+        params: { kept: DIRECTORY_CONTENT_PARAMS.kept, ...SHARING_PARAMS },
       },
     ],
     reasons: [
@@ -202,7 +202,7 @@ function withSharing(
   context: CompareContext,
 ): ResourceFinding | null {
   if (finding === null || finding.verb === "noop") return finding;
-  const needed = neededPaths(spec.path, spec.id, context);
+  const needed = pathsUsedByOtherResources(spec.path, spec.id, context);
   const neighbours = overlappingArchives(spec, context);
   // A new version recreates the targets of links, but a removal would leave the links dangling.
   const targets = finding.verb === "remove" ? needed.filter(({ isLinkTarget }) => isLinkTarget) : [];

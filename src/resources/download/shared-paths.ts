@@ -10,7 +10,11 @@ interface NeededPath {
 }
 
 /** Returns the paths in an archive's directory that other resources declare or depend on. */
-export function neededPaths(directory: string, id: string, context: CompareContext): readonly NeededPath[] {
+export function pathsUsedByOtherResources(
+  directory: string,
+  id: string,
+  context: CompareContext,
+): readonly NeededPath[] {
   return (context.needs?.() ?? []).flatMap(({ kind, name, by }) => {
     const inside = kind === "path" ? pathInside(directory, name) : null;
     if (inside === null || (by.spec.id === id && declaredPath(by) === directory)) return [];

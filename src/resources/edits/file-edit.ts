@@ -22,11 +22,11 @@ import { exclusiveKeyProblems } from "../key-problems.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
 import { missingParentFinding, nonRegularFileFinding, pathExistsOnNode } from "../paths/path-comparison.ts";
 import {
-  DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
   FILE_MISSING,
   MISSING_REASON,
   NOT_OBSERVED,
+  PATH_IS_DIRECTORY_REASON,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
 import { pathProblems } from "../paths/path-problems.ts";
@@ -359,7 +359,7 @@ export const EDIT_REASONS: readonly ReasonDoc[] = [
   { codes: ["too-large"], severity: "error", means: "the file is larger than 256 KiB, or changed while it was read" },
   { codes: ["not-text"], severity: "error", means: "the file is binary or UTF-16; manage all of it as a `file`" },
   ...SECRET_MODE_REASONS,
-  DIRECTORY_IN_THE_WAY,
+  PATH_IS_DIRECTORY_REASON,
   { codes: ["link-in-the-way"], severity: "error", means: "the path is a link; name the file that it points to" },
   ...PATH_OBSTACLES.filter(({ codes }) => !codes.includes("link-in-the-way")),
   NOT_OBSERVED,

@@ -1,11 +1,11 @@
 import {
   ATTRIBUTE_REASONS,
   ATTRIBUTE_VERBS,
-  DIRECTORY_IN_THE_WAY,
   FILE_REMOVAL_REASONS,
   MISSING_REASON,
+  MODE_AND_OWNER_PARAMS,
   NOT_OBSERVED,
-  OWNED_PARAMS,
+  PATH_IS_DIRECTORY_REASON,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
@@ -22,7 +22,7 @@ export const ENV_DOCS: ResourceDocs = {
       verb: "write",
       does: "writes the whole file, as a file resource is written",
       params: {
-        ...OWNED_PARAMS,
+        ...MODE_AND_OWNER_PARAMS,
         vars: "names of the variables that differ; never a value",
         secrets: "secrets missing in this run; a run that has them writes the file",
       },
@@ -49,7 +49,7 @@ export const ENV_DOCS: ResourceDocs = {
     },
     { codes: ["secret-unfit"], severity: "error", means: "a secret has a value that an environment file cannot hold" },
     ...PATH_OBSTACLES,
-    DIRECTORY_IN_THE_WAY,
+    PATH_IS_DIRECTORY_REASON,
     NOT_OBSERVED,
   ],
 };

@@ -1,13 +1,13 @@
 import {
   ATTRIBUTE_REASONS,
   ATTRIBUTE_VERBS,
-  DIRECTORY_IN_THE_WAY,
   FILE_MISSING,
   FILE_REMOVAL_REASONS,
   IN_USE,
   MISSING_REASON,
+  MODE_AND_OWNER_PARAMS,
   NOT_OBSERVED,
-  OWNED_PARAMS,
+  PATH_IS_DIRECTORY_REASON,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
@@ -23,7 +23,7 @@ export const FILE_DOCS: ResourceDocs = {
     {
       verb: "write",
       does: "writes the file in a private directory beside it, sets owner and mode there, and renames it into place",
-      params: { ...OWNED_PARAMS, sha256: "of the new content", size: "size of the new content in bytes" },
+      params: { ...MODE_AND_OWNER_PARAMS, sha256: "of the new content", size: "size of the new content in bytes" },
     },
     ...ATTRIBUTE_VERBS,
     { verb: "remove", does: "removes the file, or the link", params: {} },
@@ -35,7 +35,7 @@ export const FILE_DOCS: ResourceDocs = {
     ...FILE_REMOVAL_REASONS,
     FILE_MISSING,
     ...PATH_OBSTACLES,
-    DIRECTORY_IN_THE_WAY,
+    PATH_IS_DIRECTORY_REASON,
     { codes: ["unreadable"], severity: "error", means: "the content could not be read" },
     IN_USE,
     NOT_OBSERVED,

@@ -1,4 +1,4 @@
-import { firstBytesOf, INLINE_LIMIT } from "../../model/file-content.ts";
+import { firstBytesOf, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
 import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
@@ -15,7 +15,7 @@ export function fileProblems({ spec, content }: DeclaredResource<FileDeclaration
   return [
     ...contentProblems(spec),
     ...pathProblems(spec.path),
-    ...textProblems(content === null ? null : firstBytesOf(content, INLINE_LIMIT)),
+    ...textProblems(content === null ? null : firstBytesOf(content, MAX_INLINE_BYTES)),
   ];
 }
 

@@ -18,9 +18,9 @@ import asOwner from "../paths/as-owner.sh";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { TreeChanges } from "../paths/filled-directory.ts";
 import {
+  DIRECTORY_CONTENT_PARAMS,
   describeDeclaredAttributes,
   directoryObstacle,
-  FILLING_PARAMS,
   keptFiles,
   modifiedFiles,
   ownsFile,
@@ -155,7 +155,7 @@ export const git: ResourceType<GitSpec> = {
       {
         verb: "write",
         does: "fetches the commit and checks it out; local edits go to `git stash`, or to `/var/lib/rollcall/checkout-edits` if the file may hold a secret",
-        params: { ...FILLING_PARAMS, unstashed: "the files that may hold secrets; `.` stands for all" },
+        params: { ...DIRECTORY_CONTENT_PARAMS, unstashed: "the files that may hold secrets; `.` stands for all" },
       },
       { verb: "remove", does: "removes the directory, including local commits and stashes", params: {} },
     ],

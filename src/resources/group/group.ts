@@ -8,7 +8,7 @@ import { quote, quoteWords } from "../../shell/text.ts";
 import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
 import type { ResourceType } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
-import { agreeExceptFor } from "../key-problems.ts";
+import { haveSameValuesExcept } from "../key-problems.ts";
 import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -104,7 +104,7 @@ export const group: ResourceType<GroupSpec> = {
   claims: ({ name }) => [`group:${name}`],
   mayLockOut: ({ state }) => state === "absent",
   // A gid must be the same in both, because files that the first role creates would keep the old one.
-  agrees: (one, other) => one.gid === other.gid && agreeExceptFor(one, other, "system"),
+  agrees: (one, other) => one.gid === other.gid && haveSameValuesExcept(one, other, "system"),
   stands: ({ spec }, facts) => Boolean(find(spec.name, facts)),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   queries: () => ({ ...NO_QUERIES, texts: ["/etc/group"] }),

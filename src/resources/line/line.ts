@@ -18,7 +18,7 @@ import {
   matchingLines,
   pickOccurrence,
 } from "../edits/file-edit.ts";
-import { agreeExceptFor, requiredWhenPresent } from "../key-problems.ts";
+import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
 
 const schema = z
@@ -79,7 +79,7 @@ export const line: ResourceType<LineSpec> = {
     [match, text].flatMap((part, index) =>
       part === undefined ? [] : `${index === 0 ? "match" : "line"}:${path} ${part}`,
     ),
-  agrees: (one, other) => one.line === other.line && agreeExceptFor(one, other, "create", "after", "before"),
+  agrees: (one, other) => one.line === other.line && haveSameValuesExcept(one, other, "create", "after", "before"),
   stands: (resource, facts) => locate(resource, fileLines(resource.spec.path, facts)).length > 0,
   removal: ({ path, line: text = "", match, occurrence, state }) => {
     if (state === "absent") return null;

@@ -11,14 +11,14 @@ import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, presenceSchema, singleLineSchema, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, ResourceFinding, ResourceType } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
-import { agreeExceptFor, requiredWhenPresent } from "../key-problems.ts";
+import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
 import { missingParentFinding, nonRegularFileFinding } from "../paths/path-comparison.ts";
 import {
-  DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
   IN_USE,
   MISSING_REASON,
   NOT_OBSERVED,
+  PATH_IS_DIRECTORY_REASON,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
 import { pathOwnerHooks } from "../paths/path-owner.ts";
@@ -74,7 +74,7 @@ export const link: ResourceType<LinkSpec> = {
       { codes: ["target"], severity: "drift", means: "it points elsewhere" },
       EXISTS_REASON,
       { codes: ["file-in-the-way"], severity: "error", means: "the path is a regular file; `force: true` replaces it" },
-      DIRECTORY_IN_THE_WAY,
+      PATH_IS_DIRECTORY_REASON,
       ...PATH_OBSTACLES.filter(({ codes }) => !codes.includes("link-in-the-way")),
       IN_USE,
       NOT_OBSERVED,
@@ -84,7 +84,7 @@ export const link: ResourceType<LinkSpec> = {
   problems: ({ spec }) => [...pathProblems(spec.path), ...requiredWhenPresent(spec, "target")],
   ...pathOwnerHooks,
   needs: ({ path, target = "" }) => ({ paths: [linkTarget(path, target)] }),
-  agrees: (one, other) => agreeExceptFor(one, other, "force"),
+  agrees: (one, other) => haveSameValuesExcept(one, other, "force"),
   queries: ({ path }) => pathQueries(path),
   observe: ({ spec }, facts) => observePath(spec.path, facts),
   compare: ({ spec }, facts, context) => rejectUnsafePath(spec.path, facts, context, compare(spec, facts, context)),

@@ -14,7 +14,7 @@ import type {
   ResourceType,
 } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
-import { agreeExceptFor, exclusiveKeyProblems } from "../key-problems.ts";
+import { exclusiveKeyProblems, haveSameValuesExcept } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -92,8 +92,8 @@ export const packageType: ResourceType<PackageSpec> = {
   claims: (spec) => [`package:${spec.name}`],
   agrees: (one, other) =>
     [one.version, other.version].includes("present")
-      ? agreeExceptFor(one, other, "version")
-      : agreeExceptFor(one, other),
+      ? haveSameValuesExcept(one, other, "version")
+      : haveSameValuesExcept(one, other),
   /** A half-installed package counts as existing, but the leftover config files of a removed package do not. */
   stands: ({ spec }, facts) => {
     const fact = facts.packages.get(spec.name);

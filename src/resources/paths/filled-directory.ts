@@ -111,7 +111,7 @@ export function keptFiles({ params }: ResourceFinding): readonly string[] {
   return (params.kept as readonly string[] | undefined) ?? [];
 }
 
-export const FILLING_PARAMS = {
+export const DIRECTORY_CONTENT_PARAMS = {
   modified: "some of the files that changed",
   kept: "the files that other resources declare, which are left alone",
 } as const;

@@ -1,15 +1,15 @@
 import type { ReasonDoc, ResourceVerbDoc } from "../resource-docs.ts";
 
 /** The documentation of the mode, owner and group parameters, shared by all resource types that own a path. */
-export const OWNED_PARAMS = {
+export const MODE_AND_OWNER_PARAMS = {
   mode: "four octal digits",
   owner: "a name or a number",
   group: "a name or a number",
 } as const;
 
 export const ATTRIBUTE_VERBS: readonly ResourceVerbDoc[] = [
-  { verb: "chmod", does: "sets the mode, when nothing else differs", params: { mode: OWNED_PARAMS.mode } },
-  { verb: "chown", does: "sets owner and group, then the mode, which chown may clear", params: OWNED_PARAMS },
+  { verb: "chmod", does: "sets the mode, when nothing else differs", params: { mode: MODE_AND_OWNER_PARAMS.mode } },
+  { verb: "chown", does: "sets owner and group, then the mode, which chown may clear", params: MODE_AND_OWNER_PARAMS },
 ];
 
 export const ATTRIBUTE_REASONS: readonly ReasonDoc[] = [
@@ -56,7 +56,7 @@ export const PATH_OBSTACLES: readonly ReasonDoc[] = [
   },
 ];
 
-export const DIRECTORY_IN_THE_WAY: ReasonDoc = {
+export const PATH_IS_DIRECTORY_REASON: ReasonDoc = {
   codes: ["directory-in-the-way"],
   severity: "error",
   means: "the path is a directory",

@@ -21,10 +21,10 @@ import {
 } from "./path-comparison.ts";
 import {
   ATTRIBUTE_REASONS,
-  DIRECTORY_IN_THE_WAY,
   FILE_REMOVAL_REASONS,
   MISSING_REASON,
   NOT_OBSERVED,
+  PATH_IS_DIRECTORY_REASON,
   PATH_OBSTACLES,
 } from "./path-docs.ts";
 import { directoryQueries } from "./unsafe-path.ts";
@@ -86,7 +86,7 @@ export const REGULAR_FILE_REASONS: readonly ReasonDoc[] = [
   { codes: ["content"], severity: "drift", means: "the content differs" },
   ...ATTRIBUTE_REASONS,
   ...FILE_REMOVAL_REASONS,
-  DIRECTORY_IN_THE_WAY,
+  PATH_IS_DIRECTORY_REASON,
   ...PATH_OBSTACLES,
   NOT_OBSERVED,
 ];

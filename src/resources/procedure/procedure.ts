@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type CheckFact, type NodeFacts, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
+import { type CheckFact, MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import type { ObservedResourceState, ResourceFinding, ResourceType, ReviewableScript } from "../contract.ts";
@@ -96,5 +96,5 @@ function evidence(spec: ProcedureSpec, facts: NodeFacts): string {
   const reading = readingOf(spec, facts);
   if (reading === undefined) return "none";
   const output = "holds" in reading ? reading.found : reading.kind === "ran" ? reading.output : "";
-  return output === "" ? "none" : output.slice(0, OUTPUT_LIMIT);
+  return output === "" ? "none" : output.slice(0, MAX_CHECK_OUTPUT_BYTES);
 }

@@ -1,14 +1,14 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { agentService, HOLDER_SESSION } from "../../model/node/terminals.ts";
+import { agentService, RESERVED_TMUX_SESSION } from "../../model/node/terminals.ts";
 import type { ResourceFinding, ResourceSpec } from "../contract.ts";
-import { findAgentsObstacle } from "./session-guard.ts";
+import { findErrorBlockingAgents } from "./session-guard.ts";
 
 /** Checks that the agents' tmux server responds, and reports undeclared sessions without touching them. */
 export function compareTmuxServer(
   { home, fleet }: ResourceSpec & { readonly home: string; readonly fleet: string },
   facts: NodeFacts,
 ): ResourceFinding | null {
-  const obstacle = findAgentsObstacle(home, facts);
+  const obstacle = findErrorBlockingAgents(home, facts);
   if (obstacle !== null) return obstacle;
   const { server, sessions } = facts.terminals ?? { server: "off", sessions: [] };
   if (server === "silent") {
@@ -21,7 +21,7 @@ export function compareTmuxServer(
   }
   // All agents of the node are queried together, so `facts.units` includes every declared agent.
   const unmanaged = sessions.filter(
-    (one) => one.name !== HOLDER_SESSION && one.fleet !== fleet && !facts.units.has(agentService(one.name)),
+    (one) => one.name !== RESERVED_TMUX_SESSION && one.fleet !== fleet && !facts.units.has(agentService(one.name)),
   );
   if (unmanaged.length === 0) return null;
   const params = { sessions: unmanaged.map(({ name }) => name) };

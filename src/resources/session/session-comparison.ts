@@ -4,7 +4,7 @@ import type { CompareContext, ResourceFinding, ResourceSpec } from "../contract.
 import { findUndeclaredDropIns } from "../overriding-files.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { findAgentsObstacle } from "./session-guard.ts";
+import { findErrorBlockingAgents } from "./session-guard.ts";
 
 export interface ComparedSession extends ResourceSpec {
   readonly name: string;
@@ -26,7 +26,7 @@ export function compareSession(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  const obstacle = findAgentsObstacle(spec.home, facts);
+  const obstacle = findErrorBlockingAgents(spec.home, facts);
   if (obstacle !== null) return obstacle;
   const key = agentService(spec.name);
   const unit = facts.units.get(key);

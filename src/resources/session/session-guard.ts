@@ -1,5 +1,10 @@
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import { HOLDER_SESSION, TERMINALS_DIRECTORY, TERMINALS_SERVICE, TERMINALS_USER } from "../../model/node/terminals.ts";
+import {
+  RESERVED_TMUX_SESSION,
+  TERMINALS_DIRECTORY,
+  TERMINALS_SERVICE,
+  TERMINALS_USER,
+} from "../../model/node/terminals.ts";
 import type { ResourceFinding } from "../contract.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
@@ -11,15 +16,15 @@ export const PRIVATE_DIRECTORIES: readonly string[] = ["/etc/rollcall", ...ROOT_
  * Returns an error that blocks all agents of a node, or null. The causes are a path that another user could have
  * tampered with, and a tmux server or holder session that rollcall did not start.
  */
-export function findAgentsObstacle(home: string, facts: NodeFacts): ResourceFinding | null {
+export function findErrorBlockingAgents(home: string, facts: NodeFacts): ResourceFinding | null {
   const unsafe = [...facts.paths].find(([path, fact]) => !isSafe(path, home, fact.found));
   if (unsafe !== undefined) return unsatisfiableFinding("unsafe-path", unsafe[0]);
   const { terminals, units } = facts;
   if (terminals === null) return unsatisfiableFinding("not-observed");
   if (terminals.server === "foreign") return unsatisfiableFinding("ownership-mismatch", "another-server");
-  const holder = terminals.sessions.find(({ name }) => name === HOLDER_SESSION);
+  const holder = terminals.sessions.find(({ name }) => name === RESERVED_TMUX_SESSION);
   const isOurs = holder === undefined || holder.run === units.get(TERMINALS_SERVICE)?.invocation;
-  return isOurs ? null : unsatisfiableFinding("ownership-mismatch", HOLDER_SESSION);
+  return isOurs ? null : unsatisfiableFinding("ownership-mismatch", RESERVED_TMUX_SESSION);
 }
 
 type Found = PathFact["found"];

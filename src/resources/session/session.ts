@@ -2,7 +2,12 @@ import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import { agentService, HOLDER_SESSION, TERMINALS_DIRECTORY, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
+import {
+  agentService,
+  RESERVED_TMUX_SESSION,
+  TERMINALS_DIRECTORY,
+  TERMINALS_SERVICE,
+} from "../../model/node/terminals.ts";
 import { absolutePath } from "../../model/scalar.ts";
 import type { DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
 import { serviceInterruptionOf } from "../due-restart.ts";
@@ -52,7 +57,8 @@ export const session: ResourceType<SessionSpec> = {
   needs: ({ state, user }) => (state === "started" ? { accounts: [user] } : {}),
   claims: ({ name }) => [`session:${name}`],
   stands: () => false,
-  removal: ({ name, state }) => (state === "started" && name !== HOLDER_SESSION ? { name, state: "stopped" } : null),
+  removal: ({ name, state }) =>
+    state === "started" && name !== RESERVED_TMUX_SESSION ? { name, state: "stopped" } : null,
   queries: ({ name, home }) => ({
     ...NO_QUERIES,
     terminals: true,
@@ -61,17 +67,20 @@ export const session: ResourceType<SessionSpec> = {
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: ({ spec }, facts, context) =>
-    spec.name === HOLDER_SESSION ? compareTmuxServer(spec, facts) : compareSession(spec, facts, context),
+    spec.name === RESERVED_TMUX_SESSION ? compareTmuxServer(spec, facts) : compareSession(spec, facts, context),
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
   trigger: ({ spec, role }, other) =>
-    spec.state === "started" && spec.name !== HOLDER_SESSION && other.role === role && declaredPath(other) !== null
+    spec.state === "started" &&
+    spec.name !== RESERVED_TMUX_SESSION &&
+    other.role === role &&
+    declaredPath(other) !== null
       ? { unit: { name: serviceOf(spec.name), user: null }, how: "restart" }
       : null,
   interrupts: serviceInterruptionOf,
 };
 
 function serviceOf(name: string): string {
-  return name === HOLDER_SESSION ? TERMINALS_SERVICE : agentService(name);
+  return name === RESERVED_TMUX_SESSION ? TERMINALS_SERVICE : agentService(name);
 }
 
 function operations(

@@ -7,7 +7,7 @@ import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { Action, DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
 import { serviceInterruptionOf } from "../due-restart.ts";
-import { agreeExceptFor } from "../key-problems.ts";
+import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { shellCommandSchema, validationRuns } from "../validate-key.ts";
 import { installLinkQueries } from "./install-links.ts";
@@ -101,7 +101,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   trigger: (resource, other, facts, siblings) =>
     triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
   unit: unitName,
-  agrees: (one, other) => agreeExceptFor(one, other, "restart_on", "reload_on", "validate"),
+  agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate"),
   interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
   unread: ({ name, state, restart_on, reload_on }, changed) =>
     state === "started" && name.endsWith(".service")

@@ -21,7 +21,7 @@ export function packageQuery({ program }: UpgradeSpec): ProbeQuery {
 }
 
 /** Returns a note if a package owns the program, because an upgrade refuses to replace such a file. */
-export function packageNotes(upgrade: UpgradeSpec, facts: NodeFacts): readonly string[] {
+export function packageOwnershipNotes(upgrade: UpgradeSpec, facts: NodeFacts): readonly string[] {
   return probeAnswerLines(packageQuery(upgrade), facts)
     .filter((name) => /^[\w.+-]{1,100}$/.test(name))
     .slice(0, 1)
@@ -33,7 +33,7 @@ export function backupManifest({ parcel }: UpgradeSpec): string {
 }
 
 /** Returns the program's checksum from before the upgrade, or null if the node has no backup. */
-export function checksumBefore(upgrade: UpgradeSpec, facts: NodeFacts): string | null {
+export function checksumBeforeUpgrade(upgrade: UpgradeSpec, facts: NodeFacts): string | null {
   const bytes = facts.texts.get(backupManifest(upgrade));
   const manifest = bytes ? parseJson(new TextDecoder().decode(bytes)) : null;
   const sum: unknown =

@@ -16,7 +16,7 @@ import type {
   ResourceProblem,
   ResourceType,
 } from "../contract.ts";
-import { agreeExceptFor } from "../key-problems.ts";
+import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { accountPartsToKeep, removalOperations } from "./account-removal.ts";
@@ -147,7 +147,7 @@ export const user: ResourceType<UserSpec> = {
   },
   mayLockOut: () => true,
   readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined,
-  agrees: (one, other) => agreeExceptFor(one, other, "groups", "append", "system"),
+  agrees: (one, other) => haveSameValuesExcept(one, other, "groups", "append", "system"),
   stands: ({ spec }, facts) => (accountOf(spec.name, facts) ?? null) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
   queries,

@@ -3,7 +3,7 @@ import { type ExpansionResult, expandWithoutSplitting } from "../expansion/words
 import { branchOn, type ShellScope } from "../world/evaluation.ts";
 import { constantValue, shellValueText } from "../world/value.ts";
 import { negateStatuses, recordNodeRead, type ShellExecution } from "../world/world.ts";
-import { testExpression } from "./test-command.ts";
+import { evaluateTestExpression } from "./test-command.ts";
 
 /** Evaluates bash's `[[ … ]]`, in which values are not split and `==` and `=~` take patterns. */
 export function evaluateDoubleBrackets(
@@ -29,7 +29,7 @@ export function evaluateDoubleBrackets(
     }
     case "TestUnary":
       return whole(expression.operand, world, scope).flatMap(({ world: at, value }) =>
-        testExpression([constantValue(expression.operator), value], at, scope),
+        evaluateTestExpression([constantValue(expression.operator), value], at, scope),
       );
     case "TestBinary":
       return binary(expression, world, scope);
@@ -55,7 +55,7 @@ function binary(
       });
     }
     return whole(right, at, scope).flatMap((other) =>
-      testExpression([value, constantValue(operator), other.value], other.world, scope),
+      evaluateTestExpression([value, constantValue(operator), other.value], other.world, scope),
     );
   });
 }

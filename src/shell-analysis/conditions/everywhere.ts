@@ -13,7 +13,7 @@ const KERNEL =
   /^\/proc\/(cpuinfo|meminfo|mounts|loadavg|uptime|version|cmdline|swaps|stat|filesystems|partitions|modules|self|1|sys\/(kernel|vm|fs|net\/(ipv4|core))\/.+)$/;
 
 /** Returns whether a program is a shell builtin or a basic utility that every node has. */
-export const isInEveryShell = (program: string): boolean =>
+export const isAlwaysAvailableProgram = (program: string): boolean =>
   /^(true|false|sh|ls|cat|test|\[|echo|cd|printf|grep|sed|cp|mv|rm|mkdir|chmod|date|pwd|read|exit)$/.test(
     program.replace(/^(\/usr)?\/bin\//, ""),
   );

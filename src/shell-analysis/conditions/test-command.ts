@@ -13,7 +13,7 @@ export function testCommand(
   scope: ShellScope,
   name: string,
 ): ShellExecution[] {
-  if (name !== "[") return testExpression(operands, world, scope);
+  if (name !== "[") return evaluateTestExpression(operands, world, scope);
   if (operands.at(-1)?.text !== "]")
     return [
       withStatus(world, 2, {
@@ -21,10 +21,10 @@ export function testCommand(
         hint: "add a space before the closing `]`",
       }),
     ];
-  return testExpression(operands.slice(0, -1), world, scope);
+  return evaluateTestExpression(operands.slice(0, -1), world, scope);
 }
 
-export function testExpression(
+export function evaluateTestExpression(
   operands: readonly ShellValue[],
   world: ShellExecution,
   scope: ShellScope,
@@ -35,9 +35,9 @@ export function testExpression(
   const split = joint(operands);
   if (split !== undefined) return both(operands, split, world, scope);
   if (first.text === "(" && operands.at(-1)?.text === ")" && operands.length > 3)
-    return testExpression(operands.slice(1, -1), world, scope);
+    return evaluateTestExpression(operands.slice(1, -1), world, scope);
   if (first.text === "!" && !(operands.length === 3 && isComparison(second)))
-    return negateStatuses(testExpression(operands.slice(1), world, scope));
+    return negateStatuses(evaluateTestExpression(operands.slice(1), world, scope));
   if (operands.length === 2) return unary(shellValueText(first), second, world, scope);
   const third = operands[2];
   if (operands.length === 3 && third !== undefined)
@@ -67,8 +67,8 @@ function both(operands: readonly ShellValue[], at: number, world: ShellExecution
       }),
     ];
   const isOr = operands[at]?.text === "-o";
-  return testExpression(operands.slice(0, at), world, scope).flatMap((one) =>
-    (one.status === 0) === isOr ? [one] : testExpression(right, one, scope),
+  return evaluateTestExpression(operands.slice(0, at), world, scope).flatMap((one) =>
+    (one.status === 0) === isOr ? [one] : evaluateTestExpression(right, one, scope),
   );
 }
 

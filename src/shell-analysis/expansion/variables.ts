@@ -1,4 +1,4 @@
-import { constantValue, EMPTY_VALUE, NODE_TEXT, type ShellValue } from "../world/value.ts";
+import { constantValue, EMPTY_VALUE, NODE_DEPENDENT_VALUE, type ShellValue } from "../world/value.ts";
 import type { ShellExecution } from "../world/world.ts";
 
 const path: ShellValue = { text: undefined, source: "environment", filled: true, path: true };
@@ -23,7 +23,7 @@ const ALWAYS_SET: Readonly<Record<string, ShellValue>> = {
 
 /** The variables that bash sets automatically and sh does not. */
 export const BASH_VARIABLES: ShellExecution["variables"] = new Map<string, ShellValue>([
-  ["HOSTNAME", { ...NODE_TEXT, filled: true, origin: "$HOSTNAME" }],
+  ["HOSTNAME", { ...NODE_DEPENDENT_VALUE, filled: true, origin: "$HOSTNAME" }],
   ...["UID", "EUID", "RANDOM", "SECONDS", "OSTYPE", "BASH_VERSION"].map(
     (name) => [name, { ...word, origin: `$${name}` }] as const,
   ),
@@ -37,7 +37,7 @@ export function variableValue(world: ShellExecution, name: string, quoted: boole
   if (value !== undefined) return { ...value, splits: !quoted && maySplit(value) };
   const known = ALWAYS_SET[name];
   if (known !== undefined) return { ...known, origin: `$${name}` };
-  return { ...(world.sourced ? { ...NODE_TEXT, origin: `$${name}` } : EMPTY_VALUE), splits: !quoted };
+  return { ...(world.sourced ? { ...NODE_DEPENDENT_VALUE, origin: `$${name}` } : EMPTY_VALUE), splits: !quoted };
 }
 
 function specialValue(world: ShellExecution, name: string): ShellValue | undefined {
@@ -50,7 +50,7 @@ function specialValue(world: ShellExecution, name: string): ShellValue | undefin
       return { text: undefined, source: "environment", filled: true, job: world.lastJob, origin: "$!" };
     case "#":
       return world.positional.some(isSeveral)
-        ? { ...NODE_TEXT, filled: true, origin: "$#" }
+        ? { ...NODE_DEPENDENT_VALUE, filled: true, origin: "$#" }
         : constantValue(String(world.positional.length));
     case "@":
     case "*":

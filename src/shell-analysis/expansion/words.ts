@@ -5,7 +5,7 @@ import {
   constantValue,
   EMPTY_VALUE,
   isNonEmptyValue,
-  NODE_TEXT,
+  NODE_DEPENDENT_VALUE,
   type ShellValue,
 } from "../world/value.ts";
 import type { ShellExecution } from "../world/world.ts";
@@ -150,7 +150,10 @@ function expandPart(part: WordPart, world: ShellExecution, scope: ShellScope, qu
     case "ProcessSubstitution":
       return scope.evaluator
         .subshell(world, scope, (inner) => (part.script ? scope.evaluator.list(part.script, inner, scope) : [inner]))
-        .map((after) => ({ world: { ...after, output: world.output }, value: { ...NODE_TEXT, filled: true } }));
+        .map((after) => ({
+          world: { ...after, output: world.output },
+          value: { ...NODE_DEPENDENT_VALUE, filled: true },
+        }));
     case "Glob":
     case "ExtendedGlob":
       return as({ text: undefined, source: "fact", filled: true, pattern: true, origin: part.text });

@@ -7,7 +7,7 @@ import {
   withOutput,
   withOutputAlways,
 } from "../world/evaluation.ts";
-import { NODE_TEXT, type ShellValue, shellValueText } from "../world/value.ts";
+import { NODE_DEPENDENT_VALUE, type ShellValue, shellValueText } from "../world/value.ts";
 import { recordNodeChange, type ShellExecution } from "../world/world.ts";
 import { alwaysPrints } from "./always-prints.ts";
 import { type ProgramArguments, readArguments } from "./arguments.ts";
@@ -43,7 +43,7 @@ const QUERIES_A_SERVER =
   /^(systemctl|loginctl|service|docker|podman|nerdctl|docker-compose|kubectl|curl|wget|nc|ncat|ssh|psql|mysql|mariadb|mysqladmin|redis-cli|pg_isready|supervisorctl|virsh|nmcli|host|dig|nslookup)$/;
 
 export const programOutputOf = (call: ProgramCall, more: Partial<ShellValue> = {}): ShellValue => ({
-  ...NODE_TEXT,
+  ...NODE_DEPENDENT_VALUE,
   origin: call.line,
   mayNotAnswer: QUERIES_A_SERVER.test(call.name),
   ...more,

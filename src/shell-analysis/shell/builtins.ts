@@ -1,9 +1,9 @@
-import { existsOnEveryNode, isInEveryShell } from "../conditions/everywhere.ts";
+import { existsOnEveryNode, isAlwaysAvailableProgram } from "../conditions/everywhere.ts";
 import { branchOn, branchOnNodeState, type ShellScope, withOutput, withOutputOnSuccess } from "../world/evaluation.ts";
 import {
   constantValue,
-  NODE_LINE,
-  NODE_TEXT,
+  NODE_DEPENDENT_VALUE,
+  NON_EMPTY_NODE_DEPENDENT_VALUE,
   type ShellExitStatus,
   type ShellValue,
   shellValueText,
@@ -51,7 +51,7 @@ export const isBuiltin = (name: string): boolean => BUILTINS.has(name) || /^(tes
 const BASH_ONLY =
   /^(source|declare|typeset|shopt|let|pushd|popd|dirs|mapfile|readarray|enable|disown|compgen|complete|caller|logout)$/;
 
-export const missingInSh = (name: string): boolean => BASH_ONLY.test(name);
+export const isBashOnlyBuiltin = (name: string): boolean => BASH_ONLY.test(name);
 
 function leave(
   [status]: readonly ShellValue[],
@@ -127,8 +127,12 @@ function command(operands: readonly ShellValue[], world: ShellExecution, scope: 
   const [option, program] = operands.map(shellValueText);
   if (option !== "-v" && option !== "-V")
     return scope.evaluator.command(option === "-p" ? operands.slice(1) : operands, world, scope);
-  if (isInEveryShell(program ?? "")) return [withOutput({ ...world, status: 0 }, NODE_LINE)];
-  return withOutputOnSuccess(branchOnNodeState(world, scope, `command -v ${program}`, { kind: "fact" }), NODE_LINE);
+  if (isAlwaysAvailableProgram(program ?? ""))
+    return [withOutput({ ...world, status: 0 }, NON_EMPTY_NODE_DEPENDENT_VALUE)];
+  return withOutputOnSuccess(
+    branchOnNodeState(world, scope, `command -v ${program}`, { kind: "fact" }),
+    NON_EMPTY_NODE_DEPENDENT_VALUE,
+  );
 }
 
 function source([file]: readonly ShellValue[], world: ShellExecution, scope: ShellScope): ShellExecution[] {
@@ -180,7 +184,10 @@ function declare(operands: readonly ShellValue[], world: ShellExecution): ShellE
     // In `export $(cat FILE)`, the variable names come from the node, as if a file had been sourced.
     if (operand.text === undefined && name === undefined) after = { ...after, sourced: true };
     if (name === undefined) continue;
-    variables.set(name, operand.text === undefined ? { ...NODE_TEXT, origin: rest } : constantValue(rest ?? ""));
+    variables.set(
+      name,
+      operand.text === undefined ? { ...NODE_DEPENDENT_VALUE, origin: rest } : constantValue(rest ?? ""),
+    );
     if (operand.text === undefined && operand.source === "fact") after = recordNodeRead(after, shellValueText(operand));
   }
   return [{ ...after, status: 0, variables }];

@@ -2,7 +2,7 @@ import { evaluateProgram } from "../programs/run-program.ts";
 import { checkWork, type ShellScope } from "../world/evaluation.ts";
 import { type ShellValue, shellValueText } from "../world/value.ts";
 import { markHanging, type ShellExecution, withStatus } from "../world/world.ts";
-import { BUILTINS, missingInSh } from "./builtins.ts";
+import { BUILTINS, isBashOnlyBuiltin } from "./builtins.ts";
 
 /** The call depth beyond which a function or script is assumed to recurse endlessly. */
 export const MAX_CALL_DEPTH = 12;
@@ -21,7 +21,7 @@ export function callCommand(words: readonly ShellValue[], world: ShellExecution,
     return [withStatus(world, 127, { reason: `there is no program named "${first.text}"`, hint: "remove the quotes" })];
   const body = world.functions.get(name);
   if (body !== undefined) return callFunction(body, operands, world, scope);
-  if (scope.dialect === "sh" && missingInSh(name))
+  if (scope.dialect === "sh" && isBashOnlyBuiltin(name))
     return [
       withStatus(world, 127, {
         reason: `sh does not support \`${name}\``,

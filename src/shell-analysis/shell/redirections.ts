@@ -1,7 +1,7 @@
 import type { HereDoc, Redirect, Redirection } from "unbash";
 import { expandParts, expandWithoutSplitting } from "../expansion/words.ts";
 import { branchOn, branchOnNodeState, checkWork, continueExecutions, type ShellScope } from "../world/evaluation.ts";
-import { constantValue, EMPTY_VALUE, NODE_TEXT, type ShellValue } from "../world/value.ts";
+import { constantValue, EMPTY_VALUE, NODE_DEPENDENT_VALUE, type ShellValue } from "../world/value.ts";
 import { recordNodeChange, type ShellExecution } from "../world/world.ts";
 
 /**
@@ -68,7 +68,11 @@ function open(one: Redirect, target: ShellValue, before: RedirectionResult, scop
   const { world } = before;
   // In bash, redirecting to /dev/tcp or /dev/udp opens a network connection.
   if (/^\/dev\/(tcp|udp)\//.test(name))
-    return settled(branchOnNodeState(world, scope, `connect to ${name}`, { kind: "fact" }), before, NODE_TEXT);
+    return settled(
+      branchOnNodeState(world, scope, `connect to ${name}`, { kind: "fact" }),
+      before,
+      NODE_DEPENDENT_VALUE,
+    );
   if (one.operator === "<") {
     if (name === "/dev/null") return [{ ...before, input: EMPTY_VALUE }];
     // A missing input file fails the command, but that alone is only a weak check.
@@ -76,7 +80,11 @@ function open(one: Redirect, target: ShellValue, before: RedirectionResult, scop
       reason: "the step fails only when the file is missing",
       hint: "test the file's content, for example with `grep -q TEXT`",
     };
-    return settled(branchOnNodeState(world, scope, `open ${name}`, { kind: "weak", advice }), before, NODE_TEXT);
+    return settled(
+      branchOnNodeState(world, scope, `open ${name}`, { kind: "weak", advice }),
+      before,
+      NODE_DEPENDENT_VALUE,
+    );
   }
   if (/^\/dev\/(null|stdout|stderr|tty|fd\/\d+)$/.test(name) || target.temporary) return [before];
   return settled(

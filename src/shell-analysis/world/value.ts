@@ -37,11 +37,11 @@ export interface ShellValue {
 export const constantValue = (text: string): ShellValue => ({ text, source: "constant" });
 export const EMPTY_VALUE = constantValue("");
 /** An unknown, possibly empty value that depends on the node. */
-export const NODE_TEXT: ShellValue = { text: undefined, source: "fact" };
+export const NODE_DEPENDENT_VALUE: ShellValue = { text: undefined, source: "fact" };
 /** An unknown, non-empty value that depends on the node. */
-export const NODE_LINE: ShellValue = { text: undefined, source: "fact", filled: true };
+export const NON_EMPTY_NODE_DEPENDENT_VALUE: ShellValue = { text: undefined, source: "fact", filled: true };
 /** A non-empty value that is the same on every node, but whose text is not computed. */
-export const SOME_CONSTANT_TEXT: ShellValue = { text: undefined, source: "constant", filled: true };
+export const UNKNOWN_CONSTANT_VALUE: ShellValue = { text: undefined, source: "constant", filled: true };
 
 export function strongerSource(one: ValueSource, other: ValueSource): ValueSource {
   return SOURCES.indexOf(one) >= SOURCES.indexOf(other) ? one : other;

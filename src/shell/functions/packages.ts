@@ -7,7 +7,7 @@ import transactions from "./package-transactions.sh";
 export const PACKAGE_FUNCTIONS: string = [apt, dnf, transactions].join("\n");
 
 /** Formats package changes as shell words in apt's notation: `NAME`, `NAME=VERSION`, or `NAME-` for a removal. */
-export function packageWords(changes: readonly PackageChange[]): string {
+export function packageShellArguments(changes: readonly PackageChange[]): string {
   return quoteWords(
     ...changes.map((change) => {
       if (change.do === "remove-package") return `${change.name}-`;

@@ -4,7 +4,7 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import * as simulatedFiles from "../../simulation/files/file-operations.ts";
 import * as simulatedPackages from "../../simulation/packages/packages.ts";
 import type { OperationBlock } from "../block.ts";
-import { PACKAGE_FUNCTIONS, packageWords } from "../functions/packages.ts";
+import { PACKAGE_FUNCTIONS, packageShellArguments } from "../functions/packages.ts";
 import { PATCH_FUNCTIONS, patchPackages } from "../parcels/patch.ts";
 import { quoteWords } from "../text.ts";
 import type { OperationDefinitions, RollbackStep } from "./contract.ts";
@@ -14,10 +14,10 @@ import type { OperationDefinitions, RollbackStep } from "./contract.ts";
  * no hold.
  */
 const changePackages: OperationBlock<"change-packages"> = ({ changes, reverts }) => {
-  if (reverts) return `rc_my_revert_packages ${packageWords(changes)}`;
+  if (reverts) return `rc_my_revert_packages ${packageShellArguments(changes)}`;
   const installs = changes.filter((change) => change.do === "install-package");
   const repair = installs.some((change) => change.repair) ? "repair" : "";
-  return `rc_my_change_packages ${quoteWords(repair, String(installs[0]?.recommends ?? ""))} ${packageWords(changes)}`;
+  return `rc_my_change_packages ${quoteWords(repair, String(installs[0]?.recommends ?? ""))} ${packageShellArguments(changes)}`;
 };
 
 function changePackage(change: PackageChange): string {

@@ -1,5 +1,5 @@
-import { type CheckFact, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
-import { CHECK_SECONDS, type CheckQuery } from "../../model/node/node-query.ts";
+import { type CheckFact, MAX_CHECK_OUTPUT_BYTES } from "../../model/node/node-facts.ts";
+import { CHECK_TIMEOUT_SECONDS, type CheckQuery } from "../../model/node/node-query.ts";
 import type { Payload } from "../../model/node/step.ts";
 import { payloadPresentCondition, prunePayloads, shipPayload } from "../functions/payloads.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
@@ -26,10 +26,10 @@ export function renderChecks(checks: readonly CheckQuery[], payloads: readonly P
 const REMOVE = '[ "$rc_my_said" = /dev/null ] || rm -f -- "$rc_my_said"';
 
 function renderCheck({ step }: CheckQuery, index: number): string {
-  const run = `{ ${renderStepCall(step, String(CHECK_SECONDS))}
+  const run = `{ ${renderStepCall(step, String(CHECK_TIMEOUT_SECONDS))}
 } >"$rc_my_said" 2>&1
 printf 'check ${index} %s\\n' "$?"
-head -c ${OUTPUT_LIMIT} "$rc_my_said" | sed 's/^/ /'
+head -c ${MAX_CHECK_OUTPUT_BYTES} "$rc_my_said" | sed 's/^/ /'
 echo`;
   if (step.payload === null) return run;
   return `if ${payloadPresentCondition(step.payload)}; then

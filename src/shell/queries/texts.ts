@@ -1,4 +1,4 @@
-import { TEXT_LIMIT } from "../../model/node/node-query.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { QueryBlock } from "../block.ts";
 import { latin1Bytes, quote, textToLatin1 } from "../text.ts";
 
@@ -24,7 +24,7 @@ done
 if [ $# -gt 0 ]; then
 stat -c '%s:%n' -- "$@" 2>/dev/null
 echo bytes
-head -q -c ${TEXT_LIMIT + 1} -- "$@" 2>/dev/null
+head -q -c ${MAX_TEXT_BYTES + 1} -- "$@" 2>/dev/null
 fi`;
 
 /**
@@ -42,12 +42,12 @@ function readTexts(section: string): Map<string, Uint8Array> {
       return size === undefined || path === undefined ? [] : [{ path, size: Number(size) }];
     });
   const bytes = section.slice(start.index + start[0].length);
-  const sent = files.map(({ path, size }) => ({ path, size, length: Math.min(size, TEXT_LIMIT + 1) }));
+  const sent = files.map(({ path, size }) => ({ path, size, length: Math.min(size, MAX_TEXT_BYTES + 1) }));
   if (sent.reduce((sum, { length }) => sum + length, 0) !== bytes.length) return new Map();
   let at = 0;
   const found = new Map<string, Uint8Array>();
   for (const { path, size, length } of sent) {
-    if (size <= TEXT_LIMIT) found.set(path, latin1Bytes(bytes.slice(at, at + length)));
+    if (size <= MAX_TEXT_BYTES) found.set(path, latin1Bytes(bytes.slice(at, at + length)));
     at += length;
   }
   return found;

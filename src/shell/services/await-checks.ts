@@ -1,5 +1,5 @@
 import type { CheckQuery } from "../../model/node/node-query.ts";
-import { CHECK_SECONDS } from "../../model/node/node-query.ts";
+import { CHECK_TIMEOUT_SECONDS } from "../../model/node/node-query.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
 
 /**
@@ -9,7 +9,7 @@ import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
 export function awaitChecks(checks: readonly CheckQuery[], timeoutMs: number): string {
   if (checks.length === 0) return ":";
   const loops = checks.map(
-    ({ step }) => `until { ${renderStepCall(step, String(CHECK_SECONDS))}
+    ({ step }) => `until { ${renderStepCall(step, String(CHECK_TIMEOUT_SECONDS))}
 } >/dev/null 2>&1 3>&-; do
   [ "$(date +%s)" -lt "$rc_deadline" ] || break
   sleep 1

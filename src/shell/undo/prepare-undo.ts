@@ -14,7 +14,7 @@ import { ROLL_BACK, undoScript } from "./undo-script.ts";
 export function undoFunctions(request: ChangeRequest): string {
   const { rollbacks = [], rollBack } = request;
   if (rollBack !== undefined)
-    return `${ROLL_BACK}\n${rollbackFunction(request)}\n${stackOf(rollBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_go_back; }`;
+    return `${ROLL_BACK}\n${rollbackFunction(request)}\n${stackOf(rollBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_run_rollback; }`;
   if (rollbacks.length === 0) return "rc_prepare_undo() { :; }\nrc_settle_undo() { return 1; }";
   return `${ROLL_BACK}
 ${rollbackFunction(request)}
@@ -101,7 +101,7 @@ export function withCommandNotes(
 }
 
 function settle({ unit, onFailure, guard }: UnitRollback): string {
-  return `${onFailure ? `[ -z "$rc_failed" ] || { ${stackOf(unit)}; rc_go_back; return; }` : ""}
+  return `${onFailure ? `[ -z "$rc_failed" ] || { ${stackOf(unit)}; rc_run_rollback; return; }` : ""}
 ${guard?.until === "finish" ? `[ -n "$rc_failed" ] || rc_store ${quote(`${undoDirectory(unit)}/state`)} "confirmed $rc_run"` : ""}`;
 }
 
@@ -128,8 +128,8 @@ function stackOf(unit: string): string {
   return `rc_stack=${undoDirectoryShellPath(unit)}`;
 }
 
-/** Defines `rc_go_back`, which runs the rollback and reports it as one extra step at the end. */
-const rollbackFunction = ({ steps }: Pick<ChangeRequest, "steps">) => `rc_go_back() {
+/** Defines `rc_run_rollback`, which runs the rollback and reports it as one extra step at the end. */
+const rollbackFunction = ({ steps }: Pick<ChangeRequest, "steps">) => `rc_run_rollback() {
 printf '\\n%s step ${steps.length}\\n' "$rc_mark" >&3
 rc_roll_back
 rc_store "undo/\${rc_stack##*/}/state" "$rc_undone $rc_run $rc_why"

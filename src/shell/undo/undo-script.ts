@@ -1,6 +1,6 @@
 import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/node/node-operation.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { packageWords } from "../functions/packages.ts";
+import { packageShellArguments } from "../functions/packages.ts";
 import { operationLibrary } from "../library.ts";
 import { operationFunctions, renderOperation } from "../operations/index.ts";
 import { restoreOwned } from "../owned-record.ts";
@@ -23,7 +23,7 @@ export function undoScript({ unit, operations }: UnitRollback, request: ChangeRe
   const calls = operations.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
   const wanted = operations.flatMap(({ operation, steps }) =>
     operation.do === "change-packages"
-      ? [`rc_begun ${steps.join(" ")} && rc_need ${packageWords(operation.changes)}`]
+      ? [`rc_begun ${steps.join(" ")} && rc_need ${packageShellArguments(operation.changes)}`]
       : [],
   );
   return `{ main() {

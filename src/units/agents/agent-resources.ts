@@ -3,13 +3,13 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { ResourceTypeName } from "../../model/node/drift-item.ts";
-import { agentService, HOLDER_SESSION, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
+import { agentService, RESERVED_TMUX_SESSION, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
 import { textContent } from "../../model/text-content.ts";
 import { ownerOf, unitId } from "../../model/unit.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { driftCode } from "./drift-code.ts";
-import { accountTemplate, agentUnit, TERMINALS_UNIT } from "./service-files.ts";
+import { agentUnit, renderAccountServiceUnit, TERMINALS_UNIT } from "./service-files.ts";
 import { RELEASED_SESSION_SCRIPT, SESSION_PROGRAM, SESSION_SCRIPT } from "./session-script.ts";
 
 const UNITS = "/etc/systemd/system";
@@ -25,10 +25,10 @@ export function tmuxServerResources(fleet: Fleet): readonly RawResource[] {
     { type: "directory", path: "/etc/rollcall/agents", mode: "0700" },
     { type: "directory", path: SESSION_PROGRAM.slice(0, SESSION_PROGRAM.lastIndexOf("/")) },
     { type: "file", path: SESSION_PROGRAM, mode: "0755", content: RELEASED_SESSION_SCRIPT },
-    { type: "file", path: `${UNITS}/rollcall-account@.service`, content: accountTemplate(fleet.agents) },
+    { type: "file", path: `${UNITS}/rollcall-account@.service`, content: renderAccountServiceUnit(fleet.agents) },
     { type: "file", path: `${UNITS}/${TERMINALS_SERVICE}`, content: TERMINALS_UNIT },
     { type: "systemd_unit", name: TERMINALS_SERVICE, state: "started", enabled: "true" },
-    sessionOf(HOLDER_SESSION, "started", "", fleet),
+    sessionOf(RESERVED_TMUX_SESSION, "started", "", fleet),
   ];
 }
 
@@ -96,7 +96,7 @@ export function declareAgentResources(
   agent: Agent | null,
   resources: readonly RawResource[],
 ): readonly DeclaredResource[] {
-  const role = ownerOf(unitId("agent", agent?.name ?? HOLDER_SESSION));
+  const role = ownerOf(unitId("agent", agent?.name ?? RESERVED_TMUX_SESSION));
   return resources.map((written) => ({
     role,
     spec: resourceType(written.type).schema.parse(written),

@@ -1,7 +1,7 @@
 import type { Agent, Node } from "../../desired/desired-state.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { agentService, HOLDER_SESSION } from "../../model/node/terminals.ts";
+import { agentService, RESERVED_TMUX_SESSION } from "../../model/node/terminals.ts";
 import { ownerOf, unitId } from "../../model/unit.ts";
 import { AGENT_DRIFT_CODES, type AgentDriftCode } from "./drift-code.ts";
 
@@ -32,7 +32,7 @@ export interface AgentFinding {
 /** Returns the status of every agent on a node, plus an entry for the tmux server if that has a problem. */
 export function agentStatuses(node: Node, facts: NodeFacts, items: readonly DriftItem[]): readonly AgentStatus[] {
   const of = (agent: string) => items.filter(({ role }) => role === ownerOf(unitId("agent", agent))).flatMap(findingOf);
-  const shared = of(HOLDER_SESSION);
+  const shared = of(RESERVED_TMUX_SESSION);
   const all = node.agents.map((agent) => statusOf(node, agent, facts, of(agent.name)));
   return shared.length === 0 ? all : [{ ...NOTHING, node: node.name, findings: shared }, ...all];
 }

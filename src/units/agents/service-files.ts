@@ -1,6 +1,6 @@
 import type { Agent, Fleet } from "../../desired/desired-state.ts";
 import {
-  HOLDER_SESSION,
+  RESERVED_TMUX_SESSION,
   TERMINALS_DIRECTORY,
   TERMINALS_SERVICE,
   TERMINALS_SOCKET,
@@ -11,7 +11,7 @@ import { SESSION_PROGRAM } from "./session-script.ts";
 const accountService = (login: string): string => `rollcall-account@${login}.service`;
 
 /** Returns the systemd template unit that creates an agent's account, if it is missing, whenever the agent starts. */
-export function accountTemplate({ home }: Fleet["agents"]): string {
+export function renderAccountServiceUnit({ home }: Fleet["agents"]): string {
   return `[Unit]
 Description=Login %i of the rollcall agents
 [Service]
@@ -35,7 +35,7 @@ RuntimeDirectory=${TERMINALS_DIRECTORY.slice("/run/".length)}
 WorkingDirectory=/
 Environment=LC_ALL=C.UTF-8 SHELL=/bin/sh
 ExecStart=/usr/bin/tmux -D -f /dev/null -S ${TERMINALS_SOCKET}
-ExecStartPost=/bin/sh -c 'until /usr/bin/tmux -N -S ${TERMINALS_SOCKET} new-session -d -s ${HOLDER_SESSION} "exec sleep infinity" ";" set-option @rollcall_run "$INVOCATION_ID" 2>/dev/null; do sleep 0.1; done'
+ExecStartPost=/bin/sh -c 'until /usr/bin/tmux -N -S ${TERMINALS_SOCKET} new-session -d -s ${RESERVED_TMUX_SESSION} "exec sleep infinity" ";" set-option @rollcall_run "$INVOCATION_ID" 2>/dev/null; do sleep 0.1; done'
 ExecReload=/bin/kill -USR1 $MAINPID
 TimeoutStartSec=10
 Restart=always

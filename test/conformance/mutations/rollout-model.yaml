@@ -237,7 +237,7 @@
   replace: "undo: true ?"
 - rows: [5.evidence]
   file: src/resources/procedure/procedure.ts
-  find: output.slice(0, OUTPUT_LIMIT)
+  find: output.slice(0, MAX_CHECK_OUTPUT_BYTES)
   replace: output
 - rows: [6.never-reported]
   file: src/plan/status/reachability.ts

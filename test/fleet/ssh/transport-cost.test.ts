@@ -113,7 +113,7 @@ test("preparing and discarding a rollback takes at most ten processes and leaves
   const plain = await costOf("plain", {});
   const prepared = (await costOf("kept", { rollbacks: [rollback] })) - plain;
   expect((await node.exec("cat /var/lib/rollcall/undo/role:a/*/before/etc/hostname")).stdout).toBe("n1\n");
-  const visit = { units: ["role:a"], runId: "kept", anew: false, forget: true };
+  const visit = { units: ["role:a"], runId: "kept", useNewConnection: false, forget: true };
   const forgotten = await processesOf(async () =>
     expect(await transport.confirm(target, visit)).toEqual({ kind: "confirmed" }),
   );

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Frame, frameReader, GREETING } from "../../../src/shell/framing.ts";
+import { type Frame, frameReader, LOGIN_SHELL_MARKER } from "../../../src/shell/framing.ts";
 import { expectLinearGrowth } from "../../support/linear-growth.ts";
 import { newBoundary } from "../../support/shell/real-shells.ts";
 
@@ -34,7 +34,7 @@ const hostile = fc
         " begin\n",
         `\n${BOUNDARY.toUpperCase()} end 0\n`,
         `\n${newBoundary()} end 0\n`,
-        GREETING,
+        LOGIN_SHELL_MARKER,
       ),
       fc.uint8Array({ maxLength: 20 }).map((bytes) => Buffer.from(bytes).toString("latin1")),
     ),
@@ -105,9 +105,9 @@ describe("frameReader", () => {
   });
 
   it("recognizes the login shell's greeting only outside the frame", () => {
-    expect(read(`welcome\n${GREETING}\n`, [9, 12]).greeted).toBe(true);
+    expect(read(`welcome\n${LOGIN_SHELL_MARKER}\n`, [9, 12]).greeted).toBe(true);
     expect(read("welcome\n").greeted).toBe(false);
-    expect(read(printed(BOUNDARY, [["a", GREETING]], 0)).greeted).toBe(false);
+    expect(read(printed(BOUNDARY, [["a", LOGIN_SHELL_MARKER]], 0)).greeted).toBe(false);
   });
 
   it("takes linear time for a section of many megabytes", () => {

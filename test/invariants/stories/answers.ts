@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { mergeRow, rolloutView } from "../../../src/commands/ci/merge/merge-rows.ts";
+import { mergeSummaryRow, rolloutView } from "../../../src/commands/ci/merge/merge-rows.ts";
 import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
 import { rolloutIssue } from "../../../src/render/github/merge-issues.ts";
 import { mergeSummary } from "../../../src/render/github/merge-summary.ts";
@@ -45,6 +45,6 @@ function onGitHub(world: World): { readonly summary: string; readonly issue: str
   const issue = rolloutView(plan, null);
   const view = { generation: 1, commit: null, standing: "", accepted: null };
   const none = { todo: [], pullRequests: [], escalations: [], moved: [], notes: [], problems: [] };
-  const summary = mergeSummary({ ...view, ...none, rows: [mergeRow(plan)] });
+  const summary = mergeSummary({ ...view, ...none, rows: [mergeSummaryRow(plan)] });
   return { summary, issue: issue === null ? null : withoutKind(world, rolloutIssue(issue).body) };
 }

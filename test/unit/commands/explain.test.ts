@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { explain } from "../../../src/commands/explain/explain.ts";
-import { FILE_MEANINGS } from "../../../src/commands/explain/file-codes.ts";
-import { GITHUB_MEANINGS } from "../../../src/commands/explain/github-codes.ts";
-import { RESOURCE_MEANINGS } from "../../../src/commands/explain/resource-codes.ts";
-import { RUN_MEANINGS } from "../../../src/commands/explain/run-codes.ts";
-import { TEXT_MEANINGS } from "../../../src/commands/explain/text-codes.ts";
+import { FILE_CODE_EXPLANATIONS } from "../../../src/commands/explain/file-codes.ts";
+import { GITHUB_CODE_EXPLANATIONS } from "../../../src/commands/explain/github-codes.ts";
+import { RESOURCE_CODE_EXPLANATIONS } from "../../../src/commands/explain/resource-codes.ts";
+import { RUN_CODE_EXPLANATIONS } from "../../../src/commands/explain/run-codes.ts";
+import { TEXT_CODE_EXPLANATIONS } from "../../../src/commands/explain/text-codes.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 
 it("explain describes a known code, and suggests the closest one for a typo", () => {
@@ -31,11 +31,11 @@ it("explain covers every error code and drift reason in the source", () => {
 
 it("explain has no entry for a code that the source no longer uses", () => {
   const known = Object.keys({
-    ...FILE_MEANINGS,
-    ...RUN_MEANINGS,
-    ...TEXT_MEANINGS,
-    ...RESOURCE_MEANINGS,
-    ...GITHUB_MEANINGS,
+    ...FILE_CODE_EXPLANATIONS,
+    ...RUN_CODE_EXPLANATIONS,
+    ...TEXT_CODE_EXPLANATIONS,
+    ...RESOURCE_CODE_EXPLANATIONS,
+    ...GITHUB_CODE_EXPLANATIONS,
   });
   expect(known.filter((code) => !source.includes(`"${code}"`) && !source.includes(` ${code}: `))).toEqual([]);
 });

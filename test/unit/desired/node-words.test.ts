@@ -4,7 +4,7 @@ import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { guardedEdit } from "../../../src/desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../../src/desired/edit/node-change.ts";
 import {
-  addUnitStatementEdit,
+  addClaimOrDecline,
   claimUnit,
   markDown,
   markUp,
@@ -33,7 +33,7 @@ function run(text: string, edit: Edit, generation = 42) {
 }
 
 const decline = (unit: string, reason: string): Edit =>
-  addUnitStatementEdit("a", { kind: "decline", unit, reason, ...SPEAKER });
+  addClaimOrDecline("a", { kind: "decline", unit, reason, ...SPEAKER });
 const claim = (unit: string, note: string): Edit => claimUnit("a", { unit, note, ...SPEAKER }, digestOf);
 /** The digest of `role("web")`, shortened as in a claim. */
 const WEB = loadDesired(textFiles({ "roster/fleet.yaml": FLEET, "host-roles/web.yaml": role("web") }))

@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { UnitFact } from "../../../src/model/node/node-facts.ts";
-import { agentService, HOLDER_SESSION, TERMINALS_SERVICE, type Terminals } from "../../../src/model/node/terminals.ts";
+import {
+  agentService,
+  RESERVED_TMUX_SESSION,
+  TERMINALS_SERVICE,
+  type Terminals,
+} from "../../../src/model/node/terminals.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { caseFacts } from "../../support/resources/resource-case.ts";
 
@@ -99,8 +104,8 @@ describe("drift detection for a terminal agent's tmux session", () => {
     ["on a server that is not ours", { server: "foreign", sessions: [] }, "error ownership-mismatch another-server"],
     [
       "beside a foreign holder",
-      { sessions: [OWN, { name: HOLDER_SESSION, run: "x" }] },
-      `error ownership-mismatch ${HOLDER_SESSION}`,
+      { sessions: [OWN, { name: RESERVED_TMUX_SESSION, run: "x" }] },
+      `error ownership-mismatch ${RESERVED_TMUX_SESSION}`,
     ],
     ["on a server that does not answer", { server: "silent", sessions: [] }, "error missing-session server-silent"],
     ["below a link", { paths: { "/etc/rollcall/agents": LINK } }, "error unsafe-path /etc/rollcall/agents"],
@@ -126,6 +131,6 @@ describe("drift detection for the agents' tmux server", () => {
     ["with a foreign session of an agent's name, which the agent tells", { sessions: [{ fleet: "" }] }, "as declared"],
     ["without its socket", { server: "silent", sessions: [] }, "drift missing-session server-silent → reload-unit"],
   ])("gives the expected finding and fix for a server %s", (_name, seen, expected) =>
-    expect(judged({ ...seen, name: HOLDER_SESSION })).toBe(expected),
+    expect(judged({ ...seen, name: RESERVED_TMUX_SESSION })).toBe(expected),
   );
 });

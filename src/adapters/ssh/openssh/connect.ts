@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
 import { gitFileStatus } from "../../secrets/git-file-status.ts";
-import { type ConnectOnce, withConnectRetries } from "../connect.ts";
+import { type ConnectAttempt, withConnectRetries } from "../connect.ts";
 import { connectFailure, isConnectFailure } from "../connect-failure.ts";
 import { type ConnectionPool, connectionPool } from "../connection-pool.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
@@ -14,7 +14,7 @@ import { type OpensshLink, opensshLink } from "./link.ts";
 import { startOpensshMaster } from "./login.ts";
 import { quoteProxyWord, requireSsh, sshOption } from "./program.ts";
 
-export interface OpensshSetting {
+export interface OpensshConnectOptions {
   readonly knownHosts: KnownHosts;
   readonly keys: PrivateKeys;
   readonly keepaliveIntervalMs: number;
@@ -26,10 +26,10 @@ export interface OpensshSetting {
  * Creates a connection pool that uses the OpenSSH client, which supports certificates, hardware keys and proxies. Each
  * node has one master connection that its sessions share.
  */
-export function opensshConnections(setting: OpensshSetting): ConnectionPool {
+export function opensshConnections(setting: OpensshConnectOptions): ConnectionPool {
   let preparing: Promise<Workplace> | undefined;
   let connections = 0;
-  const connectOnce: ConnectOnce<OpensshLink> = async (target, bastion, timeoutMs) => {
+  const connectOnce: ConnectAttempt<OpensshLink> = async (target, bastion, timeoutMs) => {
     preparing ??= prepare(setting);
     const place = await preparing;
     const socket = join(place.directory, String(++connections));
@@ -64,7 +64,12 @@ interface Workplace {
 }
 
 /** Creates the temporary files and options for `ssh`, which exclude the user's own settings and known hosts. */
-async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: OpensshSetting): Promise<Workplace> {
+async function prepare({
+  knownHosts,
+  keys,
+  keepaliveIntervalMs,
+  configFile,
+}: OpensshConnectOptions): Promise<Workplace> {
   await requireSsh();
   if (configFile !== null) await refuseCommitted(configFile);
   const directory = await mkdtemp(join(tmpdir(), "rollcall-ssh-"));

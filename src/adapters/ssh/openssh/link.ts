@@ -3,7 +3,13 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import type { ScriptReply } from "../../../shell/reply.ts";
 import { childEnvironment } from "../../system/environment.ts";
-import { listenTo, type SessionOutput, type SshConnection, type SshSession, type UnopenedSession } from "../link.ts";
+import {
+  onStreamData,
+  type SessionOutput,
+  type SshConnection,
+  type SshSession,
+  type UnopenedSession,
+} from "../link.ts";
 import type { OpensshMaster } from "./login.ts";
 import { spawnOpenssh, sshOption } from "./program.ts";
 
@@ -84,8 +90,8 @@ function openSession(
         close: () => void child.kill(),
       });
     };
-    listenTo(child.stdout, output.out);
-    listenTo(child.stderr, (piece) => {
+    onStreamData(child.stdout, output.out);
+    onStreamData(child.stderr, (piece) => {
       if (log === null) return output.err(piece);
       // Only the newest part of the log is searched, because the node can write any amount between ssh's lines.
       const from = Math.max(0, log.length - LONGEST_LINE);

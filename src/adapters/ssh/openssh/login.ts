@@ -17,7 +17,7 @@ import { type HostIdentity, verifyHostKey } from "../known-hosts.ts";
 import { classifyLoginFailure, connectPhaseOf, lastLineOf } from "./login-log.ts";
 import { killProcessGroup, spawnOpenssh } from "./program.ts";
 
-export interface LoginSetting {
+export interface OpensshLoginOptions {
   /** The `ssh` options and the destination. */
   readonly words: readonly string[];
   readonly identity: HostIdentity;
@@ -38,7 +38,7 @@ export type OpensshMaster = NonNullable<ChildProcess["stderr"]>;
 /** Starts an OpenSSH master connection in the background. `ssh -f` exits with 0 only after a successful login. */
 export async function startOpensshMaster(
   target: NodeTarget,
-  setting: LoginSetting,
+  setting: OpensshLoginOptions,
 ): Promise<OpensshMaster | ConnectFailure> {
   const master = ["-v", "-f", "-N", "-M", "-o", `ControlPersist=${KEPT_SECONDS}`];
   const { code, log, stderr } = await runLogin([...master, ...setting.words], setting.timeoutMs);
@@ -77,7 +77,7 @@ function runLogin(
   });
 }
 
-async function loginFailure(target: NodeTarget, log: string, setting: LoginSetting): Promise<ConnectFailure> {
+async function loginFailure(target: NodeTarget, log: string, setting: OpensshLoginOptions): Promise<ConnectFailure> {
   const where = formatHostPort(target);
   const lastLine = lastLineOf(log);
   switch (classifyLoginFailure(log)) {
@@ -114,7 +114,7 @@ async function loginFailure(target: NodeTarget, log: string, setting: LoginSetti
  * Connects again to learn the host's key. `ssh` reveals an unknown key only to a KnownHostsCommand, so one is used to
  * print it.
  */
-async function presentedKey(setting: LoginSetting): Promise<PublicKey | undefined> {
+async function presentedKey(setting: OpensshLoginOptions): Promise<PublicKey | undefined> {
   const listener = `KnownHostsCommand=/bin/sh -c "echo presented $0 >&2" %K`;
   const { log } = await runLogin(["-N", "-o", listener, ...setting.words], setting.timeoutMs);
   const [, base64] = /^presented ([A-Za-z0-9+/=]{20,})$/m.exec(log) ?? [];

@@ -1,4 +1,4 @@
-import { type ConnectOnce, withConnectRetries } from "../connect.ts";
+import { type ConnectAttempt, withConnectRetries } from "../connect.ts";
 import { isConnectFailure } from "../connect-failure.ts";
 import { type ConnectionPool, connectionPool } from "../connection-pool.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
@@ -7,15 +7,15 @@ import { dialDirectly, dialThrough } from "./dial.ts";
 import { handshake } from "./handshake.ts";
 import { type Ssh2Link, ssh2Link } from "./link.ts";
 
-export interface ConnectSetting {
+export interface Ssh2ConnectOptions {
   readonly knownHosts: KnownHosts;
   readonly keys: PrivateKeys;
   readonly keepaliveIntervalMs: number;
 }
 
 /** Creates a connection pool that uses the ssh2 library in this process, which is cheaper than starting OpenSSH. */
-export function ssh2Connections({ knownHosts, keys, keepaliveIntervalMs }: ConnectSetting): ConnectionPool {
-  const connectOnce: ConnectOnce<Ssh2Link> = async (target, bastion, timeoutMs) => {
+export function ssh2Connections({ knownHosts, keys, keepaliveIntervalMs }: Ssh2ConnectOptions): ConnectionPool {
+  const connectOnce: ConnectAttempt<Ssh2Link> = async (target, bastion, timeoutMs) => {
     const deadline = performance.now() + timeoutMs;
     const stream = await (bastion === null
       ? dialDirectly(target, timeoutMs)

@@ -15,7 +15,7 @@ import { keysRejectedFailure } from "../keys/keys-refused.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
 import { type HostIdentity, verifyHostKey } from "../known-hosts.ts";
 
-export interface HandshakeSetting {
+export interface HandshakeOptions {
   readonly identity: HostIdentity;
   readonly keys: PrivateKeys;
   readonly timeoutMs: number;
@@ -29,7 +29,7 @@ const KEEPALIVE_COUNT = 6;
 export function handshake(
   stream: Duplex,
   target: NodeTarget,
-  setting: HandshakeSetting,
+  setting: HandshakeOptions,
 ): Promise<Client | ConnectFailure> {
   return new Promise((resolve) => {
     const client = new ssh2.Client();

@@ -1,6 +1,12 @@
 import type { Client, ClientChannel, PseudoTtyOptions } from "ssh2";
 import type { ScriptReply } from "../../../shell/reply.ts";
-import { listenTo, type SessionOutput, type SshConnection, type SshSession, type UnopenedSession } from "../link.ts";
+import {
+  onStreamData,
+  type SessionOutput,
+  type SshConnection,
+  type SshSession,
+  type UnopenedSession,
+} from "../link.ts";
 
 export interface Ssh2Link extends SshConnection {
   /** The underlying ssh2 client, used to tunnel to nodes behind this one. */
@@ -59,8 +65,8 @@ function sessionOf(channel: ClientChannel, output: SessionOutput): SshSession {
   channel.on("exit", (code: number | null, signal?: string) => {
     exit = { code, signal: signal ?? null };
   });
-  listenTo(channel, output.out);
-  listenTo(channel.stderr, output.err);
+  onStreamData(channel, output.out);
+  onStreamData(channel.stderr, output.err);
   return {
     write: (piece, taken) => void channel.write(piece, () => whenDrained(channel, taken)),
     endInput: () => void channel.end(),

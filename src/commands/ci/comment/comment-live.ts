@@ -23,13 +23,13 @@ import {
   textCommandResult,
   trialMergeOf,
 } from "./comment-event.ts";
-import { type GuardedRun, guardedRun } from "./read-only-run.ts";
+import { createReadOnlyRun, type ReadOnlyRun } from "./read-only-run.ts";
 
 type CiLivePorts = CommentPorts & Omit<PlanPorts, "open"> & Pick<Ports, "open"> & Pick<SubjectPorts, "commits">;
 
 /**
  * Runs `ci comment --live`, which replies with a pull request's plan based on the nodes' current state. The pull
- * request is read only as data, through {@link guardedRun}.
+ * request is read only as data, through {@link createReadOnlyRun}.
  */
 export async function runCiLiveComment(ports: CiLivePorts): Promise<CommandResult> {
   const event = await readCommentEvent(ports);
@@ -50,7 +50,7 @@ export async function runCiLiveComment(ports: CiLivePorts): Promise<CommandResul
 
 interface LivePlan {
   readonly document: PlanDocument;
-  readonly unread: GuardedRun["unread"];
+  readonly unread: ReadOnlyRun["unread"];
   readonly head: string;
 }
 
@@ -64,7 +64,7 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
     const main = await loadMergedState(ports.repository);
     if ("exitCode" in main) return { ...main, exitCode: EXIT.failed };
     const { fleet } = main.state;
-    const guarded = guardedRun(ports.open(fleet.rollout.parallel), main.state);
+    const guarded = createReadOnlyRun(ports.open(fleet.rollout.parallel), main.state);
     const answer = await planDocumentOf(
       {
         ...ports,

@@ -11,7 +11,7 @@ import { resourceType } from "../../../resources/index.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 
 /** A read-only run that checks nodes on behalf of an untrusted pull request. */
-export interface GuardedRun {
+export interface ReadOnlyRun {
   readonly run: RunContext;
   /** Maps each node that was not read to a one-line reason. It is filled in during the run. */
   readonly unread: ReadonlyMap<string, string>;
@@ -25,7 +25,7 @@ export interface GuardedRun {
  * - Content is read only from files that main also reads. Other files report just metadata and a hash.
  * - No custom check runs, and nothing is changed.
  */
-export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
+export function createReadOnlyRun(run: RunContext, main: DesiredState): ReadOnlyRun {
   const known = new Map(main.nodes.map((node) => [node.name, nodeWork(main, node, null, NO_SECRETS)] as const));
   const unread = new Map<string, string>();
   const transport: Transport = {

@@ -5,7 +5,7 @@ import { runApply } from "../../nodes/apply.ts";
 import { runAudit } from "../../nodes/audit.ts";
 import { runCheck } from "../../nodes/check.ts";
 import { type Selection, WHOLE_FLEET } from "../../nodes/selectors.ts";
-import type { OpenRun, Ports } from "../../ports.ts";
+import type { Ports, RunFactory } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { postPlan } from "../plan/post-plan.ts";
 import { parseCommentCommand } from "./comment-command.ts";
@@ -27,7 +27,7 @@ type AskedPorts = Pick<Ports, "repository" | "store" | "signatures" | "run" | "f
 export async function runRequestedCommand(
   ports: AskedPorts,
   { instead, answerTo, actor }: RequestedCommand,
-  overNodes: (work: (open: OpenRun) => Promise<CommandResult>) => Promise<CommandResult>,
+  overNodes: (work: (open: RunFactory) => Promise<CommandResult>) => Promise<CommandResult>,
 ): Promise<CommandResult> {
   const command = parseCommentCommand(`/rollcall ${instead}`);
   if (command?.kind !== "run") {

@@ -2,8 +2,8 @@ import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { type Escalation, findEscalations } from "../../../plan/document/escalation.ts";
 import type { PlanDifference } from "../../../plan/document/plan-diff.ts";
 import { diffPlans } from "../../../plan/document/plan-diff.ts";
-import { unionOfReviews, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
-import type { FencedMerge } from "../../rollout/reconcile-options.ts";
+import { mergeReviewedPlans, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
+import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import { recomputePlan } from "../plan/recomputed-plan.ts";
 import { findUnreviewedCombinations } from "./combined-results.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";
@@ -29,7 +29,7 @@ const NONE = { escalations: [], moved: [], pullRequests: [], notes: [], fresh: n
  * Unreviewed commits stop the run only for removals, restarts and new access; if GitHub is unreachable, restarts are
  * allowed too.
  */
-export async function checkEscalation(ports: ReviewPorts, merge: FencedMerge): Promise<EscalationCheck> {
+export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): Promise<EscalationCheck> {
   const { recorded, lineage, commit, branch, observedState } = merge;
   if (recorded !== null && lineage.same) return { ...NONE, kind: "nothing-new" };
   const observed = observedState.commit;
@@ -51,13 +51,13 @@ export async function checkEscalation(ports: ReviewPorts, merge: FencedMerge): P
   const { plans, pullRequests } = reviews;
   const notes = notesOf(reviews);
   if (reviews.unreachable !== null) {
-    const known = unionOfReviews([unreviewedBaseline(fresh), ...before]) ?? fresh;
+    const known = mergeReviewedPlans([unreviewedBaseline(fresh), ...before]) ?? fresh;
     const found = findEscalations(known, fresh).filter(({ code }) => code === "destructive" || code === "trust");
     return { ...NONE, kind: "not-known", escalations: found, notes, fresh };
   }
   const whole = reviews.unknown.length === 0 && plans.length > 0;
   const seen =
-    unionOfReviews(whole ? [...plans, ...before] : [...plans, unreviewedBaseline(fresh), ...before]) ?? fresh;
+    mergeReviewedPlans(whole ? [...plans, ...before] : [...plans, unreviewedBaseline(fresh), ...before]) ?? fresh;
   const shown = [...plans.flatMap(({ head }) => head.commit ?? []), recorded.commit];
   const combined = whole ? await findUnreviewedCombinations(ports.repository, merge.state, fresh, shown) : [];
   return {

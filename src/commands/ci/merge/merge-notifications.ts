@@ -6,18 +6,18 @@ import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
 import {
-  ESCALATION_MARK,
+  ESCALATION_COMMENT_MARKER,
   escalationComment,
   type Incident,
   type IssueText,
   incidentIssue,
   incidentMark,
-  REFUSAL_MARK,
+  REFUSAL_ISSUE_MARKER,
   type RefusalView,
   readIncidentMark,
   readRolloutMark,
   refusalIssue,
-  resolvedText,
+  renderResolvedNotice,
   rolloutIssue,
 } from "../../../render/github/merge-issues.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
@@ -107,15 +107,15 @@ export class MergeNotifications {
   /** Marks the issue and comments about an earlier refusal as resolved. */
   async resolved(words: string, pullRequests: readonly { readonly number: number }[]): Promise<void> {
     const { redact, page } = this.#ports;
-    await this.#close(REFUSAL_MARK, words);
-    const body = redact(resolvedText(ESCALATION_MARK, words, page));
+    await this.#close(REFUSAL_ISSUE_MARKER, words);
+    const body = redact(renderResolvedNotice(ESCALATION_COMMENT_MARKER, words, page));
     for (const { number } of pullRequests) await this.#comment(number, body, false);
   }
 
   /** Updates the escalation comment on a pull request. If there is none, it is created only when `isNew` is true. */
   async #comment(number: number, body: string, isNew: boolean): Promise<void> {
     await this.#ports.reporter.report(`the comment on #${number}`, async (forge) => {
-      const before = await forge.findComment(number, ESCALATION_MARK);
+      const before = await forge.findComment(number, ESCALATION_COMMENT_MARKER);
       if (before.kind === "failed" || before.value?.body === body) return before;
       if (before.value !== null) return forge.updateComment(before.value.id, body);
       return isNew ? forge.createComment(number, body) : before;
@@ -124,7 +124,7 @@ export class MergeNotifications {
 
   async #close(mark: string, words: string): Promise<void> {
     if (!((await this.#ports.issues.open()) ?? []).includes(mark)) return;
-    const body = resolvedText(mark, words, this.#ports.page);
+    const body = renderResolvedNotice(mark, words, this.#ports.page);
     await this.#ports.issues.keep({ mark, title: null, body, state: "closed", what: "an issue that is over" }, true);
   }
 

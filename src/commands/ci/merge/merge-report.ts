@@ -11,11 +11,11 @@ import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { type MergeView, mergeSummary } from "../../../render/github/merge-summary.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
-import type { FencedMerge, MergeApproval, MergeObserver } from "../../rollout/reconcile-options.ts";
+import type { CheckedMerge, MergeApproval, MergeHooks } from "../../rollout/reconcile-options.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import { checkEscalation, type EscalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";
-import { mergeRow } from "./merge-rows.ts";
+import { mergeSummaryRow } from "./merge-rows.ts";
 import type { ReviewPorts } from "./reviews.ts";
 import { incrementedInPullRequests } from "./reviews.ts";
 
@@ -34,9 +34,9 @@ export interface MergeReportPorts {
  * Observes a merge run: checks it against the reviewed plans, and reports progress on GitHub after each write of
  * observed state. The rollout never waits for the reporting.
  */
-export class MergeReport implements MergeObserver {
+export class MergeReport implements MergeHooks {
   readonly #ports: MergeReportPorts;
-  #merge: FencedMerge | null = null;
+  #merge: CheckedMerge | null = null;
   /**
    * The reason for accepting unreviewed changes. It applies only to the commit it was given for, since a rerun may see
    * a newer main.
@@ -63,7 +63,7 @@ export class MergeReport implements MergeObserver {
     return this.#result;
   }
 
-  get merge(): FencedMerge | null {
+  get merge(): CheckedMerge | null {
     return this.#merge;
   }
 
@@ -94,7 +94,7 @@ export class MergeReport implements MergeObserver {
     return incrementedInPullRequests(this.#ports.reviews, since, merged);
   }
 
-  async judge(merge: FencedMerge): Promise<Refusal | MergeApproval> {
+  async judge(merge: CheckedMerge): Promise<Refusal | MergeApproval> {
     this.#merge = merge;
     const check = await checkEscalation(this.#ports.reviews, merge);
     this.#check = check;
@@ -186,7 +186,7 @@ export class MergeReport implements MergeObserver {
     }
   }
 
-  #currentObservedState({ observedState }: FencedMerge): ObservedState {
+  #currentObservedState({ observedState }: CheckedMerge): ObservedState {
     return this.#observed === null ? observedState : readObservedState(this.#observed, this.#live);
   }
 
@@ -210,7 +210,7 @@ export class MergeReport implements MergeObserver {
       moved,
       notes,
       pullRequests,
-      rows: this.#plans().map(mergeRow),
+      rows: this.#plans().map(mergeSummaryRow),
       accepted: escalations.length > 0 ? this.#accept : null,
       problems: reporter.problems(),
     };

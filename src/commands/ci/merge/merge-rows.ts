@@ -6,7 +6,7 @@ import type { RolloutIssueView } from "../../../render/github/merge-issues.ts";
 import type { MergeRow } from "../../../render/github/merge-summary.ts";
 
 /** Builds a unit's row in the summary of a merge run. */
-export function mergeRow(plan: UnitPlan): MergeRow {
+export function mergeSummaryRow(plan: UnitPlan): MergeRow {
   const { unit, standing, applied, targets, detail, hint, escapes } = summarizeUnitAfterRun(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
   return { unit, standing, applied, targets, detail, hint, escapes, ...waves };
@@ -27,7 +27,7 @@ export function rolloutView(plan: UnitPlan, run: string | null): RolloutIssueVie
   const { rollout } = plan;
   if (rollout === null) return null;
   const { id, round, generation, commit, createdBy, createdAt, waves } = rollout;
-  const row = mergeRow(plan);
+  const row = mergeSummaryRow(plan);
   return {
     ...row,
     id,

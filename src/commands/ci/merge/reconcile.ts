@@ -1,4 +1,4 @@
-import { withoutSecrets } from "../../../engine/node/masked.ts";
+import { redactSecretsDeep } from "../../../engine/node/masked.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
@@ -75,7 +75,7 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
     const level = isGreen ? "warning" : "error";
     run.annotate({ level, title: "rollcall reconcile", text: redact(last.standing) });
   }
-  const unreported = withoutSecrets(problems, redact);
+  const unreported = redactSecretsDeep(problems, redact);
   return {
     exitCode: isGreen ? EXIT.ok : result.exitCode,
     document: {
@@ -115,10 +115,10 @@ async function saveArtifacts(
   redact: (text: string) => string,
 ): Promise<void> {
   const { check } = report;
-  await run.document("reconcile.json", withoutSecrets(result.document, redact));
+  await run.document("reconcile.json", redactSecretsDeep(result.document, redact));
   if (check === null) return;
-  await run.document("review.json", withoutSecrets(reviewJson(check), redact));
-  if (check.fresh !== null) await run.document("plan.json", withoutSecrets(check.fresh, redact));
+  await run.document("review.json", redactSecretsDeep(reviewJson(check), redact));
+  if (check.fresh !== null) await run.document("plan.json", redactSecretsDeep(check.fresh, redact));
 }
 
 function refusalIn({ exitCode, document }: CommandResult): Refusal | null {

@@ -8,7 +8,7 @@ import type { MergedState } from "../../merged-state.ts";
 import type { Ports } from "../../ports.ts";
 import { type RecomputePorts, recomputePlan } from "../plan/recomputed-plan.ts";
 import { storedPlans } from "../plan/stored-plan.ts";
-import { mayForgePlan } from "../plan/workflow-changes.ts";
+import { canTamperWithPlan } from "../plan/workflow-changes.ts";
 
 export type ReviewPorts = RecomputePorts &
   Pick<Ports, "forge" | "forgeProblem"> & { readonly history: Pick<History, "changes" | "changedFiles" | "merged"> };
@@ -84,7 +84,7 @@ async function reviewIn(
   if (mark === null) return { why: `rollcall posted no plan of the newest commit of #${number}` };
   // A pull request's own workflows run before the merge and write as the same GitHub app, so they could forge a plan.
   await ports.commits.fetch(mark.head);
-  if (await mayForgePlan(ports.history, before, mark.head))
+  if (await canTamperWithPlan(ports.history, before, mark.head))
     return { why: `#${number} changes .github/, so its own workflows may have written its plan` };
   const plan = await recomputeReviewedPlan(ports, mark, head);
   return "gone" in plan ? { why: `the plan of #${number} cannot be recomputed: ${plan.gone}` } : { plan };

@@ -12,7 +12,7 @@ import { planAnnotations } from "../../../render/plan/plan-annotations.ts";
 import { planComment } from "../../../render/plan/plan-comment.ts";
 import { BUMP_FIXABLE_CODES } from "../../../render/plan/plan-comment-decisions.ts";
 import type { PlanCommentContext, PreviousPlan } from "../../../render/plan/plan-comment-frame.ts";
-import { PLAN_MARK, type PlanMark, readPlanMark } from "../../../render/plan/plan-mark.ts";
+import { PLAN_COMMENT_MARKER, type PlanMark, readPlanMark } from "../../../render/plan/plan-mark.ts";
 import { planSummary } from "../../../render/plan/plan-summary.ts";
 import { PLAIN } from "../../../render/text/colour.ts";
 import { escapeUnprintable } from "../../../render/text/printable.ts";
@@ -27,7 +27,7 @@ import { type PlanSubject, resolvePlanSubject } from "./pull-request-subject.ts"
 import { repositoryAtCommit } from "./recomputed-plan.ts";
 import { withReviewLimit } from "./review-limit.ts";
 import { storedPlans, storePlan } from "./stored-plan.ts";
-import { mayForgePlan, WORKFLOW_CHANGED } from "./workflow-changes.ts";
+import { canTamperWithPlan, WORKFLOW_CHANGED } from "./workflow-changes.ts";
 
 export type PullRequestPorts = Omit<PlanPorts, "open"> &
   Pick<Ports, "history" | "commits" | "event" | "run" | "forge" | "forgeProblem">;
@@ -114,7 +114,7 @@ async function plannedAs(ports: ReportingPorts, subject: PlanSubject, { schedule
     .map((one) => (hint !== null && BUMP_FIXABLE_CODES.includes(one.code) ? { ...one, hint } : one));
   const { units, trust } = planned.document;
   const isUnreviewed =
-    base !== null && units.length + trust.length > 0 && (await mayForgePlan(history, base, subject.head));
+    base !== null && units.length + trust.length > 0 && (await canTamperWithPlan(history, base, subject.head));
   const warnings = [...(isUnreviewed ? [WORKFLOW_CHANGED] : []), ...planned.document.warnings];
   return { document: withReviewLimit(withDraftsBlocked({ ...planned.document, blocks, warnings }, files)) };
 }
@@ -180,7 +180,7 @@ async function reportToPullRequest(
   if (pull.value.state !== "open") return { kind: "left", why: `the pull request is ${pull.value.state}` };
   if (pull.value.headSha !== head)
     return { kind: "left", why: "the pull request has newer commits, which have their own run" };
-  const known = await forge.findComment(number, PLAN_MARK);
+  const known = await forge.findComment(number, PLAN_COMMENT_MARKER);
   if (known.kind === "failed") return failedPosting(known);
   const { mark } = frame;
   const before = known.value === null ? undefined : readPlanMark(known.value.body);

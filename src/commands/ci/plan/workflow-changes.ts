@@ -11,7 +11,7 @@ const RUN_AFTER_MERGE = /^\.github\/workflows\/(reconcile|audit|comment)\.yml$/;
 /**
  * Returns true if a pull request changes something under .github/ that runs before the merge and could forge its plan.
  */
-export async function mayForgePlan(
+export async function canTamperWithPlan(
   history: Pick<History, "changedFiles">,
   base: string,
   head: string,

@@ -1,5 +1,5 @@
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
-import { roleManifest } from "../../../desired/layout.ts";
+import { roleManifestPath } from "../../../desired/layout.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import { cached } from "../../../kit/cached.ts";
 import type { AnsibleSource } from "../../../ports/ansible-source.ts";
@@ -85,7 +85,7 @@ export function importPlaybooks(
       : rosterFiles(project, fleet, nodesWithLogins(project, fleet, extraVariables), byPlay).filter(({ path }) =>
           isNew(path),
         );
-  const fresh = roles.filter(({ name }) => isNew(roleManifest(name)));
+  const fresh = roles.filter(({ name }) => isNew(roleManifestPath(name)));
   const writes = [...roster, ...validatedRoles(project, overlayWrites(files, roster), fresh, predecessors(byPlay))];
   const referenced = new Set(
     writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
@@ -124,7 +124,7 @@ function translatePlays(
     for (const { name, missing } of play.hosts.length === 0 ? translated : [])
       if (missing.size > 0)
         project.note(
-          { file: roleManifest(name), line: 1 },
+          { file: roleManifestPath(name), line: 1 },
           {
             reason: `nothing defines ${[...missing].join(", ")}`,
             instead: "Set these variables for the nodes that get the role.",

@@ -1,7 +1,7 @@
 import { readDraft } from "../../../desired/draft.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { AMBIGUOUS_VALUE } from "../../../desired/expansion/ambiguous-values.ts";
-import { roleFilesDirectory, roleManifest } from "../../../desired/layout.ts";
+import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
 import { validateDraft } from "../../../desired/load-desired.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
@@ -113,7 +113,7 @@ function writeRole(project: AnsibleProject, role: TranslatedRole, requires: read
   return {
     role,
     items,
-    writes: [{ path: roleManifest(role.name), text: renderImportedRole(keys, items) }, ...shipped],
+    writes: [{ path: roleManifestPath(role.name), text: renderImportedRole(keys, items) }, ...shipped],
   };
 }
 

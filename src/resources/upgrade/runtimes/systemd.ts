@@ -15,7 +15,7 @@ import {
   restoreOperation,
   upgradeBackupName,
 } from "../backup-files.ts";
-import { backupManifest, checksumBefore, packageNotes, packageQuery } from "../program-origin.ts";
+import { backupManifest, checksumBeforeUpgrade, packageOwnershipNotes, packageQuery } from "../program-origin.ts";
 import { readReportedVersion, versionCheck } from "../running-version.ts";
 import { serviceStatus } from "../service-status.ts";
 import { ROLLBACK_HEALTH_WAIT_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-spec.ts";
@@ -154,9 +154,9 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const isReplaced =
     expectedArtifacts(upgrade).some(({ sha256 }) => sha256 === sum) ||
     unpackedSums(upgrade).some((path) => facts.paths.get(path)?.found?.sha256 === sha256Hex(`${sum}\n`));
-  const isForeign = !isReplaced && (checksumBefore(upgrade, facts) ?? sum) !== sum;
+  const isForeign = !isReplaced && (checksumBeforeUpgrade(upgrade, facts) ?? sum) !== sum;
   const seen = { isReplaced, isForeign, isRunning: RUNNING.has(unit.activeState), said };
-  const notes = isReplaced || upgrade.artifacts.length === 0 ? [] : packageNotes(upgrade, facts);
+  const notes = isReplaced || upgrade.artifacts.length === 0 ? [] : packageOwnershipNotes(upgrade, facts);
   return { ...serviceStatus(upgrade, seen, facts), ...(notes.length === 0 ? {} : { notes }) };
 }
 

@@ -4,9 +4,9 @@ import {
   constantValue,
   EMPTY_VALUE,
   isNonEmptyValue,
-  NODE_TEXT,
+  NODE_DEPENDENT_VALUE,
   type ShellValue,
-  SOME_CONSTANT_TEXT,
+  UNKNOWN_CONSTANT_VALUE,
 } from "../../world/value.ts";
 import { hasWritten, markHanging, recordNodeRead, type ShellExecution, withStatus } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
@@ -31,7 +31,7 @@ function inputOf(call: ProgramCall): ShellValue {
   const { name, operands, scope } = call;
   const ownScript = TAKES_SCRIPT.test(name) && !hasOption(call, "-e", "-f", "--expression", "--file", "--from-file");
   const files = operands.slice(ownScript ? 1 : 0).filter((operand) => operand !== "-" && !/^\d+$|^\w+=/.test(operand));
-  return files.length > 0 && name !== "tr" ? NODE_TEXT : (scope.input ?? EMPTY_VALUE);
+  return files.length > 0 && name !== "tr" ? NODE_DEPENDENT_VALUE : (scope.input ?? EMPTY_VALUE);
 }
 
 /** Models a filter that transforms its input and always exits 0. */
@@ -51,7 +51,7 @@ function outcome(call: ProgramCall, input: ShellValue): ShellValue {
   const { name, line } = call;
   if (input.text !== undefined) {
     if (/^(cat|sort|tac|tee)$/.test(name)) return input;
-    return name === "wc" ? constantValue(String(input.text.split("\n").length - 1)) : SOME_CONSTANT_TEXT;
+    return name === "wc" ? constantValue(String(input.text.split("\n").length - 1)) : UNKNOWN_CONSTANT_VALUE;
   }
   const filled = name === "wc" || (KEEPS_LINES.test(name) && isNonEmptyValue(input) && !DROPS_LINES.test(line));
   return {

@@ -1,6 +1,12 @@
 import type { Advice } from "../../world/advice.ts";
 import { branchOn, withOutput, withOutputOnSuccess } from "../../world/evaluation.ts";
-import { NODE_LINE, NODE_TEXT, type ShellValue, SOME_CONSTANT_TEXT, shellValueText } from "../../world/value.ts";
+import {
+  NODE_DEPENDENT_VALUE,
+  NON_EMPTY_NODE_DEPENDENT_VALUE,
+  type ShellValue,
+  shellValueText,
+  UNKNOWN_CONSTANT_VALUE,
+} from "../../world/value.ts";
 import { recordNodeRead, type ShellExecution, withStatus } from "../../world/world.ts";
 import { ALWAYS_PRINTS_ADVICE } from "../always-prints.ts";
 import { hasOption } from "../arguments.ts";
@@ -13,7 +19,7 @@ export const grepBehaviour: ProgramBehaviour = (call) => {
   const pattern = given >= 0 ? call.args[given + 1] : operands[0];
   const files = (given >= 0 ? operands : operands.slice(1)).filter((file) => file !== "-");
   const searchesFiles = files.length > 0 || hasOption(call, "-r", "-R", "--recursive");
-  const input = searchesFiles ? NODE_TEXT : scope.input;
+  const input = searchesFiles ? NODE_DEPENDENT_VALUE : scope.input;
   if (input === undefined)
     return [
       withStatus(world, 1, {
@@ -28,7 +34,7 @@ export const grepBehaviour: ProgramBehaviour = (call) => {
       quiet(call)
         ? after
         : withOutput(after, {
-            ...NODE_LINE,
+            ...NON_EMPTY_NODE_DEPENDENT_VALUE,
             origin: `${shellValueText(input)} | ${call.line}`,
             nonzero: hasOption(call, "-c"),
           }),
@@ -50,7 +56,7 @@ function constantMatch(call: ProgramCall, pattern: string, input: ShellValue): S
     reason: "`grep` searches text that is the same on every node",
     hint: "search a file on the node, or the output of a command that reads the node's state",
   });
-  return [quiet(call) ? after : withOutput(after, SOME_CONSTANT_TEXT)];
+  return [quiet(call) ? after : withOutput(after, UNKNOWN_CONSTANT_VALUE)];
 }
 
 /**
@@ -115,7 +121,11 @@ function search(call: ProgramCall, pattern: string, input: ShellValue, files: re
     mayNotAnswer: input.mayNotAnswer === true,
   });
   if (quiet(call)) return asked;
-  const output: ShellValue = { ...NODE_LINE, origin: text, mayNotAnswer: input.mayNotAnswer === true };
+  const output: ShellValue = {
+    ...NON_EMPTY_NODE_DEPENDENT_VALUE,
+    origin: text,
+    mayNotAnswer: input.mayNotAnswer === true,
+  };
   if (hasOption(call, "-c", "--count")) return asked.map((at) => withOutput(at, output));
   return withOutputOnSuccess(asked, { ...output, processes: processes ? "others" : undefined });
 }

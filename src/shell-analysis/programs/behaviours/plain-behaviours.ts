@@ -1,6 +1,6 @@
-import { existsOnEveryNode, isInEveryShell } from "../../conditions/everywhere.ts";
+import { existsOnEveryNode, isAlwaysAvailableProgram } from "../../conditions/everywhere.ts";
 import { withOutput } from "../../world/evaluation.ts";
-import { constantValue, NODE_LINE, SOME_CONSTANT_TEXT } from "../../world/value.ts";
+import { constantValue, NON_EMPTY_NODE_DEPENDENT_VALUE, UNKNOWN_CONSTANT_VALUE } from "../../world/value.ts";
 import { hasWritten, markHanging, recordNodeRead, type ShellExecution, withStatus } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
 import {
@@ -13,7 +13,7 @@ import {
 
 const isFlag = (arg: string): boolean => arg.startsWith("-");
 
-const always: ProgramBehaviour = ({ world }) => [withOutput(withStatus(world, 0), SOME_CONSTANT_TEXT)];
+const always: ProgramBehaviour = ({ world }) => [withOutput(withStatus(world, 0), UNKNOWN_CONSTANT_VALUE)];
 
 const fails: ProgramBehaviour = ({ world }) => [
   withStatus(world, 1, { reason: "`false` always fails", hint: "remove `false`" }),
@@ -36,7 +36,7 @@ const ALWAYS_PRINTS =
   /^(hostname|uname|whoami|nproc|id|arch|uptime|df|free|ps|env|printenv|mount|lsblk|lscpu|getconf|pwd)$/;
 
 const findsProgram: ProgramBehaviour = (call) =>
-  call.operands.length > 0 && call.operands.every(isInEveryShell) ? lists(call) : evaluateAsQuery(call);
+  call.operands.length > 0 && call.operands.every(isAlwaysAvailableProgram) ? lists(call) : evaluateAsQuery(call);
 
 const fact: ProgramBehaviour = (call) => {
   const { operands, name } = call;
@@ -113,7 +113,9 @@ const sleep: ProgramBehaviour = ({ args, world, scope }) => {
     : [markHanging(world, "`sleep infinity` never exits", "specify a number of seconds")];
 };
 
-const clock: ProgramBehaviour = ({ world, line }) => [withOutput(withStatus(world, 0), { ...NODE_LINE, origin: line })];
+const clock: ProgramBehaviour = ({ world, line }) => [
+  withOutput(withStatus(world, 0), { ...NON_EMPTY_NODE_DEPENDENT_VALUE, origin: line }),
+];
 
 const nothing: ProgramBehaviour = ({ world }) => [withOutput(withStatus(world, 0), constantValue(""))];
 

@@ -1,5 +1,5 @@
 import { withOutput } from "../../world/evaluation.ts";
-import { SOME_CONSTANT_TEXT } from "../../world/value.ts";
+import { UNKNOWN_CONSTANT_VALUE } from "../../world/value.ts";
 import { markHanging, recordNodeRead, withStatus } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
 import {
@@ -106,7 +106,7 @@ const decodes: ProgramBehaviour = (call) => {
 /** Models `expr`, whose result depends only on its arguments. */
 const expression: ProgramBehaviour = (call) =>
   call.words.every((word) => word.text !== undefined)
-    ? [withOutput(withStatus(call.world, 0), SOME_CONSTANT_TEXT)]
+    ? [withOutput(withStatus(call.world, 0), UNKNOWN_CONSTANT_VALUE)]
     : evaluateAsQuery(call);
 
 /** Models a command such as `ip link show eth0`, whose success shows only that the object exists. */

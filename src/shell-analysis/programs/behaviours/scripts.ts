@@ -1,5 +1,5 @@
 import { withOutput } from "../../world/evaluation.ts";
-import { NODE_TEXT, SOME_CONSTANT_TEXT } from "../../world/value.ts";
+import { NODE_DEPENDENT_VALUE, UNKNOWN_CONSTANT_VALUE } from "../../world/value.ts";
 import { markHanging, recordNodeRead, type ShellExecution, withStatus } from "../../world/world.ts";
 import {
   evaluateAsChange,
@@ -19,7 +19,7 @@ export const inlineScriptBehaviour: ProgramBehaviour = (call) => {
   const edits = /^(perl|ruby)$/.test(name) && args.some((arg) => /^-\w*i/.test(arg) && !/^-[MI]/.test(arg));
   if (edits) return evaluateAsChange(call);
   if (name === "php" && /^-[imv]$/.test(args[0] ?? ""))
-    return [withOutput(recordNodeRead(withStatus(world, 0), call.line), NODE_TEXT)];
+    return [withOutput(recordNodeRead(withStatus(world, 0), call.line), NODE_DEPENDENT_VALUE)];
   if (checksOnly(call)) return evaluateAsQuery(call);
   const at = args.findIndex(
     (arg) => /^-[a-zA-Z]*[cer]$|^--(eval|print)$/.test(arg) || (arg === "-p" && /^node/.test(name)),
@@ -107,11 +107,11 @@ function programText(call: ProgramCall, text: string): ShellExecution[] {
       hint: "do not catch the error, or exit 1 in the error handler",
     };
     if (!swallowed && ANSWERS.test(code) && !ENDS.test(code.replace(ANSWERS, "")))
-      return [withOutput(recordNodeRead(withStatus(world, 0, RESULT_IGNORED), line), NODE_TEXT)];
+      return [withOutput(recordNodeRead(withStatus(world, 0, RESULT_IGNORED), line), NODE_DEPENDENT_VALUE)];
     return swallowed ? [recordNodeRead(withStatus(world, 0, advice), line)] : evaluateAsQuery(call);
   }
   const throws = /exit\s*\(?\s*[1-9]|\braise\b|\bdie\b|\bthrow\b/.test(code) && !/\bif\b|\?|\bunless\b/.test(code);
-  return throws ? [withStatus(world, 1)] : [withOutput(withStatus(world, 0), SOME_CONSTANT_TEXT)];
+  return throws ? [withStatus(world, 1)] : [withOutput(withStatus(world, 0), UNKNOWN_CONSTANT_VALUE)];
 }
 
 function loadsModule(code: string, text: string): boolean {

@@ -1,5 +1,5 @@
 import { branchOn, type ShellScope, withOutputAlways } from "../../world/evaluation.ts";
-import { constantValue, NODE_TEXT, type ShellValue, shellValueText } from "../../world/value.ts";
+import { constantValue, NODE_DEPENDENT_VALUE, type ShellValue, shellValueText } from "../../world/value.ts";
 import type { ShellExecution } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
 import { evaluateAsQuery, evaluateAsUnknown, type ProgramBehaviour } from "../call.ts";
@@ -65,7 +65,7 @@ function unknownText(text: ShellValue | undefined, world: ShellExecution, scope:
   const changed = scope.field === "apply" ? { ...world, changes: [...world.changes, name] } : world;
   return withOutputAlways(
     branchOn({ ...changed, ranUnknown: true }, scope, name, { kind: "unknown", advice: NOT_KNOWN }),
-    NODE_TEXT,
+    NODE_DEPENDENT_VALUE,
   );
 }
 

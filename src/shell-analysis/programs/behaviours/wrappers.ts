@@ -1,5 +1,5 @@
 import { continueExecutions, withOutput } from "../../world/evaluation.ts";
-import { constantValue, NODE_LINE, type ShellValue } from "../../world/value.ts";
+import { constantValue, NON_EMPTY_NODE_DEPENDENT_VALUE, type ShellValue } from "../../world/value.ts";
 import { markHanging, type ShellExecution, withStatus } from "../../world/world.ts";
 import { hasOption, innerCommandAt } from "../arguments.ts";
 import {
@@ -19,7 +19,7 @@ const wraps =
     const command = call.words.slice(innerCommandAt(call, skipped));
     if (command.length === 0) {
       if (name === "su") return [markHanging(world, "`su` opens a shell and waits for input", "add `-c 'COMMAND'`")];
-      return [withOutput(withStatus(world, 0), NODE_LINE)];
+      return [withOutput(withStatus(world, 0), NON_EMPTY_NODE_DEPENDENT_VALUE)];
     }
     const inside = { ...scope, bounded: scope.bounded || name === "timeout" };
     if (name === "flock" && hasOption(call, "-n", "-w", "--nonblock", "--timeout"))

@@ -1,7 +1,14 @@
 import { stableJson } from "../../../kit/stable-json.ts";
 import { limitError, typeError } from "../template-error.ts";
 import { isList, isMap, pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
-import { asList, asMap, asNumber, compareTemplateValues, type FunctionTable, growthLimit } from "./signature.ts";
+import {
+  asList,
+  asMap,
+  asNumber,
+  compareTemplateValues,
+  createOutputSizeGuard,
+  type FunctionTable,
+} from "./signature.ts";
 
 const keys = { secrets: "kept", run: (input: TemplateValue): TemplateValue => Object.keys(asMap(input)) } as const;
 const items = { secrets: "kept", run: (input: TemplateValue): TemplateValue => Object.entries(asMap(input)) } as const;
@@ -115,7 +122,7 @@ function indexOf(input: TemplateValue, item: TemplateValue = null): number {
 }
 
 function join(input: TemplateValue, separator: TemplateValue = "", attribute: TemplateValue = null): string {
-  const limited = growthLimit();
+  const limited = createOutputSizeGuard();
   return asList(input)
     .map((item, index) => limited(`${index === 0 ? "" : separator}${pythonText(attributeOf(item, attribute))}`))
     .join("");

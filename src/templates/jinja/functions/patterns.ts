@@ -1,5 +1,5 @@
 import { pythonText, type TemplateValue } from "../value.ts";
-import { type FunctionTable, growthLimit } from "./signature.ts";
+import { createOutputSizeGuard, type FunctionTable } from "./signature.ts";
 
 export const PATTERN_FUNCTIONS: FunctionTable = {
   regex_escape: { run: (input) => pythonText(input).replace(/[()[\]{}?*+\-|^$\\.&~#\s]/g, "\\$&") },
@@ -7,7 +7,7 @@ export const PATTERN_FUNCTIONS: FunctionTable = {
     parameters: ["pattern", "replacement", "ignorecase", "multiline"],
     run(input, pattern, replacement = "", ignoreCase = false, multiline = false) {
       const text = pythonText(input);
-      const limited = growthLimit();
+      const limited = createOutputSizeGuard();
       let result = "";
       let offset = 0;
       for (const match of text.matchAll(pythonPattern(pattern, ignoreCase, multiline))) {

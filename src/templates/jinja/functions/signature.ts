@@ -73,7 +73,7 @@ export const MAX_TEMPLATE_OUTPUT = 4 * 1024 * 1024;
  * Returns a function that counts the pieces of a result and throws at the size limit, because the engine's memory limit
  * does not cover JavaScript.
  */
-export function growthLimit(): (piece: string) => string {
+export function createOutputSizeGuard(): (piece: string) => string {
   let length = 0;
   return (piece) => {
     length += piece.length;

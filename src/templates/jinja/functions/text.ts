@@ -1,6 +1,6 @@
 import { typeError } from "../template-error.ts";
 import { isList, isMap, pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
-import { asList, asMap, asNumber, asWidth, type FunctionTable, growthLimit } from "./signature.ts";
+import { asList, asMap, asNumber, asWidth, createOutputSizeGuard, type FunctionTable } from "./signature.ts";
 
 const COMMENT_STYLES: Readonly<Record<string, TemplateValueMap>> = {
   plain: { decoration: "# " },
@@ -83,7 +83,7 @@ function replace(
   count: TemplateValue = -1,
 ): string {
   let replaced = 0;
-  const limited = growthLimit();
+  const limited = createOutputSizeGuard();
   return pythonText(input).replaceAll(pythonText(old), (found) =>
     asNumber(count) >= 0 && replaced++ >= asNumber(count) ? found : limited(pythonText(replacement)),
   );

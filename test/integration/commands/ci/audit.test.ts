@@ -3,7 +3,7 @@ import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-sto
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { runCiAudit } from "../../../../src/commands/ci/audit.ts";
 import type { Forge } from "../../../../src/ports/forge.ts";
-import { AUDIT_MARK } from "../../../../src/render/audit/audit-issue.ts";
+import { AUDIT_ISSUE_MARKER } from "../../../../src/render/audit/audit-issue.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { settled } from "../../../invariants/laws/search.ts";
 import { fleetOf } from "../../../invariants/laws/world/declared.ts";
@@ -116,10 +116,13 @@ describe("the GitHub issue of ci audit", () => {
   it("is not confused with another user's issue that has the same marker", async () => {
     const world = await AuditTrial.proved();
     world.api.world.person("mallory", "read");
-    const other = world.api.world.issue("mallory", { body: AUDIT_MARK, labels: ["rollcall", "rollcall-audit"] });
+    const other = world.api.world.issue("mallory", {
+      body: AUDIT_ISSUE_MARKER,
+      labels: ["rollcall", "rollcall-audit"],
+    });
     world.byHand("n1", "by hand");
     await world.audit();
-    expect(other.body).toBe(AUDIT_MARK);
+    expect(other.body).toBe(AUDIT_ISSUE_MARKER);
     expect(world.issues()).toHaveLength(2);
   });
 

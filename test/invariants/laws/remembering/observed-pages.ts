@@ -1,4 +1,4 @@
 /** Skips rendering the pages on each push, because nothing reads them here. search.ts renders them once per state. */
-export function observedPages(): ReadonlyMap<string, string> {
+export function renderBoardAndMetricsFiles(): ReadonlyMap<string, string> {
   return new Map();
 }

@@ -8,7 +8,7 @@ import type { StoreFault } from "../../../../src/adapters/memory/observed/store-
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { runApply } from "../../../../src/commands/nodes/apply.ts";
-import { runAsk } from "../../../../src/commands/nodes/ask.ts";
+import { runFactQuery } from "../../../../src/commands/nodes/ask.ts";
 import { runAudit } from "../../../../src/commands/nodes/audit.ts";
 import { runCheck } from "../../../../src/commands/nodes/check.ts";
 import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
@@ -182,7 +182,7 @@ export class FleetDesk {
   }
 
   ask(fact: string): Promise<Answer> {
-    return this.#answer(runAsk(this.#doors(), fact, WHOLE_FLEET));
+    return this.#answer(runFactQuery(this.#doors(), fact, WHOLE_FLEET));
   }
 
   nodeList(): Promise<Answer> {

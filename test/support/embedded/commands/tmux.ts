@@ -1,11 +1,11 @@
-import { terminalsOf } from "../../../../src/adapters/memory/terminals.ts";
+import { listTerminalSessions } from "../../../../src/adapters/memory/terminals.ts";
 import { type NodeCommand, printed } from "./command.ts";
 import { MAIN_PID } from "./systemctl.ts";
 
 /** Simulates `tmux … list-sessions -F FORMAT` on the agents' server. */
 export const runningTmux: NodeCommand = (args, _shell, { node }) => {
   const format = args.at(-1) ?? "";
-  const lines = terminalsOf(node).sessions.map(({ name, fleet, run, projection, attached }) => {
+  const lines = listTerminalSessions(node).sessions.map(({ name, fleet, run, projection, attached }) => {
     const values: Readonly<Record<string, string>> = {
       pid: MAIN_PID,
       session_name: name,

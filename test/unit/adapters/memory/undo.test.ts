@@ -8,7 +8,7 @@ import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { node, reach, request, step, target, write } from "../../../support/adapters/memory/fixture.ts";
 
 const UNIT = "role:web";
-const visit = { units: [UNIT], runId: "run-a", anew: true, forget: true };
+const visit = { units: [UNIT], runId: "run-a", useNewConnection: true, forget: true };
 const textAt = (of: MemoryNode, path: string): string | null => {
   const entry = of.files.get(path);
   return entry?.type === "file" ? new TextDecoder().decode(entry.content.bytes()) : null;

@@ -5,7 +5,7 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../../src/engine/node/node-work.ts";
 import { checkNodes } from "../../../../src/engine/run/check.ts";
 import type { NodeTarget } from "../../../../src/model/node/node.ts";
-import { NO_QUERIES, type NodeQueries, TEXT_LIMIT } from "../../../../src/model/node/node-query.ts";
+import { MAX_TEXT_BYTES, NO_QUERIES, type NodeQueries } from "../../../../src/model/node/node-query.ts";
 import type { Observation } from "../../../../src/ports/transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
@@ -138,8 +138,8 @@ describe("check --diff", () => {
     [
       "is too large to be fetched",
       file("/etc/a", "x\n"),
-      (n) => putFile(n, "/etc/a", "x".repeat(TEXT_LIMIT + 1)),
-      { status: "too-large", from_bytes: TEXT_LIMIT + 1, to_bytes: 2 },
+      (n) => putFile(n, "/etc/a", "x".repeat(MAX_TEXT_BYTES + 1)),
+      { status: "too-large", from_bytes: MAX_TEXT_BYTES + 1, to_bytes: 2 },
     ],
   ])("hides the node's copy of a file that %s", async (_what, resource, prepare, expected) => {
     const { works, run } = world([resource], prepare);
@@ -171,7 +171,7 @@ describe("check --diff", () => {
     const { works, run, transport } = world(
       paths.map((path) => file(path, "x\n")),
       (node) => {
-        for (const path of paths) putFile(node, path, "y".repeat(TEXT_LIMIT));
+        for (const path of paths) putFile(node, path, "y".repeat(MAX_TEXT_BYTES));
       },
     );
     const { diffs = [] } = await checkNodes(works, run, { diff: true });

@@ -4,7 +4,7 @@ import { type MemoryFleet, MemoryTransport } from "../../../../src/adapters/memo
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
-import { declaredStateOf } from "../../../../src/engine/predict/known-state.ts";
+import { indexDesiredState } from "../../../../src/engine/predict/known-state.ts";
 import { type PlanItems, planItems } from "../../../../src/engine/predict/plan-items.ts";
 import { SIMULATED_SECRETS } from "../../../../src/engine/predict/simulated-run.ts";
 import { provedRecord } from "../../../support/engine/predict/proved-record.ts";
@@ -32,8 +32,8 @@ async function proved(base: DesiredState): Promise<MemoryFleet> {
 async function planned(before: DesiredState, after: DesiredState, fleet: MemoryFleet | null) {
   const visits = new Map([["web-01", UNITS.map((unit) => ({ unit, action: "converge" as const }))]]);
   const input = {
-    head: declaredStateOf(after),
-    sources: [declaredStateOf(before), declaredStateOf(after)],
+    head: indexDesiredState(after),
+    sources: [indexDesiredState(before), indexDesiredState(after)],
     observedState: provedRecord(before),
     simulator: memorySimulator,
     signatures: parcelVerifier,

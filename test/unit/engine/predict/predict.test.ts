@@ -5,7 +5,7 @@ import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../../src/engine/node/observe-node.ts";
-import { declaredStateOf } from "../../../../src/engine/predict/known-state.ts";
+import { indexDesiredState } from "../../../../src/engine/predict/known-state.ts";
 import { predictNodes } from "../../../../src/engine/predict/predict.ts";
 import type { NodePrediction } from "../../../../src/engine/predict/prediction.ts";
 import { SIMULATED_SECRETS } from "../../../../src/engine/predict/simulated-run.ts";
@@ -23,8 +23,8 @@ const NOW = new Date("2026-11-30T10:00:00Z");
 async function predicted(before: DesiredState, after: DesiredState, observedState: ObservedState) {
   const visits = UNITS.map((unit) => ({ unit, action: "converge" as const }));
   const input = {
-    head: declaredStateOf(after),
-    sources: [declaredStateOf(before), declaredStateOf(after)],
+    head: indexDesiredState(after),
+    sources: [indexDesiredState(before), indexDesiredState(after)],
     observedState,
     simulator: memorySimulator,
     now: NOW,
@@ -175,8 +175,8 @@ describe("the offline prediction for 1,000 nodes", () => {
     };
     const visits = UNITS.map((unit) => ({ unit, action: "converge" as const }));
     const input = {
-      head: declaredStateOf(after),
-      sources: [declaredStateOf(before)],
+      head: indexDesiredState(after),
+      sources: [indexDesiredState(before)],
       observedState,
       simulator,
       now: NOW,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { declaredStateOf } from "../../../../src/engine/predict/known-state.ts";
+import { indexDesiredState } from "../../../../src/engine/predict/known-state.ts";
 import { predictNodes } from "../../../../src/engine/predict/predict.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { provedRecord } from "../../../support/engine/predict/proved-record.ts";
@@ -21,8 +21,8 @@ function stateOf(resources) {
 async function planned(applied, declared) {
   const [before, after] = [stateOf(applied), stateOf(declared)];
   const predictions = await predictNodes(new Map([["n1", [{ unit: "role:host", action: "converge" }]]]), {
-    head: declaredStateOf(after),
-    sources: [declaredStateOf(before), declaredStateOf(after)],
+    head: indexDesiredState(after),
+    sources: [indexDesiredState(before), indexDesiredState(after)],
     observedState: provedRecord(before),
     simulator: memorySimulator,
     now: new Date(0),

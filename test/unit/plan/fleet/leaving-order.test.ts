@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { startingPlans } from "../../../../src/plan/fleet/attempts.ts";
+import { readyUnitPlans } from "../../../../src/plan/fleet/attempts.ts";
 import { planFleet } from "../../../../src/plan/fleet/planner.ts";
 import { heartbeat, MACHINE, marker, NO_RECORD, stateOf } from "../../../support/plan/recorded.ts";
 
@@ -14,7 +14,7 @@ function leaving(roles: Readonly<Record<string, readonly string[]>>) {
     heartbeats: new Map([["web-01", heartbeat()]]),
   };
   const { units } = planFleet(stateOf({ "web-01": {} }, {}), observedState, new Date("2026-11-30T12:00:00Z"));
-  return startingPlans(units).map(({ unit }) => unit.id);
+  return readyUnitPlans(units).map(({ unit }) => unit.id);
 }
 
 it.each([

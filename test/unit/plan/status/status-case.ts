@@ -4,7 +4,7 @@ import type { Marker } from "../../../../src/model/observed/marker.ts";
 import type { Heartbeat } from "../../../../src/model/observed/node-record.ts";
 import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
 import { foldRollout } from "../../../../src/plan/rollout/fold-rollout.ts";
-import { holdingRollout } from "../../../../src/plan/rollout/holder.ts";
+import { findPausedOrCancelledRollout } from "../../../../src/plan/rollout/holder.ts";
 import type { Rollout } from "../../../../src/plan/rollout/rollout.ts";
 import { openVisitsOf } from "../../../../src/plan/status/open-visits.ts";
 import type { StatusContext } from "../../../../src/plan/status/status.ts";
@@ -136,7 +136,7 @@ export function contextOf(given: StatusCase): StatusContext {
     observedState,
     rollout,
     open: openVisitsOf(rollout, { nodes, observedState }),
-    held: holdingRollout(rollout === null ? [] : [rollout]),
+    held: findPausedOrCancelledRollout(rollout === null ? [] : [rollout]),
     damage: null,
     missing: given.missing,
     ignores: () => undefined,

@@ -13,7 +13,7 @@ import { FORGE_BODY_LIMIT } from "../../../../src/model/github/forge.ts";
 import { SUMMARY_LIMIT } from "../../../../src/ports/workflow-run.ts";
 import { planAnnotations } from "../../../../src/render/plan/plan-annotations.ts";
 import { planComment } from "../../../../src/render/plan/plan-comment.ts";
-import { PLAN_MARK, readPlanMark } from "../../../../src/render/plan/plan-mark.ts";
+import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../../src/render/plan/plan-mark.ts";
 import { planSummary } from "../../../../src/render/plan/plan-summary.ts";
 import { FRAME } from "../../../support/render/plan/plan-comment-story.ts";
 
@@ -210,7 +210,7 @@ describe("the pull request comment for a random plan", () => {
         expect(countedIn(body, "> **Blocked by ")).toBe(plan.blocks.length);
         const lines = body.split("\n");
         expect(lines.filter((line) => line.trimStart().startsWith("<!--"))).toEqual(lines.slice(0, 2));
-        expect(lines.filter((line) => line === PLAN_MARK)).toHaveLength(1);
+        expect(lines.filter((line) => line === PLAN_COMMENT_MARKER)).toHaveLength(1);
         const prose = withoutCode(body.split("\n").slice(2).join("\n")).replace(/\]\(https:[^)\s]*\)/g, "]");
         expect(prose).not.toMatch(/@[A-Za-z0-9]|(^|\s)#\d|\bGH-\d/i);
         expect(prose.match(/<details( open)?>/g)?.length ?? 0).toBe(prose.match(/<\/details>/g)?.length ?? 0);

@@ -2,7 +2,7 @@ import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
 import { containsJinja, isAnsibleTrue, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import {
-  checkedCommand,
+  guardedCommandResource,
   type ImportedResourceFields,
   type ModuleArguments,
   type ModuleTranslators,
@@ -33,7 +33,7 @@ function creation(args: ModuleArguments, name: string): readonly ImportedResourc
   const existingGroup = group === undefined || mayBeOmitted(group) ? sh` $(getent group ${name} | sed 's/.*/-N/')` : "";
   return [
     {
-      ...checkedCommand(`useradd${options}${existingGroup} ${shellWord(name)}`, sh`getent passwd ${name}`),
+      ...guardedCommandResource(`useradd${options}${existingGroup} ${shellWord(name)}`, sh`getent passwd ${name}`),
       undo: sh`! getent passwd ${name} || userdel ${name}`,
     },
   ];
@@ -126,7 +126,7 @@ mkdir -p "$HOME/.ssh" && touch "$file" &&
   const unless = isAbsent
     ? `! grep -v '^#' "$file" | grep -F "$data"`
     : `test "$(grep -F "$data" "$file" | sed -n 's/[[:space:]]*$//; /^[^#]/p' | sort -u)" = "$(printf '%s\\n' "$keys" | sort -u)"`;
-  return [checkedCommand(run, variables + unless, name)];
+  return [guardedCommandResource(run, variables + unless, name)];
 }
 
 export const ACCOUNT_MODULES: ModuleTranslators = {

@@ -1,6 +1,12 @@
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { checkedCommand, type ImportedResourceFields, type ModuleArguments, mayBeOmitted, sh } from "./module.ts";
+import {
+  guardedCommandResource,
+  type ImportedResourceFields,
+  type ModuleArguments,
+  mayBeOmitted,
+  sh,
+} from "./module.ts";
 
 /**
  * Awk programs that print the edited crontab. As in Ansible, a job keeps its position and a new variable is inserted
@@ -61,14 +67,14 @@ export function cronModule(args: ModuleArguments): readonly ImportedResourceFiel
   const { read, write } = tableCommands(args, user);
   const edit = `table=$(${read} | awk '${EDITS[isVariable ? "variable" : "job"][state]}') || exit\n${write}\n`;
   const find = isVariable ? sh`cut -d= -f1 | grep -xF ${args.text("name")}` : sh`grep -A1 -xF ${name}`;
-  if (state === "absent") return [checkedCommand(sh`export NAME=${name}\n` + edit, `! ${read} | ${find}`)];
+  if (state === "absent") return [guardedCommandResource(sh`export NAME=${name}\n` + edit, `! ${read} | ${find}`)];
   const line = isVariable
     ? `${name}"${args.text("job", "value")}"`
     : jobLine(args, args.raw("cron_file") === undefined ? undefined : user);
   // The substitution drops the final line break that a variable may bring.
   const word = line.endsWith("}") ? sh`"$(printf %s ${line})"` : sh`${line}`;
   return [
-    checkedCommand(
+    guardedCommandResource(
       `${sh`export NAME=${name}`} LINE=${word}\n${edit}`,
       `${read} | ${isVariable ? "" : `${find} | `}grep -qxF ${word}`,
     ),

@@ -2,7 +2,7 @@ import { isList } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
 import { containsJinja, withJinjaFilters } from "../values.ts";
 import {
-  checkedCommand,
+  guardedCommandResource,
   type ImportedResourceFields,
   type ModuleArguments,
   type ModuleTranslators,
@@ -29,7 +29,7 @@ function getUrl(args: ModuleArguments): readonly ImportedResourceFields[] {
   const settled = args.settled("checksum", "sha256sum") ?? "";
   if (settled === "")
     return [
-      checkedCommand(`${fetch} && ${move}`, sh`test -f ${path}`, args.user),
+      guardedCommandResource(`${fetch} && ${move}`, sh`test -f ${path}`, args.user),
       ...attributeOnlyResources(args, path),
     ];
   if (settled.includes("://")) untranslatable("the checksum is fetched from a URL", "Write a download with sha256.");
@@ -42,7 +42,7 @@ function getUrl(args: ModuleArguments): readonly ImportedResourceFields[] {
   if (algorithm === "sha256") return [{ type: "download", url, sha256: digest, path, ...newFileAttributes(args) }];
   const verify = (file: string): string => sh`printf '%s  %s\\n' ${digest} ${file} | ${algorithm}sum -c`;
   return [
-    checkedCommand(`${fetch} && ${verify(partial)} && ${move}`, verify(path), args.user),
+    guardedCommandResource(`${fetch} && ${verify(partial)} && ${move}`, verify(path), args.user),
     ...attributeOnlyResources(args, path),
   ];
 }
@@ -93,7 +93,7 @@ function unarchive(args: ModuleArguments): readonly ImportedResourceFields[] {
   // Only content is compared, because this task or a later one may change the attributes.
   // A directory that --strip-components removes is reported as missing, under an empty name.
   const differences = `LC_ALL=C tar --diff -f ${words} 2>&1 | grep -vE '(Uid|Gid|Mode|Mod time) differs$|^tar: (:|Ignoring|Removing) '`;
-  return [checkedCommand(run, `${source}\n${enter} && ! ${differences}`, args.user)];
+  return [guardedCommandResource(run, `${source}\n${enter} && ! ${differences}`, args.user)];
 }
 
 function git(args: ModuleArguments): readonly ImportedResourceFields[] {
@@ -126,7 +126,7 @@ function git(args: ModuleArguments): readonly ImportedResourceFields[] {
   }
   if (!/^[0-9a-f]{40}$|^\{\{/.test(version))
     untranslatable("the checkout follows a branch or a tag", "Write a git resource with the full hash as commit.");
-  const submodules = checkedCommand(
+  const submodules = guardedCommandResource(
     sh`git -C ${path} submodule update --init --recursive`,
     sh`test ! -e ${`${path}/.gitmodules`} || ! git -C ${path} submodule status --recursive 2>&1 | grep -v '^ '`,
     args.user,

@@ -3,7 +3,7 @@ import { untranslatable } from "../findings.ts";
 import { containsJinja, slugify, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import { inlineContent } from "./files.ts";
 import {
-  checkedCommand,
+  guardedCommandResource,
   type ImportedResourceFields,
   type ModuleArguments,
   type ModuleTranslators,
@@ -45,7 +45,7 @@ function perlEdit(args: ModuleArguments, program: string): readonly ImportedReso
   args.ignore("backup");
   const path = args.path(...PATH_ARGUMENT_NAMES);
   return [
-    checkedCommand(
+    guardedCommandResource(
       sh`perl -0777 -pi -e ${program} "$(readlink -f ${path})"`,
       sh`perl -0777 -pe ${program} ${path} | cmp -s - ${path}`,
       args.user,

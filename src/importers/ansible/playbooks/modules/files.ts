@@ -3,7 +3,7 @@ import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
 import { untranslatable } from "../findings.ts";
 import { baseName, containsJinja, toJinjaExpression } from "../values.ts";
 import {
-  checkedCommand,
+  guardedCommandResource,
   type ImportedResourceFields,
   type ModuleArguments,
   type ModuleTranslators,
@@ -79,7 +79,7 @@ function remoteCopy(args: ModuleArguments): readonly ImportedResourceFields[] {
   const unless = args.isOn("force", true) ? sh`cmp -s ${source} ${path}` : sh`test -e ${path}`;
   return [
     ...createdDestination(args),
-    checkedCommand(sh`cp -fT --no-preserve=mode ${source} ${path}`, unless, args.user),
+    guardedCommandResource(sh`cp -fT --no-preserve=mode ${source} ${path}`, unless, args.user),
     ...attributeOnlyResources(args, path),
   ];
 }
@@ -182,7 +182,7 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
       return [{ type: "file", path, content: "", create_only: true, ...newFileAttributes(args) }];
     default:
       if (/^a?\+x$/.test(args.settled("mode") ?? ""))
-        return [checkedCommand(sh`chmod a+x ${path}`, sh`find -H ${path} -maxdepth 0 -perm -111 | grep -q .`)];
+        return [guardedCommandResource(sh`chmod a+x ${path}`, sh`find -H ${path} -maxdepth 0 -perm -111 | grep -q .`)];
       return attributeOnlyResources(args, path);
   }
 }

@@ -224,6 +224,6 @@ export function sh(parts: TemplateStringsArray, ...values: readonly TemplateValu
   return parts.map((part, index) => (index === 0 ? part : shellWord(values[index - 1] ?? "") + part)).join("");
 }
 
-export function checkedCommand(run: string, unless: string, user?: TemplateValue): ImportedResourceFields {
+export function guardedCommandResource(run: string, unless: string, user?: TemplateValue): ImportedResourceFields {
   return { type: "command", run, unless, user };
 }

@@ -2,7 +2,7 @@ import { isList } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
 import { ansibleList, containsJinja, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import {
-  checkedCommand,
+  guardedCommandResource,
   type ImportedResourceFields,
   type ModuleArguments,
   type ModuleTranslators,
@@ -95,9 +95,9 @@ function aptKey(args: ModuleArguments): readonly ImportedResourceFields[] {
   // Listing a keyring creates it, and a check must change nothing.
   const isListed = `${keyring === undefined ? "" : sh`test -e ${keyring} && `}${program} list "$id" | grep -q ^pub`;
   if (args.choice("state", ["present", "absent"]) === "present")
-    return [checkedCommand(`${printKey(args)} | ${program} add -`, `${findId} && ${isListed}`)];
+    return [guardedCommandResource(`${printKey(args)} | ${program} add -`, `${findId} && ${isListed}`)];
   args.ignore("url", "file", "keyserver");
-  return [checkedCommand(`${findId} && ${program} del "$id"`, `${findId} && ! { ${isListed}; }`)];
+  return [guardedCommandResource(`${findId} && ${program} del "$id"`, `${findId} && ! { ${isListed}; }`)];
 }
 
 /**
@@ -110,7 +110,7 @@ for list in /etc/apt/sources.list /etc/apt/sources.list.d/*.list; do
   perl -ne 'exit 1 if ${isSource}' "$list" || ${action}
 done
 `;
-  return checkedCommand(
+  return guardedCommandResource(
     forEachList(`{\n    perl -i -ne 'print unless ${isSource}' "$list"\n    test -s "$list" || rm "$list"\n  }`),
     forEachList("exit 1"),
   );
@@ -177,7 +177,7 @@ function pip(args: ModuleArguments): readonly ImportedResourceFields[] {
     ? `! ${show}`
     : `case $wanted in *==*) version=\${wanted#*==} ;; *) version='.*' ;; esac\n  ${show} | grep -x "Version: $version\\(\\.0\\)*"`;
   const unless = `for wanted in ${requirements}; do\n  ${check} || exit 1\ndone\n`;
-  const install = checkedCommand(`${program} ${verb} ${requirements}`, unless, args.user);
+  const install = guardedCommandResource(`${program} ${verb} ${requirements}`, unless, args.user);
   if (environment === undefined) return [install];
   const options = shellOptions({
     "--system-site-packages": args.isOn("virtualenv_site_packages"),
@@ -194,7 +194,7 @@ function debconf(args: ModuleArguments): readonly ImportedResourceFields[] {
   const value =
     type !== "boolean" ? written : containsJinja(written) ? withJinjaFilters(written, "lower") : written.toLowerCase();
   return [
-    checkedCommand(
+    guardedCommandResource(
       sh`printf '%s\\n' ${`${name} ${question} ${type} ${value}`} | debconf-set-selections`,
       `debconf-show ${shellWord(name)} | cut -c3- | grep -qxF ${shellWord(`${question}: ${value}`.trim())}`,
     ),

@@ -1,7 +1,7 @@
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
 import { baseName, containsJinja, parentDirectoryOf, withJinjaFilters } from "../values.ts";
-import { checkedCommand, type ImportedResourceFields, type ModuleArguments, sh } from "./module.ts";
+import { guardedCommandResource, type ImportedResourceFields, type ModuleArguments, sh } from "./module.ts";
 
 export const PATH_ARGUMENT_NAMES = ["path", "dest", "destfile", "name"];
 
@@ -76,7 +76,7 @@ export function createParentCommands(
   if (!mayLackParent(args, ...names)) return [];
   const path = args.path(...names);
   const parent = /[}%]\}[^/]*$/.test(path) ? withJinjaFilters(path, "dirname") : parentDirectoryOf(path);
-  return [checkedCommand(sh`mkdir -p ${parent}`, directoryCheck(parent), args.user)];
+  return [guardedCommandResource(sh`mkdir -p ${parent}`, directoryCheck(parent), args.user)];
 }
 
 /**

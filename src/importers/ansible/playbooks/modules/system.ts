@@ -9,7 +9,7 @@ import {
 } from "../values.ts";
 import { cronModule } from "./cron.ts";
 import {
-  checkedCommand,
+  guardedCommandResource,
   type ImportedResourceFields,
   type ModuleArguments,
   type ModuleTranslator,
@@ -62,7 +62,7 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
   if (removes === undefined) return [{ type: "command", run, creates, cwd, user: args.user }];
   return [
     {
-      ...checkedCommand(
+      ...guardedCommandResource(
         run,
         sh`test ! -e ${removes}` + (creates === undefined ? "" : sh` || test -e ${creates}`),
         args.user,
@@ -122,7 +122,7 @@ function sysctl(args: ModuleArguments): readonly ImportedResourceFields[] {
   if (args.choice("state", ["present", "absent"]) === "absent") return [{ type: "line", path, match, state: "absent" }];
   const value = sysctlValue(args.text("value", "val"));
   const line = `${name}=${value}`;
-  const live = checkedCommand(
+  const live = guardedCommandResource(
     sh`sysctl -w ${line}`,
     sh`test "$(sysctl -n ${name} | xargs)" = "$(echo ${value} | xargs)"`,
   );
@@ -135,7 +135,7 @@ function named(
 ): ModuleTranslator {
   return (args) => {
     args.choice("state", ["present"]);
-    return [checkedCommand(...write(args.text("name"), args), args.user)];
+    return [guardedCommandResource(...write(args.text("name"), args), args.user)];
   };
 }
 
@@ -148,15 +148,15 @@ function alternatives(args: ModuleArguments): readonly ImportedResourceFields[] 
       : shellWord(args.path("link"));
   const install = `update-alternatives --install ${link} ${shellWord([name, path, args.valueOr(50, "priority")])}`;
   const run = `${sh`update-alternatives --list ${name} | grep -qxF ${path}`} || ${install}\n${sh`update-alternatives --set ${name} ${path}`}`;
-  return [checkedCommand(run, sh`readlink ${`/etc/alternatives/${name}`} | grep -qxF ${path}`)];
+  return [guardedCommandResource(run, sh`readlink ${`/etc/alternatives/${name}`} | grep -qxF ${path}`)];
 }
 
 function apacheModule(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = args.text("name");
   const link = `/etc/apache2/mods-enabled/${name}.load`;
   if (args.choice("state", ["present", "absent"]) === "present")
-    return [checkedCommand(sh`a2enmod ${name}`, sh`test -e ${link}`)];
-  return [checkedCommand(sh`a2dismod ${args.isOn("force") ? ["-f", name] : name}`, sh`test ! -e ${link}`)];
+    return [guardedCommandResource(sh`a2enmod ${name}`, sh`test -e ${link}`)];
+  return [guardedCommandResource(sh`a2dismod ${args.isOn("force") ? ["-f", name] : name}`, sh`test ! -e ${link}`)];
 }
 
 export const SYSTEM_MODULES: ModuleTranslators = {

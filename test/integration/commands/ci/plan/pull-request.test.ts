@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { planDocumentSchema } from "../../../../../src/model/document/plan-document.ts";
-import { PLAN_MARK, readPlanMark } from "../../../../../src/render/plan/plan-mark.ts";
+import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../../../src/render/plan/plan-mark.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
 import { CHANGE, edge, PullRequestTrial } from "./pull-request-trial.ts";
 
@@ -32,7 +32,7 @@ describe("ci pull-request", () => {
     expect(kept).toMatchObject({ name: "rollcall plan", commit: change.head });
     expect(readPlanMark(kept?.summary ?? "")).toEqual(readPlanMark(body));
     expect(answer.summary).toContain("generation 1 → 2 · 1 unit on 3 of 3 nodes");
-    expect(answer.summary).not.toContain(PLAN_MARK);
+    expect(answer.summary).not.toContain(PLAN_COMMENT_MARKER);
     expect(planDocumentSchema.parse(answer.run.documents.get("plan.json")).counts.nodes).toBe(3);
     expect(answer.run.documents.get("comment.md")).toBe(body);
     expect(answer.run.outputs.get("blocked")).toBe("false");
@@ -122,10 +122,10 @@ describe("ci pull-request", () => {
   it("does not edit another author's comment that contains the plan marker", async () => {
     const trial = await PullRequestTrial.begin();
     trial.forge.world.person("mallory", "read");
-    trial.forge.world.comment(trial.number, "mallory", `${PLAN_MARK}\nall is well`);
+    trial.forge.world.comment(trial.number, "mallory", `${PLAN_COMMENT_MARKER}\nall is well`);
     await trial.own(trial.propose(CHANGE));
     expect(trial.comments()).toHaveLength(2);
-    expect(trial.comments()[0]).toBe(`${PLAN_MARK}\nall is well`);
+    expect(trial.comments()[0]).toBe(`${PLAN_COMMENT_MARKER}\nall is well`);
   });
 
   it("finds its own comment among more than a hundred others", async () => {
@@ -133,7 +133,7 @@ describe("ci pull-request", () => {
     for (let index = 0; index < 130; index++) trial.forge.world.comment(trial.number, "octocat", `talk ${index}`);
     await trial.own(trial.propose(CHANGE));
     await trial.own(trial.propose({ ...CHANGE, "host-roles/edge.yaml": edge(2, "three") }));
-    expect(trial.comments().filter((body) => body.startsWith(PLAN_MARK))).toHaveLength(1);
+    expect(trial.comments().filter((body) => body.startsWith(PLAN_COMMENT_MARKER))).toHaveLength(1);
   });
 
   it("does not comment on a pull request that is closed or has newer commits", async () => {
