@@ -11,7 +11,7 @@ import { stripVTControlCharacters } from "node:util";
 
 process.chdir(new URL("..", import.meta.url).pathname);
 const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
-/** The compiler that is ten times as fast; the other one is there for its programming interface. */
+/** The native compiler, which is ten times as fast. The `typescript` package is installed only for its API. */
 const TSC = "node_modules/typescript-native/bin/tsc";
 const QUICK = ["build", "guards", "unit", "integration"];
 const STAGES = [...QUICK, "invariants", "browser", "fleet", "slow"];
@@ -28,7 +28,7 @@ const minutes = 60_000;
 const results = [];
 /** @type {{ path: string, seconds: number, cpu: number }[]} */
 const files = [];
-/** By their full names and with their reasons, for whoever sees only the end of the output. */
+/** The failed tests with their full names and reasons, repeated at the end of the output. */
 const failures = [];
 const missing = [];
 let countedCpu = 0;
@@ -40,7 +40,7 @@ await stage("build", () =>
     guard("build of the action", "node", ["build.mjs", "--action", action]),
   ]),
 );
-// Else test/support/workflows/built-action.ts builds it.
+// Otherwise test/support/workflows/built-action.ts builds it.
 if (existsSync(action)) process.env.ROLLCALL_TEST_ACTION = action;
 const obstacle = wanted.includes("fleet") || wanted.includes("slow") ? await fleetObstacle() : null;
 // Stages that mostly wait run beside stages that mostly compute, so that no core is idle.
@@ -70,7 +70,7 @@ function bin(name) {
 }
 
 async function guards() {
-  // On one core, and with its garbage left lying, it takes little more than half of the CPU.
+  // With one thread and less garbage collection, the compiler needs about half the CPU time.
   const types = (...more) => [[TSC, "--noEmit", "--singleThreaded", ...more], { GOGC: "off" }];
   await guard("tsc", "node", ...types());
   await guard("tsc (pure part)", "node", ...types("-p", "tsconfig.pure.json"));
@@ -78,7 +78,7 @@ async function guards() {
   await guard("knip", bin("knip"), ["--no-progress"]);
 }
 
-/** A check that passes or fails as a whole: silent when it passes, one failure when not. */
+/** Runs a check that passes or fails as a whole. Its output is shown only if it fails. */
 async function guard(name, command, args, env = {}) {
   const begun = performance.now();
   const { code, output, cpu } = await execute(command, args, { capture: true, timeout: 10 * minutes, env });
@@ -89,7 +89,7 @@ async function guard(name, command, args, env = {}) {
   record({ name, begun, cpu, passed: 0, failed: code === 0 ? 0 : 1, skipped: 0 });
 }
 
-/** One project of vitest.config.ts, counted from its JSON report. */
+/** Runs one project of vitest.config.ts, and counts its tests from the JSON report. */
 async function vitest(project, { timeout = 45 * minutes } = {}) {
   const begun = performance.now();
   const folder = join(reports, project);
@@ -105,7 +105,7 @@ async function vitest(project, { timeout = 45 * minutes } = {}) {
   record({ name: project, begun, cpu: cpu + ofFleets, ...count(report, code, costs) });
 }
 
-/** What test/support/cpu.ts left. The processes of real nodes are no children of the tests, so that theirs is told apart. */
+/** Reads the CPU times that test/support/cpu.ts wrote. Real nodes are counted separately, as they are not child processes. */
 function costsOf(log) {
   const lines = existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : [];
   return new Map(lines.map((line) => JSON.parse(line)).map(({ path, ...cost }) => [path, cost]));
@@ -129,7 +129,7 @@ function count(report, code, costs) {
   failures.push(...failed);
   const skipped = numPendingTests + numTodoTests;
   if (passed + failed.length === 0) return nothing;
-  // What vitest holds against the run beyond its tests (an unhandled error), and in CI a test left out, fail it too.
+  // An unhandled error also fails the stage, as does a skipped test in strict mode.
   const unsaid = failed.length === 0 && (code !== 0 || (isStrict && skipped > 0)) ? 1 : 0;
   return { passed, failed: failed.length + unsaid, skipped };
 }
@@ -139,7 +139,7 @@ function failedTests({ name, status, assertionResults }) {
   const tests = assertionResults
     .filter((test) => test.status === "failed")
     .map(({ fullName, failureMessages }) => `${file}: ${fullName}${reasonOf(failureMessages)}`);
-  // A file that could not even be loaded has no failed test, and is a failure.
+  // A file that could not be loaded counts as a failure, although it has no failed test.
   return tests.length === 0 && status === "failed" ? [file] : tests;
 }
 
@@ -156,27 +156,27 @@ async function slowSuites() {
   notRun("slow", `test/slow (real services, other systems and other tools) ${obstacle}`);
 }
 
-/** Its first lines; the stage has told the rest. */
+/** Keeps only the first lines of a failure, because the stage has already printed all of it. */
 function reasonOf(messages) {
   const lines = stripVTControlCharacters(messages.join("\n")).split("\n");
   const ours = lines.filter((line) => !line.includes("node_modules/")).slice(0, 20);
   return ours.map((line) => `\n    ${line.slice(0, 300)}`).join("");
 }
 
-/** The board's page, as people see it. */
+/** Tests the HTML board in a browser. */
 async function browser() {
   const found = await execute("bash", ["test/browser/chromium.sh"], { capture: true, timeout: 10 * minutes });
   if (found.code === 0) return vitest("browser");
   notRun("browser", `the page in a real browser (test/browser) ${found.output.trim().split("\n").at(-1)}`);
 }
 
-/** Said at the end; in CI it is a failure. */
+/** Notes a stage that could not run, for the summary. In strict mode it is a failure. */
 function notRun(name, what) {
   missing.push(`${what}; CI runs it`);
   if (isStrict) record({ name, begun: performance.now(), cpu: 0, passed: 0, failed: 1, skipped: 0 });
 }
 
-/** Why this machine cannot boot the real fleet; null when it can. */
+/** Returns why this machine cannot boot real nodes, or null if it can. */
 async function fleetObstacle() {
   if (process.platform !== "linux") return `needs Linux, this is ${process.platform}`;
   if (!existsSync("/etc/debian_version")) return "needs Debian or a relative of it, for apt-get and dpkg";
@@ -238,7 +238,7 @@ function execute(command, args, { capture = false, timeout = minutes, env = {} }
   });
 }
 
-/** CPU seconds of the children that ended since the last call, with theirs. Linux tells them, other systems give 0. */
+/** Returns the CPU seconds of all descendants that ended since the last call. It returns 0 except on Linux. */
 function newCpu() {
   if (!existsSync("/proc/self/stat")) return 0;
   // proc(5): cutime and cstime, the 14th and 15th after the name, in hundredths.
