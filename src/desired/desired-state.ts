@@ -13,7 +13,7 @@ import type { Profile } from "./schema/profile.ts";
 /** The validated contents of a fleet repository, as `loadDesired` returns them when there are no errors. */
 export interface DesiredState {
   /** The places where templates misread a value such as `1.5` or `null`, if there are any. */
-  readonly ambiguousUses?: readonly AmbiguousUse[];
+  readonly ambiguousUses?: readonly AmbiguousVariableUse[];
   readonly fleet: Fleet;
   /** The nodes, sorted by name. */
   readonly nodes: readonly Node[];
@@ -176,7 +176,7 @@ export interface RoleRollout extends Partial<Fleet["rollout"]> {
 }
 
 /** A place where a template treats a variable as text, although it is written like a number, a boolean or none. */
-export interface AmbiguousUse {
+export interface AmbiguousVariableUse {
   /** Identifies the use across commits. It changes with the role's version and with the operands. */
   readonly key: string;
   readonly warning: Diagnostic;

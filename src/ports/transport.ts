@@ -36,12 +36,12 @@ export type HostAddress = Pick<NodeTarget, "name" | "address" | "port">;
 
 /** Sends queries and operations to nodes. Each call is one round trip, and connections stay open until `close`. */
 export interface Transport {
-  /** Reads facts from a node. With `patience`, it polls until the node has rebooted or responds. */
+  /** Reads facts from a node. With `waitCondition`, it polls until the node has rebooted or responds. */
   observe(target: NodeTarget, queries: NodeQueries, waitCondition?: WaitCondition): Promise<Observation>;
   /** Runs steps on a node. `onStep` is called as steps begin, may miss some, and is never called after the result. */
   change(target: NodeTarget, request: ChangeRequest, onStep: (index: number) => void): Promise<ChangeResult>;
   /** Confirms a change so that the node keeps it. `late` means that the node had already rolled back automatically. */
-  confirm(target: NodeTarget, visit: ConfirmedVisit): Promise<Confirmation>;
+  confirm(target: NodeTarget, visit: ConfirmedVisit): Promise<ConfirmChangeResult>;
   /**
    * Returns true if both nodes share a known host key. Other identifiers are not trusted, because they can be copied.
    */
@@ -53,4 +53,4 @@ export type WaitCondition =
   /** Waits up to ten minutes for the node to report a boot ID other than `bootId`. */
   { readonly until: "booted"; readonly bootId: string } | { readonly until: "answered"; readonly withinMs: number };
 
-export type Confirmation = { readonly kind: "confirmed" } | { readonly kind: "late" } | NodeFailure;
+export type ConfirmChangeResult = { readonly kind: "confirmed" } | { readonly kind: "late" } | NodeFailure;

@@ -1,7 +1,7 @@
 import type { AnalysedStep } from "./analyze-shell-step.ts";
 import { type CollectedReferences, noReferences } from "./references/found.ts";
 import { powerShellReferences } from "./references/powershell-references.ts";
-import { shellReferences } from "./references/shell-references.ts";
+import { collectShellReferences } from "./references/shell-references.ts";
 
 /** The external files and programs that a step uses. Each list is sorted and has no duplicates. */
 export interface StepReferences {
@@ -21,7 +21,7 @@ export interface StepReferences {
 export function referencesOf({ text, shell }: AnalysedStep): StepReferences {
   const found = noReferences();
   if (shell === "powershell") powerShellReferences(text, found);
-  else shellReferences(text, shell, found);
+  else collectShellReferences(text, shell, found);
   return {
     payload: sorted(found.payload),
     relative: sorted(found.relative),

@@ -5,7 +5,7 @@ import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import type {
   ChangeResult,
-  Confirmation,
+  ConfirmChangeResult,
   HostAddress,
   NodeFailure,
   Observation,
@@ -95,7 +95,7 @@ export class MemoryTransport implements Transport {
     return { kind: "changed", steps: run.steps, undo: run.undo, facts: factsAfterWait(node, request) };
   }
 
-  async confirm(target: NodeTarget, { units, runId, forget }: ConfirmedVisit): Promise<Confirmation> {
+  async confirm(target: NodeTarget, { units, runId, forget }: ConfirmedVisit): Promise<ConfirmChangeResult> {
     const contact = await this.#contact(target, "confirm");
     if ("kind" in contact) return contact;
     const { undone, undo, fence } = contact.node;

@@ -9,7 +9,7 @@ import { CHECK_TIMEOUT_SECONDS, NO_QUERIES, type NodeQueries } from "../../model
 import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import type {
   ChangeResult,
-  Confirmation,
+  ConfirmChangeResult,
   NodeFailure,
   Observation,
   Transport,
@@ -61,7 +61,7 @@ export async function sshTransport(options: ConnectionOptions): Promise<Transpor
  */
 function skipLateNodes() {
   const late = new Map<string, NodeFailure>();
-  return async <Answer extends Observation | ChangeResult | Confirmation>(
+  return async <Answer extends Observation | ChangeResult | ConfirmChangeResult>(
     { name }: NodeTarget,
     call: () => Promise<Answer>,
   ): Promise<Answer | NodeFailure> => {
@@ -221,7 +221,7 @@ async function change(
   );
 }
 
-async function confirm(pool: ConnectionPool, target: NodeTarget, visit: ConfirmedVisit): Promise<Confirmation> {
+async function confirm(pool: ConnectionPool, target: NodeTarget, visit: ConfirmedVisit): Promise<ConfirmChangeResult> {
   const scriptOf = (setting: { readonly boundary: string }) => confirmScript(visit, setting);
   const answer = await runWithoutSteps(pool, target, NO_QUERIES, scriptOf, visit.useNewConnection);
   if ("kind" in answer) return answer;

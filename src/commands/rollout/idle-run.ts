@@ -16,7 +16,7 @@ class SomethingIsDue extends Error {}
  * Tries `work` without taking the lock or pushing, since most runs have nothing to do. Returns null, having changed
  * nothing, if real work is due.
  */
-export async function tryIdleRun<Answer>(
+export async function runIfNothingIsDue<Answer>(
   store: ObservedStore,
   run: RunContext,
   work: (ports: IdleRunPorts) => Promise<Answer>,

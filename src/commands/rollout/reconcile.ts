@@ -2,7 +2,7 @@ import { refuseCopiedFleet } from "../copied-fleet.ts";
 import { loadMergedState } from "../merged-state.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withFleetLock } from "../under-lock.ts";
-import { tryIdleRun } from "./idle-run.ts";
+import { runIfNothingIsDue } from "./idle-run.ts";
 import type { MergeHooks, ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 import { type LockedRun, runMerge } from "./run-merge.ts";
 
@@ -53,7 +53,7 @@ function tryWithoutLock(
   options: ReconcileOptions,
   { merged, store, run, repositoryStatus }: Omit<LockedRun, "lock" | "tookOver">,
 ): Promise<CommandResult | null> {
-  return tryIdleRun(store, run, (readOnly) => {
+  return runIfNothingIsDue(store, run, (readOnly) => {
     const { observer } = ports;
     const idleObserver: MergeHooks | undefined = observer && {
       isIncremented: readOnly.somethingIsDue,

@@ -6,8 +6,8 @@ import {
   type ClaimOrDecline,
   claimUnit,
   forgetAdoption,
-  markDown,
-  markUp,
+  markNodeDown,
+  markNodeUp,
   withdrawStatement,
 } from "../../desired/edit/node-statements.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
@@ -62,7 +62,7 @@ export async function runNodeDown(editor: DesiredEditor, edit: DownEdit): Promis
   const { name, by, at, generation } = edit;
   const [reason, recheck] = [edit.reason.trim(), edit.recheck.trim()];
   if (reason === "") return refused(DOWN_REASON, EXIT.usage);
-  return runEdit(editor, { generation }, markDown(name, { reason, recheck, by, at }));
+  return runEdit(editor, { generation }, markNodeDown(name, { reason, recheck, by, at }));
 }
 
 /** Runs `node up`, which removes the node's down mark if it has one. */
@@ -70,7 +70,7 @@ export async function runNodeUp(
   editor: DesiredEditor,
   { name, generation }: { readonly name: string; readonly generation: number | null },
 ): Promise<CommandResult> {
-  return runEdit(editor, { generation }, markUp(name));
+  return runEdit(editor, { generation }, markNodeUp(name));
 }
 
 interface AdoptEdit extends Authorship {

@@ -77,7 +77,7 @@ export function withdrawStatement(name: string, kind: ClaimOrDecline["kind"], un
 /**
  * Returns the edit for `node down`, which marks a node as unreachable. `recheck` is the test for whether it is back.
  */
-export function markDown(
+export function markNodeDown(
   name: string,
   verdict: { readonly reason: string; readonly recheck: string } & Authorship,
 ): Edit {
@@ -85,7 +85,7 @@ export function markDown(
   return setNode(name, mapOf("down", { reason, recheck, by, since: at }));
 }
 
-export function markUp(name: string): Edit {
+export function markNodeUp(name: string): Edit {
   return setNode(name, [{ do: "remove", key: "down" }]);
 }
 

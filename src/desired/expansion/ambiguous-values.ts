@@ -16,7 +16,10 @@ export interface WrittenValue {
   readonly origin: SourceOrigin;
 }
 
-/** Looks up the definitions of a variable: on this node, or on all nodes if the name is null. */
+/**
+ * Returns the definition of the named variable that applies to this node. If `name` is null, it returns all variable
+ * definitions of all nodes.
+ */
 type Definitions = (name: string | null) => readonly WrittenValue[];
 
 interface TextSource {

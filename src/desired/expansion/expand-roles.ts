@@ -2,7 +2,7 @@ import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { AmbiguousUse, RoleRendering } from "../desired-state.ts";
+import type { AmbiguousVariableUse, RoleRendering } from "../desired-state.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { unknownSelectors } from "../rules/known-names.ts";
@@ -29,7 +29,7 @@ export interface RoleExpansion {
   readonly usedFiles: readonly string[];
   readonly diagnostics: readonly Diagnostic[];
   /** Their warnings are not among `diagnostics`. */
-  readonly ambiguousUses: readonly AmbiguousUse[];
+  readonly ambiguousUses: readonly AmbiguousVariableUse[];
 }
 
 /** Expands every role with `syntax: jinja` for each of its nodes. No later layer sees a variable, a loop or a condition. */
@@ -42,7 +42,7 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
     draft.groups.length === draft.names.groups.size &&
     draft.nodes.length === draft.names.nodes.size;
   const roles = isReadable ? draft.roles.filter(({ value }) => value.syntax === "jinja") : [];
-  const uses = new Map<string, AmbiguousUse>();
+  const uses = new Map<string, AmbiguousVariableUse>();
   const variants = new Map(roles.map((role) => [role.stem, expandRole(role, draft, scopes, problems, uses)]));
   const { usedFiles } = scopes.renderer;
   return { variants, usedFiles, diagnostics: problems.list(), ambiguousUses: [...uses.values()] };
@@ -53,7 +53,7 @@ function expandRole(
   draft: FleetDraft,
   scopes: VariableScopeFactory,
   problems: NodeDiagnostics,
-  uses: Map<string, AmbiguousUse>,
+  uses: Map<string, AmbiguousVariableUse>,
 ): ReadonlyMap<string, RoleVariant> {
   const templates = (role.value.unexpanded?.resources ?? []).map(
     (written, index) => new ResourceTemplate(role, index, written, draft.files, scopes.renderer),

@@ -10,7 +10,7 @@ import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, mapValues } from "../../templates/jinja/value.ts";
-import type { AmbiguousUse } from "../desired-state.ts";
+import type { AmbiguousVariableUse } from "../desired-state.ts";
 import type { DraftEntry } from "../draft.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
@@ -38,7 +38,7 @@ export class VariableScope {
   readonly usedVariables = new Map<string, TemplateValue>();
   readonly usedFacts: Record<string, string | number> = {};
   /** The ambiguous values that were misread. Their keys do not include the role yet. */
-  readonly ambiguousUses = new Map<string, AmbiguousUse>();
+  readonly ambiguousUses = new Map<string, AmbiguousVariableUse>();
   readonly #tracer: TextTracer;
   readonly #node: NodeFile;
   readonly #layers: readonly VariableLayer[];

@@ -6,7 +6,11 @@ import { withOnRelease } from "../../model/node/owned-resource.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { changesFromReleases, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
-import { classifyOwnedResources, type OwnedClassification, releaseQueries } from "../../plan/drift/released.ts";
+import {
+  classifyOwnedResources,
+  type OwnedClassification,
+  releasedResourceQueries,
+} from "../../plan/drift/released.ts";
 import { adoptCommand, authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
@@ -67,7 +71,10 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
 async function observeAll(work: NodeWork, run: RunContext): Promise<Observation> {
   const first = validateObservation(work, await run.transport.observe(work.target, work.queries));
   if (first.kind === "failure" || releasedOn(work, first.facts).length === 0) return first;
-  return validateObservation(work, await run.transport.observe(work.target, queriesWithReleased(work, first.facts)));
+  return validateObservation(
+    work,
+    await run.transport.observe(work.target, roleAndReleasedResourceQueries(work, first.facts)),
+  );
 }
 
 /**
@@ -105,9 +112,9 @@ export function isTakeover({ work, facts }: Pick<ObservedNode, "work" | "facts">
 }
 
 /** Returns the queries for the node's roles and for its released resources. */
-export function queriesWithReleased(work: NodeWork, facts: NodeFacts): NodeQueries {
+export function roleAndReleasedResourceQueries(work: NodeWork, facts: NodeFacts): NodeQueries {
   const released = releasedOn(work, facts);
-  return released.length === 0 ? work.queries : mergeQueries([work.queries, releaseQueries(released)]);
+  return released.length === 0 ? work.queries : mergeQueries([work.queries, releasedResourceQueries(released)]);
 }
 
 function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedClassification["released"] {

@@ -12,7 +12,11 @@ import type { CommandFailure } from "../visit/visits.ts";
 import type { DrainContext } from "./rollout-run.ts";
 
 /** Returns what a marker must record before a node is drained for these roles. */
-export function drainEntries(node: string, roles: readonly Role[], availability: Availability): readonly string[] {
+export function drainMarkerEntries(
+  node: string,
+  roles: readonly Role[],
+  availability: Availability,
+): readonly string[] {
   return roles.flatMap((role) => {
     const balancers = availability.hosts(role, node).filter((host) => host !== node);
     return [role.name, ...balancers.map((host) => drainEntry(role.name, host))];
@@ -43,8 +47,9 @@ export async function drainNode(
 }
 
 /**
- * Returns a drained node to service for each role that is healthy on it. Other roles stay recorded as drained, and so
- * does each load balancer that has not run `in`. Returns the first failure, or null.
+ * Puts a drained node back in service for each role that is healthy on it. The node stays recorded as drained for
+ * unhealthy roles, and for each load balancer where the `in` command failed or was skipped. Returns the first failure,
+ * or null.
  */
 export async function restoreDrainedNode(node: string, context: DrainContext): Promise<string | null> {
   const { recorder, visits, run, state } = context;

@@ -13,12 +13,12 @@ import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { redactSecretsDeep } from "../node/masked.ts";
-import { begunMarker, nodeStartedEvent, type TargetAttempt, type VisitResult } from "../visit/markers.ts";
+import { type ApplyAttemptContext, begunMarker, nodeStartedEvent, type VisitResult } from "../visit/markers.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import { savedCopiesEvent, withSavedCopies } from "../visit/reported-copies.ts";
 import type { AppliedVisit } from "../visit/visits.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
-import { drainEntries, drainNode, restoreDrainedNode } from "./drains.ts";
+import { drainMarkerEntries, drainNode, restoreDrainedNode } from "./drains.ts";
 import type { WaveContext } from "./rollout-run.ts";
 
 /** During a long wave, progress is pushed and signals are read at this interval. */
@@ -157,7 +157,7 @@ export class RunningWave {
       const drained = [
         ...new Set([
           ...(marker.drained ?? []),
-          ...(availability ? drainEntries(node.name, availability.drained(unit, node.name), availability) : []),
+          ...(availability ? drainMarkerEntries(node.name, availability.drained(unit, node.name), availability) : []),
         ]),
       ];
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
@@ -201,7 +201,7 @@ export class RunningWave {
     for (const wave of waves) wave.isHeld ||= isOnHold(wave.unit.id, recorder.observedState);
   }
 
-  attemptOn({ node }: RolloutTarget): TargetAttempt {
+  attemptOn({ node }: RolloutTarget): ApplyAttemptContext {
     const { commit, recorder } = this.#context;
     const { unit, proved } = this.#plan;
     const marker = recorder.markerOn(node, unit.id);
@@ -214,7 +214,7 @@ export class RunningWave {
     };
   }
 
-  recordVisit(target: RolloutTarget, attempt: TargetAttempt, done: VisitResult): void {
+  recordVisit(target: RolloutTarget, attempt: ApplyAttemptContext, done: VisitResult): void {
     if (this.#isInconclusive(done)) {
       this.#alreadyTrue.push({ node: target.node, done });
       return;

@@ -17,7 +17,7 @@ import {
   compareWithFacts,
   isTakeover,
   type ObservedNode,
-  queriesWithReleased,
+  roleAndReleasedResourceQueries,
   validateObservation,
 } from "../node/observe-node.ts";
 import { withShowableRollbackOutput } from "../node/program-output.ts";
@@ -286,7 +286,7 @@ function sendSteps(
     owned,
     ...more,
     confidential: work.confidential,
-    queries: queriesWithReleased(work, facts),
+    queries: roleAndReleasedResourceQueries(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,
   };
   return run.transport.change(work.target, request, (index) => {

@@ -18,14 +18,19 @@ import { compareWithFacts, driftReport, type ObservedNode } from "../node/observ
 import type { RunContext } from "../node/run-context.ts";
 import { type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { determineNodeOutcome } from "./determine-node-outcome.ts";
-import { finishedVisitMarker, type TargetAttempt, type VisitResult, verificationGradeOfVisit } from "./markers.ts";
+import {
+  type ApplyAttemptContext,
+  finishedVisitMarker,
+  type VisitResult,
+  verificationGradeOfVisit,
+} from "./markers.ts";
 import { confirmOrRollBack } from "./rollback.ts";
 
 /** One unit's part in a visit that applies several units. */
 export interface JointVisitPart {
   readonly unit: Unit;
   readonly target: RolloutTarget;
-  readonly attempt: TargetAttempt;
+  readonly attempt: ApplyAttemptContext;
 }
 
 /**

@@ -17,7 +17,7 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
 /** The context of one attempt to apply a unit to a node. */
-export interface TargetAttempt {
+export interface ApplyAttemptContext {
   /** The commit being applied, or null for unmerged changes. */
   readonly commit: string | null;
   /** The unit's current marker on the node. */
@@ -179,7 +179,7 @@ function isSameProof(known: Proof, proof: Proof): boolean {
 interface EndedVisit {
   readonly unit: Unit;
   readonly target: RolloutTarget;
-  readonly attempt: TargetAttempt;
+  readonly attempt: ApplyAttemptContext;
   readonly grade: VerificationGrade;
   readonly after: ObservedNode;
   readonly outcome: NodeOutcome;
@@ -208,7 +208,7 @@ export function finishedVisitMarker({ unit, target, attempt, grade, after, outco
 export function verificationGradeOfVisit(
   { entries }: ObservedNode,
   { digest }: RolloutTarget,
-  { marker }: TargetAttempt,
+  { marker }: ApplyAttemptContext,
 ): VerificationGrade {
   const wasVisited = marker?.digest === digest && (marker.result === "begun" || marker.result === "differs");
   return wasVisited || !isConverged(entries.map(({ item }) => item)) ? "transition" : "already-true";

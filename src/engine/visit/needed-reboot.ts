@@ -2,7 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
-import { compareWithFacts, queriesWithReleased } from "../node/observe-node.ts";
+import { compareWithFacts, roleAndReleasedResourceQueries } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type ConvergeResult } from "./converge-node.ts";
 import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
@@ -32,7 +32,7 @@ export async function rebootIfNeeded(
   if (failed !== undefined)
     return { ...ended, outcome: { node, outcome: "failed", message: `the reboot that it needs failed: ${failed}` } };
   const startedAt = run.clock.now();
-  const answer = await run.transport.observe(work.target, queriesWithReleased(work, facts), {
+  const answer = await run.transport.observe(work.target, roleAndReleasedResourceQueries(work, facts), {
     until: "booted",
     bootId,
   });

@@ -8,7 +8,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
-import { compareWithFacts, type ObservedNode, queriesWithReleased } from "../node/observe-node.ts";
+import { compareWithFacts, type ObservedNode, roleAndReleasedResourceQueries } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type ConvergeResult } from "./converge-node.ts";
 
@@ -134,7 +134,7 @@ async function awaitSelfRollback(
 ): Promise<ConvergeResult> {
   const startedAt = run.clock.now();
   const withinMs = Math.min(moreMs + (ended.rollbacks[0]?.guard?.waitMs ?? 0), work.target.visitTimeoutMs);
-  const answer = await run.transport.observe(work.target, queriesWithReleased(work, facts), {
+  const answer = await run.transport.observe(work.target, roleAndReleasedResourceQueries(work, facts), {
     until: "answered",
     withinMs,
   });

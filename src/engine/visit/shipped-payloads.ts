@@ -3,7 +3,7 @@ import {
   compareWithFacts,
   type NodeObservation,
   type ObservedNode,
-  queriesWithReleased,
+  roleAndReleasedResourceQueries,
 } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
@@ -16,7 +16,7 @@ export async function uploadMissingPayloads(observed: ObservedNode, run: RunCont
   if (payloads.length === 0) return { kind: "observed", observed };
   const { work, facts } = observed;
   const startedAt = run.clock.now();
-  const answer = await run.transport.observe(work.target, { ...queriesWithReleased(work, facts), payloads });
+  const answer = await run.transport.observe(work.target, { ...roleAndReleasedResourceQueries(work, facts), payloads });
   if (answer.kind === "failure")
     return { kind: "left", outcome: { node: work.node.name, outcome: answer.outcome, message: answer.message } };
   return { kind: "observed", observed: compareWithFacts(work, answer.facts, startedAt, run.clock.now()) };

@@ -35,8 +35,8 @@ import { outcomeWithoutSteps, outputFilter } from "./determine-node-outcome.ts";
 import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
 import {
+  type ApplyAttemptContext,
   finishedVisitMarker,
-  type TargetAttempt,
   type VisitResult,
   verificationGradeOfVisit,
   visitKind,
@@ -65,7 +65,7 @@ interface VisitsOptions {
 /** A successful visit of this run that later waves depend on. */
 export interface AppliedVisit {
   readonly target: RolloutTarget;
-  readonly attempt: TargetAttempt;
+  readonly attempt: ApplyAttemptContext;
   /** The rollback script that is still on the node, or null if there is none. */
   readonly rollback: UnitRollback | null;
 }
@@ -74,7 +74,7 @@ export interface AppliedVisit {
 interface StartedVisit {
   readonly unit: Unit;
   readonly target: RolloutTarget;
-  readonly attempt: TargetAttempt;
+  readonly attempt: ApplyAttemptContext;
   readonly before: ObservedNode;
   readonly check: NodeCheck;
   readonly run: RunContext;
@@ -174,7 +174,7 @@ export class Visits {
    * Applies a unit to one node, or releases it there, and verifies the result. A failure of the node is returned as an
    * outcome and never thrown.
    */
-  async apply(unit: Unit, target: RolloutTarget, attempt: TargetAttempt, run: RunContext): Promise<VisitResult> {
+  async apply(unit: Unit, target: RolloutTarget, attempt: ApplyAttemptContext, run: RunContext): Promise<VisitResult> {
     const [check] = await this.check([target.node], run);
     const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);

@@ -233,7 +233,8 @@ export interface UnitRollback {
   /** Whether to discard the rollback data of earlier visits, because the unit has been applied successfully since. */
   readonly afresh: boolean;
   /**
-   * The rollback operations in order, each with the steps that it undoes. It is skipped if none of those steps started.
+   * The rollback operations in order, each with the steps that it undoes. An operation is skipped if none of its steps
+   * started.
    */
   readonly operations: readonly { readonly steps: readonly number[]; readonly operation: UndoOperation }[];
   /** The files to back up because the steps write, replace or remove them. */

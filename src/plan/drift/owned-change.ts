@@ -5,7 +5,7 @@ import { resourceType } from "../../resources/index.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import type { ReleaseDrift } from "./release-drift.ts";
-import { isTrackedLogin, type OwnedClassification, ownedResource, trackedLoginEntry } from "./released.ts";
+import { isPreexistingLogin, type OwnedClassification, ownedResource, preexistingLoginEntry } from "./released.ts";
 
 type After = OwnedChange["after"];
 
@@ -58,7 +58,8 @@ function declaredEntries(plan: OwnershipPlan, stepOf: ReadonlyMap<string | Owned
       const own = ownedResource(resource, role);
       const before = known.get(keyOf(resource));
       if (own === null) return [];
-      if (before !== undefined) return [{ resource: inScope && !isTrackedLogin(before) ? own : before, only: null }];
+      if (before !== undefined)
+        return [{ resource: inScope && !isPreexistingLogin(before) ? own : before, only: null }];
       return inScope ? newEntry(resource, own, stepOf.get(keyOf(resource)), plan.facts) : [];
     });
   });
@@ -67,7 +68,7 @@ function declaredEntries(plan: OwnershipPlan, stepOf: ReadonlyMap<string | Owned
 function newEntry(resource: DeclaredResource, own: OwnedResource, step: number | undefined, facts: NodeFacts): After {
   if (!resourceType(resource.spec.type).stands(resource, facts))
     return step === undefined ? [] : [{ resource: own, only: { step, done: true } }];
-  const watched = trackedLoginEntry(resource, own, facts);
+  const watched = preexistingLoginEntry(resource, own, facts);
   return watched === null ? [] : [{ resource: watched, only: null }];
 }
 

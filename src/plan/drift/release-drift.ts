@@ -12,7 +12,7 @@ import { isDeclaredUnderOtherName, type OwnedEntry } from "./released.ts";
 import { lazyResourceNeeds, refuseRemovalIfInUse } from "./resource-needs.ts";
 
 /** The context for deciding what happens to a node's released resources. */
-export interface ReleaseScope {
+export interface ReleasedResourceContext {
   readonly host: string;
   /** All roles of the node. */
   readonly roles: readonly ApplicableUnit[];
@@ -40,7 +40,7 @@ const REMOVALS = new Set<DriftAction>(["remove", "stop", "disable"]);
  */
 export function releaseDrift(
   released: readonly OwnedEntry[],
-  scope: ReleaseScope,
+  scope: ReleasedResourceContext,
   facts: NodeFacts,
   at: Date,
 ): ReleaseDrift {
@@ -77,7 +77,7 @@ const LOGIN_STAYS = "no longer declared, but it can still log in; declare it wit
 function judge(
   gone: DeclaredResource,
   fated: Fate,
-  scope: ReleaseScope,
+  scope: ReleasedResourceContext,
   facts: NodeFacts,
   changing: ReadonlySet<string>,
 ): ResourceFinding | null {
@@ -92,7 +92,7 @@ function judge(
 function entryOf(
   { owned, gone }: OwnedEntry,
   finding: ResourceFinding,
-  scope: ReleaseScope,
+  scope: ReleasedResourceContext,
   facts: NodeFacts,
   at: Date,
 ): DriftEntry {
@@ -108,7 +108,7 @@ function entryOf(
  * Returns whether a released line belongs to a file that its role still edits. That is an ordinary change rather than a
  * removal.
  */
-function isReworded(gone: DeclaredResource, { roles }: ReleaseScope): boolean {
+function isReworded(gone: DeclaredResource, { roles }: ReleasedResourceContext): boolean {
   const editsFile = (one: DeclaredResource): boolean =>
     resourceType(one.spec.type).editsPath === true && declaredPath(one) === declaredPath(gone);
   return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
@@ -117,18 +117,22 @@ function isReworded(gone: DeclaredResource, { roles }: ReleaseScope): boolean {
 /**
  * Returns the claims of released resources that are kept, since two roles may share a resource that only one removes.
  */
-function keptClaims(released: readonly OwnedEntry[], scope: ReleaseScope): ReadonlySet<string> {
+function keptClaims(released: readonly OwnedEntry[], scope: ReleasedResourceContext): ReadonlySet<string> {
   const kept = released.filter(({ owned }) => fate(owned, scope) !== "remove");
   return new Set(kept.flatMap(({ gone }) => (gone === null ? [] : claimsOf(gone))));
 }
 
-function fateOf(entry: OwnedEntry, scope: ReleaseScope, kept: ReadonlySet<string>): Fate {
+function fateOf(entry: OwnedEntry, scope: ReleasedResourceContext, kept: ReadonlySet<string>): Fate {
   const own = fate(entry.owned, scope);
   if (entry.isPurged && own !== "observe") return "remove";
   return isKeptElsewhere(entry, scope, kept) ? "keep" : own;
 }
 
-function isKeptElsewhere({ owned, gone }: OwnedEntry, scope: ReleaseScope, kept: ReadonlySet<string>): boolean {
+function isKeptElsewhere(
+  { owned, gone }: OwnedEntry,
+  scope: ReleasedResourceContext,
+  kept: ReadonlySet<string>,
+): boolean {
   return gone !== null && fate(owned, scope) === "remove" && claimsOf(gone).some((claim) => kept.has(claim));
 }
 
@@ -138,13 +142,13 @@ function isKeptElsewhere({ owned, gone }: OwnedEntry, scope: ReleaseScope, kept:
  */
 type Fate = OnRelease | "observe";
 
-function fate({ role, on_release }: OwnedResource, { manifests }: ReleaseScope): Fate {
+function fate({ role, on_release }: OwnedResource, { manifests }: ReleasedResourceContext): Fate {
   return manifests.get(role)?.mode === "observe" ? "observe" : on_release;
 }
 
 function difference(
   gone: DeclaredResource,
-  { roles }: ReleaseScope,
+  { roles }: ReleasedResourceContext,
   facts: NodeFacts,
   changing: ReadonlySet<string>,
 ): ResourceFinding | null {
@@ -167,7 +171,7 @@ function difference(
  * Returns whether a resource can be removed right now. A directory is rechecked after it is emptied, since it may hold
  * unmanaged files.
  */
-function isReady(gone: DeclaredResource, scope: ReleaseScope, facts: NodeFacts): boolean {
+function isReady(gone: DeclaredResource, scope: ReleasedResourceContext, facts: NodeFacts): boolean {
   const alone = difference(gone, scope, facts, new Set());
   return alone !== null && REMOVALS.has(alone.verb);
 }

@@ -80,7 +80,7 @@ function readOwned(owned: readonly OwnedResource[], { claims, byId }: Names): Ow
 }
 
 /** Returns the queries needed to read the current state of released resources. */
-export function releaseQueries(released: readonly OwnedEntry[]): NodeQueries {
+export function releasedResourceQueries(released: readonly OwnedEntry[]): NodeQueries {
   return mergeQueries(
     released.flatMap(({ gone }) => (gone === null ? [] : resourceType(gone.spec.type).queries(gone.spec))),
   );
@@ -120,7 +120,7 @@ const WATCHED = "login:";
  * Returns the entry for a login account that rollcall manages but did not create. It has no removal, so the account is
  * never deleted; it only lets rollcall warn once the account is undeclared.
  */
-export function trackedLoginEntry(
+export function preexistingLoginEntry(
   { spec }: DeclaredResource,
   own: OwnedResource,
   facts: NodeFacts,
@@ -131,7 +131,7 @@ export function trackedLoginEntry(
   return { ...own, id: `${WATCHED}${name}`, removal: null, on_release: "keep" };
 }
 
-export function isTrackedLogin({ id, type, removal, on_release }: OwnedResource): boolean {
+export function isPreexistingLogin({ id, type, removal, on_release }: OwnedResource): boolean {
   const isMarked = removal === null && on_release === "keep" && id.startsWith(WATCHED);
   return isMarked && resourceType(type).admitsLogin !== undefined;
 }
@@ -176,7 +176,7 @@ function validateEntry(owned: OwnedResource): OwnedEntry | null {
 }
 
 function read(owned: OwnedResource): OwnedEntry | null {
-  const removal = isTrackedLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
+  const removal = isPreexistingLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
   if (removal === null) return { owned, gone: null };
   const type = resourceType(owned.type);
   const spec = type.schema.safeParse({

@@ -21,7 +21,7 @@ interface History {
   readonly v: 1;
   /** Short hashes of the values received, oldest first, keyed by resource and secret reference. */
   readonly values: Readonly<Record<string, readonly string[]>>;
-  /** The hash of the file from before its history began. */
+  /** A salted hash of the file as it was when this history began, or null if there was no file. */
   readonly before: string | null;
 }
 

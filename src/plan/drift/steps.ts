@@ -71,8 +71,8 @@ function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
 }
 
 /**
- * Interleaves adjacent independent roles, such as all files and then all services, so that sixty take little longer
- * than one.
+ * Interleaves the resources of adjacent independent roles, for example all their files and then all their services, so
+ * that applying many roles takes little longer than applying one.
  */
 function interleaveIndependent(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   const isLoose = ({ role, release }: DriftEntry) => role.independent === true && release === undefined;

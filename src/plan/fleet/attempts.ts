@@ -55,9 +55,9 @@ function isLeaving({ next }: ReadyUnitPlan): boolean {
 }
 
 /**
- * Returns a key that is equal for units that can share the visits of their first wave, or null if the unit must run
- * alone. Such units are of one kind, are new on those nodes, and require no due unit, so ten new roles need only one
- * visit.
+ * Returns a grouping key, or null if the unit must run alone. Units with the same key are applied in one visit to each
+ * node of their first wave. They must have the same kind and first wave, be new on those nodes, and not depend on a
+ * unit that is still due.
  */
 export function sharedVisitKey(
   { unit, next, asked }: ReadyUnitPlan,

@@ -13,7 +13,7 @@ import type {
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import type { Paint } from "../text/colour.ts";
 import { codePointLength } from "../text/columns.ts";
-import { contentLines } from "../text/content-diff.ts";
+import { renderContentComparison } from "../text/content-diff.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { clipToWidth, fittedColumns, PAGE_WIDTH, wrapWords } from "../text/wrap.ts";
@@ -275,7 +275,7 @@ function contentOf({ content }: PlannedItem, paint: Paint): string[] {
   const lines =
     content.status === "changed"
       ? [`${paint.dim("│")} ${paint.dim(escapeUnprintable(content.message))}`]
-      : contentLines(content, paint);
+      : renderContentComparison(content, paint);
   return lines.map((line) => `      ${line}`);
 }
 

@@ -1,6 +1,6 @@
 import { unifiedDiff } from "../../plan/drift/unified-diff.ts";
 import type { Paint } from "../text/colour.ts";
-import { contentLines } from "../text/content-diff.ts";
+import { renderContentComparison } from "../text/content-diff.ts";
 
 const DIRECTORY = ".github/workflows";
 
@@ -72,5 +72,5 @@ function endOf(
 
 function differences(path: string, before: string | null, after: string, paint: Paint): readonly string[] {
   const diff = unifiedDiff(path, { text: before, label: "yours" }, { text: after, label: "rollcall's" });
-  return diff === null ? [] : contentLines({ status: "text", diff }, paint).map((line) => `  ${line}`);
+  return diff === null ? [] : renderContentComparison({ status: "text", diff }, paint).map((line) => `  ${line}`);
 }

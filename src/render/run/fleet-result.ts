@@ -8,7 +8,7 @@ import { itemName } from "../../model/node/resource-name.ts";
 import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
-import { contentLines } from "../text/content-diff.ts";
+import { renderContentComparison } from "../text/content-diff.ts";
 import { type NodeBlock, nodeBlockLines } from "../text/node-blocks.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
@@ -115,7 +115,7 @@ function itemLines(list: readonly DriftItem[], diffs: readonly ContentDiff[], pa
   const lines = alignColumns(rows, "  ");
   return list.flatMap((item, index) => {
     const diff = diffs.find(({ role, resource }) => role === item.role && resource === item.resource.id);
-    const below = diff === undefined ? [] : contentLines(diff, paint).map((line) => `    ${line}`);
+    const below = diff === undefined ? [] : renderContentComparison(diff, paint).map((line) => `    ${line}`);
     return [lines[index] ?? "", ...below];
   });
 }

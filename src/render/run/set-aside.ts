@@ -4,7 +4,7 @@ import type { ExcludedFinding, NodeFinding } from "../../plan/status/excluded-fi
 import { shortTimestamp } from "../board/board-view.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
-import { contentLines } from "../text/content-diff.ts";
+import { renderContentComparison } from "../text/content-diff.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
 
@@ -23,7 +23,7 @@ export function excludedFindingLines(
     const diff = diffs.find(
       (one) => one.node === node && unitId("role", one.role) === unit && one.resource === item.resource.id,
     );
-    const below = diff === undefined ? [] : contentLines(diff, paint).map((line) => `    ${line}`);
+    const below = diff === undefined ? [] : renderContentComparison(diff, paint).map((line) => `    ${line}`);
     return [rows[index] ?? "", ...below];
   });
   return [`${paint.dim("set aside, not counted")} (${aside.length})`, ...lines];

@@ -9,7 +9,7 @@ const MAX_LINES = 400;
  * Renders a content comparison. Each line is prefixed with a bar, so that text from a node cannot pass for rollcall's
  * output or a CI command.
  */
-export function contentLines(comparison: ContentComparison, paint: Paint): readonly string[] {
+export function renderContentComparison(comparison: ContentComparison, paint: Paint): readonly string[] {
   const bar = paint.dim("│");
   if (comparison.status !== "text")
     return [`${bar} ${paint.dim(escapeUnprintable(describeNonTextComparison(comparison)))}`];

@@ -33,7 +33,7 @@ const MAX_CALLERS = 12;
 /** Matches the standard `PATH` directories, whose programs are identified by name alone. */
 const ON_PATH = /^(\/usr)?(\/local)?\/s?bin\//;
 
-export function shellReferences(text: string, dialect: "sh" | "bash", found: CollectedReferences): void {
+export function collectShellReferences(text: string, dialect: "sh" | "bash", found: CollectedReferences): void {
   inText(text, { dialect, directory: "start", own: new Set(), callers: 0 }, found);
 }
 

@@ -30,7 +30,10 @@ export function spelledValue(text: TemplateValue | undefined): number | boolean 
 
 const collectionTexts = new WeakMap<object, readonly string[]>();
 
-/** Returns the distinct texts in a value, at any depth, that spell a value of another type. */
+/**
+ * Returns the distinct strings in a value, at any depth, that look like a number, a boolean or null, such as `1.5` or
+ * `yes`.
+ */
 export function ambiguousTexts(value: TemplateValue | undefined): readonly string[] {
   if (typeof value !== "object" || value === null) return spelledValue(value) === undefined ? [] : [String(value)];
   return cached(collectionTexts, value, () => [...new Set(Object.values(value).flatMap(ambiguousTexts))]);

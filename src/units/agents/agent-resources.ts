@@ -106,8 +106,8 @@ export function declareAgentResources(
 }
 
 /**
- * Substitutes the fixed session script for the released one. The released text stays in the digest and is accepted on
- * nodes, so that upgrading rollcall changes nothing.
+ * Replaces the session script of earlier releases with its corrected version. The digest still uses the original, and
+ * nodes that have it count as up to date, so upgrading rollcall causes no drift.
  */
 function contentOf(text: string): FileContent {
   return text === RELEASED_SESSION_SCRIPT ? SESSION_CONTENT : textContent(text);

@@ -12,7 +12,7 @@ rollout-model/1.claimed-by-hand:
   detail: "a unit's status on a node ('words.yaml') is the expected board cell: 'claimed'"
   outcome: caught
 rollout-model/1.claimed-noop:
-  detail: a parcel whose verify proves nothing runs once, and counts as claimed
+  detail: a parcel with a verify step that always passes runs only once, and is shown as claimed
   outcome: caught
 rollout-model/1.claimed-prose:
   detail: a parcel whose apply is written in prose never runs, and can only be claimed
@@ -78,7 +78,7 @@ rollout-model/2.read-user-service:
   detail: judgeStep classifies read-only, mutating, empty, prose and no-op steps
   outcome: caught
 rollout-model/2.unprovable-claimed-only:
-  detail: a parcel whose verify proves nothing runs once, and counts as claimed
+  detail: a parcel with a verify step that always passes runs only once, and is shown as claimed
   outcome: caught
 rollout-model/2.unprovable-registers:
   detail: register accepts a parcel whose verify is a no-op, with a warning that it can never count as applied
@@ -189,7 +189,7 @@ rollout-model/5.both-ok:
   detail: "rollout scenarios for the unit kind notes topic rollout meets every step's expectations and breaks no invariant: a new unit goes to a canary, one of another class, and the rest; then nothing is due, and nobody is asked"
   outcome: caught
 rollout-model/5.both-ok-claimed:
-  detail: a parcel whose verify proves nothing runs once, and counts as claimed
+  detail: a parcel with a verify step that always passes runs only once, and is shown as claimed
   outcome: caught
 rollout-model/5.evidence:
   detail: a parcel's declarative verify keeps the first 400 characters of what it read as evidence
@@ -240,7 +240,7 @@ rollout-model/7.apply-0-applied:
   detail: applying a role to one node exits 0, and exits 0 again without a change when repeated
   outcome: caught
 rollout-model/7.apply-0-claimed:
-  detail: a parcel whose verify proves nothing runs once, and counts as claimed
+  detail: a parcel with a verify step that always passes runs only once, and is shown as claimed
   outcome: caught
 rollout-model/7.apply-1-apply:
   detail: the exit code of apply is 1 for the node outcomes ["converged","failed"]

@@ -72,7 +72,7 @@ it.each([
 });
 
 it.each(["cat", "tac"])(
-  "a container upgrade finds the systemd template instance that runs it, in either line order (%s)",
+  "a container upgrade is refused if a systemd template instance recreates the container (%s)",
   async (order) => {
     const docker = `case "$1 $2" in\n'ps -a') echo "old api" ;;\n'container inspect') echo 'old ' ;;\n*) exit 1 ;;\nesac`;
     const shown = (id: string, name: string) =>

@@ -6,8 +6,8 @@ import { parseNodeChanges } from "../../../src/desired/edit/node-change.ts";
 import {
   addClaimOrDecline,
   claimUnit,
-  markDown,
-  markUp,
+  markNodeDown,
+  markNodeUp,
   withdrawStatement,
 } from "../../../src/desired/edit/node-statements.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
@@ -144,7 +144,7 @@ describe("node decline and claim", () => {
 });
 
 describe("node down and up", () => {
-  const down = (reason: string, recheck = "reachable"): Edit => markDown("a", { reason, recheck, ...SPEAKER });
+  const down = (reason: string, recheck = "reachable"): Edit => markNodeDown("a", { reason, recheck, ...SPEAKER });
 
   // rollout-model/6.down-dated
   it("down writes the reason, recheck, author and time", () => {
@@ -168,8 +168,8 @@ describe("node down and up", () => {
 
   it("up removes the down entry and is idempotent", () => {
     const said = run(node("a", "# keep\n"), down("x")).text ?? "";
-    expect(run(said, markUp("a")).text).toBe(node("a", "# keep\n"));
-    expect(run(node("a"), markUp("a"))).toMatchObject({ ok: true, text: null });
+    expect(run(said, markNodeUp("a")).text).toBe(node("a", "# keep\n"));
+    expect(run(node("a"), markNodeUp("a"))).toMatchObject({ ok: true, text: null });
   });
 
   it("down and declines cannot be edited with node set", () => {

@@ -40,7 +40,7 @@ describe("a damaged rollout log", () => {
     ]);
   });
 
-  it("is reported instead of a retry hint, because the next run would stop again", () => {
+  it("stops a failed rollout with a hint to inspect the log's history instead of retrying", () => {
     const one = fleet(three);
     one.run({ fails: (_, name) => name === "web-01" });
     const path = damagedLog(one);

@@ -163,7 +163,7 @@ describe("a parcel", () => {
   });
 
   // rollout-model/1.claimed-noop rollout-model/2.unprovable-claimed-only rollout-model/5.both-ok-claimed
-  it("whose verify proves nothing runs once, and counts as claimed", async () => {
+  it("with a verify step that always passes runs only once, and is shown as claimed", async () => {
     const desk = deskWith({ steps: { verify: "exit 0", risk: "safe" } });
     // rollout-model/7.apply-0-claimed
     expect(await desk.apply({ unit: UNIT })).toMatchObject({ exit: 0 });

@@ -133,7 +133,7 @@ it.each(["before", "with"])("migrate keeps all state when a signing key reaches 
   expect(fleet.rollcall("rollout", "status", "role:failing").said).toContain("before the merge");
 });
 
-it("migrate keeps signed state when it is repeated because the converted files were lost", () => {
+it("migrate keeps signed observed state when it is rerun without the first run's converted files", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.environment.ROLLCALL_SIGNING_KEY_FILE = listSigningKey(fleet);
   fleet.push();

@@ -32,10 +32,13 @@ describe.each(["controller-killed", "link-lost"])("after %s at the end of a chan
     expect(await interrupted("two")).toMatchObject({ outcome: "converged", text: "two" });
   });
 
-  it.each(["app", "other"])("the next run keeps it if the check of %s failed before", async (checkedBy) => {
-    const breakCheck = (node) => node.commands.set("pg_isready", { exitCode: 1, output: "" });
-    expect(await interrupted("two", { checkedBy }, breakCheck)).toMatchObject({ outcome: "converged", text: "two" });
-  });
+  it.each(["app", "other"])(
+    "the next run keeps the change if the health check of role %s was already failing",
+    async (checkedBy) => {
+      const breakCheck = (node) => node.commands.set("pg_isready", { exitCode: 1, output: "" });
+      expect(await interrupted("two", { checkedBy }, breakCheck)).toMatchObject({ outcome: "converged", text: "two" });
+    },
+  );
 
   it("the next run keeps it and says why if it ran a command without undo", async () => {
     const more = [{ type: "command", id: "migrate", run: "migrate", creates: "/etc/migrated" }];

@@ -25,7 +25,7 @@ it("rollback snapshots are deleted at the end of the run, or immediately if they
   expect(await leftOf("n1 n2 | a | secret")).toEqual([0, 0]);
 });
 
-it("a change that needs confirmation reports that the node has no systemd", async () => {
+it("reconcile warns when it applies a change that could lock it out to a node without systemd", async () => {
   const world = await settled(fleetOf("n1 | a | guarded"));
   world.onMachines(["n1"], (machine) => Object.assign(machine, { has: new Set(["dpkg"]) }));
   editRole(world, "a", "good");

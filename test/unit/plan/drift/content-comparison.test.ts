@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { compareContents } from "../../../../src/plan/drift/content-comparison.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
-import { contentLines } from "../../../../src/render/text/content-diff.ts";
+import { renderContentComparison } from "../../../../src/render/text/content-diff.ts";
 import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 type Side = string | Uint8Array | null;
 const bytes = (side: Side) => (typeof side === "string" ? new TextEncoder().encode(side) : side);
 const compare = (onNode: Side, declared: Side) =>
   compareContents({ path: "/etc/a", onNode: bytes(onNode), declared: bytes(declared), hidden: null });
-const shown = (onNode: Side, declared: Side) => contentLines(compare(onNode, declared), PLAIN);
+const shown = (onNode: Side, declared: Side) => renderContentComparison(compare(onNode, declared), PLAIN);
 const numbered = (count: number, word: string) => Array.from({ length: count }, (_, at) => `${word} ${at}\n`).join("");
 
 describe("the content diff of a file", () => {
