@@ -66,7 +66,7 @@ rc_stale=yes
 fi
 ${compareProgress(request)}
 if [ -n "$rc_stale" ]; then
-exec 9>&-
+${UNLOCK}
 rc_observe
 rc_leave stale "$rc_seen"
 fi
@@ -80,6 +80,12 @@ ${renderHealthWait(request)}
 rc_observe
 ${request.leaves ? `${LEAVE}\n` : ""}rc_leave ran`;
 }
+
+/**
+ * Shell that releases the node's lock. Closing the descriptor is not enough, because BusyBox's `timeout` leaves a process
+ * with a copy of it for up to a second, and every retry would then find the lock held by its own earlier wait.
+ */
+const UNLOCK = "flock -u 9; exec 9>&-";
 
 /** Shell that removes rollcall's state directory and rollback services from a node. Applied resources are kept. */
 const LEAVE = `rm -f /etc/systemd/system/rollcall-undo-*.service /etc/systemd/system/multi-user.target.wants/rollcall-undo-*.service

@@ -453,7 +453,7 @@ fi
 rc_read_progress
 [ "$rc_progress" = '' ] || rc_stale=yes
 if [ -n "$rc_stale" ]; then
-exec 9>&-
+flock -u 9; exec 9>&-
 rc_observe
 rc_leave stale "$rc_seen"
 fi

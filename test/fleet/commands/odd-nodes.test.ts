@@ -128,6 +128,17 @@ describe("nodes with BusyBox, a fish shell, a sudo password or a wrong clock", (
     expect((await repository.rollcall("check", ...names)).code).toBe(0);
   });
 
+  test("apply on a BusyBox node continues after it has waited for the node's lock", async () => {
+    // The holder releases the lock once rollcall waits for it.
+    const holder = poor.exec(`chmod 700 /srv/odd; exec 9>>/var/lib/rollcall/lock; flock 9; touch /run/held
+until pgrep -f '^[f]lock 9' >/dev/null; do sleep 0.1; done`);
+    await poor.exec("until [ -e /run/held ]; do sleep 0.1; done");
+    const { code, stdout } = await apply(poor.name);
+    await holder;
+    expect(code, stdout).toBe(0);
+    expect((await poor.exec("stat -c %a /srv/odd")).stdout).toBe("2750\n");
+  });
+
   test("sudo with requiretty is reported as sudo-refused, and the node converges once sudo is fixed", async () => {
     const sudo = "echo 'asks ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/asks";
     await asks.exec(`${sudo}; echo 'Defaults:asks requiretty' >>/etc/sudoers.d/asks`);
