@@ -86,7 +86,7 @@ function kindOf({ operations, independent }: Step, shared: readonly Directory[])
         (verbs.includes(operation.do) &&
           "unit" in operation &&
           operation.unit.user === null &&
-          !("anew" in operation)) ||
+          !("reenable" in operation)) ||
         (operation.do === "reload-daemon" && operation.user === null),
     );
   if (isAllOf("enable-unit")) return "enabled";

@@ -99,7 +99,7 @@
   upgrades:
     command: What a node has completed is not begun again.
     step: Progress belongs to one parcel, and another one does not use it.
-    step-ttl: Work that died long ago is looked at anew.
+    step-ttl: Work that died long ago is looked at again.
     state: In the end the state of the node decides.
 8 systemd:
   upgrades:
@@ -108,7 +108,7 @@
     verify: Another file than the registered one is refused, with both checksums.
     is-installed: The same version with other bytes is not installed.
     backup: Program and configs are copied, then the list of them is written.
-    is-backed-up: Copies without the list are made anew.
+    is-backed-up: Copies without the list are made again.
     install: The program is replaced in one step, with the mode and owner of the one before.
     write-config: A config keeps mode and owner; a new one has 0644.
     is-config-written: A config that somebody changed is written again.
@@ -122,7 +122,7 @@
     verify: Another digest than the declared one is refused.
     is-installed: A container of that name with another image is not installed.
     backup: The definition of the container is kept.
-    is-backed-up: A definition without the list is kept anew.
+    is-backed-up: A definition without the list is kept again.
     install: The new container has the settings of the old one, and takes its name.
     write-config: Configs are written through the mounted path.
     is-config-written: A config that somebody changed is written again.

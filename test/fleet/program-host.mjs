@@ -1,4 +1,4 @@
-// Runs the built program one command after the other, each as it would run in a process of its own: with all its modules anew, and done when
+// Runs the built program one command after the other, each as it would run in a process of its own: with all its modules loaded again, and done when
 // nothing is left to wait for. V8 compiles it only once, which is half of what a short command takes.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";

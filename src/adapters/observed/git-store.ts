@@ -66,7 +66,7 @@ export function gitObservedStore(
     read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readAtTime(ports, then))),
     record: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: false }),
     publish: (edit, ending = null) =>
-      write({ target: "live", edit, message: "observe: signs of life", lock: ending, root: true }),
+      write({ target: "live", edit, message: "observe: heartbeats", lock: ending, root: true }),
     lock: (request) => ports.alone(() => takeLock(ports, request)),
     objection: () => signed.objection(),
     reroot: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: true }),

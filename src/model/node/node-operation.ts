@@ -78,10 +78,10 @@ export type NodeOperation =
   | { readonly do: "remove-account"; readonly name: string; readonly keepsHomeOpen?: true; readonly keepsGroup?: true }
   | { readonly do: "reload-daemon"; readonly user: string | null }
   /**
-   * With `anew`, only the links from the unit's [Install] section remain. Otherwise manual links, such as aliases, are
+   * With `reenable`, only the links from the unit's [Install] section remain. Otherwise manual links, such as aliases, are
    * kept.
    */
-  | { readonly do: "enable-unit"; readonly unit: UnitName; readonly anew?: boolean }
+  | { readonly do: "enable-unit"; readonly unit: UnitName; readonly reenable?: boolean }
   | { readonly do: "disable-unit"; readonly unit: UnitName }
   /**
    * `forgiven` means that the unit's failed state was reset before it was stopped, so the start does not spend time on

@@ -182,8 +182,8 @@ function operations(
 ): readonly NodeOperation[] {
   const unit = unitName(spec);
   const { verb, params, reasons } = finding;
-  const anew = reasons.includes("enablement-due") ? { anew: true } : {};
-  const enabling: NodeOperation = { do: "enable-unit", unit, ...anew };
+  const reenable = reasons.includes("enablement-due") ? { reenable: true } : {};
+  const enabling: NodeOperation = { do: "enable-unit", unit, ...reenable };
   if (verb === "enable") return [enabling];
   if (verb === "disable") return [{ do: "disable-unit", unit }];
   const { restart, reload, enable } = params;

@@ -37,8 +37,8 @@ const stopUnit = ({ unit }: OnUnit): string => `rc_my_stop ${who(unit)} ${quote(
 /**
  * Renders the enabling of a unit by its real name, because systemctl rejects aliases. An instance keeps its `@` suffix.
  */
-const enableUnit = ({ unit, anew = false }: OnUnit & { readonly anew?: boolean }): string =>
-  `rc_my_enable ${who(unit)} ${quote(unit.name)} ${anew ? "reenable" : "enable"}`;
+const enableUnit = ({ unit, reenable = false }: OnUnit & { readonly reenable?: boolean }): string =>
+  `rc_my_enable ${who(unit)} ${quote(unit.name)} ${reenable ? "reenable" : "enable"}`;
 
 /** Renders the disabling of a unit, including runtime links that would last until the next boot. */
 const disableUnit = ({ unit }: OnUnit): string => `rc_my_disable ${who(unit)} ${quote(unit.name)}`;
@@ -110,7 +110,7 @@ export const UNIT_OPERATIONS = {
   "enable-unit": {
     shell: enableUnit,
     functions: [UNIT_FUNCTIONS],
-    simulate: (node, { unit, anew }) => simulatedUnits.enableUnit(node, unit, anew),
+    simulate: (node, { unit, reenable }) => simulatedUnits.enableUnit(node, unit, reenable),
     inverse: enablementBefore,
     runsProgram: true,
   },

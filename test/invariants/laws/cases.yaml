@@ -233,7 +233,7 @@
   do: [cutting a, reconcile, decline a on n2, swap n1 and n2, reconcile, leave or join n2, reconcile]
   says: { a: "d1 other-digest, n1 unfinished, n3 cut-off", b: applied }
   ends: alone
-- name: on a machine that was installed anew an agent waits for what it requires
+- name: on a machine that was reinstalled an agent waits for what it requires
   fleet: n1 n2 d1 | a b
   kind: agent
   do: [reinstall n1, edit a, reconcile]
@@ -265,7 +265,7 @@
   do: [cutting a, down or up n2, reconcile, swap n1 and n2, apply n1]
   says: { a: "d1 other-digest, n1 unfinished, n2 down" }
   ends: alone
-- name: an apply brings no agent to a machine that was installed anew before the server that it requires
+- name: an apply brings no agent to a machine that was reinstalled before the server that it requires
   fleet: n1 n2 n3 d1 | a | concurrent heal
   kind: agent
   do: [reinstall n3, leave or join d1, reconcile, leave or join d1, apply n3]

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 const kept = new URL("../../../node_modules/.cache/rollcall-tests/plain/", import.meta.url);
 mkdirSync(kept, { recursive: true });
 
-/** What is imported as `FILE?again=WORD` is loaded anew, with all that it imports. */
+/** What is imported as `FILE?again=WORD` is loaded again, with all that it imports. */
 export async function resolve(specifier, context, next) {
   const found = await next(specifier, context);
   const again = new URL(context.parentURL ?? "file:").searchParams.get("again");
