@@ -9,6 +9,8 @@ export interface ConnectFailure {
   readonly outcome: OutcomeCode;
   readonly message: string;
   readonly mayRetry: boolean;
+  /** True if the attempt ran out of time, rather than getting an answer. */
+  readonly isTimeout?: true;
 }
 
 /** The phases of an SSH connection, in order. A timeout message names the phase that was reached. */
@@ -22,10 +24,11 @@ export function connectFailure(outcome: OutcomeCode, message: string, mayRetry =
 export function connectTimedOut(target: NodeTarget, phase: ConnectPhase): ConnectFailure {
   const waited = `${formatHostPort(target)} did not answer within ${target.connectTimeoutMs / 1000} s (${phase})`;
   if (phase === "TCP connection") {
-    return connectFailure("unreachable", `${waited}: it is off, unreachable, or its address is wrong`);
+    const message = `${waited}: it is off, unreachable, or its address is wrong`;
+    return { ...connectFailure("unreachable", message), isTimeout: true };
   }
   const advice = phase === "authentication" ? "; slow DNS on the node delays logins: raise connect_timeout" : "";
-  return connectFailure("timed-out", `${waited}${advice}`);
+  return { ...connectFailure("timed-out", `${waited}${advice}`), isTimeout: true };
 }
 
 /** Returns the failure for a peer that closed the connection. It may be overloaded or not an SSH server. */

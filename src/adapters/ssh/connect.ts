@@ -36,9 +36,14 @@ async function withRetries<Kind extends SshConnection>(
   connectOnce: ConnectAttempt<Kind>,
 ): Promise<Kind | ConnectFailure> {
   const deadline = performance.now() + target.connectTimeoutMs;
+  let previous: ConnectFailure | null = null;
   for (let attempt = 0; ; attempt++) {
     const result = await connectOnce(target, bastion, Math.max(1, deadline - performance.now()));
-    if (!isConnectFailure(result) || !result.mayRetry || attempt === RETRIES || target.connectsOnce) return result;
+    if (!isConnectFailure(result)) return result;
+    // A retry has only the rest of the time, so its timeout says less than the answer to the previous attempt.
+    if (result.isTimeout && previous !== null) return previous;
+    if (!result.mayRetry || attempt === RETRIES || target.connectsOnce) return result;
+    previous = result;
     const wait = (0.5 + Math.random()) * 300 * 2 ** attempt;
     if (performance.now() + wait >= deadline) return result;
     await pause(wait);

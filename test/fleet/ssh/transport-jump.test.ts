@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { NODE_TRANSPORTS, type NodeTarget } from "../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
@@ -83,17 +83,17 @@ describe.each(NODE_TRANSPORTS)("connecting through a bastion with the %s transpo
   test("reports a dead node as unreachable without affecting the others", async () => {
     const [gone, other] = behind as [FleetNode, FleetNode];
     await gone.kill();
+    onTestFinished(() => gone.start());
     await withTransport(async (transport) => {
       const [silent, refused, fine] = await Promise.all([
         transport.observe(targetBehind(gone, { connectTimeoutMs: 1000 }), NO_QUERIES),
-        transport.observe(targetBehind(other, { port: 2, connectTimeoutMs: 1000 }), NO_QUERIES),
+        transport.observe(targetBehind(other, { port: 2 }), NO_QUERIES),
         transport.observe(targetBehind(other), NO_QUERIES),
       ]);
       expect(silent).toMatchObject({ outcome: "unreachable", message: expect.stringContaining("TCP connection") });
       expect(refused).toMatchObject({ outcome: "unreachable", message: expect.stringContaining("jump host") });
       expect(fine.kind).toBe("observed");
     });
-    await gone.start();
   });
 
   test("names AllowTcpForwarding when the bastion refuses to forward", async () => {
