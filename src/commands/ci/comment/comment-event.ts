@@ -5,8 +5,12 @@ import { type CommentAnswer, renderCommentAnswer, replyMarker } from "../../../r
 import { markdownText } from "../../../render/text/markdown-text.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
+import type { PullRequestPorts } from "../plan/pull-request.ts";
 import { type PlanSubject, type SubjectPorts, trialMergeSubject } from "../plan/pull-request-subject.ts";
-import { type CommentCommand, parseCommentCommand } from "./comment-command.ts";
+import { type CommentCommand, hasTextBelowCommand, parseCommentCommand } from "./comment-command.ts";
+
+/** The ports of the job that answers comments. It has no key to any node. */
+export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch">;
 
 export type CommentPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem">;
 
@@ -15,6 +19,8 @@ export interface CommentEvent {
   readonly forge: Forge;
   readonly command: CommentCommand;
   readonly comment: number;
+  /** True if the comment has further lines, which are not part of the command. */
+  readonly hasTextBelow: boolean;
   /** The number of the issue or pull request that has the comment. */
   readonly number: number;
   readonly onPullRequest: boolean;
@@ -45,6 +51,7 @@ export async function readCommentEvent(ports: CommentPorts): Promise<CommentEven
     forge,
     command,
     comment: comment.id,
+    hasTextBelow: hasTextBelowCommand(comment.body ?? ""),
     number: issue.number,
     author,
     writtenAt: comment.created_at ?? null,

@@ -1,27 +1,21 @@
-import { type CommentAnswer, renderCommandTable } from "../../../render/github/comment-answer.ts";
-import { PLAIN } from "../../../render/text/colour.ts";
-import { markdownCode, markdownText } from "../../../render/text/markdown-text.ts";
-import type { Ports } from "../../ports.ts";
-import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts";
-import { runRolloutStatus } from "../../rollout/rollout-read.ts";
-import { type OperatorCommand, runRolloutSignal } from "../../rollout/rollout-signal.ts";
-import { readRollouts } from "../../rollout/rollout-view.ts";
-import type { PostCommentResult } from "../plan/post-plan.ts";
-import { type PullRequestPorts, planAndReport } from "../plan/pull-request.ts";
+import { renderCommandTable } from "../../../render/github/comment-answer.ts";
+import { markdownCode } from "../../../render/text/markdown-text.ts";
+import { type CommandResult, EXIT } from "../../result.ts";
 import { bumpPullRequest } from "./bump.ts";
-import { COMMAND_ROWS, type CommentCommand } from "./comment-command.ts";
+import { COMMAND_ROWS } from "./comment-command.ts";
 import {
+  type CiCommentPorts,
   type CommentEvent,
-  failedCommentResult,
   postCommentReply,
   readCommentEvent,
   resultFromError,
   textCommandResult,
-  trialMergeOf,
 } from "./comment-event.ts";
+import { type CommentOutcome, needsPullRequestOutcome, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
+import type { CommandOfKind, ValidCommand } from "./comment-syntax.ts";
 import { dispatchWorkflow, RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
-
-export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch">;
+import { repostPlan } from "./repost-plan.ts";
+import { answerStatus, recordSignals } from "./signal-comment.ts";
 
 export interface CommentRequest {
   /**
@@ -31,16 +25,22 @@ export interface CommentRequest {
   readonly scheduleMs: number | null;
 }
 
-/** The rollout signals after which a reconcile run must be started. */
-const MOVES_ON: ReadonlySet<OperatorCommand["say"]> = new Set([
-  "resume",
-  "force",
-  "skip",
-  "retry",
-  "start",
-  "approve-canary",
-  "promote",
-]);
+type Handler<Command> = (
+  ports: CiCommentPorts,
+  event: CommentEvent,
+  command: Command,
+  request: CommentRequest,
+) => Promise<CommentOutcome>;
+
+/** The handler for each kind of command in comment-syntax.ts. The author's write permission is already checked. */
+const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind<Kind>> } = {
+  help: showHelp,
+  plan: onPullRequest((ports, event, _command, { scheduleMs }) => repostPlan(ports, event, scheduleMs)),
+  bump: onPullRequest(bump),
+  status: answerStatus,
+  signal: recordSignals,
+  run: forwardToReconcile,
+};
 
 /**
  * Runs `ci comment`, which executes one `/rollcall` comment and replies once, even if the event is delivered twice. It
@@ -50,58 +50,50 @@ export async function runCiComment(ports: CiCommentPorts, request: CommentReques
   const event = await readCommentEvent(ports);
   if ("exitCode" in event) return event;
   await event.forge.react(event.comment, "eyes");
-  if (event.command.kind === "plan" && event.command.live) return askForLive(ports, event);
-  const outcome = await runCommand(ports, event, request);
-  const { exitCode } = outcome.result;
-  await event.forge.react(event.comment, exitCode === EXIT.ok ? "+1" : "-1");
-  const { headline, output, after, result } = outcome;
-  return postCommentReply(event, { to: event.comment, headline, output, after }, result);
+  if (event.command.kind === "plan" && event.command.live && event.onPullRequest) return askForLive(ports, event);
+  const { headline, output, after, result } = await runCommand(ports, event, request);
+  await event.forge.react(event.comment, result.exitCode === EXIT.ok ? "+1" : "-1");
+  const notes = event.hasTextBelow ? ["Only the first line of your comment was read as the command."] : [];
+  return postCommentReply(event, { to: event.comment, headline, output, after: [...after, ...notes] }, result);
 }
 
-interface Outcome extends Omit<CommentAnswer, "to"> {
-  readonly result: CommandResult;
-}
-
-async function runCommand(ports: CiCommentPorts, event: CommentEvent, request: CommentRequest): Promise<Outcome> {
+async function runCommand(
+  ports: CiCommentPorts,
+  event: CommentEvent,
+  request: CommentRequest,
+): Promise<CommentOutcome> {
   const { command } = event;
+  if (command.kind === "unclear")
+    return refusedOutcome({ code: "unclear", message: command.message, hint: command.hint });
   try {
-    switch (command.kind) {
-      case "help": {
-        const result = textCommandResult(EXIT.ok, { answered: true, command: "help" }, "showed the commands");
-        return {
-          headline: "Commands you can use here:",
-          output: null,
-          after: [renderCommandTable(COMMAND_ROWS)],
-          result,
-        };
-      }
-      case "unclear":
-        return unclear(command);
-      case "plan":
-        return event.onPullRequest ? await repostPlan(ports, event, request) : notHere("plan");
-      case "status":
-        return printed(`\`status\` of ${markdownCode(command.unit)}:`, await runRolloutStatus(ports, command.unit));
-      case "run":
-        return await forwardToReconcile(ports, event, command);
-      case "bump": {
-        if (!event.onPullRequest) return notHere("bump");
-        const { result, after } = await bumpPullRequest(ports, event);
-        return { ...printed(result.exitCode === EXIT.ok ? "`bump`:" : "`bump` failed:", result), after };
-      }
-      case "word":
-        return await recordSignal(ports, event, command);
-    }
+    return await (HANDLERS[command.kind] as Handler<ValidCommand>)(ports, event, command, request);
   } catch (error) {
-    return printed("The command failed:", resultFromError(error));
+    return printedOutcome("The command failed:", resultFromError(error));
   }
+}
+
+/** Restricts a handler to comments on pull requests. */
+function onPullRequest<Command extends ValidCommand>(handler: Handler<Command>): Handler<Command> {
+  return async (ports, event, command, request) =>
+    event.onPullRequest ? handler(ports, event, command, request) : needsPullRequestOutcome(command.kind);
+}
+
+async function showHelp(): Promise<CommentOutcome> {
+  const result = textCommandResult(EXIT.ok, { answered: true, command: "help" }, "showed the commands");
+  return { headline: "Commands you can use here:", output: null, after: [renderCommandTable(COMMAND_ROWS)], result };
+}
+
+async function bump(ports: CiCommentPorts, event: CommentEvent): Promise<CommentOutcome> {
+  const { result, after } = await bumpPullRequest(ports, event);
+  return { ...printedOutcome(result.exitCode === EXIT.ok ? "`bump`:" : "`bump` failed:", result), after };
 }
 
 /** Forwards the command to the reconcile workflow, which has the SSH key and later edits the reply with the result. */
 async function forwardToReconcile(
   ports: CiCommentPorts,
   { forge, number, comment, author }: CommentEvent,
-  { verb, about }: Extract<CommentCommand, { kind: "run" }>,
-): Promise<Outcome> {
+  { verb, about }: CommandOfKind<"run">,
+): Promise<CommentOutcome> {
   const words = [verb, ...about].join(" ");
   const inputs = { instead: words, answer_to: `${number} ${comment} ${author}` };
   const started = await dispatchWorkflow(ports, forge, RECONCILE_WORKFLOW, { inputs });
@@ -114,78 +106,12 @@ async function forwardToReconcile(
   };
 }
 
-async function recordSignal(
-  ports: CiCommentPorts,
-  { comment, author, forge }: CommentEvent,
-  command: Extract<CommentCommand, { kind: "word" }>,
-): Promise<Outcome> {
-  const { kind: _kind, ...asked } = command;
-  const runId = `comment-${comment}`;
-  const title = `${markdownCode(`${asked.say} ${asked.unit}`)}`;
-  const { store } = await readRollouts(ports);
-  // Skip a comment that was already recorded, because applying `force` twice could open a second gate.
-  if ((await store.read()).observed.paths.some((path) => path.endsWith(`/${runId}.jsonl`))) {
-    const result = textCommandResult(
-      EXIT.ok,
-      { answered: true, recorded: false, why: "recorded before" },
-      "it was recorded before",
-    );
-    return { headline: `${title} was already recorded from this comment.`, output: null, after: [], result };
-  }
-  const result = await runRolloutSignal(ports, { ...asked, by: author, runId });
-  if (result.exitCode !== EXIT.ok) return printed(`${title} was refused:`, result);
-  const recorded = (result.document as { readonly recorded?: boolean }).recorded === true;
-  const outcome = printed(recorded ? `${title} is recorded.` : `${title}: there was nothing to record.`, result);
-  if (!MOVES_ON.has(asked.say)) return outcome;
-  return { ...outcome, after: [await dispatchWorkflow(ports, forge, RECONCILE_WORKFLOW)] };
-}
-
 /** Requests a live plan from the next job, which has the SSH key and posts the reply. */
 async function askForLive(ports: CiCommentPorts, event: CommentEvent): Promise<CommandResult> {
-  if (!event.onPullRequest) {
-    const { result, ...answer } = notHere("plan");
-    await event.forge.react(event.comment, "-1");
-    return postCommentReply(event, { to: event.comment, ...answer }, result);
-  }
   await ports.run.output("live", "true");
   return textCommandResult(
     EXIT.ok,
     { answered: false, live: true },
     `a live plan of #${event.number} follows in the next job`,
   );
-}
-
-/** Recomputes and reposts the plan of the pull request from its trial merge. */
-async function repostPlan(
-  ports: CiCommentPorts,
-  event: CommentEvent,
-  { scheduleMs }: CommentRequest,
-): Promise<Outcome> {
-  const change = await trialMergeOf(event, ports.commits, "rollcall plan, on main");
-  if ("exitCode" in change) return printed(NO_PLAN, change);
-  const result = await planAndReport(ports, change, { fromRun: true, scheduleMs });
-  const { comment } = result.document as { readonly comment?: PostCommentResult };
-  if (comment === undefined) return printed(NO_PLAN, result);
-  if (comment.kind === "failed")
-    return printed(NO_PLAN, failedCommentResult("not-posted", comment.problem, "comment again"));
-  const headline =
-    comment.kind === "posted"
-      ? `[The plan](${comment.url}) was posted again.`
-      : `The plan was not posted: ${markdownText(comment.why)}.`;
-  return { headline, output: null, after: [], result };
-}
-
-const NO_PLAN = "No new plan:";
-
-function notHere(verb: string): Outcome {
-  return unclear({ message: `${verb} works on pull requests; this is an issue`, hint: "comment on the pull request" });
-}
-
-function unclear({ message, hint }: Omit<Refusal, "code">): Outcome {
-  const result = refused({ code: "unclear", message, hint }, EXIT.refused);
-  return { headline: "Nothing was done.", output: result.text(PLAIN), after: [], result };
-}
-
-function printed(headline: string, result: CommandResult): Outcome {
-  return { headline, output: result.text(PLAIN), after: [], result };
 }

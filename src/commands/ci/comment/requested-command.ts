@@ -9,6 +9,7 @@ import type { Ports, RunFactory } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { postPlan } from "../plan/post-plan.ts";
 import { parseCommentCommand } from "./comment-command.ts";
+import { isUnitOperand } from "./comment-syntax.ts";
 
 interface RequestedCommand {
   /** The command to run, such as `apply web-01 web-02` or `check role:edge`. */
@@ -70,7 +71,6 @@ async function postResult({ forge, run }: AskedPorts, issue: number, to: number,
 }
 
 function selectionOf(about: readonly string[]): Selection {
-  const [first = ""] = about;
-  const unit = about.length === 1 && first.includes(":") ? first : null;
-  return unit === null ? { ...WHOLE_FLEET, nodes: about } : { ...WHOLE_FLEET, unit };
+  const nodes = about.filter((operand) => !isUnitOperand(operand));
+  return { ...WHOLE_FLEET, unit: about.find(isUnitOperand) ?? null, nodes };
 }

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { COMMAND_ROWS, parseCommentCommand } from "../../../../../src/commands/ci/comment/comment-command.ts";
 
 const word = (say: string, unit: string, more: object = {}) => ({
-  kind: "word",
+  kind: "signal",
   say,
-  unit,
+  units: [unit],
   nodes: [],
   reason: null,
   acceptAlreadyTrue: false,
@@ -19,7 +19,7 @@ describe("parsing a /rollcall comment", () => {
     ["/rollcall plan", { kind: "plan", live: false }],
     ["/rollcall  plan   --live  \r\nthanks!", { kind: "plan", live: true }],
     ["/rollcall plan \u2014live", { kind: "plan", live: true }],
-    ["/rollcall status role:edge", { kind: "status", unit: "role:edge" }],
+    ["/rollcall status role:edge", { kind: "status", units: ["role:edge"] }],
     ["/rollcall pause role:edge", word("pause", "role:edge")],
     ["/rollcall retry role:edge web-01 web-02", word("retry", "role:edge", { nodes: ["web-01", "web-02"] })],
     [
@@ -48,12 +48,15 @@ describe("parsing a /rollcall comment", () => {
 
   it.each([
     ["/rollcall puase role:edge", "did you mean pause?"],
-    ["/rollcall pause", "write /rollcall pause UNIT"],
-    ["/rollcall plan role:edge", "write /rollcall plan --live"],
-    ["/rollcall pause role:edge --live", "write /rollcall pause UNIT"],
-    ["/rollcall pause role:edge --force", "`/rollcall help`"],
-    ["/rollcall pause role:edge; id", "--reason"],
-    ["/rollcall pause $(id)", "--reason"],
+    ["/rollcall skip parcel:fix", "write /rollcall skip [UNIT…] NODE…"],
+    ["/rollcall apply role:a role:b", "write /rollcall apply [UNIT] [NODE…]"],
+    ["/rollcall promote\nrole:edge", "on the first line"],
+    ['/rollcall promote\n--reason "now"', "on the first line"],
+    ["/rollcall plan role:edge", "write /rollcall plan [--live]"],
+    ["/rollcall pause role:edge --live", "write /rollcall pause [UNIT…]"],
+    ["/rollcall pause role:edge --force", "write /rollcall pause [UNIT…]"],
+    ["/rollcall pause role:edge; id", "write /rollcall pause [UNIT…]"],
+    ["/rollcall pause $(id)", "write /rollcall pause [UNIT…]"],
     ['/rollcall force role:edge --reason "open', "--reason"],
     ["/rollcall pause role:edge\n/rollcall resume role:edge", "one command per comment"],
     [`/rollcall pause ${"x".repeat(5000)}`, "`/rollcall help`"],
@@ -86,9 +89,9 @@ describe("parsing a /rollcall comment", () => {
           expect(command.message).not.toMatch(/\p{Cc}/u);
           expect(command.message.length).toBeLessThan(200);
         }
-        if (command?.kind !== "word" && command?.kind !== "status") return;
-        const nodes = command.kind === "word" ? command.nodes : [];
-        for (const name of [command.unit, ...nodes]) expect(name).toMatch(/^[A-Za-z0-9][A-Za-z0-9._:@-]*$/);
+        if (command?.kind !== "signal" && command?.kind !== "status") return;
+        const nodes = command.kind === "signal" ? command.nodes : [];
+        for (const name of [...command.units, ...nodes]) expect(name).toMatch(/^[A-Za-z0-9][A-Za-z0-9._:@-]*$/);
       }),
       { numRuns: 3000 },
     );

@@ -3,7 +3,8 @@ import { MemoryRefs } from "../../../../../src/adapters/memory/observed/memory-r
 import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
-import { type CiCommentPorts, runCiComment } from "../../../../../src/commands/ci/comment/comment.ts";
+import { runCiComment } from "../../../../../src/commands/ci/comment/comment.ts";
+import type { CiCommentPorts } from "../../../../../src/commands/ci/comment/comment-event.ts";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import type { FileContent } from "../../../../../src/model/file-content.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
@@ -250,7 +251,7 @@ describe("ci comment", () => {
   it("replies to /rollcall help with the command table", async () => {
     const { say, answers } = await scene("/rollcall help");
     await say();
-    expect(answers()[0]).toContain("| `/rollcall pause UNIT` |");
+    expect(answers()[0]).toContain("| `/rollcall pause [UNIT…]` |");
   });
 
   it("explains why /rollcall plan failed when the pull request has a conflict", async () => {

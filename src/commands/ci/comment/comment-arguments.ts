@@ -1,0 +1,93 @@
+import { escapeUnprintable } from "../../../render/text/printable.ts";
+
+/** The words that follow the command's name in a comment. */
+export interface CommentArguments {
+  readonly operands: readonly string[];
+  /** The names of the options that were given, without dashes. */
+  readonly flags: readonly string[];
+  readonly reason: string | null;
+}
+
+/** Matches an option. En and em dashes are accepted because phones substitute them for `--`. */
+const OPTION = /^(?:--|[\u2013\u2014])([^\s=]*)(?:=(.*))?$/s;
+
+/** Separates operands from options, or returns what is wrong. Only `--reason` takes a value. */
+export function readCommentArguments(
+  words: readonly Token[],
+  allowed: readonly string[],
+): CommentArguments | { readonly problem: string } {
+  const operands: string[] = [];
+  const flags: string[] = [];
+  let reason: string | null = null;
+  for (let index = 0; index < words.length; index++) {
+    const { text, quoted } = words[index] as Token;
+    const option = quoted ? null : OPTION.exec(text);
+    if (option === null) {
+      operands.push(text);
+      continue;
+    }
+    const [, flag = "", inline] = option;
+    if (!allowed.includes(flag) || flags.includes(flag) || (flag !== "reason" && inline !== undefined))
+      return { problem: `${quoteInMessage(text)} cannot be used here` };
+    flags.push(flag);
+    if (flag !== "reason") continue;
+    reason = inline ?? words[++index]?.text ?? "";
+    if (reason.trim() === "") return { problem: "--reason has no text" };
+  }
+  return { operands, flags, reason };
+}
+
+/** Escapes and truncates user input for use in an error message. */
+export function quoteInMessage(text: string): string {
+  const seen = escapeUnprintable(text);
+  return seen.length > 60 ? `${seen.slice(0, 60)}…` : seen;
+}
+
+export interface Token {
+  readonly text: string;
+  /** True if the token starts with a quote, in which case it is never an option. */
+  readonly quoted: boolean;
+}
+
+const CLOSES: ReadonlyMap<string, string> = new Map([
+  ['"', '"'],
+  ["\u201c", "\u201d"],
+  ["\u201d", "\u201d"],
+  ["\u201e", "\u201c"],
+]);
+
+/** Splits a line into words, honouring double quotes and `\"`. Returns null if a quote is not closed. */
+export function tokenize(line: string): readonly Token[] | null {
+  const words: Token[] = [];
+  let text: string | null = null;
+  let quoted = false;
+  for (let at = 0; at < line.length; at++) {
+    const character = line.charAt(at);
+    const close = CLOSES.get(character);
+    if (close !== undefined) {
+      quoted ||= text === null;
+      const inner = quotation(line, at + 1, close);
+      if (inner === null) return null;
+      text = (text ?? "") + inner.text;
+      at = inner.end;
+    } else if (/\s/.test(character)) {
+      if (text !== null) words.push({ text, quoted });
+      text = null;
+      quoted = false;
+    } else text = (text ?? "") + character;
+  }
+  if (text !== null) words.push({ text, quoted });
+  return words;
+}
+
+function quotation(line: string, from: number, close: string): { readonly text: string; readonly end: number } | null {
+  let text = "";
+  for (let at = from; at < line.length; at++) {
+    const character = line.charAt(at);
+    const next = line.charAt(at + 1);
+    if (character === close) return { text, end: at };
+    if (character === "\\" && (next === close || next === "\\")) at += 1;
+    text += line.charAt(at);
+  }
+  return null;
+}

@@ -1,0 +1,118 @@
+import type { OperatorCommand } from "../../rollout/rollout-signal.ts";
+import type { CommentArguments } from "./comment-arguments.ts";
+
+/** One row of `/rollcall help`. */
+export interface CommandRow {
+  readonly usage: string;
+  readonly does: string;
+}
+
+/** How one command is written, and what it parses to. */
+export interface CommandSyntax<Command> extends CommandRow {
+  /** The options that it accepts, without dashes. */
+  readonly flags?: readonly string[];
+  /** What each operand must look like. The default is the name of a unit or node. */
+  readonly operand?: RegExp;
+  /** Returns the command, or null if the arguments do not fit `usage`. Every argument must end up in the command. */
+  read(given: CommentArguments): Command | null;
+}
+
+/** The syntax of every comment command, in the order of `/rollcall help`. Its `kind` selects the handler in comment.ts. */
+export const COMMENT_SYNTAX = {
+  plan: {
+    usage: "plan [--live]",
+    does: "post the plan of this pull request again; with `--live`, read the nodes first",
+    flags: ["live"],
+    read: ({ operands, flags }: CommentArguments) =>
+      operands.length === 0 ? ({ kind: "plan", live: flags.includes("live") } as const) : null,
+  },
+  bump: withoutArguments(
+    "bump",
+    "merge main into the branch of this pull request, increment the generation there, and check it again",
+  ),
+  status: {
+    usage: "status [UNIT…]",
+    does: "show status, reason and next command",
+    read: ({ operands }: CommentArguments) => ({ kind: "status", units: operands }) as const,
+  },
+  promote: signal(
+    "promote",
+    '[--reason "…"]',
+    "approve the next stage; a reason also overrides a soak or a blocked stage",
+  ),
+  pause: signal("pause", "", "start no further wave until `resume`"),
+  resume: {
+    ...signal(
+      "resume",
+      '[--accept-already-true --reason "…"]',
+      "continue a paused rollout; failed nodes wait for retry",
+    ),
+    flags: ["reason", "accept-already-true"],
+  },
+  cancel: signal("cancel", "", "start no further wave until `start`; applied changes stay"),
+  start: signal("start", "", "restart a canceled rollout with all nodes that are due"),
+  retry: signal("retry", "[NODE…]", "retry the failed nodes, or the nodes named"),
+  skip: signal("skip", 'NODE… --reason "…"', "parcels only: continue without these nodes; recorded as an override"),
+  force: signal("force", '--reason "…"', "parcels only: continue without verification; recorded as an override"),
+  "approve-canary": signal(
+    "approve-canary",
+    "",
+    "let the other nodes follow a claimed canary, or the canary of a breaking upgrade",
+  ),
+  rollback: signal("rollback", "", "upgrades only: restore the previous version"),
+  check: onNodes("check", "[UNIT] [NODE…]", "read nodes now and show how they differ; changes nothing"),
+  audit: onNodes("audit", "NODE…", "read nodes now and record whether they answer; changes nothing"),
+  apply: onNodes("apply", "[UNIT] [NODE…]", "apply what main declares there, which undoes changes made by hand"),
+  help: withoutArguments("help", "show this table"),
+} as const satisfies Record<string, CommandSyntax<{ readonly kind: string }>>;
+
+/** A command that was written correctly. */
+export type ValidCommand = NonNullable<ReturnType<(typeof COMMENT_SYNTAX)[keyof typeof COMMENT_SYNTAX]["read"]>>;
+
+export type CommandOfKind<Kind extends ValidCommand["kind"]> = Extract<ValidCommand, { readonly kind: Kind }>;
+
+interface SignalCommand extends Pick<OperatorCommand, "say" | "nodes" | "reason" | "acceptAlreadyTrue"> {
+  readonly kind: "signal";
+  /** The units that were named. If there are none, the pull request or issue supplies them. */
+  readonly units: readonly string[];
+}
+
+/** A command that needs SSH access. `about` holds at most one unit, and names of nodes. */
+interface NodeCommand {
+  readonly kind: "run";
+  readonly verb: "apply" | "check" | "audit";
+  readonly about: readonly string[];
+}
+
+/** Returns true for an operand that names a unit. The name of a node has no colon. */
+export function isUnitOperand(operand: string): boolean {
+  return operand.includes(":");
+}
+
+function withoutArguments<const Kind extends string>(kind: Kind, does: string): CommandSyntax<{ readonly kind: Kind }> {
+  return { usage: kind, does, read: ({ operands }) => (operands.length === 0 ? { kind } : null) };
+}
+
+function signal(say: OperatorCommand["say"], rest: string, does: string): CommandSyntax<SignalCommand> {
+  const takesNodes = say === "retry" || say === "skip";
+  return {
+    usage: `${say} [UNIT…] ${rest}`.trim(),
+    does,
+    flags: ["reason"],
+    read: ({ operands, flags, reason }) => {
+      const nodes = operands.filter((operand) => takesNodes && !isUnitOperand(operand));
+      const units = [...new Set(operands.filter((operand) => !nodes.includes(operand)))];
+      if (say === "skip" && nodes.length === 0) return null;
+      return { kind: "signal", say, units, nodes, reason, acceptAlreadyTrue: flags.includes("accept-already-true") };
+    },
+  };
+}
+
+function onNodes(verb: NodeCommand["verb"], operands: string, does: string): CommandSyntax<NodeCommand> {
+  return {
+    usage: `${verb} ${operands}`,
+    does,
+    read: ({ operands: about }) =>
+      about.length === 0 || about.filter(isUnitOperand).length > 1 ? null : { kind: "run", verb, about },
+  };
+}
