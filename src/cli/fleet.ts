@@ -1,9 +1,8 @@
-import { desiredEditor } from "../adapters/files/desired-editor.ts";
 import { findFleetDirectory } from "../adapters/files/fleet-directory.ts";
 import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
 import { gitHistory } from "../adapters/git/git-history.ts";
-import { gitRepository, readFileFromMain } from "../adapters/git/git-repository.ts";
+import { readFileFromMain } from "../adapters/git/git-repository.ts";
 import { gitObservedStore } from "../adapters/observed/git-store.ts";
 import { remoteCommits } from "../adapters/observed/remote-commits.ts";
 import { checkLockStatus } from "../adapters/observed/remote-refs.ts";
@@ -28,6 +27,7 @@ import type { FileContent } from "../model/file-content.ts";
 import type { Repository } from "../ports/repository.ts";
 import type { SecretCipher } from "../ports/secret-cipher.ts";
 import type { Secrets } from "../ports/secrets.ts";
+import { openFleetRepository } from "./fleet-repository.ts";
 
 export type FleetContext = ReturnType<typeof createFleetContext>;
 
@@ -48,7 +48,8 @@ export function createFleetContext(directory: string, onSecret: (secret: string)
     async () => (await repository.workingTree()).read(FLEET_FILE),
   );
 
-  const repository = withConvertedCommits(gitRepository(directory), directory);
+  const opened = openFleetRepository(directory);
+  const repository = withConvertedCommits(opened.repository, directory);
   const history = gitHistory(directory);
   /** The main branch as the command last fetched it, or null if it has not done so. */
   let main: Awaited<ReturnType<Repository["main"]>> = null;
@@ -119,7 +120,7 @@ export function createFleetContext(directory: string, onSecret: (secret: string)
       const local = offlinePorts(directory, { repository, simulator, clock: systemClock });
       return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, directory) };
     },
-    editor: desiredEditor(directory),
+    editor: opened.editor,
     branch: branchEditor(directory, repository, systemClock),
     signatures: parcelVerifier,
     recheck: networkRecheck(),

@@ -73,9 +73,19 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
         return runRevert(fleet, { what, generation });
       }),
     );
-  program
+  const counter = program
     .command("generation")
-    .description("manage the counter that every change must increment")
+    .description("show or increment the counter that rises with every change");
+  counter
+    .command("show")
+    .description("print the generation of the working tree")
+    .action(
+      run(async ({ repository }) => {
+        const { runGenerationShow } = await import("../commands/roster/generation.ts");
+        return runGenerationShow(repository);
+      }),
+    );
+  counter
     .command("bump")
     .description("increment the generation, and the version of each role that changed")
     .option(...GENERATION_OPTION)

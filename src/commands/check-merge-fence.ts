@@ -1,11 +1,12 @@
 import { refuseNewAmbiguousValues } from "../desired/ambiguous-value-fence.ts";
 import type { DesiredState } from "../desired/desired-state.ts";
-import { STALE_GENERATION } from "../desired/generation-fence.ts";
+import { changedPaths, generationOf, STALE_GENERATION } from "../desired/generation-fence.ts";
 import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import {
+  type DerivedEnds,
   damagedStateRefusal,
   type MergeRefusal,
   sharesGeneration,
@@ -41,7 +42,10 @@ export async function checkMergeFence(
   inPullRequests: IncrementLookup = async () => false,
 ): Promise<FenceResult> {
   const { refusal, lineage } = await checkGenerationFence(repository, merged, observedState, inPullRequests);
-  if (refusal !== null || lineage.same) return { refusal, lineage };
+  // Another first-parent line can give the same files lower derived versions.
+  const isSame =
+    merged.files.counters === undefined ? lineage.same : merged.commit === observedState.reconciled?.commit;
+  if (refusal !== null || isSame) return { refusal, lineage };
   const [first] = await checkImmutableContent(repository, merged, observedState);
   return { refusal: first === undefined ? null : refusalOf(first), lineage };
 }
@@ -55,22 +59,36 @@ function refusalOf({ code, message, hint }: Diagnostic): Refusal {
  * generation is not mistaken for none.
  */
 export async function checkGenerationFence(
-  repository: Pick<Repository, "lineage" | "fleetFileEdits">,
+  repository: Pick<Repository, "lineage" | "at" | "fleetFileEdits">,
   { state, commit }: Merged,
   observedState: ObservedState,
   inPullRequests: IncrementLookup = async () => false,
 ): Promise<FenceResult<MergeRefusal>> {
   const { generation, observedBranch } = state.fleet;
   const lineage = await repository.lineage(commit, observedState.reconciled?.commit ?? null);
+  const since = observedState.reconciled?.commit;
+  const derived = since === commit || lineage.shallow ? null : await readDerivedEnds(repository, since, commit);
   const refusal =
     damagedStateRefusal(observedState, observedBranch) ??
-    staleMergeRefusal(lineage, { generation, commit }, observedState.reconciled);
-  const since = observedState.reconciled?.commit;
+    staleMergeRefusal(lineage, { generation, commit }, observedState.reconciled, derived);
+  if (derived !== null) return { refusal, lineage };
   if (refusal?.code !== STALE_GENERATION || since === undefined || !sharesGeneration(lineage, generation))
     return { refusal, lineage };
   const isValid =
     (await isGenerationIncremented(repository, since, commit, generation)) || (await inPullRequests(since));
   return { refusal: isValid ? null : refusal, lineage };
+}
+
+/** Compares the two ends of a run if either has derived counters. Returns null if both have written ones. */
+async function readDerivedEnds(
+  repository: Pick<Repository, "at">,
+  since: string | undefined,
+  commit: string,
+): Promise<DerivedEnds | null> {
+  const [last, head] = [since === undefined ? undefined : await repository.at(since), await repository.at(commit)];
+  if (head === undefined || (last?.counters ?? head.counters) === undefined) return null;
+  if (last === undefined) return { lastGeneration: 0, isChanged: true };
+  return { lastGeneration: generationOf(last)?.generation ?? 0, isChanged: changedPaths(last, head).length > 0 };
 }
 
 /**
@@ -88,7 +106,7 @@ export async function checkImmutableContent(
   if (reconciled === null || last === undefined) return found;
   const hint = `Run: rollcall generation bump --base ${reconciled.commit.slice(0, 12)}`;
   const fence = [
-    ...checkRoleVersions(last, files).map((one) => ({ ...one, hint })),
+    ...checkRoleVersions(last, files, "merged").map((one) => ({ ...one, hint })),
     ...checkParcelsImmutable(last, files),
   ];
   const isRestored = ({ code, file }: Diagnostic) =>

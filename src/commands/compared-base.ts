@@ -44,5 +44,7 @@ export async function lastReconciledFiles(
   const last = branch && (await repository.lastReconciled?.(branch));
   if (head === null || !last) return undefined;
   const { descends, same } = await repository.lineage(head, last);
-  return descends && !same ? repository.at(last) : undefined;
+  // Another first-parent line can give the same files a lower derived number.
+  const mayDiffer = !same || (files?.counters !== undefined && last !== head);
+  return descends && mayDiffer ? repository.at(last) : undefined;
 }

@@ -30,7 +30,7 @@ export async function withoutSharedGenerationError(
   diagnostics: readonly Diagnostic[],
 ): Promise<readonly Diagnostic[]> {
   const others = diagnostics.filter(({ code }) => code !== STALE_GENERATION);
-  if (others.length === diagnostics.length) return diagnostics;
+  if (others.length === diagnostics.length || (base.counters ?? files.counters) !== undefined) return diagnostics;
   const generation = generationOf(files)?.generation;
   if (generation === undefined || generation !== generationOf(base)?.generation) return diagnostics;
   const { head } = await repository.status(files);

@@ -21,11 +21,12 @@ export async function validateAgainstBase(
   { draft, state }: { readonly draft: FleetDraft; readonly state: DesiredState | null },
   /** The signature verifier, or null to skip the signature checks. */
   verifier: SignatureVerifier | null,
+  stage: "proposed" | "merged" = "proposed",
 ): Promise<readonly Diagnostic[]> {
   const { files } = draft;
   const fences = [
     ...(await withoutSharedGenerationError(repository, base, files, checkGenerationIncremented(base, files))),
-    ...checkRoleVersions(base, files),
+    ...checkRoleVersions(base, files, stage),
     ...checkParcelsImmutable(base, files),
     ...validateNewRegistrations(base, draft),
   ];

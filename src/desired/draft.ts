@@ -79,6 +79,8 @@ export function readDraft(files: DesiredFiles): FleetDraft {
     readCached(files, path, name, (source) => validateAgainstSchema(profileSchema, source.value, source)),
   );
   const roles = entries("role", (_path, name) => readRoleEntry(files, name));
+  // An invalid fleet.yaml may be meant to have derived counters.
+  if (fleet !== null && fleet.source.value.counters !== "derived") diagnostics.push(...missingVersions(roles, files));
   const parcels = entries("parcel", (path, name) =>
     readFile(files, path, name, (source) => readParcel(source, name, files)),
   );
@@ -107,7 +109,10 @@ export function readDraft(files: DesiredFiles): FleetDraft {
 /** Reads and validates only fleet.yaml. */
 export function readFleet(files: DesiredFiles): Read<Fleet> {
   if (!files.paths.includes(FLEET_FILE)) return { value: null, diagnostics: [missingFleet()] };
-  return readFile(files, FLEET_FILE, "fleet", checkFleet);
+  const read = readFile(files, FLEET_FILE, "fleet", checkFleet);
+  if (read.value === null || files.counters === undefined) return read;
+  const generation = Math.max(read.value.value.generation, files.counters.generation);
+  return { ...read, value: { ...read.value, value: { ...read.value.value, generation } } };
 }
 
 function checkFleet(source: YamlSource): ValidationResult<Fleet> {
@@ -133,6 +138,21 @@ export function readRoleEntry(files: DesiredFiles, role: string): Read<RoleFile>
     value: { stem: role, value: whole.value, source: entry.source },
     diagnostics: [...diagnostics, ...whole.diagnostics],
   };
+}
+
+/** Reports the roles without a `version`, including those that have other errors. */
+function missingVersions(
+  roles: { readonly names: ReadonlySet<string>; readonly read: readonly DraftEntry<RoleFile>[] },
+  files: DesiredFiles,
+): readonly Diagnostic[] {
+  const versioned = new Set(roles.read.flatMap(({ stem, value }) => (value.version === undefined ? [] : stem)));
+  const hint = `Add version: and its value, or set counters: derived in ${FLEET_FILE}.`;
+  return [...roles.names].flatMap((role) => {
+    const path = roleManifestPath(role);
+    const source = versioned.has(role) ? null : readYaml(path, contentOf(files, path)).source;
+    if (source === null || "version" in source.value) return [];
+    return problemAt(source, ["version"], "key", { code: "missing-key", message: "version is missing", hint });
+  });
 }
 
 interface Read<Value> {

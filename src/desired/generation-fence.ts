@@ -10,17 +10,23 @@ export const STALE_GENERATION = "stale-generation";
 
 /**
  * Reports an error if fleet files differ from the base but the generation was not incremented. Reports nothing if the
- * base has no generation yet, or if the head's generation is unreadable, which is a separate error.
+ * base has no generation yet, or if the head's generation is unreadable, which is a separate error. A provisional
+ * number is never stale, because the merge gets its own.
  */
 export function checkGenerationIncremented(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   const changed = changedPaths(base, head);
   const before = generationOf(base)?.generation ?? null;
   const now = generationOf(head);
-  if (changed.length === 0 || before === null || now === null || now.generation > before) return [];
+  if (before === null || now === null || now.generation > before || head.counters?.provisional) return [];
+  if (changed.length === 0 && now.generation === before) return [];
+  const problem =
+    head.counters === undefined
+      ? `${describe(changed)} changed, but the generation was not incremented`
+      : "the first-parent history changed, and its generation is too low";
   return [
     problemAt(now.source, ["generation"], "value", {
       code: STALE_GENERATION,
-      message: `${describe(changed)} changed, but the generation was not incremented (base: ${before}, now: ${now.generation})`,
+      message: `${problem} (base: ${before}, now: ${now.generation})`,
       hint: `Run: ${generationBumpCommand(now.generation, before)}`,
     }),
   ];
@@ -56,12 +62,13 @@ function allChanged(base: DesiredFiles, head: DesiredFiles): readonly string[] {
   return [...new Set(paths)].filter(isChanged).sort();
 }
 
-/** Reads the generation without validating the rest of fleet.yaml. Returns null if it is missing or invalid. */
+/** Returns the written or derived generation without validating fleet.yaml, or null if the key is missing or invalid. */
 export function generationOf(files: DesiredFiles): { generation: number; source: YamlSource } | null {
-  return readGenerationFromFile(files.read(FLEET_FILE));
+  const written = readGenerationFromFile(files.read(FLEET_FILE));
+  return written && { ...written, generation: Math.max(written.generation, files.counters?.generation ?? 0) };
 }
 
-/** Reads the generation from the content of a fleet.yaml. Returns null if it is missing or invalid. */
+/** Reads the written generation from the content of a fleet.yaml. Returns null if it is missing or invalid. */
 export function readGenerationFromFile(
   content: FileContent | undefined,
 ): { generation: number; source: YamlSource } | null {

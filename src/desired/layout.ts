@@ -56,11 +56,17 @@ export function signatureFile(parcel: string): string {
   return `${parcelManifestPath(parcel)}.sig`;
 }
 
+/** Returns the name of the role that a manifest or shipped file belongs to, or null for other files. */
+export function roleOfFile(path: string): string | null {
+  const file = fileKind(path);
+  if (file.kind === "role") return file.name;
+  return file.kind === "role-file" ? file.role : null;
+}
+
 /** Returns the role or parcel that a file belongs to, or null if it belongs to neither. */
 export function unitOfFile(path: string): UnitId | null {
-  const file = fileKind(path);
-  if (file.kind === "role") return unitId("role", file.name);
-  if (file.kind === "role-file") return unitId("role", file.role);
+  const role = roleOfFile(path);
+  if (role !== null) return unitId("role", role);
   const parcel = /^parcels\/([^/]+)\/./.exec(path)?.[1];
   return parcel === undefined ? null : unitId("parcel", parcel);
 }

@@ -15,6 +15,18 @@ export interface DesiredFiles {
   readonly storedAs?: ReadonlyMap<string, string> | undefined;
   /** A cache hint: file sets with the same `of` have identical contents, except for the paths in `but`. */
   readonly alike?: { readonly of: object; readonly but: ReadonlyMap<string, unknown> };
+  /** The counters that git history gives these files. Only fleets with `counters: derived` have them. */
+  readonly counters?: DerivedCounters | undefined;
+}
+
+export interface DerivedCounters {
+  readonly generation: number;
+  /** The version of each role, by name. */
+  readonly versions: ReadonlyMap<string, number>;
+  /** The generation that brought each parcel's registration to main, or 0 if that was before counting began. */
+  readonly arrivals: ReadonlyMap<string, number>;
+  /** True if the files have changes that are not on main, so that their merge may get higher numbers. */
+  readonly provisional: boolean;
 }
 
 export interface RefusedFile {

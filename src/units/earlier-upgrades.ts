@@ -1,5 +1,6 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import type { ConfigChange, Parcel, Upgrade } from "../desired/parcels/parcel.ts";
+import { compareRegistrations } from "../desired/parcels/registration-order.ts";
 import { compareText } from "../kit/compare-text.ts";
 import type { Artifact } from "../model/upgrade-operation.ts";
 import { outputHasVersion } from "../resources/upgrade/version-text.ts";
@@ -22,7 +23,7 @@ function upgradesBefore({ id, change }: Parcel, { parcels, fleet }: DesiredState
       one.registration !== null &&
       !withdrawn.has(one.id),
   );
-  all.sort((a, b) => (a.registration?.generation ?? 0) - (b.registration?.generation ?? 0) || compareText(a.id, b.id));
+  all.sort((a, b) => compareRegistrations(a, b) || compareText(a.id, b.id));
   const superseded = new Set(all.flatMap(({ supersedes }) => supersedes));
   return all
     .slice(

@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { currentNamesByAlias } from "../desired/former-names.ts";
 import type { Parcel, Registration, Upgrade, UpgradeGroupChange } from "../desired/parcels/parcel.ts";
+import { compareRegistrations } from "../desired/parcels/registration-order.ts";
 import { type UnitId, unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import type { ParcelKindSettings } from "./command-parcel.ts";
@@ -38,7 +39,7 @@ function activeParcels(state: DesiredState): readonly ActiveParcel[] {
   const all = [...state.parcels.values()].filter(
     (parcel): parcel is Enlisted => parcel.registration !== null && !withdrawn.has(parcel.id),
   );
-  all.sort((a, b) => a.registration.generation - b.registration.generation || (a.id < b.id ? -1 : 1));
+  all.sort((a, b) => compareRegistrations(a, b) || (a.id < b.id ? -1 : 1));
   // A group is not a unit itself; only its components run.
   const grouped = inOrder(all.reduce(withGroup, all)).filter(
     (parcel): parcel is ActiveParcel => parcel.change.kind !== "group",

@@ -3,6 +3,7 @@ import { chmod, mkdir, open, readdir, realpath, rename, rm, stat } from "node:fs
 import { dirname, join, resolve } from "node:path";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { branchPointFleetFile } from "../git/git-repository.ts";
 import { isStagingFile, stagingPathFor } from "./atomic-write.ts";
 import { withStoredPaths } from "./desired-entries.ts";
@@ -13,6 +14,8 @@ import { takeEditLock } from "./edit-lock.ts";
 const LOCK_TIMEOUT_MS = 30_000;
 
 export interface EditorOptions {
+  /** Adds derived counters to the files. It runs under the lock, so that `--generation` sees every earlier edit. */
+  readonly addCounters?: (files: DesiredFiles) => Promise<DesiredFiles>;
   /** How long to wait for another process to release the edit lock, in milliseconds. */
   readonly patience?: number;
   /** A hook that runs before each rename or removal. Tests use it to kill the process midway. */
@@ -29,7 +32,8 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
       if ("kind" in lock) return lock;
       try {
         await removeLeftovers(root);
-        const files = await workingTreeFiles(root);
+        const tree = await workingTreeFiles(root);
+        const files = (await options.addCounters?.(tree)) ?? tree;
         const { writes, result } = edit(files, randomBytes(16).toString("hex"));
         await writeAll(root, withStoredPaths(writes, files), options.beforeOperation ?? (() => {}));
         return { kind: "done", result };

@@ -22,6 +22,12 @@ function isYmlManifest(name: string): boolean {
   return /^(roster\/fleet|(roster\/(nodes|groups|profiles)|host-roles)\/[^/]+)\.yml$/.test(name);
 }
 
+/** Returns the names under which a file may be stored, the preferred one first. */
+export function manifestNamesOf(name: string): readonly string[] {
+  const short = name.replace(/\.yaml$/, ".yml");
+  return isYmlManifest(short) ? [short.replace(/yml$/, "yaml"), short] : [name];
+}
+
 /** Maps the path of each write to the name that the file really has, such as `.yml` instead of `.yaml`. */
 export function withStoredPaths(writes: readonly FileWrite[], { storedAs }: DesiredFiles): readonly FileWrite[] {
   return writes.map((write) => ({ ...write, path: storedAs?.get(write.path) ?? write.path }));
@@ -42,14 +48,17 @@ export function resolveEntries(entries: ReadonlyMap<string, DesiredEntry>): Reso
     return listed;
   });
   for (const name of names.sort()) {
-    const found = follow(storedAs.get(name) ?? name, entries);
+    const found = followLinks(storedAs.get(name) ?? name, entries);
     if ("path" in found) files.set(name, found.path);
     else refused.push({ path: name, reason: found.reason });
   }
   return { files, refused, storedAs };
 }
 
-function follow(name: string, entries: ReadonlyMap<string, DesiredEntry>): { path: string } | { reason: string } {
+export function followLinks(
+  name: string,
+  entries: ReadonlyMap<string, DesiredEntry>,
+): { path: string } | { reason: string } {
   if (name.includes("\ufffd")) return { reason: "the name is not UTF-8" };
   let at = name;
   for (let links = 0; links <= MAX_LINKS; links++) {

@@ -168,9 +168,11 @@ function lazyBlobReader(directory: string, sizes: ReadonlyMap<string, number>): 
   };
 }
 
-function readBlobBatch(directory: string, ids: readonly string[]): [string, Uint8Array][] {
+export function readBlobBatch(directory: string, ids: readonly string[]): [string, Uint8Array][] {
   const input = `${ids.join("\n")}\n`;
-  const { code, out, err } = runGitSync(directory, ["--no-replace-objects", "cat-file", "--batch"], { input });
+  const { code, out, err } = runGitSync(directory, ["--no-replace-objects", "cat-file", "--batch", "--buffer"], {
+    input,
+  });
   if (code !== 0) throw gitError(directory, err);
   let rest = out;
   return ids.flatMap((id) => {

@@ -112,7 +112,7 @@ async function readStatus(
  * Returns the default branch of `origin`, or the local one if there is no remote. Returns null if `origin` was never
  * fetched.
  */
-async function mainBranchOf(root: string): Promise<{ readonly ref: string; readonly commit: string } | null> {
+export async function mainBranchOf(root: string): Promise<{ readonly ref: string; readonly commit: string } | null> {
   const isRemote = await hasRemote(root);
   const heads = isRemote ? `refs/remotes/${REMOTE}` : "refs/heads";
   const chosen =

@@ -118,7 +118,8 @@ function attempt(
   // A parcel that is already on main keeps its old signature if no new one is needed.
   const signing = isMerged && signature === null ? [] : [{ path: signatureFile(id), text: signature }];
   const edit = "diagnostics" in prepared ? prepared : { writes: [...prepared.writes, ...signing] };
-  const above = "diagnostics" in prepared ? null : prepared.registration.generation - 1;
+  // Derived counters order parcels by their merge, so the generation need not reach that of the registration.
+  const above = "diagnostics" in prepared || files.counters !== undefined ? null : prepared.registration.generation - 1;
   return {
     outcome: guardedEdit(files, { generation, above, branchPoint: request.branchPoint }, () => edit, freshId),
     prepared,

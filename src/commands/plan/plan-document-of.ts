@@ -95,6 +95,7 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   const head = {
     commit: repositoryStatus.dirty.length === 0 ? repositoryStatus.head : null,
     generation: judged.generation,
+    ...(headFiles.counters?.provisional && { provisional: true as const }),
   };
   const { state } = judged;
   if (state === null) {

@@ -91,7 +91,10 @@ export async function runSimulation(
  * Adds the generation check that the next run would make to a plan of main itself. Uncommitted changes, older commits
  * and other branches are left unchanged.
  */
-async function fencedPlan(planned: PlanWithInputs, repository: Pick<Repository, "lineage">): Promise<PlanWithInputs> {
+async function fencedPlan(
+  planned: PlanWithInputs,
+  repository: Pick<Repository, "lineage" | "at">,
+): Promise<PlanWithInputs> {
   const { document, made } = planned;
   const { commit } = document.head;
   if (made === null || commit === null || !made.repositoryStatus.merged) return planned;

@@ -27,12 +27,12 @@ export async function runValidate(
     asked ??= repository.status(tree);
     return asked;
   };
-  const baseFiles =
-    (await findComparisonBase(repository, base, readStatus)) ??
-    (await lastReconciledFiles(repository, await readStatus()));
+  const unmergedBase = await findComparisonBase(repository, base, readStatus);
+  const baseFiles = unmergedBase ?? (await lastReconciledFiles(repository, await readStatus()));
   if (baseFiles === undefined) return validationResult(generation, diagnostics);
   if ("refusal" in baseFiles) return refused(baseFiles.refusal, baseFiles.exitCode);
-  const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures);
+  const stage = unmergedBase === undefined ? "merged" : "proposed";
+  const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures, stage);
   const behind = base === null ? checkBehindMain(await readStatus()) : [];
   const own = refuseNewAmbiguousValues(baseFiles, state, diagnostics);
   return validationResult(generation, sortDiagnostics([...behind, ...own, ...against]));

@@ -1,9 +1,11 @@
 import { missingVersionIncrements } from "../../desired/edit/increment-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
+import { loadDesired } from "../../desired/load-desired.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { findComparisonBase, lastReconciledFiles } from "../compared-base.ts";
-import { type CommandResult, refused } from "../result.ts";
+import { validationResult } from "../repository/validate.ts";
+import { type CommandResult, EXIT, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
 export interface BumpOptions {
@@ -20,7 +22,7 @@ export interface BumpPorts {
   readonly repository: Pick<Repository, "at" | "status" | "lineage">;
 }
 
-/** Runs `generation bump`, which raises the generation above main's and increments the version of each changed role. */
+/** Runs `generation bump`, which sets the generation and the version of each changed role above main's. */
 export async function runGenerationBump(
   { editor, repository }: BumpPorts,
   { generation, above, bases: asked = [] }: BumpOptions,
@@ -34,6 +36,23 @@ export async function runGenerationBump(
   }
   const known = bases.filter((files) => files !== undefined);
   const merged = Math.max(0, ...known.map((files) => generationOf(files)?.generation ?? 0));
-  const guard = { generation, above: above === null && merged === 0 ? null : Math.max(above ?? 0, merged) };
+  const guard = {
+    generation,
+    isBump: true,
+    above: above === null && merged === 0 ? null : Math.max(above ?? 0, merged),
+  };
   return runEdit(editor, guard, (files) => ({ writes: missingVersionIncrements(known, files) }));
+}
+
+/** Runs `generation show`, which prints the number that `--generation` compares with, and nothing else. */
+export async function runGenerationShow(repository: Pick<Repository, "workingTree">): Promise<CommandResult> {
+  const files = await repository.workingTree();
+  const generation = generationOf(files)?.generation;
+  if (generation === undefined) return validationResult(null, loadDesired(files).diagnostics);
+  const counters = files.counters === undefined ? "written" : "derived";
+  return {
+    exitCode: EXIT.ok,
+    document: { ok: true, generation, counters, provisional: files.counters?.provisional ?? false },
+    text: () => `${generation}\n`,
+  };
 }

@@ -1,7 +1,7 @@
 import { type Diagnostic, hasErrors } from "../../kit/diagnostic.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { DerivedCounters, DesiredFiles } from "../../ports/desired-files.ts";
 import { generationOf, STALE_GENERATION } from "../generation-fence.ts";
 import { FLEET_FILE } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";
@@ -34,6 +34,8 @@ export interface EditGuard {
   readonly above?: number | null;
   /** The generation at which this branch left the default branch. */
   readonly branchPoint?: number | undefined;
+  /** Writes the generation even if it is derived. Otherwise only an expected `generation` does that. */
+  readonly isBump?: boolean;
 }
 
 /**
@@ -48,7 +50,7 @@ export function nextGeneration(current: number, { generation, above, branchPoint
 /**
  * Runs an edit of the fleet files and increments the generation, unless the edit changes nothing. Refuses the edit if
  * the expected generation is stale or the edit introduces validation errors. A fleet without an identity gets
- * `freshId`.
+ * `freshId`. A derived generation rises without being written.
  */
 export function guardedEdit(
   files: DesiredFiles,
@@ -68,11 +70,11 @@ export function guardedEdit(
   if (changes.length === 0 && request.writes.length > 0) {
     return { ok: true, generation: current.generation, writes: [], diagnostics: [] };
   }
-  const next = nextGeneration(current.generation, guard);
+  const { next, isWritten } = generationAfterEdit(current.generation, guard, files.counters, changes.length > 0);
   const fleet = textOf(changes.find(({ path }) => path === FLEET_FILE)?.text ?? current.source.text);
   // An edit that only increments the generation must not add an identity.
   const named = changes.length === 0 ? fleet : ensureFleetIdentity(fleet, current.source.value.fleet, freshId);
-  const bumped = named === null ? null : setScalar(named, "generation", String(next), []);
+  const bumped = named === null || !isWritten ? named : setScalar(named, "generation", String(next), []);
   if (bumped === null) return refusal(current.generation, [unwritable(current.source)]);
   const writes = [{ path: FLEET_FILE, text: bumped }, ...changes.filter(({ path }) => path !== FLEET_FILE)].filter(
     (write) => !isAlready(files, write),
@@ -81,6 +83,18 @@ export function guardedEdit(
   const fresh = hasErrors(after) ? newErrors(loadDesired(files).diagnostics, after) : [];
   if (fresh.length > 0) return refusal(current.generation, fresh);
   return { ok: true, generation: next, writes, diagnostics: [] };
+}
+
+function generationAfterEdit(
+  current: number,
+  guard: EditGuard,
+  counters: DerivedCounters | undefined,
+  isChanged: boolean,
+): { readonly next: number; readonly isWritten: boolean } {
+  if (counters === undefined) return { next: nextGeneration(current, guard), isWritten: true };
+  if (guard.generation !== null || guard.isBump)
+    return { next: Math.max(current, guard.above ?? 0) + 1, isWritten: true };
+  return { next: isChanged && !counters.provisional ? current + 1 : current, isWritten: false };
 }
 
 function refusal(generation: number | null, diagnostics: readonly Diagnostic[]): EditOutcome {

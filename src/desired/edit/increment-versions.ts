@@ -1,25 +1,31 @@
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { versionOf } from "../counters/version-of.ts";
 import { readRoleEntry } from "../draft.ts";
-import { changedPaths, generationOf } from "../generation-fence.ts";
-import { FLEET_FILE, fileKind, roleManifestPath } from "../layout.ts";
+import { changedPaths, readGenerationFromFile } from "../generation-fence.ts";
+import { FLEET_FILE, roleManifestPath } from "../layout.ts";
 import { roleContentDigest } from "../roles/role-digest.ts";
+import { rolesIn, rolesToCompare } from "../roles/role-versions.ts";
 import { overlayWrites } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
+const KEY_ORDER = ["role", "version"];
+
 /**
  * Adds a `version` increment to the writes for every role that they change. Versions never decrease, even when a role
- * is reverted to older content.
+ * is reverted to older content. Derived versions need no write.
  */
 export function incrementVersions(files: DesiredFiles, writes: readonly FileWrite[]): readonly FileWrite[] {
+  if (files.counters !== undefined) return writes;
   const after = overlayWrites(files, writes);
   return rolesIn(writes.map(({ path }) => path)).reduce<readonly FileWrite[]>((sofar, name) => {
     const [old, now] = [readRoleEntry(files, name).value, readRoleEntry(after, name).value];
     if (old === null || now === null) return sofar;
     const isSame = roleContentDigest(old.value) === roleContentDigest(now.value);
-    if (isSame && now.value.version >= old.value.version) return sofar;
-    const version = Math.max(old.value.version, now.value.version) + (isSame ? 0 : 1);
-    const text = setScalar(now.source.text, "version", String(version), []);
+    const [from, to] = [versionOf(old.value, files), versionOf(now.value, after)];
+    if (isSame && to >= from) return sofar;
+    const version = Math.max(from, to) + (isSame ? 0 : 1);
+    const text = setScalar(now.source.text, "version", String(version), KEY_ORDER);
     const path = roleManifestPath(name);
     // If the version cannot be edited, the `role-version` rule reports it later.
     return text === null ? sofar : [...sofar.filter((write) => write.path !== path), { path, text }];
@@ -31,20 +37,24 @@ export function incrementVersions(files: DesiredFiles, writes: readonly FileWrit
  * any base.
  */
 export function missingVersionIncrements(bases: readonly DesiredFiles[], files: DesiredFiles): readonly FileWrite[] {
-  return rolesIn(bases.flatMap((base) => changedPaths(base, files))).flatMap((name) => {
+  return [...new Set(bases.flatMap((base) => rolesToCompare(base, files)))].flatMap((name) => {
     const now = readRoleEntry(files, name).value;
     if (now === null) return [];
-    const earlier = bases.flatMap((base) => readRoleEntry(base, name).value?.value ?? []);
-    const isSame = (old: (typeof earlier)[number]) => roleContentDigest(old) === roleContentDigest(now.value);
-    const version = Math.max(...earlier.map((old) => old.version + (isSame(old) ? 0 : 1)));
-    const text = now.value.version >= version ? null : setScalar(now.source.text, "version", String(version), []);
+    const required = bases.map((base) => {
+      const old = readRoleEntry(base, name).value?.value;
+      if (old === undefined) return 1;
+      return versionOf(old, base) + (roleContentDigest(old) === roleContentDigest(now.value) ? 0 : 1);
+    });
+    const version = Math.max(...required);
+    const current = files.counters === undefined ? (now.value.version ?? 0) : versionOf(now.value, files);
+    const text = current >= version ? null : setScalar(now.source.text, "version", String(version), KEY_ORDER);
     return text === null ? [] : [{ path: roleManifestPath(name), text }];
   });
 }
 
-/** Returns the writes that set the generation and role versions in `files` to those of `base`. */
+/** Returns the writes that set the generation and role versions in `files` to those written in `base`. */
 export function copyCountersFromBase(base: DesiredFiles, files: DesiredFiles): readonly FileWrite[] {
-  const [old, now] = [generationOf(base), generationOf(files)];
+  const [old, now] = [base, files].map((one) => readGenerationFromFile(one.read(FLEET_FILE)));
   const roles = rolesIn(changedPaths(base, files)).map((name) => ({
     path: roleManifestPath(name),
     key: "version",
@@ -56,13 +66,4 @@ export function copyCountersFromBase(base: DesiredFiles, files: DesiredFiles): r
     const text = number === undefined || before === undefined ? null : setScalar(before, key, String(number), []);
     return text === null ? [] : [{ path, text }];
   });
-}
-
-function rolesIn(paths: readonly string[]): readonly string[] {
-  const names = paths.flatMap((path) => {
-    const file = fileKind(path);
-    if (file.kind === "role") return [file.name];
-    return file.kind === "role-file" ? [file.role] : [];
-  });
-  return [...new Set(names)];
 }

@@ -14,6 +14,7 @@ export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[])
     paths: [...paths].sort(),
     refused: files.refused ?? [],
     storedAs: files.storedAs,
+    counters: files.counters,
     read: (path) => (written.has(path) ? written.get(path) : files.read(path)),
   };
 }

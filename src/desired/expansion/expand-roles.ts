@@ -2,6 +2,7 @@ import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { versionOf } from "../counters/version-of.ts";
 import type { AmbiguousVariableUse, RoleRendering } from "../desired-state.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
@@ -64,6 +65,7 @@ function expandRole(
       ...unknownSelectors(role, index, template.only ?? [], draft),
     ]),
   );
+  const version = versionOf(role.value, draft.files);
   const identities = new ObjectIdRegistry();
   const distinct = new Map<string, RoleVariant>();
   const byNode = new Map<string, RoleVariant>();
@@ -77,7 +79,7 @@ function expandRole(
     if (health instanceof ExpansionError) diagnostics.push(...health.diagnostics);
     problems.add(diagnostics, node.stem);
     for (const [id, { key, warning }] of scope.ambiguousUses)
-      cached(uses, `${role.stem} ${id}`, () => ({ key: `${role.stem} ${role.value.version} ${key}`, warning }));
+      cached(uses, `${role.stem} ${id}`, () => ({ key: `${role.stem} ${version} ${key}`, warning }));
     if (hasErrors(diagnostics)) continue;
     const blockedBy = diagnostics[0]?.message ?? null;
     const value =

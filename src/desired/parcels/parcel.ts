@@ -102,6 +102,8 @@ export interface PayloadFile {
 
 export interface Registration {
   readonly generation: number;
+  /** With derived counters, the generation that brought the registration to main. */
+  readonly arrival?: number;
   readonly by: string;
   readonly at: string;
   /** The names of the nodes that the selectors matched at registration. */

@@ -156,7 +156,10 @@ function readRegistration(id: string, files: DesiredFiles): ValidationResult<Reg
   const { source, diagnostics } = readYaml(path, content);
   if (source === null) return { value: null, diagnostics };
   const checked = validateAgainstSchema(registrationSchema, source.value, source);
-  return { value: checked.value, diagnostics: [...diagnostics, ...checked.diagnostics] };
+  // A registration that an edit is about to write comes after all others.
+  const arrival = files.counters && (files.counters.arrivals.get(id) ?? files.counters.generation + 1);
+  const value = checked.value === null || arrival === undefined ? checked.value : { ...checked.value, arrival };
+  return { value, diagnostics: [...diagnostics, ...checked.diagnostics] };
 }
 
 /** The subdirectory that holds the files of each kind of parcel. */

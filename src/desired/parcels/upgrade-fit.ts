@@ -15,6 +15,7 @@ import type { YamlPath } from "../yaml/place.ts";
 import { upgradeTemplateScope } from "./config-scope.ts";
 import { checkGroupComponents } from "./group-fit.ts";
 import type { Parcel, Upgrade } from "./parcel.ts";
+import { compareRegistrations } from "./registration-order.ts";
 
 /**
  * Validates the newest registered upgrade of each profile. The upgrade is immutable, so changes to profiles, roles or
@@ -26,8 +27,8 @@ export const checkRegisteredUpgrades: ValidationRule = (draft) => {
   for (const entry of draft.parcels) {
     const { change, registration } = entry.value;
     if (change.kind !== "upgrade" || registration === null || withdrawn.has(entry.stem)) continue;
-    const other = newest.get(change.profile)?.value.registration?.generation ?? 0;
-    if (registration.generation >= other) newest.set(change.profile, entry);
+    const other = newest.get(change.profile)?.value;
+    if (other === undefined || compareRegistrations(entry.value, other) >= 0) newest.set(change.profile, entry);
   }
   const upgrades = [...newest].flatMap(([profile, entry]) =>
     draft.names.profiles.has(profile)

@@ -2,6 +2,7 @@ import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { healthSpec } from "../../resources/health-check.ts";
+import { versionOf } from "../counters/version-of.ts";
 import type { Role } from "../desired-state.ts";
 import type { RoleVariant } from "../expansion/expand-roles.ts";
 import type { RoleFile } from "./read-role.ts";
@@ -9,16 +10,18 @@ import { roleDigest } from "./role-digest.ts";
 import { withSecretRevisions } from "./secret-revisions.ts";
 
 /** Caches the `Role` built from each file, so that desired states with unchanged files share it. */
-const cache = new WeakMap<RoleFile, Role>();
+const cache = new WeakMap<RoleFile, Map<number, Role>>();
 
 export function assembleRole(
   file: RoleFile,
   variants: ReadonlyMap<string, RoleVariant> | undefined,
   files: DesiredFiles,
 ): Role {
-  const role = cached(cache, file, () => ({
+  const version = versionOf(file, files);
+  const byVersion = cached(cache, file, () => new Map<number, Role>());
+  const role = cached(byVersion, version, () => ({
     name: file.role,
-    version: file.version,
+    version,
     description: file.description,
     requires: file.requires,
     mode: file.mode,

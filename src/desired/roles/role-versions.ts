@@ -1,37 +1,50 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { versionOf } from "../counters/version-of.ts";
 import { readFleet, readRoleEntry } from "../draft.ts";
 import { changedPaths } from "../generation-fence.ts";
-import { fileKind } from "../layout.ts";
+import { roleOfFile } from "../layout.ts";
 import { problemAt } from "../problem-at.ts";
+import type { RoleFile } from "./read-role.ts";
 import { roleContentDigest } from "./role-digest.ts";
 
 /**
  * Reports roles whose content differs from the base without a greater `version`, since operators identify a role by
- * name and version. Formatting changes and invalid roles are ignored.
+ * name and version. Formatting changes and invalid roles are ignored. Earlier releases did not check Jinja roles, so
+ * their written versions are accepted if `head` is already merged.
  */
-export function checkRoleVersions(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
-  return [...new Set(changedPaths(base, head).flatMap(roleOf))].flatMap((role) => {
+export function checkRoleVersions(
+  base: DesiredFiles,
+  head: DesiredFiles,
+  stage: "proposed" | "merged",
+): readonly Diagnostic[] {
+  if (head.counters?.provisional) return [];
+  const checksJinja = stage === "proposed" || (base.counters ?? head.counters) !== undefined;
+  const isComparable = (role: RoleFile): boolean => (role.unexpanded === undefined ? role.complete : checksJinja);
+  return rolesToCompare(base, head).flatMap((role) => {
     const [before, now] = [readRoleEntry(base, role).value?.value, readRoleEntry(head, role).value];
-    if (!before?.complete || !now?.value.complete || now.value.version > before.version) return [];
-    const { value, source } = now;
-    if (value.version === before.version && roleContentDigest(value) === roleContentDigest(before)) return [];
-    if (isMigrated(head) && !isMigrated(base) && value.version === before.version) return [];
-    return problemAt(source, ["version"], "value", {
+    if (before === undefined || now === null || !isComparable(before) || !isComparable(now.value)) return [];
+    const [from, to] = [versionOf(before, base), versionOf(now.value, head)];
+    const isSame = roleContentDigest(now.value) === roleContentDigest(before);
+    if (to > from || (to === from && (isSame || (isMigrated(head) && !isMigrated(base))))) return [];
+    return problemAt(now.source, ["version"], "value", {
       code: "role-version",
-      message: `the role ${role} changed, but its version was not incremented (base: ${before.version}, now: ${value.version})`,
-      hint: `Write version: ${before.version + 1}, or run: rollcall generation bump`,
+      message: `${isSame ? `the version of the role ${role} fell` : `the role ${role} changed, but its version was not incremented`} (base: ${from}, now: ${to})`,
+      hint: `Write version: ${from + 1}, or run: rollcall generation bump`,
     });
   });
+}
+
+/** Lists the roles whose files differ. A derived version can differ without that, so all roles are listed then. */
+export function rolesToCompare(base: DesiredFiles, head: DesiredFiles): readonly string[] {
+  return rolesIn((base.counters ?? head.counters) === undefined ? changedPaths(base, head) : head.paths);
+}
+
+export function rolesIn(paths: readonly string[]): readonly string[] {
+  return [...new Set(paths.flatMap((path) => roleOfFile(path) ?? []))];
 }
 
 /** `migrate` rewrites roles without changing what they do, so the change that brings it needs no new versions. */
 function isMigrated(files: DesiredFiles): boolean {
   return readFleet(files).value?.value.removeOnRelease !== undefined;
-}
-
-function roleOf(path: string): string[] {
-  const file = fileKind(path);
-  if (file.kind === "role") return [file.name];
-  return file.kind === "role-file" ? [file.role] : [];
 }

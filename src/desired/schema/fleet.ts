@@ -48,7 +48,13 @@ const fleetKeys = z.strictObject({
     .literal("2", { error: "must be 2" })
     .meta({ type: "integer", const: 2, description: "File format version. Must be 2." }),
   fleet: identity.optional().describe("The fleet's identity. The first editing command adds it if it is missing."),
-  generation: positiveInteger.describe("A counter that every change must increment: `rollcall generation bump`."),
+  counters: z
+    .enum(["written", "derived"])
+    .default("written")
+    .describe("derived: the generation and role versions are [counted from git history](counters.md)."),
+  generation: positiveInteger.describe(
+    "With derived counters, a lower bound. Otherwise every change must increment it: `rollcall generation bump`.",
+  ),
   observed_branch: branch.default("observed").describe("The branch that stores observed state."),
   defaults: z
     .strictObject({

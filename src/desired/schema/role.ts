@@ -11,7 +11,11 @@ const ROLE_KEYS = {
   role: name.describe(
     "Must equal the file name without its extension. Nodes list it in `roles:`; every Linux node has `host`.",
   ),
-  version: positiveInteger.describe("Every change to the role must increment it: `rollcall generation bump`."),
+  version: positiveInteger
+    .optional()
+    .describe(
+      "With [derived counters](counters.md), a lower bound. Otherwise it is required, and every change to the role must increment it.",
+    ),
   description: text.describe("One line for reviewers and for the board."),
   requires: z.array(name).default([]).describe("Roles that a node must have as well, and that come first."),
   mutually_exclusive: z.array(name).default([]).describe("Roles that cannot be on the same node."),

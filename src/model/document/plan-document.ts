@@ -274,8 +274,13 @@ export const planDocumentSchema = z.strictObject({
   base: z.strictObject({ ...revision, source: z.enum(["asked", "reconciled"]) }).nullable(),
   /**
    * The revision being planned. `commit` is null for uncommitted files, and `generation` is null if it cannot be read.
+   * `provisional` marks derived numbers that may be higher after the merge.
    */
-  head: z.strictObject({ ...revision, generation: revision.generation.nullable() }),
+  head: z.strictObject({
+    ...revision,
+    generation: revision.generation.nullable(),
+    provisional: z.literal(true).optional(),
+  }),
   /** The observed state that the plan is based on. `at` is the time of its newest heartbeat. */
   observed: z.strictObject({ commit: commitId.nullable(), at: storedTime.nullable() }),
   live: z.boolean(),

@@ -41,6 +41,12 @@ export function damagedStateRefusal({ damaged }: Pick<ObservedState, "damaged">,
   };
 }
 
+/** How the commit to apply relates to the last reconciled one, if either has derived counters. */
+export interface DerivedEnds {
+  readonly lastGeneration: number;
+  readonly isChanged: boolean;
+}
+
 /**
  * Refuses a commit that does not descend from the last reconciled one or has a stale generation. `head` is the commit
  * to apply, and `recorded` the last one started, if any. Reapplying the same content, as scheduled runs do, is allowed.
@@ -49,6 +55,7 @@ export function staleMergeRefusal(
   lineage: Lineage,
   head: { readonly generation: number; readonly commit: string },
   recorded: Pick<ReconciledRevision, "commit"> | null,
+  derived: DerivedEnds | null = null,
 ): MergeRefusal | null {
   if (lineage.shallow)
     return {
@@ -62,8 +69,19 @@ export function staleMergeRefusal(
       message: `${short(head.commit)} does not descend from ${short(recorded.commit)}, the last reconciled commit`,
       hint: `check what main should be; if its history was rewritten on purpose: ${REWRITTEN}`,
     };
+  if (derived !== null) return derivedStaleness(derived, head.generation);
   if (recorded !== null && lineage.same) return null;
   return staleness(lineage, head);
+}
+
+/** A derived generation is too low only after a return to written counters or a change of the first-parent line. */
+function derivedStaleness({ lastGeneration, isChanged }: DerivedEnds, generation: number): MergeRefusal | null {
+  if (generation > lastGeneration || (generation === lastGeneration && !isChanged)) return null;
+  return {
+    code: STALE_GENERATION,
+    message: `generation ${generation} is not above ${lastGeneration}, the last reconciled generation`,
+    hint: `Run: ${generationBumpCommand(generation, lastGeneration)}`,
+  };
 }
 
 /**

@@ -37,7 +37,7 @@ export function countUnverifiedRemovals(units: readonly Pick<PlannedUnit, "group
 }
 
 export function formatGeneration({ base, head, blocks }: Pick<PlanDocument, "base" | "head" | "blocks">): string {
-  const to = head.generation === null ? "unreadable" : String(head.generation);
+  const to = head.generation === null ? "unreadable" : `${head.generation}${head.provisional ? " (provisional)" : ""}`;
   if (base === null) return blocks.length > 0 ? `generation ${to}` : `generation ${to}, first run`;
   return String(base.generation) === to ? `generation ${to}` : `generation ${base.generation} → ${to}`;
 }

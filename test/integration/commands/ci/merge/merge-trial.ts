@@ -1,7 +1,6 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
-import { gitRepository } from "../../../../../src/adapters/git/git-repository.ts";
 import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
 import type { Fault } from "../../../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
@@ -12,6 +11,7 @@ import { gitObservedStore } from "../../../../../src/adapters/observed/git-store
 import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
+import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
 import { runCiReconcile } from "../../../../../src/commands/ci/merge/reconcile.ts";
 import type { CommandResult } from "../../../../../src/commands/result.ts";
 import type { Forge } from "../../../../../src/ports/forge.ts";
@@ -191,7 +191,7 @@ export class MergeTrial {
         run,
         forge,
         forgeProblem: forge === null ? "no GitHub token is set" : "",
-        repository: gitRepository(directory),
+        repository: openFleetRepository(directory).repository,
         history: gitHistory(directory),
         ...this.#recordFor(directory),
         simulator: memorySimulator,

@@ -1,10 +1,10 @@
 import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
-import { gitRepository } from "../../../../../src/adapters/git/git-repository.ts";
 import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
 import { gitObservedStore } from "../../../../../src/adapters/observed/git-store.ts";
 import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
+import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
 import { type PullRequestPorts, runCiPullRequest } from "../../../../../src/commands/ci/plan/pull-request.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
 import { PLAIN } from "../../../../../src/render/text/colour.ts";
@@ -130,7 +130,7 @@ export class PullRequestTrial {
       run,
       forge: options.forge === null ? null : this.forge.forge,
       forgeProblem: options.forge === null ? "no GitHub token is set" : "",
-      repository: gitRepository(directory),
+      repository: openFleetRepository(directory).repository,
       history: gitHistory(directory),
       store: (branch) => gitObservedStore(directory, { branch, clock }),
       simulator: memorySimulator,
