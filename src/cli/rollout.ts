@@ -114,7 +114,7 @@ const SIGNAL_DESCRIPTIONS: Readonly<Record<OperatorCommand["say"], string>> = {
   force: "parcels only: continue without verification; needs --reason",
   skip: "parcels only: continue without these nodes; needs --reason",
   rollback: "upgrades only: restore the previous version on every node",
-  promote: "approve the next stage; before the soak has ended it needs --reason",
+  promote: "approve the next stage; with --reason it also opens during a soak",
   "approve-canary": "let the next nodes follow a claimed canary, or that of a breaking upgrade",
   retry: "retry the failed nodes, or the nodes named",
 };

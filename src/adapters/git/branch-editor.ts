@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
 import { ExpectedError } from "../../kit/expected-error.ts";
-import { decodeUtf8 } from "../../kit/text.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { BranchEditor, FileWrite } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -33,7 +32,13 @@ export function branchEditor(
       path: repositoryPrefixOf(directory) + path,
       text,
     }));
-    const commit = { message, at: clock.now(), parent, tree: "parent" as const, writes: textsOf(fromRoot) };
+    const commit = {
+      message,
+      at: clock.now(),
+      parent,
+      tree: "parent" as const,
+      writes: new Map(fromRoot.map(({ path, text }) => [path, text])),
+    };
     const built = await buildCommits(directory, [commit]);
     if (built.kind === "failed") throw new ExpectedError(built.message, built);
     return built.ids[0] as string;
@@ -66,11 +71,3 @@ export function branchEditor(
     };
   };
 }
-
-const textsOf = (writes: readonly FileWrite[]): ReadonlyMap<string, string | null> =>
-  new Map(
-    writes.map(({ path, text }) => [
-      path,
-      typeof text === "object" && text !== null ? (decodeUtf8(text) ?? null) : text,
-    ]),
-  );

@@ -1,4 +1,3 @@
-import type { ObservedWrites } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
 import { classifyGitFailure, type GitRefusal } from "../git/git-remote.ts";
 
@@ -10,7 +9,7 @@ export interface NewCommit {
   readonly parent: string | null;
   /** The tree to start from: a tree ID, the parent's tree, or an empty tree. */
   readonly tree: string | "parent" | "empty";
-  readonly writes: ObservedWrites;
+  readonly writes: ReadonlyMap<string, string | Uint8Array | null>;
 }
 
 /** rollcall commits under its own name, so `user.name` need not be set. The events record the actual user. */
@@ -25,7 +24,7 @@ export type BuiltCommits = { readonly kind: "built"; readonly ids: readonly stri
  */
 export async function buildCommits(directory: string, commits: readonly NewCommit[]): Promise<BuiltCommits> {
   const commands = commits.flatMap((commit, index) => commitCommands(commit, index + 1));
-  const input = ["feature done\n", ...commands, "done\n"].join("");
+  const input = Buffer.concat(["feature done\n", ...commands, "done\n"].map((part) => Buffer.from(part)));
   const answer = await runGit(directory, ["fast-import", "--quiet", "--done"], { input });
   const ids = answer.out.toString("latin1").split("\n").filter(Boolean);
   if (answer.code === 0 && ids.length === commits.length) return { kind: "built", ids };
@@ -33,7 +32,7 @@ export async function buildCommits(directory: string, commits: readonly NewCommi
   return { ...refusal, message: `git cannot store the observed state: ${refusal.message}` };
 }
 
-function commitCommands(commit: NewCommit, mark: number): string[] {
+function commitCommands(commit: NewCommit, mark: number): (string | Uint8Array)[] {
   const { message, at, parent, tree, writes } = commit;
   const name = `refs/rollcall/building/${mark}`;
   const seconds = Math.floor(at.getTime() / 1000);
@@ -41,20 +40,20 @@ function commitCommands(commit: NewCommit, mark: number): string[] {
   const removals = [...writes].flatMap(([path, text]) => (text === null ? `D ${checkedPath(path)}\n` : []));
   return [
     `commit ${name}\nmark :${mark}\ncommitter ${COMMITTER} ${seconds} +0000\n`,
-    data(message),
+    ...data(message),
     parent === null ? "" : `from ${parent}\n`,
     tree === "parent" ? "" : tree === "empty" ? "deleteall\n" : `M 040000 ${tree} \n`,
     ...removals,
     ...[...writes].flatMap(([path, text]) =>
-      text === null ? [] : `M 100644 inline ${checkedPath(path)}\n${data(text)}`,
+      text === null ? [] : [`M 100644 inline ${checkedPath(path)}\n`, ...data(text)],
     ),
     // fast-import requires a ref name. Resetting it prevents the ref from being created.
     `\nget-mark :${mark}\nreset ${name}\n\n`,
   ];
 }
 
-function data(text: string): string {
-  return `data ${Buffer.byteLength(text)}\n${text}\n`;
+function data(content: string | Uint8Array): (string | Uint8Array)[] {
+  return [`data ${Buffer.byteLength(content)}\n`, content, "\n"];
 }
 
 /** Throws if a path could inject a fast-import command. Paths come from validated names, so that would be a bug. */

@@ -1,4 +1,4 @@
-import type { ForgeResponse } from "../../model/github/forge.ts";
+import type { ForgeAnswer } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { ReportProblem } from "../../render/github/merge-summary.ts";
 import type { Paint } from "../../render/text/colour.ts";
@@ -8,6 +8,9 @@ import type { Paint } from "../../render/text/colour.ts";
  * minutes.
  */
 const MAX_CONSECUTIVE_FAILURES = 3;
+
+/** An update can also fail in git, whose codes are not GitHub's. */
+type UpdateFailure = { readonly kind: "failed" } & Omit<ReportProblem, "what">;
 
 /** Sends updates to GitHub without ever failing the run. Failures are collected and reported at the end. */
 export class GitHubReporter {
@@ -27,7 +30,7 @@ export class GitHubReporter {
   }
 
   /** Sends one update. Returns its result, or null if it failed or was skipped. */
-  async report<T>(what: string, ask: (forge: Forge) => ForgeResponse<T>): Promise<T | null> {
+  async report<T>(what: string, ask: (forge: Forge) => Promise<ForgeAnswer<T> | UpdateFailure>): Promise<T | null> {
     if (this.#forge === null) return null;
     if (this.#failed >= this.#maxFailures) {
       this.#skipped += 1;

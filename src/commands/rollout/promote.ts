@@ -15,7 +15,7 @@ interface PromotionRequest {
 
 /**
  * Runs `rollout promote`, which opens the next stage for the unit's current version. With a reason, it also overrides
- * unfinished earlier stages.
+ * a soak or unfinished earlier stages.
  */
 export async function promoteStage(
   view: RolloutView,
@@ -36,9 +36,9 @@ export async function promoteStage(
       EXIT.refused,
     );
   const { id, digest, targets } = plan.unit;
-  const isEarly =
-    stage.state !== "approval" ||
-    plan.stages.slice(0, plan.stages.indexOf(stage)).some(({ nodes }) => nodes.length > 0);
+  const isBehind = plan.stages.slice(0, plan.stages.indexOf(stage)).some(({ nodes }) => nodes.length > 0);
+  // An approval during the soak waits for its end, unless a reason asks to cut the soak short.
+  const isEarly = isBehind || stage.awaitsApproval !== true || (stage.state === "soaking" && reason !== null);
   if (isEarly && reason === null) {
     const why = stage.state === "approval" ? "follows a stage that is not applied yet" : stage.detail;
     return refused(
@@ -59,15 +59,16 @@ export async function promoteStage(
   ];
   if (isEarly && reason !== null) events.push({ event: "escape", gate: `stage ${stage.name}`, reason, ...shared });
   const record = await view.store.record((files) => appendEvents(files, id, digest, runId, events), {
-    message: `chore(rollout): promote ${id}`,
+    message: `chore(rollout): promote ${id}${reason === null ? "" : `\n\n${reason}`}`,
     lock: null,
   });
   if (record.kind === "failed")
     return refused({ code: record.code, message: record.message, hint: record.hint }, EXIT.failed);
-  const message = `${id} is promoted to ${stage.name}${isEarly ? " as an override" : ""}`;
+  const when = stage.state === "soaking" ? "; the first run after the soak applies it" : "";
+  const message = `${id} is promoted to ${stage.name}${isEarly ? " as an override" : when}`;
   return {
     exitCode: EXIT.ok,
     document: { recorded: true, id: rolloutId(id, digest), signal: "promote", message },
-    text: () => `${message}\nnext: rollcall reconcile\n`,
+    text: () => (isEarly || when === "" ? `${message}\nnext: rollcall reconcile\n` : `${message}\n`),
   };
 }

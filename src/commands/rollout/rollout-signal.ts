@@ -50,10 +50,10 @@ export async function runRolloutSignal(
   ports: RolloutPorts,
   { say, ...request }: OperatorCommand,
 ): Promise<CommandResult> {
+  const usage = usageOf({ ...request, say });
+  if (usage !== null) return refused(usage, EXIT.usage);
   if (say === "promote") return promoteStage(await readRollouts(ports), request, ports.clock.now());
   const operatorSignal = { ...request, say };
-  const usage = usageOf(operatorSignal);
-  if (usage !== null) return refused(usage, EXIT.usage);
   const view = await readRollouts(ports);
   const group = view.groups.get(operatorSignal.unit);
   if (group !== undefined)
@@ -273,7 +273,7 @@ const EFFECTS: Readonly<Record<OperatorSignal["say"], string>> = {
   "approve-canary": ON_ITS_WAY,
 };
 
-function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorSignal): Refusal | null {
+function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorCommand): Refusal | null {
   if (nodes.length > 0 && say !== "skip" && say !== "retry")
     return {
       code: "usage",
@@ -284,7 +284,8 @@ function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorSignal): Ref
     return { code: "reason-missing", message: "the reason is empty", hint: 'say why: --reason "…"' };
   if (reason !== null && reason.length > 2000)
     return { code: "usage", message: "the reason is longer than 2000 characters", hint: "shorten the reason" };
-  if (say === "start" || reason !== null || !needsReason({ signal: say, acceptAlreadyTrue })) return null;
+  if (say === "start" || say === "promote" || reason !== null || !needsReason({ signal: say, acceptAlreadyTrue }))
+    return null;
   const what = acceptAlreadyTrue ? "--accept-already-true" : say;
   const hint = 'it bypasses a gate and stays visible; give a reason: --reason "…"';
   return { code: "reason-missing", message: `${what} needs --reason`, hint };

@@ -1,3 +1,4 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { findClosestName } from "../../desired/schema/nearest.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
@@ -19,6 +20,9 @@ export type RolloutPorts = Pick<Ports, "repository" | "store" | "clock">;
 
 export interface RolloutView {
   readonly store: ObservedStore;
+  /** The desired state on main, or null if main is missing or invalid. */
+  readonly state: DesiredState | null;
+  readonly observedState: ObservedState;
   /** The plan of each unit on main, or null if main is missing or invalid. */
   readonly plans: readonly UnitPlan[] | null;
   /** The last reconciled commit, or null if there has been no run. */
@@ -53,6 +57,8 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   const plans = state === null || !merged ? null : currentPlan(state, observedState, ports.clock.now()).units;
   return {
     store,
+    state: merged ? state : null,
+    observedState,
     plans,
     reconciled: observedState.reconciled,
     rollouts: foldAll(observedState.rollouts),

@@ -2,8 +2,10 @@ import { readDraft } from "../../desired/draft.ts";
 import type { EditOutcome, EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { withdrawParcel } from "../../desired/edit/parcel-edits.ts";
 import { planCommitRevert, type RevertConflict } from "../../desired/edit/revert-commit.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
+import { fileKind, registrationFile } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
@@ -52,8 +54,57 @@ interface Prepared {
  */
 export async function runRevert(ports: RevertPorts, { what, generation }: RevertOptions): Promise<CommandResult> {
   const now = await ports.repository.workingTree();
-  const hasRemote = (await ports.repository.remote()) !== null;
   const prepared = parseUnit(what) === undefined ? await ofCommit(ports, now, what) : await ofUnit(ports, now, what);
+  return writeRevert(ports, now, prepared, generation);
+}
+
+/** Undoes all commits of one merge, and withdraws the parcels that it registered, because parcels are never deleted. */
+export async function runMergeRevert(
+  ports: RevertPorts,
+  range: CommitRange,
+  withdrawal: Parameters<typeof withdrawParcel>[1],
+): Promise<CommandResult> {
+  const now = await ports.repository.workingTree();
+  const ends = await readRange(ports, range);
+  if ("code" in ends) return writeRevert(ports, now, ends, null);
+  const { before, after } = ends;
+  const withdrawn = new Set(readDraft(now).fleet?.value.withdrawn.map(({ parcel }) => parcel));
+  const parcels = after.paths.map(fileKind).flatMap((file) => (file.kind === "parcel" ? file.name : []));
+  const isRegistered = (files: DesiredFiles, id: string): boolean => files.read(registrationFile(id)) !== undefined;
+  const added = parcels.filter((id) => isRegistered(after, id) && !isRegistered(before, id));
+  const others = await ofRange(
+    ports,
+    now,
+    { before: withoutParcels(before), after: withoutParcels(after) },
+    range.after,
+  );
+  if ("code" in others && (others.code !== NOTHING_TO_REVERT || added.length === 0))
+    return writeRevert(ports, now, others, null);
+  let writes = "code" in others ? [] : others.writes;
+  for (const id of added.filter((parcel) => !withdrawn.has(parcel))) {
+    const request = withdrawParcel(id, withdrawal)(overlayWrites(now, writes));
+    if ("diagnostics" in request) return validationResult(null, request.diagnostics);
+    writes = [...writes.filter(({ path }) => !request.writes.some((write) => write.path === path)), ...request.writes];
+  }
+  return writeRevert(ports, now, { writes, from: undoing(range.after) }, null);
+}
+
+function withoutParcels(files: DesiredFiles): DesiredFiles {
+  const isKept = (path: string): boolean => !path.startsWith("parcels/");
+  return {
+    origin: files.origin,
+    paths: files.paths.filter(isKept),
+    read: (path) => (isKept(path) ? files.read(path) : undefined),
+  };
+}
+
+async function writeRevert(
+  ports: RevertPorts,
+  now: DesiredFiles,
+  prepared: Prepared | Refused,
+  generation: number | null,
+): Promise<CommandResult> {
+  const hasRemote = (await ports.repository.remote()) !== null;
   if ("code" in prepared) {
     const { exitCode, ...refusal } = prepared;
     return refused(refusal, exitCode);
@@ -89,14 +140,37 @@ function editIfUnchanged(tree: DesiredFiles, seen: DesiredFiles, writes: readonl
 type Refused = Refusal & { readonly exitCode: number };
 
 async function ofCommit(ports: RevertPorts, now: DesiredFiles, ref: string): Promise<Prepared | Refused> {
-  const { repository, history } = ports;
-  const commit = await history.commit(ref);
+  const commit = await ports.history.commit(ref);
   if (commit === undefined) return unknown(ref, now);
-  const after = await repository.at(commit.id);
-  const before = commit.firstParent === null ? NO_FILES : await repository.at(commit.firstParent);
-  if (after === undefined || before === undefined) return shallow(commit.firstParent ?? commit.id);
+  const ends = await readRange(ports, { before: commit.firstParent, after: commit.id });
+  return "code" in ends ? ends : ofRange(ports, now, ends, commit.id);
+}
+
+/** The commits after `before` up to `after`. `before` is null for the first commit. */
+interface CommitRange {
+  readonly before: string | null;
+  readonly after: string;
+}
+
+interface RangeFiles {
+  readonly before: DesiredFiles;
+  readonly after: DesiredFiles;
+}
+
+async function readRange({ repository }: RevertPorts, range: CommitRange): Promise<RangeFiles | Refused> {
+  const after = await repository.at(range.after);
+  const before = range.before === null ? NO_FILES : await repository.at(range.before);
+  return after === undefined || before === undefined ? shallow(range.before ?? range.after) : { before, after };
+}
+
+async function ofRange(
+  { history }: RevertPorts,
+  now: DesiredFiles,
+  { before, after }: RangeFiles,
+  commit: string,
+): Promise<Prepared | Refused> {
   const { writes, merges, conflicts, empty } = planCommitRevert(before, after, now);
-  if (empty) return { ...nothingChanged(commit.id), exitCode: EXIT.failed };
+  if (empty) return { ...nothingChanged(commit), exitCode: EXIT.failed };
   const merged: FileWrite[] = [];
   const clashes: RevertConflict[] = [...conflicts];
   for (const { path, ...texts } of merges) {
@@ -105,9 +179,12 @@ async function ofCommit(ports: RevertPorts, now: DesiredFiles, ref: string): Pro
     else merged.push({ path, text });
   }
   if (clashes.length > 0) return conflicted(clashes);
-  const short = commit.id.slice(0, 12);
-  const from = { commit: commit.id, why: `undoes commit ${short}`, subject: `undo ${short}` };
-  return { writes: [...writes, ...merged], from };
+  return { writes: [...writes, ...merged], from: undoing(commit) };
+}
+
+function undoing(commit: string): Source {
+  const short = commit.slice(0, 12);
+  return { commit, why: `undoes commit ${short}`, subject: `undo ${short}` };
 }
 
 const NO_FILES: DesiredFiles = { origin: "before the first commit", paths: [], read: () => undefined };
@@ -226,9 +303,11 @@ function shallow(commit: string): Refused {
   };
 }
 
+const NOTHING_TO_REVERT = "nothing-to-revert";
+
 function nothingChanged(commit: string): Refusal {
   return {
-    code: "nothing-to-revert",
+    code: NOTHING_TO_REVERT,
     message: `commit ${commit.slice(0, 12)} changed nothing under roster/, host-roles/ or parcels/`,
     hint: "a merge is compared with its first parent; a role needs no commit: rollcall revert role:NAME",
   };

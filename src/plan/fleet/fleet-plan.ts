@@ -155,4 +155,8 @@ export interface UnitStage {
   readonly detail: string;
   /** The digest of the change for this stage's nodes, which a promotion refers to. */
   readonly version: string;
+  /** Set if the stage needs an approval that it does not have yet, either now or after the soak. */
+  readonly awaitsApproval?: true;
+  /** For a blocked stage, the nodes of earlier stages that it waits for. */
+  readonly blockers?: readonly { readonly node: string; readonly problem: string | null }[];
 }

@@ -45,7 +45,7 @@ export interface GateInput extends Pick<NextRoundInput, "unit" | "cells"> {
   readonly coming: ReadonlySet<string>;
 }
 
-export interface StageGate extends Pick<UnitStage, "state" | "detail" | "version"> {
+export interface StageGate extends Pick<UnitStage, "state" | "detail" | "version" | "awaitsApproval" | "blockers"> {
   /** The nodes of earlier stages whose health the gate relies on. */
   readonly witnesses: readonly string[];
 }
@@ -68,6 +68,7 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
     return {
       ...gate,
       state: "blocked",
+      blockers: missing.map(({ node, problem }) => ({ node, problem })),
       detail: `waits for ${missing[0].stage.name}: ${abbreviateList(missing.map(({ node, problem }) => `${node} (${problem})`))}`,
     };
   const approval = stages[index]?.needsApproval === true && promotion === undefined;
@@ -77,9 +78,10 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
       ...gate,
       witnesses: [],
       state: "soaking",
-      detail: `waits ${soak}${approval ? ", and then for approval" : ""}`,
+      detail: `waits ${soak}${approval ? ", and then for approval" : promotion ? `, approved by ${promotion.actor}` : ""}`,
+      ...(approval && { awaitsApproval: true }),
     };
-  if (approval) return { ...gate, state: "approval", detail: "waits for approval" };
+  if (approval) return { ...gate, state: "approval", detail: "waits for approval", awaitsApproval: true };
   return { ...gate, state: "open", detail: promotion === undefined ? "" : `approved by ${promotion.actor}` };
 }
 

@@ -1,4 +1,5 @@
-import { codeBlock, markdownCode, markdownText } from "../text/markdown-text.ts";
+import { codeBlock, markdownCode } from "../text/markdown-text.ts";
+import { withCommentCommands } from "./comment-advice.ts";
 
 /** The maximum length of command output in a reply. It is well below GitHub's limit of 65,536, for readability. */
 const MAX_CHARACTERS = 20_000;
@@ -24,14 +25,14 @@ export interface CommentAnswer {
  * markers.
  */
 export function renderCommentAnswer({ to, headline, output, after }: CommentAnswer): string {
-  const printed = output === null || output.trim() === "" ? [] : [printedLines(output)];
+  const printed = output === null || output.trim() === "" ? [] : [printedLines(withCommentCommands(output))];
   return `${[`${replyMarker(to)}\n${headline}`, ...printed, ...after].join("\n\n")}\n`;
 }
 
 export function renderCommandTable(rows: readonly { readonly usage: string; readonly does: string }[]): string {
-  const lines = rows.map(({ usage, does }) => `| ${markdownCode(`/rollcall ${usage}`)} | ${markdownText(does)} |`);
+  const lines = rows.map(({ usage, does }) => `| ${markdownCode(`/rollcall ${usage}`)} | ${does} |`);
   const units =
-    "`UNIT` is `role:NAME`, or one rollout of it, `role:NAME@DIGEST`. One command per comment, in its first line.";
+    "`UNIT` is `role:NAME`, or one rollout of it, `role:NAME@DIGEST`. Without one, a command applies to this merged pull request or rollout issue. One command per comment, in its first line.";
   return ["| command | does |", "|---|---|", ...lines, "", units].join("\n");
 }
 

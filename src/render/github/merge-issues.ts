@@ -5,6 +5,7 @@ import { STATUS_LABELS } from "../board/status-labels.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
+import { markdownAdvice } from "./comment-advice.ts";
 import { escalationLines, failureLine, type MergeRow } from "./merge-summary.ts";
 
 /** The text of a GitHub issue. `mark` is the hidden marker on the first line of the body. */
@@ -53,11 +54,9 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
     mark,
     `${markdownCode(id)}: ${facts.join(" · ")}`,
     ...(detail === "" ? [] : ["", markdownText(truncateText(detail, 600))]),
-    ...(view.hint === "" ? [] : ["", `**next:** ${view.hint.split(", or ").map(asComment).join(", or ")}`]),
+    ...(view.steps.length === 0 ? [] : ["", `**next:** ${view.steps.map(markdownAdvice).join(", or ")}`]),
     ...(view.signals.length === 0 ? [] : ["", ...view.signals.map(signalLine)]),
-    ...(view.hint === "" && view.signals.length === 0
-      ? []
-      : ["", "Post commands with a slash as a comment here; run the others in a clone."]),
+    ...(view.steps.length + view.signals.length === 0 ? [] : ["", "Post a command as a comment here."]),
     "",
     `${view.applied} of ${view.targets} applied.`,
     "",
@@ -79,14 +78,7 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
 }
 
 function signalLine({ command, effect }: AllowedSignal): string {
-  return `- ${asComment(command)}: ${markdownText(effect)}`;
-}
-
-/** Formats a command as a `/rollcall` comment if there is one, since comments also work from a phone. */
-function asComment(command: string): string {
-  return markdownCode(
-    command.replace(/^rollcall (rollout (?!nodes |get )|(?=(apply|check|audit) [^-]+$))/, "/rollcall "),
-  );
+  return `- ${markdownAdvice(command)}: ${markdownText(effect)}`;
 }
 
 function waveLine(nodes: readonly string[], index: number, wave: number | null): string {
@@ -120,7 +112,7 @@ export function incidentIssue(incident: Incident, run: string | null): IssueText
     "",
     markdownText(truncateText(message === "" ? code : message, 2000)),
     "",
-    `next: ${markdownText(todo)}`,
+    `next: ${markdownAdvice(todo)}`,
     ...(run === null
       ? []
       : ["", `[The run that found it](${run}). Closed by the first run that finds the node in order.`]),
@@ -167,7 +159,7 @@ function refusalLines({ code, message, hint, escalations, notes, run }: RefusalV
       ? []
       : ["", ...notes.slice(0, 20).map((note) => `- ${markdownText(truncateText(note, 300))}`)]),
     "",
-    `next: ${markdownText(truncateText(hint, 1000))}`,
+    `next: ${markdownAdvice(truncateText(hint, 1000))}`,
     ...(run === null ? [] : ["", `[The run](${run})`]),
   ];
 }

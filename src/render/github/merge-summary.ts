@@ -5,6 +5,7 @@ import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
+import { markdownAdvice } from "./comment-advice.ts";
 
 /** A unit's row in the summary of a merge run. */
 export interface MergeRow {
@@ -18,6 +19,8 @@ export interface MergeRow {
   readonly failed: readonly { readonly node: string; readonly outcome: string; readonly message: string }[];
   readonly detail: string;
   readonly hint: string;
+  /** Everything that a person can do, which includes `hint`. */
+  readonly steps: readonly string[];
   readonly escapes: readonly { readonly gate: string; readonly reason: string; readonly by: string }[];
 }
 
@@ -61,7 +64,7 @@ export function mergeSummary(view: MergeView): string {
     `### rollcall reconcile${place}`,
     "",
     `**${markdownText(standing)}**`,
-    ...(todo.length === 0 ? [] : ["", ...todo.map((line) => `- next: ${markdownCode(line)}`)]),
+    ...(todo.length === 0 ? [] : ["", ...todo.map((line) => `- next: ${markdownAdvice(line)}`)]),
     ...escalationLines(view),
     ...(rows.length === 0 ? [] : ["", ...table(rows)]),
     ...rows.flatMap(failures),

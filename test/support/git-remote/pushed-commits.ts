@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { BARE_ENVIRONMENT } from "./git-in.ts";
 
 /** File contents by path. A null value deletes the file. */
-export type Files = Readonly<Record<string, string | null>>;
+export type Files = Readonly<Record<string, string | Uint8Array | null>>;
 
 export interface PushedCommit {
   /** The full name of the ref to point at this commit, regardless of its previous value. */
@@ -23,15 +23,25 @@ export function pushedCommits(repository: string, commits: readonly PushedCommit
     `commit ${ref}\nmark :${index + 1}\ncommitter Test <test@example.org> now\n${data(message)}`,
     ...parents.map((parent, place) => `${place === 0 ? "from" : "merge"} ${parent}\n`),
     ...Object.entries(files).map(([path, text]) =>
-      text === null ? `D ${path}\n` : `M 100644 inline ${path}\n${data(text)}`,
+      text === null ? `D ${latin1(path)}\n` : `M 100644 inline ${latin1(path)}\n${data(text)}`,
     ),
     `\nget-mark :${index + 1}\n`,
   ]);
   const words = ["-c", "fastimport.unpackLimit=0", "fast-import", "--quiet", "--force", "--date-format=now"];
-  const options = { cwd: repository, env: BARE_ENVIRONMENT, input: commands.join(""), encoding: "utf8" } as const;
+  const options = {
+    cwd: repository,
+    env: BARE_ENVIRONMENT,
+    input: Buffer.from(commands.join(""), "latin1"),
+    encoding: "utf8",
+  } as const;
   return execFileSync("git", words, options).trim().split("\n");
 }
 
-function data(text: string): string {
-  return `data ${Buffer.byteLength(text)}\n${text}\n`;
+/** The stream is built as Latin-1, in which each character is one byte. */
+function data(content: string | Uint8Array): string {
+  return `data ${Buffer.byteLength(content)}\n${latin1(content)}\n`;
+}
+
+function latin1(content: string | Uint8Array): string {
+  return Buffer.from(content).toString("latin1");
 }

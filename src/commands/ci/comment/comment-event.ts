@@ -1,5 +1,7 @@
+import type { Authorship } from "../../../desired/edit/node-statements.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { mayWrite } from "../../../model/github/forge.ts";
+import type { Clock } from "../../../ports/clock.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import { type CommentAnswer, renderCommentAnswer, replyMarker } from "../../../render/github/comment-answer.ts";
 import { markdownText } from "../../../render/text/markdown-text.ts";
@@ -10,7 +12,7 @@ import { type PlanSubject, type SubjectPorts, trialMergeSubject } from "../plan/
 import { type CommentCommand, hasTextBelowCommand, parseCommentCommand } from "./comment-command.ts";
 
 /** The ports of the job that answers comments. It has no key to any node. */
-export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch">;
+export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch" | "history">;
 
 export type CommentPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem">;
 
@@ -91,6 +93,11 @@ export async function postCommentReply(
     text: (paint) =>
       `${result.text(paint)}${refused({ code, message: `the answer could not be posted: ${message}`, hint: `${hint}; the result is printed above` }, EXIT.failed).text(paint)}`,
   };
+}
+
+/** Returns who asked for a change and when, as the fleet's files record it. */
+export function authorshipOf({ author }: CommentEvent, clock: Clock): Authorship {
+  return { by: author, at: `${clock.now().toISOString().slice(0, 19)}Z` };
 }
 
 export function textCommandResult(exitCode: number, document: object, text: string): CommandResult {

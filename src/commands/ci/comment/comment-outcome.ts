@@ -22,3 +22,13 @@ export function needsPullRequestOutcome(verb: string): CommentOutcome {
   const message = `${verb} works on pull requests; this is an issue`;
   return refusedOutcome({ code: "unclear", message, hint: "comment on the pull request" });
 }
+
+/** Joins the results for several units. The first failure decides the exit code and the document. */
+export function joinResults(results: readonly CommandResult[]): CommandResult {
+  const main = results.find(({ exitCode }) => exitCode !== EXIT.ok) ?? results[0];
+  return {
+    exitCode: main?.exitCode ?? EXIT.ok,
+    document: { ...(main?.document as object), results: results.map(({ document }) => document) },
+    text: (paint) => [...new Set(results.map(({ text }) => text(paint)))].join(""),
+  };
+}

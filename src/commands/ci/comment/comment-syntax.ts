@@ -60,8 +60,33 @@ export const COMMENT_SYNTAX = {
     "let the other nodes follow a claimed canary, or the canary of a breaking upgrade",
   ),
   rollback: signal("rollback", "", "upgrades only: restore the previous version"),
+  reconcile: withoutArguments("reconcile", "start a run that applies everything that is due"),
+  revert: {
+    usage: 'revert [UNIT or COMMIT] [--reason "…"]',
+    does: "prepare a pull request that undoes the change; a parcel is withdrawn",
+    flags: ["reason"],
+    read: ({ operands: [what, ...others], reason }: CommentArguments) =>
+      others.length === 0 ? ({ kind: "revert", what: what ?? null, reason } as const) : null,
+  },
+  down: {
+    usage: 'down NODE --reason "…"',
+    does: "prepare a pull request that marks the node as down, so that runs skip it",
+    flags: ["reason"],
+    read: ({ operands: [node, ...others], reason }: CommentArguments) =>
+      node === undefined || others.length > 0 || reason === null ? null : ({ kind: "down", node, reason } as const),
+  },
+  up: {
+    usage: "up NODE",
+    does: "prepare a pull request that marks the node as up again",
+    read: ({ operands: [node, ...others] }: CommentArguments) =>
+      node === undefined || others.length > 0 ? null : ({ kind: "up", node } as const),
+  },
   check: onNodes("check", "[UNIT] [NODE…]", "read nodes now and show how they differ; changes nothing"),
-  audit: onNodes("audit", "NODE…", "read nodes now and record whether they answer; changes nothing"),
+  audit: onNodes(
+    "audit",
+    "[UNIT] [NODE…]",
+    "read nodes now and record the result; without names, start the whole audit",
+  ),
   apply: onNodes("apply", "[UNIT] [NODE…]", "apply what main declares there, which undoes changes made by hand"),
   help: withoutArguments("help", "show this table"),
 } as const satisfies Record<string, CommandSyntax<{ readonly kind: string }>>;
@@ -113,6 +138,8 @@ function onNodes(verb: NodeCommand["verb"], operands: string, does: string): Com
     usage: `${verb} ${operands}`,
     does,
     read: ({ operands: about }) =>
-      about.length === 0 || about.filter(isUnitOperand).length > 1 ? null : { kind: "run", verb, about },
+      (about.length === 0 && verb !== "audit") || about.filter(isUnitOperand).length > 1
+        ? null
+        : { kind: "run", verb, about },
   };
 }

@@ -1,5 +1,4 @@
 import { renderCommandTable } from "../../../render/github/comment-answer.ts";
-import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { bumpPullRequest } from "./bump.ts";
 import { COMMAND_ROWS } from "./comment-command.ts";
@@ -13,9 +12,12 @@ import {
 } from "./comment-event.ts";
 import { type CommentOutcome, needsPullRequestOutcome, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
 import type { CommandOfKind, ValidCommand } from "./comment-syntax.ts";
-import { dispatchWorkflow, RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
+import { forwardToReconcile, startReconcile } from "./dispatch-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
-import { answerStatus, recordSignals } from "./signal-comment.ts";
+import { prepareRevert } from "./revert-comment.ts";
+import { prepareNodeDown, prepareNodeUp } from "./roster-comment.ts";
+import { recordSignals } from "./signal-comment.ts";
+import { answerStatus } from "./status-comment.ts";
 
 export interface CommentRequest {
   /**
@@ -40,6 +42,10 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   status: answerStatus,
   signal: recordSignals,
   run: forwardToReconcile,
+  reconcile: startReconcile,
+  revert: prepareRevert,
+  down: prepareNodeDown,
+  up: prepareNodeUp,
 };
 
 /**
@@ -86,24 +92,6 @@ async function showHelp(): Promise<CommentOutcome> {
 async function bump(ports: CiCommentPorts, event: CommentEvent): Promise<CommentOutcome> {
   const { result, after } = await bumpPullRequest(ports, event);
   return { ...printedOutcome(result.exitCode === EXIT.ok ? "`bump`:" : "`bump` failed:", result), after };
-}
-
-/** Forwards the command to the reconcile workflow, which has the SSH key and later edits the reply with the result. */
-async function forwardToReconcile(
-  ports: CiCommentPorts,
-  { forge, number, comment, author }: CommentEvent,
-  { verb, about }: CommandOfKind<"run">,
-): Promise<CommentOutcome> {
-  const words = [verb, ...about].join(" ");
-  const inputs = { instead: words, answer_to: `${number} ${comment} ${author}` };
-  const started = await dispatchWorkflow(ports, forge, RECONCILE_WORKFLOW, { inputs });
-  const result = textCommandResult(EXIT.ok, { answered: true, command: words }, `${words} was handed on`);
-  return {
-    headline: `${markdownCode(words)}: ${started} The result will stand here.`,
-    output: null,
-    after: [],
-    result,
-  };
 }
 
 /** Requests a live plan from the next job, which has the SSH key and posts the reply. */

@@ -1,8 +1,9 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
+import { rolloutId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
+import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
 import {
@@ -22,11 +23,13 @@ import {
 } from "../../../render/github/merge-issues.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import type { IssueSync } from "../issue-sync.ts";
+import type { FleetOnMain, MergeStatuses } from "../status/merge-statuses.ts";
 import { rolloutView } from "./merge-rows.ts";
 
 export interface ReportingPorts {
   readonly reporter: GitHubReporter;
   readonly issues: IssueSync;
+  readonly statuses: MergeStatuses;
   /** The URL of the workflow run. */
   readonly page: string | null;
   /** Returns the run ID, which is known only once the run has started. */
@@ -44,10 +47,11 @@ export class MergeNotifications {
   }
 
   /**
-   * Updates the tracking issue of every rollout that this run touched or that has an open issue. Issues of rollouts
-   * that are not in `plans` are closed.
+   * Reports every rollout that is unfinished or that this run touched, on its pull request if it has one and otherwise
+   * in a tracking issue. Issues of rollouts that are not in `plans` are closed.
    */
-  async rollouts(plans: readonly UnitPlan[], { rollouts }: ObservedState, last: boolean): Promise<void> {
+  async rollouts(plans: readonly UnitPlan[], fleet: FleetOnMain, last: boolean): Promise<void> {
+    const { statuses } = this.#ports;
     const runId = this.#ports.runId();
     const open = new Map(
       ((await this.#ports.issues.open()) ?? []).flatMap((mark) => {
@@ -55,11 +59,26 @@ export class MergeNotifications {
         return id === undefined ? [] : [[id, mark] as const];
       }),
     );
+    const isTouched = ({ rollout }: UnitPlan): boolean =>
+      fleet.observedState.rollouts
+        .get(rollout?.id ?? "")
+        ?.some(({ run_id, event }) => run_id === runId && event !== "signal") === true;
+    const isUnsettled = (plan: UnitPlan): boolean => !isSettledStatus(unitStatus(plan));
+    const withoutIssue = plans.filter((plan) => !open.has(rolloutId(plan.unit.id, plan.unit.digest)));
+    await statuses.followUnits(
+      fleet,
+      withoutIssue.flatMap((plan) => (isTouched(plan) || isUnsettled(plan) ? plan.unit.id : [])),
+    );
+    await statuses.update(fleet.state, plans, last ? "result" : "progress");
     for (const plan of plans) {
-      const id = plan.rollout?.id ?? "";
-      const isTouched = rollouts.get(id)?.some(({ run_id, event }) => run_id === runId && event !== "signal") === true;
-      const view = isTouched || open.has(id) ? rolloutView(plan, this.#ports.page) : null;
+      const id = rolloutId(plan.unit.id, plan.unit.digest);
+      const [mark, number] = [open.get(id), statuses.pullRequestOf(plan.unit.id)];
       open.delete(id);
+      if (number !== undefined) {
+        if (mark !== undefined) await this.#close(mark, `The rollout continues on pull request ${number}.`);
+        continue;
+      }
+      const view = isTouched(plan) || mark !== undefined ? rolloutView(plan, this.#ports.page) : null;
       if (view === null) continue;
       const state = isSettledStatus(view) ? "closed" : "open";
       await this.#keep(rolloutIssue(view), state, `the tracking issue of ${id}`, last);

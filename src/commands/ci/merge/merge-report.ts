@@ -2,6 +2,7 @@ import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan } from "../../../plan/fleet/unit-status.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { CommitState } from "../../../ports/forge.ts";
@@ -13,6 +14,7 @@ import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
 import type { CheckedMerge, MergeApproval, MergeHooks } from "../../rollout/reconcile-options.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
+import type { FleetOnMain, MergeStatuses } from "../status/merge-statuses.ts";
 import { checkEscalation, type EscalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";
 import { mergeSummaryRow } from "./merge-rows.ts";
@@ -23,6 +25,7 @@ export interface MergeReportPorts {
   readonly run: WorkflowRun;
   readonly reporter: GitHubReporter;
   readonly notifications: MergeNotifications;
+  readonly statuses: MergeStatuses;
   readonly reviews: ReviewPorts;
   readonly clock: Clock;
   readonly redact: (text: string) => string;
@@ -50,6 +53,7 @@ export class MergeReport implements MergeHooks {
   #reported: ObservedFiles | null = null;
   #notifying: Promise<void> | null = null;
   #pendingStatus: Promise<void> | null = null;
+  #following: Promise<void> | null = null;
 
   constructor(ports: MergeReportPorts) {
     this.#ports = ports;
@@ -61,6 +65,11 @@ export class MergeReport implements MergeHooks {
 
   get result(): ReconcileResult | null {
     return this.#result;
+  }
+
+  /** Everything that a person can do about the units that are not finished. */
+  get steps(): readonly string[] {
+    return [...new Set(this.#plans().flatMap((plan) => unitAdvice(plan).steps))];
   }
 
   get merge(): CheckedMerge | null {
@@ -144,6 +153,13 @@ export class MergeReport implements MergeHooks {
       const { escalations, notes, pullRequests } = this.#check ?? { escalations: [], notes: [], pullRequests: [] };
       const isEscalation = refusal.code === ESCALATION;
       await notifications.refusal({ ...refusal, escalations, notes, run: run.url }, isEscalation ? pullRequests : []);
+      const main = this.#merge ?? (await this.#ports.reviews.repository.main());
+      if (main !== null)
+        await this.#ports.statuses.refuse(
+          main,
+          refusal,
+          isEscalation ? pullRequests.map(({ number }) => number) : null,
+        );
     }
     await this.#finalStatus(state, last.standing);
     if (reporter.problems().length > 0) await run.summary(redact(mergeSummary(this.#view(last))));
@@ -156,7 +172,7 @@ export class MergeReport implements MergeHooks {
     const accepted = (this.#check?.escalations.length ?? 0) > 0 ? this.#accept : null;
     const words = accepted === null ? "The merge was applied." : `Applied; accepted: "${accepted}".`;
     await notifications.resolved(words, this.#check?.pullRequests ?? []);
-    await notifications.rollouts(this.#plans(), this.#currentObservedState(merge), true);
+    await this.#reportRollouts(merge, true);
     await notifications.incidents(result);
     if (merge.state.fleet.github?.deployments)
       await notifications.deployments(merge.commit, this.#plans(), this.#currentObservedState(merge));
@@ -177,13 +193,20 @@ export class MergeReport implements MergeHooks {
 
   /** Reports progress until it has caught up with the latest write of observed state. */
   async #reportProgress(): Promise<void> {
-    const { run, notifications, redact } = this.#ports;
+    const { run, redact } = this.#ports;
     while (this.#observed !== null && this.#observed !== this.#reported) {
       this.#reported = this.#observed;
       await run.summary(redact(mergeSummary(this.#view({ standing: "running", todo: [] }))));
-      if (this.#merge !== null)
-        await notifications.rollouts(this.#plans(), this.#currentObservedState(this.#merge), false);
+      if (this.#merge !== null) await this.#reportRollouts(this.#merge, false);
     }
+  }
+
+  async #reportRollouts(merge: CheckedMerge, last: boolean): Promise<void> {
+    const { statuses, notifications } = this.#ports;
+    this.#following ??= statuses.followNew(merge, this.#check?.pullRequests.map(({ number }) => number) ?? []);
+    await this.#following;
+    const fleet: FleetOnMain = { ...merge, observedState: this.#currentObservedState(merge) };
+    await notifications.rollouts(this.#plans(), fleet, last);
   }
 
   #currentObservedState({ observedState }: CheckedMerge): ObservedState {

@@ -1,5 +1,6 @@
 import { allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { summarizeUnitAfterRun } from "../../../plan/fleet/unit-after.ts";
 import type { Rollout } from "../../../plan/rollout/rollout.ts";
 import type { RolloutIssueView } from "../../../render/github/merge-issues.ts";
@@ -9,7 +10,7 @@ import type { MergeRow } from "../../../render/github/merge-summary.ts";
 export function mergeSummaryRow(plan: UnitPlan): MergeRow {
   const { unit, standing, applied, targets, detail, hint, escapes } = summarizeUnitAfterRun(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
-  return { unit, standing, applied, targets, detail, hint, escapes, ...waves };
+  return { unit, standing, applied, targets, detail, hint, steps: unitAdvice(plan).steps, escapes, ...waves };
 }
 
 function wavesOf(rollout: Rollout): Pick<MergeRow, "wave" | "waves" | "failed"> {

@@ -14,6 +14,7 @@ import type { ReconcileOptions, ReconcilePorts } from "../../rollout/reconcile-o
 import { GitHubReporter, reportProblemLines } from "../github-reporter.ts";
 import { ALL_ISSUES, IssueSync } from "../issue-sync.ts";
 import { OUTPUTS_MISSING, WaveJobs, type WaveOptions } from "../shards/wave-jobs.ts";
+import { MergeStatuses } from "../status/merge-statuses.ts";
 import { MergeNotifications } from "./merge-notifications.ts";
 import { MergeReport } from "./merge-report.ts";
 import type { ReviewPorts } from "./reviews.ts";
@@ -36,10 +37,11 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   let runId = "";
   const redact = (text: string): string => secrets.redactAnswer(text);
   const issues = new IssueSync(reporter, clock, ALL_ISSUES);
-  const notificationPorts = { reporter, issues, page: run.url, redact, runId: () => runId };
+  const statuses = new MergeStatuses({ ...ports, reporter, page: run.url, redact });
+  const notificationPorts = { reporter, issues, statuses, page: run.url, redact, runId: () => runId };
   const notifications = new MergeNotifications(notificationPorts);
   const accept = (options.acceptEscalation ?? "").trim() || null;
-  const report = new MergeReport({ run, reporter, notifications, reviews: ports, clock, redact, accept });
+  const report = new MergeReport({ run, reporter, notifications, statuses, reviews: ports, clock, redact, accept });
   const jobs = new WaveJobs(ports, options);
   const ended = await reportingErrors(report, () =>
     runReconcile(
@@ -128,7 +130,7 @@ function refusalIn({ exitCode, document }: CommandResult): Refusal | null {
     error ?? {
       code: "invalid",
       message: "the main branch is not valid",
-      hint: "run rollcall validate to see the errors",
+      hint: "the log of this run lists the errors; fix them in a pull request, or rollcall revert COMMIT",
     }
   );
 }
@@ -141,7 +143,7 @@ function summarizeOutcome(
 ) {
   if (refusal !== null) return { standing: `refused, ${refusal.code}: ${refusal.message}`, todo: [refusal.hint] };
   const { units = [], silent = [], stopped = null } = report.result ?? {};
-  const todo = [...new Set(units.flatMap(({ hint }) => (hint === "" ? [] : [hint])))];
+  const todo = report.steps;
   if (stopped !== null) {
     const again = url === null ? "rollcall reconcile" : "run this workflow again";
     return {

@@ -11,7 +11,9 @@ import { storedPlans } from "../plan/stored-plan.ts";
 import { canTamperWithPlan } from "../plan/workflow-changes.ts";
 
 export type ReviewPorts = RecomputePorts &
-  Pick<Ports, "forge" | "forgeProblem"> & { readonly history: Pick<History, "changes" | "changedFiles" | "merged"> };
+  Pick<Ports, "forge" | "forgeProblem"> & {
+    readonly history: Pick<History, "changes" | "changedFiles" | "merged" | "newestChange">;
+  };
 
 /** The reviews of the commits that were merged since the last run. */
 export interface Reviews {

@@ -163,7 +163,7 @@ describe("ci comment", () => {
     expect(world.dispatches).toMatchObject([
       { workflow: "reconcile.yml", ref: "main", inputs: { ...inputs, answer_to } },
     ]);
-    expect(answers()).toEqual([expect.stringContaining("The result will stand here.")]);
+    expect(answers()).toEqual([expect.stringContaining("The result will appear here.")]);
   });
 
   it("/rollcall bump increments generation and version on the branch, and reruns the check", async () => {
@@ -208,7 +208,7 @@ describe("ci comment", () => {
   it.each([
     ["/rollcall pause role:edgy", "did you mean role:edge?"],
     ["/rollcall resume role:edge", "it is failed, so resume changes nothing"],
-    ["/rollcall rollback role:edge", "rollcall revert role:edge"],
+    ["/rollcall rollback role:edge", "/rollcall revert role:edge"],
     ["/rollcall force role:edge", "needs --reason"],
     ["/rollcall puase role:edge", "did you mean pause?"],
   ])("replies to the invalid command %j with a hint, and records nothing", async (body, text) => {

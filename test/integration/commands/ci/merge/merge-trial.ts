@@ -1,5 +1,7 @@
+import { execFileSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
+import { branchEditor } from "../../../../../src/adapters/git/branch-editor.ts";
 import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
 import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
 import type { Fault } from "../../../../../src/adapters/memory/faults.ts";
@@ -12,8 +14,10 @@ import { remoteCommits } from "../../../../../src/adapters/observed/remote-commi
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
+import { runCiComment } from "../../../../../src/commands/ci/comment/comment.ts";
 import { runCiReconcile } from "../../../../../src/commands/ci/merge/reconcile.ts";
 import type { CommandResult } from "../../../../../src/commands/result.ts";
+import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
 import type { Forge } from "../../../../../src/ports/forge.ts";
 import type { ObservedFiles } from "../../../../../src/ports/observed-store.ts";
 import { planMarkLines } from "../../../../../src/render/plan/plan-mark.ts";
@@ -28,7 +32,14 @@ import { WrittenRun } from "../../../../support/github/written-run.ts";
 
 export const BOT = "github-actions[bot]";
 const MAIN = "refs/heads/main";
-const PERMISSIONS = ["issues:write", "pull_requests:write", "checks:read", "contents:read", "metadata:read"];
+const PERMISSIONS = [
+  "issues:write",
+  "pull_requests:write",
+  "checks:read",
+  "contents:read",
+  "metadata:read",
+  "actions:write",
+];
 
 export interface Ran {
   readonly result: CommandResult;
@@ -177,8 +188,7 @@ export class MergeTrial {
       secrets?: Readonly<Record<string, string>>;
     } = {},
   ): Promise<Ran> {
-    const directory = join(emptyDirectory(), "clone");
-    this.remote.git("clone", "--quiet", `file://${this.remote.path}`, directory);
+    const directory = this.#clone();
     this.#recordNow();
     const run = new WrittenRun();
     run.commit = more.startedOn ?? null;
@@ -220,6 +230,58 @@ export class MergeTrial {
     );
     this.nowMs += 60_000;
     return { result, text: result.text(PLAIN), run };
+  }
+
+  /** Posts a comment as a person with write access, runs the job that answers it, and returns the reply. */
+  async comment(number: number, body: string): Promise<{ exitCode: number; reply: string; branch: string | null }> {
+    const { world, forge } = this.api;
+    const { id } = world.comment(number, "octocat", body);
+    const issue = { number, ...(world.issues.get(number)?.pull && { pull_request: {} }) };
+    const payload = { action: "created", issue, comment: { id, body, user: { login: "octocat" } } };
+    const directory = this.#clone();
+    const repository = openFleetRepository(directory);
+    const { exitCode } = await runCiComment(
+      {
+        event: readWorkflowEvent("issue_comment", payload),
+        run: new WrittenRun(),
+        forge,
+        forgeProblem: "",
+        repository,
+        history: gitHistory(directory),
+        branch: branchEditor(directory, repository, this.clock),
+        ...this.#recordFor(directory),
+        simulator: memorySimulator,
+        clock: this.clock,
+        signatures: parcelVerifier,
+      },
+      { scheduleMs: null },
+    );
+    return { exitCode, ...this.#replyTo(number, id) };
+  }
+
+  #replyTo(number: number, id: number): { reply: string; branch: string | null } {
+    const reply = this.comments(number).find((text) => text.startsWith(`<!-- rollcall:answer to=${id} `)) ?? "";
+    return { reply, branch: /\/compare\/main\.\.\.([^?]+)\?quick_pull=1/.exec(reply)?.[1] ?? null };
+  }
+
+  /** Opens and merges a pull request with the text files that a prepared branch changes. */
+  mergeBranch(branch: string | null): number {
+    const paths = this.remote.git("diff", "--name-only", `main...${branch}`).split("\n");
+    const read = (path: string) =>
+      execFileSync("git", ["-C", this.remote.path, "show", `${branch}:${path}`]).toString();
+    return this.mergeFiles(Object.fromEntries(paths.map((path) => [path, read(path)])));
+  }
+
+  mergeFiles(files: Files): number {
+    const number = this.proposed(files);
+    this.merge(number);
+    return number;
+  }
+
+  #clone(): string {
+    const directory = join(emptyDirectory(), "clone");
+    this.remote.git("clone", "--quiet", `file://${this.remote.path}`, directory);
+    return directory;
   }
 
   #recordFor(directory: string): Pick<Parameters<typeof runCiReconcile>[0], "commits" | "store"> {

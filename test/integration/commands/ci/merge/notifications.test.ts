@@ -77,7 +77,7 @@ describe("ci reconcile", () => {
       "next: rollcall revert role:web, or rollcall rollout retry role:web",
     );
     const [issue] = world.openIssues();
-    expect(issue?.body).toMatch(/^\*\*next:\*\* `rollcall revert role:web`, or `\/rollcall retry role:web`$/m);
+    expect(issue?.body).toMatch(/^\*\*next:\*\* `\/rollcall revert role:web`, or `\/rollcall retry role:web`$/m);
     expect(issue?.body).toContain("no room");
     expect(run.summaries.at(-1)).toMatch(/`role:web` failed on:[\s\S]*`web-01` \*\*rolled-back\*\*/);
     world.commit({ "roster/fleet.yaml": fleet(2), "host-roles/web.yaml": role(2, [site("two\n")]) }, "mended");

@@ -1,0 +1,40 @@
+import { markdownCode } from "../../../render/text/markdown-text.ts";
+import { EXIT } from "../../result.ts";
+import { type CiCommentPorts, type CommentEvent, failedCommentResult, textCommandResult } from "./comment-event.ts";
+import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
+import type { CommandOfKind } from "./comment-syntax.ts";
+import { AUDIT_WORKFLOW, RECONCILE_WORKFLOW, startWorkflow } from "./dispatch-workflow.ts";
+
+/** Forwards the command to the reconcile workflow, which has the SSH key and later edits the reply with the result. */
+export function forwardToReconcile(
+  ports: CiCommentPorts,
+  event: CommentEvent,
+  { verb, about }: CommandOfKind<"run">,
+): Promise<CommentOutcome> {
+  if (about.length === 0) return dispatch(ports, event, verb, AUDIT_WORKFLOW, {}, "It reports in the audit's issue.");
+  // Quoting keeps a path with spaces in one piece when the other job parses the command again.
+  const words = [verb, ...about.map((word) => (/^[\w.:@/-]+$/.test(word) ? word : JSON.stringify(word)))].join(" ");
+  const inputs = { instead: words, answer_to: `${event.number} ${event.comment} ${event.author}` };
+  return dispatch(ports, event, words, RECONCILE_WORKFLOW, inputs, "The result will appear here.");
+}
+
+export function startReconcile(ports: CiCommentPorts, event: CommentEvent): Promise<CommentOutcome> {
+  return dispatch(ports, event, "reconcile", RECONCILE_WORKFLOW, {}, "It applies everything that is due.");
+}
+
+async function dispatch(
+  ports: CiCommentPorts,
+  { forge }: CommentEvent,
+  words: string,
+  workflow: string,
+  inputs: Readonly<Record<string, string>>,
+  outlook: string,
+): Promise<CommentOutcome> {
+  const started = await startWorkflow(ports, forge, workflow, { inputs });
+  if (typeof started !== "string") {
+    const hint = `this job needs the permission actions: write, and ${workflow} must accept the request; rollcall workflows --write updates older workflows`;
+    return printedOutcome("Nothing was done.", failedCommentResult("not-started", started.problem, hint));
+  }
+  const result = textCommandResult(EXIT.ok, { answered: true, command: words }, `${words} was handed on`);
+  return { headline: `${markdownCode(words)}: ${started} ${outlook}`, output: null, after: [], result };
+}

@@ -1,0 +1,60 @@
+import { parseUnit } from "../../../model/unit.ts";
+import { markdownCode, markdownText } from "../../../render/text/markdown-text.ts";
+import { runParcelWithdraw } from "../../parcels/parcel-edit.ts";
+import { runMergeRevert, runRevert } from "../../roster/revert.ts";
+import { repositoryAtCommit } from "../plan/recomputed-plan.ts";
+import { MAX_SEARCHED_COMMITS } from "../status/merge-history.ts";
+import { authorshipOf, type CiCommentPorts, type CommentEvent } from "./comment-event.ts";
+import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";
+import { pinMain, readCommentScope } from "./comment-scope.ts";
+import type { CommandOfKind } from "./comment-syntax.ts";
+import { prepareChange } from "./prepare-change.ts";
+
+const PARCEL_STAYS = "A withdrawn parcel runs on no further node. What it has already changed stays.";
+
+/**
+ * `/rollcall revert` prepares the change that undoes a merged pull request, a commit or a unit's newest version. Parcels
+ * are withdrawn instead.
+ */
+export async function prepareRevert(
+  ports: CiCommentPorts,
+  event: CommentEvent,
+  { what: named, reason }: CommandOfKind<"revert">,
+): Promise<CommentOutcome> {
+  const { main } = await pinMain(ports);
+  const scope = named === null ? await readCommentScope(ports, event, main, null) : null;
+  const onMain = { ...ports, repository: repositoryAtCommit(ports.repository, main.commit) };
+  const withdrawal = { reason: reason ?? `reverted in #${event.number}`, ...authorshipOf(event, ports.clock) };
+  const change = (name: string, title: string, units: readonly string[], notes: readonly string[]) => ({
+    name: `revert-${name}`,
+    title,
+    notes: [
+      ...notes,
+      ...(reason === null ? [] : [`Reason: ${markdownText(reason)}`]),
+      ...(units.some((unit) => parseUnit(unit)?.kind === "parcel") ? [PARCEL_STAYS] : []),
+    ],
+    author: event.author,
+    origin: event,
+  });
+  if (scope?.merge) {
+    const { merge, units } = scope;
+    const notes = [`Reverts what #${event.number} changed in the fleet's files.`];
+    return prepareChange(ports, main, change(String(event.number), `Revert #${event.number}`, units, notes), (editor) =>
+      runMergeRevert({ ...onMain, editor }, merge, withdrawal),
+    );
+  }
+  const what = named ?? (scope?.replaced.size === 0 ? scope.units[0] : undefined);
+  if (what === undefined) {
+    const message = `without an argument, revert works on the issue of a current rollout, and on the last ${MAX_SEARCHED_COMMITS} merged pull requests that changed the fleet`;
+    return refusedOutcome({ code: "unclear", message, hint: "write /rollcall revert UNIT, or name a commit" });
+  }
+  const unit = parseUnit(what);
+  if (unit?.kind === "parcel")
+    return prepareChange(ports, main, change(what, `Withdraw ${what}`, [what], []), (editor) =>
+      runParcelWithdraw(editor, { id: unit.name, generation: null, ...withdrawal }),
+    );
+  const notes = unit === undefined ? [] : [`Returns ${markdownCode(what)} to its last completed version.`];
+  return prepareChange(ports, main, change(what, `Revert ${what}`, [], notes), (editor) =>
+    runRevert({ ...onMain, editor }, { what, generation: null }),
+  );
+}

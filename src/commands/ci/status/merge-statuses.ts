@@ -1,0 +1,249 @@
+import type { DesiredState } from "../../../desired/desired-state.ts";
+import { stageOf } from "../../../desired/stage-of.ts";
+import { sha256Hex } from "../../../kit/digest.ts";
+import { ExpectedError } from "../../../kit/expected-error.ts";
+import type { ForgeComment } from "../../../model/github/forge.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
+import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
+import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
+import {
+  type MergeStatusRow,
+  type MergeStatusView,
+  readPlanCommentParts,
+  renderActionComment,
+  renderMergeStatus,
+  withMergeStatus,
+} from "../../../render/github/merge-status.ts";
+import { PLAN_COMMENT_MARKER } from "../../../render/plan/plan-mark.ts";
+import type { Ports } from "../../ports.ts";
+import type { Refusal } from "../../result.ts";
+import type { GitHubReporter } from "../github-reporter.ts";
+import { mergeSummaryRow } from "../merge/merge-rows.ts";
+import { MergeHistory, type MergeHistoryPorts } from "./merge-history.ts";
+
+export interface MergeStatusPorts extends Omit<MergeHistoryPorts, "forge">, Pick<Ports, "forge" | "clock"> {
+  readonly reporter: GitHubReporter;
+  /** The URL of the workflow run. */
+  readonly page: string | null;
+  /** Masks every secret of the run in a text. */
+  readonly redact: (text: string) => string;
+}
+
+/** The fleet as a run or a command found it. */
+export interface FleetOnMain {
+  readonly branch: string;
+  readonly commit: string;
+  readonly state: DesiredState;
+  readonly observedState: ObservedState;
+}
+
+/** A merged pull request whose rollout has not ended. */
+interface FollowedMerge {
+  readonly number: number;
+  readonly units: readonly string[];
+  readonly replaced: MergeStatusView["replaced"];
+  readonly wasInvalid: boolean;
+  comment: ForgeComment | null;
+  editedAt: number;
+}
+
+/** `progress` is rate-limited, and only `result` notifies people. */
+type Moment = "progress" | "command" | "result";
+
+/** The minimum time between two progress edits in milliseconds, because GitHub rate-limits writes. */
+const EDIT_EVERY = 30_000;
+/** A merge run also checks the merges just before it, which an earlier run may have refused, or a local one finished. */
+const RECENT_COMMITS = 3;
+
+/** Maintains the status at the top of the plan comments of merged pull requests. Failures never reach the caller. */
+export class MergeStatuses {
+  readonly #ports: MergeStatusPorts;
+  /** Null stands for a pull request that was checked and needs no update. */
+  readonly #followed = new Map<number, FollowedMerge | null>();
+  readonly #searched = new Set<string>();
+  #history: MergeHistory | null = null;
+
+  constructor(ports: MergeStatusPorts) {
+    this.#ports = ports;
+  }
+
+  /** Follows the pull requests that this run is the first to apply, and those whose units it may finish or replace. */
+  async followNew(fleet: FleetOnMain, numbers: readonly number[]): Promise<void> {
+    await this.#search(fleet, async (history) => {
+      for (const number of numbers) await this.#follow(history, number, true);
+      const head = fleet.observedState.reconciled?.commit;
+      if (head === undefined || head === fleet.commit) return;
+      const earlier = await history.stateAt(head);
+      if (earlier !== null) {
+        const plans = currentPlan(earlier, fleet.observedState, this.#ports.clock.now()).units;
+        await this.#followCommits(history, (await history.newestChanges(unsettledUnits(plans), { head })).values());
+      }
+      let count = 0;
+      for await (const { id } of history.commits()) {
+        if (count++ === RECENT_COMMITS) break;
+        await this.#followCommits(history, [id]);
+      }
+    });
+  }
+
+  /** Follows the pull requests that last changed these units. */
+  async followUnits(fleet: FleetOnMain, units: readonly string[]): Promise<void> {
+    const wanted = units.filter((unit) => !this.#searched.has(unit) && this.pullRequestOf(unit) === undefined);
+    if (wanted.length === 0) return;
+    await this.#search(fleet, async (history) => {
+      await this.#followCommits(history, (await history.newestChanges(wanted)).values());
+      for (const unit of wanted) this.#searched.add(unit);
+    });
+  }
+
+  /** Returns the number of the pull request that shows a unit's rollout, or undefined if it needs an issue. */
+  pullRequestOf(unit: string): number | undefined {
+    return [...this.#followed.values()].find((merge) => merge?.units.includes(unit))?.number;
+  }
+
+  async update(state: DesiredState, plans: readonly UnitPlan[], moment: Moment): Promise<void> {
+    for (const merge of this.#followed.values()) {
+      const now = this.#ports.clock.now().getTime();
+      if (merge === null || (moment === "progress" && now - merge.editedAt < EDIT_EVERY)) continue;
+      merge.editedAt = now;
+      const own = plans.filter(({ unit }) => merge.units.includes(unit.id));
+      const rows = own.map((plan) => statusRow(plan, state));
+      const needs = own.flatMap((plan, index) => {
+        const { needsPerson } = unitAdvice(plan);
+        return needsPerson === null
+          ? []
+          : [{ key: keyOf(`${plan.unit.id} ${needsPerson}`), rows: rows.slice(index, index + 1) }];
+      });
+      const view = {
+        rows,
+        replaced: merge.replaced,
+        wasInvalid: merge.wasInvalid,
+        refusal: null,
+        run: this.#ports.page,
+      };
+      await this.#write(
+        merge,
+        view,
+        moment === "result" ? needs : null,
+        moment !== "progress" && rows.every(isSettledStatus),
+      );
+    }
+  }
+
+  /**
+   * Shows a refusal on the pull requests that it concerns. If the run ended before it knew them, `numbers` is null, and
+   * the newest merge is told.
+   */
+  async refuse(
+    main: Pick<FleetOnMain, "branch" | "commit">,
+    refusal: Refusal,
+    numbers: readonly number[] | null,
+  ): Promise<void> {
+    await this.#search(main, async (history) => {
+      const newest = numbers === null ? (await history.commits().next()).value : undefined;
+      const found = newest === undefined ? null : await history.pullRequestOf(newest.id);
+      for (const number of numbers ?? (found === null ? [] : [found.number])) {
+        const merge = await this.#follow(history, number, true);
+        const view = { rows: [], replaced: [], refusal, run: this.#ports.page };
+        // The pull requests in `numbers` get a comment of their own about the refusal.
+        if (merge !== null)
+          await this.#write(merge, view, numbers === null ? [{ key: keyOf(refusal.code), rows: [] }] : null, false);
+      }
+    });
+  }
+
+  async #write(
+    merge: FollowedMerge,
+    view: MergeStatusView,
+    needs: readonly { readonly key: string; readonly rows: readonly MergeStatusRow[] }[] | null,
+    isFinal: boolean,
+  ): Promise<void> {
+    const { reporter, redact } = this.#ports;
+    const { number, comment } = merge;
+    const before = readPlanCommentParts(comment?.body ?? "");
+    let notified = before.mark?.notified ?? [];
+    if (needs !== null) {
+      const text = redact(renderActionComment({ ...view, rows: needs.flatMap(({ rows }) => rows) }));
+      const isKnown = needs.every(({ key }) => notified.includes(key));
+      if (isKnown || (await reporter.report(`the comment on #${number}`, (forge) => forge.createComment(number, text))))
+        notified = needs.map(({ key }) => key);
+    }
+    const body = withMergeStatus(comment?.body ?? null, redact(renderMergeStatus(view)), { isFinal, notified });
+    if (comment !== null && withoutRunLink(body) === withoutRunLink(comment.body)) return;
+    const written = await reporter.report(`the status on #${number}`, (forge) =>
+      comment === null ? forge.createComment(number, body) : forge.updateComment(comment.id, body),
+    );
+    merge.comment = written ?? comment;
+  }
+
+  async #followCommits(history: MergeHistory, commits: Iterable<string>): Promise<void> {
+    for (const commit of commits) {
+      const pullRequest = await history.pullRequestOf(commit);
+      if (pullRequest !== null) await this.#follow(history, pullRequest.number, false);
+    }
+  }
+
+  /** Starts to follow a pull request whose status is open. One without a status is followed only if `isNew` is true. */
+  async #follow(history: MergeHistory, number: number, isNew: boolean): Promise<FollowedMerge | null> {
+    const known = this.#followed.get(number);
+    if (known !== undefined) return known;
+    const answer = await this.#ports.forge?.findComment(number, PLAN_COMMENT_MARKER);
+    if (answer?.kind === "failed") throw new ExpectedError(answer.message, answer);
+    const comment = answer?.value ?? null;
+    const { mark } = readPlanCommentParts(comment?.body ?? "");
+    const merge = (mark === null ? isNew : !mark.isFinal) ? await history.mergeOf(number) : null;
+    const changed = merge === null ? [] : await history.unitsOf(merge);
+    const later = await history.replacements(changed, merge?.after);
+    const followed = merge && {
+      number,
+      comment,
+      units: changed.filter((unit) => !later.has(unit)),
+      replaced: [...later].map(([unit, replacement]) => ({ unit, ...replacement })),
+      wasInvalid: changed.length === 0 && (await history.stateAt(merge.after)) === null,
+      editedAt: Number.NEGATIVE_INFINITY,
+    };
+    this.#followed.set(number, followed);
+    return followed;
+  }
+
+  async #search(
+    main: Pick<FleetOnMain, "branch" | "commit">,
+    work: (history: MergeHistory) => Promise<void>,
+  ): Promise<void> {
+    await this.#ports.reporter.report("the status of merged pull requests", async (forge) => {
+      this.#history ??= new MergeHistory({ ...this.#ports, forge }, main);
+      try {
+        return { kind: "ok", value: await work(this.#history) };
+      } catch (error) {
+        if (!(error instanceof ExpectedError)) throw error;
+        return { kind: "failed", code: error.code, message: error.message, hint: error.hint };
+      }
+    });
+  }
+}
+
+export function unsettledUnits(plans: readonly UnitPlan[]): readonly string[] {
+  return plans.flatMap((plan) => (isSettledStatus(unitStatus(plan)) ? [] : plan.unit.id));
+}
+
+function keyOf(situation: string): string {
+  return sha256Hex(situation).slice(0, 8);
+}
+
+/** A scheduled run that finds nothing new must not edit the comment just to link itself. */
+function withoutRunLink(body: string): string {
+  return body.replace(/^<sub>Updated by .*$/m, "");
+}
+
+function statusRow(plan: UnitPlan, { fleet, nodes, roles }: DesiredState): MergeStatusRow {
+  const indexes = new Map(
+    fleet.stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, fleet.stages, roles)]),
+  );
+  const names = fleet.stages.length === 0 ? ["nodes"] : fleet.stages.map(({ name }) => name);
+  const stages = names.map((name, index) => {
+    const cells = plan.cells.filter(({ node, state }) => state !== "not-for-me" && (indexes.get(node) ?? 0) === index);
+    return { name, applied: cells.filter(({ state }) => state === "applied").length, targets: cells.length };
+  });
+  return { ...mergeSummaryRow(plan), stages };
+}

@@ -1,0 +1,29 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { unitsOf } from "../../units/index.ts";
+
+/** The digest of every unit in a desired state, and of what it requires of each node. */
+export interface UnitDigests {
+  readonly nodes: readonly string[];
+  readonly units: ReadonlyMap<string, { readonly digest: string; readonly targets: ReadonlyMap<string, string> }>;
+}
+
+export const NO_UNITS: UnitDigests = { nodes: [], units: new Map() };
+
+export function unitDigestsOf(state: DesiredState): UnitDigests {
+  const units = unitsOf(state, { states: new Map(), reports: new Map() }).map(
+    ({ id, digest, targets }) =>
+      [id, { digest, targets: new Map(targets.map((one) => [one.node, one.digest])) }] as const,
+  );
+  return {
+    nodes: state.nodes.flatMap(({ name, inactive }) => (inactive === "retired" ? [] : name)),
+    units: new Map(units),
+  };
+}
+
+/** Returns the units that a change affects, in run order. A node that leaves the roster affects none. */
+export function changedUnits(before: UnitDigests, after: UnitDigests): readonly string[] {
+  return [...new Set([...after.units.keys(), ...before.units.keys()])].filter((unit) => {
+    const [old, now] = [before.units.get(unit), after.units.get(unit)];
+    return old?.digest !== now?.digest || after.nodes.some((node) => old?.targets.get(node) !== now?.targets.get(node));
+  });
+}

@@ -1,0 +1,67 @@
+import type { BoardCell } from "../status/cell.ts";
+import type { UnitPlan, UnitStage } from "./fleet-plan.ts";
+import { unitStatus } from "./unit-status.ts";
+
+/** Everything that a person can do about a unit that is not finished. */
+export interface UnitAdvice {
+  /** Commands and instructions that help, best first. It is empty only for a unit that needs nothing. */
+  readonly steps: readonly string[];
+  /**
+   * Identifies the situation if later runs cannot end it by themselves, and is null otherwise. It stays the same while
+   * the situation lasts, so that people are notified once.
+   */
+  readonly needsPerson: string | null;
+}
+
+/** Extends a unit's `next:` command with overrides, and with steps for the states in which a run only waits. */
+export function unitAdvice(plan: UnitPlan): UnitAdvice {
+  const { unit, next, held, rollout } = plan;
+  const { standing, hint } = unitStatus(plan);
+  const steps = hint === "" ? [] : hint.split(", or ");
+  if (next.kind === "waiting")
+    return next.stage === undefined ? waitingAdvice(plan, next.on) : stageAdvice(unit.id, next.stage);
+  if (standing === "silent") return { steps: [...new Set([...steps, ...markDown(plan.cells)])], needsPerson: null };
+  const isStopped = (next.kind === "stopped" && held === null && !rollout?.rolledBack) || standing === "failed";
+  const failures = [...(rollout?.failures.values() ?? [])].map(({ node, at }) => `${node} ${at}`);
+  return { steps, needsPerson: isStopped || standing === "unsupported" ? [standing, ...failures].join(" ") : null };
+}
+
+function stageAdvice(unit: string, { name, state, version, awaitsApproval, blockers = [] }: UnitStage): UnitAdvice {
+  const promote = `rollcall rollout promote ${unit}`;
+  const override = `${promote} --reason "…"`;
+  if (state === "blocked")
+    return { steps: [...blockers.slice(0, 1).flatMap(unblock), override], needsPerson: `blocked ${name}` };
+  return awaitsApproval
+    ? { steps: [promote], needsPerson: `approval ${name} ${version}` }
+    : { steps: [override], needsPerson: null };
+}
+
+/** A stage that waits for a node opens once a run finds that node in order. */
+function unblock({ node, problem }: NonNullable<UnitStage["blockers"]>[number]): readonly string[] {
+  if (problem === "down") return [`rollcall node up ${node}`];
+  if (problem === "changed on the node") return [`rollcall apply ${node}`];
+  return problem === "only claimed" ? [] : [`repair ${node}, then rollcall reconcile`];
+}
+
+function waitingAdvice({ unit, cells }: UnitPlan, on: readonly string[]): UnitAdvice {
+  const secrets = on.filter((one) => unit.secrets.includes(one));
+  if (secrets.length > 0)
+    return {
+      steps: ["give the secret to the workflow's environment, then rollcall reconcile"],
+      needsPerson: `secrets ${secrets.join(" ")}`,
+    };
+  // Each entry starts with the unit or the node that is waited for.
+  const [first = ""] = on[0]?.split(/,? /) ?? [];
+  if (first.includes(":")) return { steps: [`rollcall rollout status ${first}`], needsPerson: null };
+  return {
+    steps: [`repair ${first}, then rollcall reconcile`, ...markDown(cells)],
+    needsPerson: `waiting ${on.join(" ")}`,
+  };
+}
+
+function markDown(cells: readonly BoardCell[]): readonly string[] {
+  const lost = cells.find(
+    (cell) => cell.state === "pending" && (cell.reason === "unreachable" || cell.reason === "cut-off"),
+  );
+  return lost === undefined ? [] : [`rollcall node down ${lost.node} --reason "…"`];
+}

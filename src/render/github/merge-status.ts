@@ -1,0 +1,185 @@
+import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
+import { isSettledStatus } from "../../plan/fleet/unit-status.ts";
+import { STATUS_LABELS } from "../board/status-labels.ts";
+import { truncateText } from "../plan/plan-comment-words.ts";
+import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
+import { markdownCode, markdownText } from "../text/markdown-text.ts";
+import { markdownAdvice, withCommentCommands } from "./comment-advice.ts";
+import { failureLine, type MergeRow } from "./merge-summary.ts";
+
+/** One unit of a merged pull request. */
+export interface MergeStatusRow extends MergeRow {
+  /** The progress in each stage. A fleet without stages has one entry. */
+  readonly stages: readonly { readonly name: string; readonly applied: number; readonly targets: number }[];
+}
+
+/** What has become of a merged pull request. */
+export interface MergeStatusView {
+  readonly rows: readonly MergeStatusRow[];
+  /** The units that a later commit changed again. `pullRequest` is null for a direct push. */
+  readonly replaced: readonly { readonly unit: string; readonly commit: string; readonly pullRequest: number | null }[];
+  /** True if main was invalid after the merge, so that no run applied it on its own. */
+  readonly wasInvalid?: boolean;
+  /** Why the run refused to apply the merge, or null if it did not. */
+  readonly refusal: { readonly code: string; readonly message: string; readonly hint: string } | null;
+  /** The URL of the workflow run that writes the status, or null if there is none. */
+  readonly run: string | null;
+}
+
+/** What the status remembers between runs, in its hidden marker. */
+export interface StatusMark {
+  /** True once the rollout has ended. Later trouble with the same units is not this pull request's. */
+  readonly isFinal: boolean;
+  /** The keys of the situations about which people were notified. */
+  readonly notified: readonly string[];
+}
+
+const START = /^<!-- rollcall:status (open|final) notified=([0-9a-f,]*) -->$/m;
+const END = "<!-- rollcall:status-end -->";
+export const ACTION_COMMENT_MARKER = "<!-- rollcall:action -->";
+
+/** These limits keep the status to a small part of a comment. The run's summary has the rest. */
+const MAX_ROWS = 30;
+const MAX_PROBLEMS = 8;
+const MAX_FAILURES = 3;
+
+/** Splits a plan comment into its marker lines, its status if it has one, and the plan. */
+export function readPlanCommentParts(body: string): {
+  readonly head: string;
+  readonly mark: StatusMark | null;
+  readonly status: string;
+  readonly plan: string;
+} {
+  const lines = body.split(/\r?\n/);
+  const top = lines[1]?.startsWith("<!-- v=") ? 2 : 1;
+  const head = lines.slice(0, top).join("\n");
+  // Only this line can start a status, so that a diff in the plan cannot imitate one.
+  const [, state, keys = ""] = START.exec(lines[top] ?? "") ?? [];
+  const end = lines.indexOf(END, top);
+  if (state === undefined || end === -1) return { head, mark: null, status: "", plan: lines.slice(top).join("\n") };
+  const mark = { isFinal: state === "final", notified: keys.split(",").filter(Boolean) };
+  return { head, mark, status: lines.slice(top + 1, end).join("\n"), plan: lines.slice(end + 1).join("\n") };
+}
+
+/** Puts a status at the top of a plan comment, replacing an earlier one. `body` is null if there is no such comment. */
+export function withMergeStatus(body: string | null, status: string, { isFinal, notified }: StatusMark): string {
+  const { head, plan } = readPlanCommentParts(body ?? PLAN_COMMENT_MARKER);
+  const start = `<!-- rollcall:status ${isFinal ? "final" : "open"} notified=${notified.join(",")} -->`;
+  const whole = [head, start, status, END, plan].join("\n");
+  const cut = "\n… the rest of the plan is in the artifact of its run\n";
+  return whole.length <= FORGE_BODY_LIMIT ? whole : whole.slice(0, FORGE_BODY_LIMIT - cut.length) + cut;
+}
+
+export function renderMergeStatus(view: MergeStatusView): string {
+  const { rows, replaced, refusal, run } = view;
+  const overrides = rows.flatMap(({ unit, escapes }) =>
+    escapes.map(
+      ({ gate, reason, by }) =>
+        `- **OVERRIDE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(truncateText(reason, 200))}" (${markdownText(by)})`,
+    ),
+  );
+  const later = replaced
+    .slice(0, MAX_ROWS)
+    .map(
+      ({ unit, commit, pullRequest }) =>
+        `- ${markdownCode(unit)} was changed again by ${pullRequest === null ? commit : `#${pullRequest}`}, and continues there.`,
+    );
+  return paragraphs(
+    [`### Rollout: ${headline(view)}`],
+    refusal === null ? [] : refusalLines(refusal),
+    rows.length === 0 ? [] : table(rows),
+    [...problemLines(rows), ...later, ...overrides.slice(-MAX_PROBLEMS)],
+    nextLines(rows),
+    run === null ? [] : [`<sub>Updated by [this run](${run}).</sub>`],
+    ["---"],
+  );
+}
+
+/** Renders the comment that notifies people. `rows` holds only the units that need someone. */
+export function renderActionComment({ rows, refusal, run }: MergeStatusView): string {
+  return paragraphs(
+    [
+      ACTION_COMMENT_MARKER,
+      `**This merge needs someone with write access: ${headline({ rows, refusal, replaced: [] })}.**`,
+    ],
+    refusal === null ? problemLines(rows) : refusalLines(refusal),
+    nextLines(rows),
+    [`<sub>The current status is at the top of the plan comment.${run === null ? "" : ` [Run](${run})`}</sub>`],
+  );
+}
+
+function paragraphs(...blocks: readonly (readonly string[])[]): string {
+  return `${blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
+}
+
+function headline({ rows, replaced, refusal, wasInvalid }: Omit<MergeStatusView, "run">): string {
+  if (refusal !== null) return "not applied";
+  if (wasInvalid) return "its files were not valid, and a later change corrected or reverted them";
+  if (rows.length === 0) return replaced.length === 0 ? "no node needs a change" : "replaced by a later change";
+  const failed = rows.flatMap((row) => (row.standing === "failed" ? row.failed.map(({ node }) => node) : []));
+  if (failed[0] !== undefined)
+    return `failed on ${markdownCode(failed[0])}${new Set(failed).size > 1 ? " and others" : ""}`;
+  const open = rows.filter((row) => !isSettledStatus(row));
+  const shown = open.length > 0 ? open : rows.filter(({ standing }) => standing !== "applied");
+  const labels = [...new Set(shown.map(({ standing }) => statusLabel(standing)))];
+  if (open.length > 0) return labels.join(", ");
+  return labels.length === 0 ? "applied" : `finished (${labels.join(", ")})`;
+}
+
+function statusLabel(standing: MergeRow["standing"]): string {
+  if (standing === "due") return "in progress";
+  return standing === "staged" ? "waiting for the next stage" : STATUS_LABELS[standing];
+}
+
+function table(rows: readonly MergeStatusRow[]): readonly string[] {
+  const names = rows[0]?.stages.map(({ name }) => markdownText(name)) ?? [];
+  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+  const count = ({ applied, targets }: MergeStatusRow["stages"][number]): string =>
+    targets === 0 ? "–" : `${applied} of ${targets}${applied === targets ? " ✓" : ""}`;
+  return [
+    line(["unit", ...names, "status"]),
+    line(["---", ...names.map(() => "--:"), "---"]),
+    ...rows
+      .slice(0, MAX_ROWS)
+      .map((row) => line([markdownCode(row.unit), ...row.stages.map(count), statusLabel(row.standing)])),
+    ...(rows.length > MAX_ROWS ? ["", `and ${rows.length - MAX_ROWS} more units`] : []),
+  ];
+}
+
+function problemLines(rows: readonly MergeStatusRow[]): readonly string[] {
+  const all = rows.filter(({ standing, detail }) => standing !== "due" && detail !== "");
+  return [
+    ...all
+      .slice(0, MAX_PROBLEMS)
+      .flatMap(({ unit, detail, failed }) => [
+        `- ${markdownCode(unit)}: ${failed.some(({ message }) => message !== "" && detail.includes(message)) ? "failed on" : markdownText(truncateText(detail, 400))}`,
+        ...failed.slice(0, MAX_FAILURES).map((failure) => `  ${failureLine(failure)}`),
+        ...(failed.length > MAX_FAILURES ? [`  - and ${failed.length - MAX_FAILURES} more nodes`] : []),
+      ]),
+    ...(all.length > MAX_PROBLEMS ? [`- and ${all.length - MAX_PROBLEMS} more units`] : []),
+  ];
+}
+
+/** On the pull request itself, `promote` and `revert` need no unit, so one comment serves all of them. */
+function nextLines(rows: readonly MergeStatusRow[]): readonly string[] {
+  const lines = rows.flatMap(({ steps, standing }) => {
+    const forMerge = steps.map((step) =>
+      withCommentCommands(step).replace(/^(\/rollcall promote|\/rollcall revert(?! parcel:)) \S+/, "$1"),
+    );
+    const advice = forMerge.map(markdownAdvice).join(", or ");
+    if (standing === "due") return ["The run continues by itself. If none is active, comment `/rollcall reconcile`."];
+    const isOptional = standing === "out-of-hours" || (standing === "staged" && advice.includes("--reason"));
+    if (isOptional) return [`The first scheduled run after that time continues. To continue now, comment ${advice}.`];
+    if (standing === "staged") return [`**next:** someone with write access comments ${advice}`];
+    return advice === "" ? [] : [`**next:** ${advice}`];
+  });
+  return [...new Set(lines)].slice(0, MAX_PROBLEMS).flatMap((line, index) => (index === 0 ? [line] : ["", line]));
+}
+
+function refusalLines({ code, message, hint }: NonNullable<MergeStatusView["refusal"]>): readonly string[] {
+  return [
+    `${markdownCode(code)}: ${markdownText(truncateText(message, 1000))}. No node was changed.`,
+    "",
+    `**next:** ${markdownAdvice(truncateText(hint, 1000))}`,
+  ];
+}

@@ -1,0 +1,53 @@
+import { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
+
+export const MINUTE = 60_000;
+
+export const STAGES = [
+  { name: "staging", match: ["label:env=staging"], soak: "30m" },
+  { name: "production", approval: "manual" },
+];
+
+export const fleetFile = (generation: number, more: object = {}) => ({
+  "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n${Object.entries({ stages: STAGES, ...more })
+    .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
+    .join("")}`,
+});
+
+const nodeFile = (name: string, env: string) =>
+  `name: ${name}\nclass: server\naddress: ${name}.example.org\nroles: [web, app]\nlabels: { env: ${env} }\n`;
+
+export const roleFile = (name: "web" | "app", version: number, content: string) => ({
+  [`host-roles/${name}.yaml`]: `role: ${name}\nversion: ${version}\ndescription: Test.\nresources:\n  - type: file\n    path: /etc/${name === "web" ? "site" : name}\n    content: "${content}\\n"\n`,
+});
+
+/** A fleet with two roles that are applied on a staging node and a production node. */
+export async function stagedTrial(): Promise<MergeTrial> {
+  const trial = await MergeTrial.of(["stg-01", "web-01"], {
+    "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+    "roster/nodes/stg-01.yaml": nodeFile("stg-01", "staging"),
+    "roster/nodes/web-01.yaml": nodeFile("web-01", "production"),
+    ...roleFile("web", 1, "one"),
+    ...roleFile("app", 1, "one"),
+  });
+  await trial.reconcile();
+  trial.commit(fleetFile(2), "Add stages");
+  await trial.reconcile({ accept: "the test adds stages" });
+  return trial;
+}
+
+export const failsOn = (name: string) =>
+  ({
+    node: name,
+    fault: "effect-fails",
+    step: 0,
+    operation: 0,
+    code: "command-failed",
+    detail: "no room @octocat",
+    done: false,
+  }) as const;
+
+export const statusOf = (trial: MergeTrial, number: number): string =>
+  /<!-- rollcall:status .*<!-- rollcall:status-end -->/s.exec(trial.comments(number)[0] ?? "")?.[0] ?? "";
+
+export const noticesOf = (trial: MergeTrial, number: number): readonly string[] =>
+  trial.comments(number).filter((body) => body.startsWith("<!-- rollcall:action -->"));
