@@ -239,7 +239,7 @@ export class MergeTrial {
     const issue = { number, ...(world.issues.get(number)?.pull && { pull_request: {} }) };
     const payload = { action: "created", issue, comment: { id, body, user: { login: "octocat" } } };
     const directory = this.#clone();
-    const repository = openFleetRepository(directory);
+    const { repository } = openFleetRepository(directory);
     const { exitCode } = await runCiComment(
       {
         event: readWorkflowEvent("issue_comment", payload),
