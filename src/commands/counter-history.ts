@@ -19,7 +19,7 @@ import type { Repository } from "../ports/repository.ts";
 const CACHE_INTERVAL = 200;
 
 /** The number of commits to read at once, after a first page that usually reaches a cached tally. */
-const PAGE_SIZE = 4000;
+const PAGE_SIZE = 12_000;
 
 /** Derives the counters of a fleet with `counters: derived` from its first-parent history. */
 export class CounterHistory {
@@ -79,7 +79,9 @@ export class CounterHistory {
         tally = startTally(commit.parent === null ? undefined : await this.#repository.at(commit.parent));
       if (tally === null) continue;
       countChanges(tally, commit.files);
-      if ((index + 1) % CACHE_INTERVAL === 0) await this.#log.cache.write(commit.id, serializeTally(tally));
+      // Commands rarely ask for old commits, so fewer of their tallies are kept.
+      const interval = commits.length - index > 5 * CACHE_INTERVAL ? 10 * CACHE_INTERVAL : CACHE_INTERVAL;
+      if ((index + 1) % interval === 0) await this.#log.cache.write(commit.id, serializeTally(tally));
     }
     this.#tallies.set(head, tally);
     return tally;

@@ -1,37 +1,53 @@
+import { cached } from "../../kit/cached.ts";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { CommitChanges, LoggedCommit } from "../../ports/commit-log.ts";
 import { type DesiredEntry, followLinks, manifestNamesOf } from "../files/desired-entries.ts";
 import { repositoryPrefixOf } from "./git-directory.ts";
-import { lazyFileContent, listTree, readBlobBatch, type TreeEntry } from "./git-objects.ts";
-import { runGitOrThrow } from "./git-process.ts";
+import { lazyFileContent, listTree, type TreeEntry } from "./git-objects.ts";
+import { gitError, runGitOrThrow } from "./git-process.ts";
+import { parseCatFileResponse } from "./object-reader.ts";
 
 type Entry = Pick<TreeEntry, "mode" | "id" | "path">;
 
 const LINK = "120000";
 const DELETED = "000000";
 
-/** Reads which desired-state files each commit changed, with a fixed number of git processes. */
+/** The number of commits that one set of git processes reads. Several sets run side by side. */
+const SLICE = 3000;
+
+/** Reads which desired-state files each commit changed. */
 export async function readCommitChanges(
   root: string,
   commits: readonly LoggedCommit[],
   needsContent: (path: string) => boolean,
 ): Promise<readonly CommitChanges[]> {
-  const [oldest] = commits;
-  if (oldest === undefined) return [];
+  const slices = Array.from({ length: Math.ceil(commits.length / SLICE) }, (_, index) =>
+    readSlice(root, commits.slice(index * SLICE, (index + 1) * SLICE), needsContent),
+  );
+  return (await Promise.all(slices)).flat();
+}
+
+async function readSlice(
+  root: string,
+  commits: readonly LoggedCommit[],
+  needsContent: (path: string) => boolean,
+): Promise<readonly CommitChanges[]> {
+  const start = commits[0]?.parent ?? null;
   const [before, diffs] = await Promise.all([
-    oldest.parent === null ? [] : listTree(root, oldest.parent, DESIRED_DIRECTORIES),
+    start === null ? [] : listTree(root, start, DESIRED_DIRECTORIES),
     diffCommits(root, commits),
   ]);
   const links = [...before, ...[...diffs.values()].flat()].filter(({ mode }) => mode === LINK);
-  const tree = new ReplayedTree(before, readContents(root, links));
+  const tree = new ReplayedTree(before, await readContents(root, links));
   const changed = commits.map(({ id }) => tree.apply(diffs.get(id) ?? []));
-  const contents = readContents(
+  const contents = await readContents(
     root,
     changed.flat().filter(({ path }) => needsContent(path)),
   );
   return commits.map((commit, index) => ({
-    ...commit,
+    id: commit.id,
+    parent: commit.parent,
     files: (changed[index] ?? []).map(({ path, id }) => ({
       path,
       exists: id !== undefined,
@@ -64,16 +80,32 @@ async function diffCommits(root: string, commits: readonly LoggedCommit[]): Prom
   return diffs;
 }
 
-function readContents(root: string, files: readonly { id: string | undefined }[]): ReadonlyMap<string, FileContent> {
-  const ids = [...new Set(files.flatMap(({ id }) => id ?? []))];
-  const blobs = ids.length === 0 ? [] : readBlobBatch(root, ids);
-  if (blobs.length < ids.length) throw new Error("git lacks a file of an earlier commit");
-  return new Map(blobs.map(([id, bytes]) => [id, lazyFileContent(bytes.length, () => bytes)]));
+async function readContents(
+  root: string,
+  files: readonly { readonly id: string | undefined }[],
+): Promise<ReadonlyMap<string, FileContent>> {
+  const ids = [...new Set(files.map(({ id }) => id))].filter((id) => id !== undefined);
+  const contents = new Map<string, FileContent>();
+  if (ids.length === 0) return contents;
+  const words = ["--no-replace-objects", "cat-file", "--batch", "--buffer"];
+  let rest = await runGitOrThrow(root, words, { input: `${ids.join("\n")}\n` });
+  for (const id of ids) {
+    const answer = parseCatFileResponse(rest, true);
+    if (typeof answer === "number" || answer.object === undefined) throw gitError(root, `git has no blob ${id}`);
+    const { bytes } = answer.object;
+    contents.set(
+      id,
+      lazyFileContent(bytes.length, () => bytes),
+    );
+    rest = rest.subarray(answer.length);
+  }
+  return contents;
 }
 
 /** The desired-state files while commits are applied in order. A link changes whenever its target does. */
 class ReplayedTree {
   readonly #entries = new Map<string, DesiredEntry & { readonly id: string }>();
+  readonly #names = new Map<string, readonly string[]>();
   readonly #links = new Set<string>();
   readonly #linkTargets: ReadonlyMap<string, FileContent>;
 
@@ -85,13 +117,18 @@ class ReplayedTree {
   /** Applies one commit, and returns the files whose content changed. `id` is undefined for a deleted file. */
   apply(entries: readonly Entry[]): readonly { readonly path: string; readonly id: string | undefined }[] {
     if (entries.length === 0) return [];
-    const candidates = [...entries.map(({ path }) => path), ...this.#links].flatMap(manifestNamesOf);
-    const before = new Map(candidates.map((path) => [path, this.#blobAt(path)]));
+    const candidates = [...entries.map(({ path }) => path), ...this.#links];
+    const before = new Map<string, string | undefined>();
+    for (const candidate of candidates)
+      for (const path of this.#namesOf(candidate)) before.set(path, this.#blobAt(path));
     for (const entry of entries) this.#set(entry);
-    return [...before].flatMap(([path, old]) => {
-      const id = this.#blobAt(path);
-      return id === old ? [] : [{ path, id }];
-    });
+    return [...before.keys()]
+      .map((path) => ({ path, id: this.#blobAt(path) }))
+      .filter(({ path, id }) => id !== before.get(path));
+  }
+
+  #namesOf(path: string): readonly string[] {
+    return cached(this.#names, path, () => manifestNamesOf(path));
   }
 
   #set({ mode, id, path }: Entry): void {
@@ -111,7 +148,7 @@ class ReplayedTree {
 
   /** A manifest is listed under its `.yaml` name, whichever of its names it is stored under. */
   #blobAt(path: string): string | undefined {
-    const names = manifestNamesOf(path);
+    const names = this.#namesOf(path);
     const stored = names.filter((name) => this.#entries.has(name))[names.indexOf(path)];
     const found = stored === undefined ? undefined : followLinks(stored, this.#entries);
     return found !== undefined && "path" in found ? this.#entries.get(found.path)?.id : undefined;

@@ -29,6 +29,8 @@ export function gitProcessEnvironment(): NodeJS.ProcessEnv {
     ...Object.fromEntries(transportVariables),
     LC_ALL: "C",
     GIT_TERMINAL_PROMPT: "0",
+    // By default git writes to a pipe once for each commit that it lists.
+    GIT_FLUSH: "0",
     // By default glibc releases memory after each object that git packs, which doubles the time for a large observed
     // state.
     MALLOC_TRIM_THRESHOLD_: "16777216",

@@ -168,9 +168,9 @@ function lazyBlobReader(directory: string, sizes: ReadonlyMap<string, number>): 
   };
 }
 
-export function readBlobBatch(directory: string, ids: readonly string[]): [string, Uint8Array][] {
+function readBlobBatch(directory: string, ids: readonly string[]): [string, Uint8Array][] {
   const input = `${ids.join("\n")}\n`;
-  const { code, out, err } = runGitSync(directory, ["--no-replace-objects", "cat-file", "--batch", "--buffer"], {
+  const { code, out, err } = runGitSync(directory, ["--no-replace-objects", "cat-file", "--batch"], {
     input,
   });
   if (code !== 0) throw gitError(directory, err);
