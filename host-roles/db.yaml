@@ -1,5 +1,4 @@
 role: db
-version: 1
 description: PostgreSQL with the shop's database.
 syntax: jinja
 vars:

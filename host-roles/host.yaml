@@ -1,5 +1,4 @@
 role: host
-version: 10
 description: The base role, which every Linux node has.
 syntax: jinja
 resources:

@@ -1,5 +1,4 @@
 role: lb
-version: 2
 description: haproxy in front of the web nodes of its environment.
 syntax: jinja
 # A new web node enters the list of servers only once it is healthy.

@@ -1,5 +1,4 @@
 role: web
-version: 2
 description: The shop behind nginx.
 syntax: jinja
 vars:

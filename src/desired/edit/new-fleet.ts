@@ -23,7 +23,8 @@ export function newFleetFiles(
 const fleet = (id: string, home: string | null) => `version: 2
 # Which fleet this is. A copy of this repository needs an identity of its own: rollcall fleet identity --new
 fleet: { id: ${formatYamlString(id)}${home === null ? "" : `, home: ${formatYamlString(home)}`} }
-# Every change must increment this. Editing commands do so; after a manual edit, run: rollcall generation bump
+# rollcall counts changes in git history, so the generation below is only where the count starts.
+counters: derived
 generation: 1
 # How rollcall logs in. The account needs sudo without a password; become: none for root.
 defaults: { user: deploy, become: sudo }
@@ -35,7 +36,6 @@ const KNOWN_HOSTS = `# Host keys of the machines, OpenSSH format: the only sourc
 
 const HOST = `# The base role: every Linux machine has it without naming it.
 role: host
-version: 1
 description: What every machine carries.
 syntax: jinja
 resources:

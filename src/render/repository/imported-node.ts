@@ -74,6 +74,6 @@ function stepsFor({ name, role, isForeign }: ImportedNodeAnswer): readonly strin
     ...(isForeign ? [`${adoptCommand(name)}   # another fleet manages it: the next run takes it over`] : []),
     `rollcall check ${name} --diff`,
     `rollcall node import ADDRESS --role ${role}   # another machine of this kind: what differs from this one`,
-    `rollcall plan   # mode: enforce in ${roleManifestPath(role)} when it says what you mean, and generation bump`,
+    `rollcall plan   # mode: enforce in ${roleManifestPath(role)} when it says what you mean`,
   ];
 }

@@ -89,14 +89,16 @@ it("an idle reconcile, board or plan runs a fixed few git commands, and neither 
       .sort();
   };
   expect(rollcall("idle", "reconcile").status).toBe(0);
-  for (const verb of ["reconcile", "board", "plan"]) expect(asked(verb)).toEqual(["cat-file", "config", "ls-files"]);
+  const counting = ["cat-file", "diff-tree", "rev-list"];
+  const local = ["cat-file", "config", "ls-files", ...counting];
+  for (const verb of ["reconcile", "board", "plan"]) expect(asked(verb)).toEqual(local.toSorted());
   git("init", "--quiet", "--bare", "../idle.git");
   git("remote", "add", "origin", "../idle.git");
   git("push", "--quiet", "origin", "main", "observed", "observed-lock");
   git("fetch", "--quiet");
   for (const verb of ["reconcile", "board"]) {
     rollcall("idle", verb);
-    expect(asked(verb)).toEqual(["cat-file", "config", "ls-files", "ls-remote", "ls-remote"]);
+    expect(asked(verb)).toEqual([...local, "ls-remote", "ls-remote"].toSorted());
   }
 });
 

@@ -79,7 +79,6 @@ export class ExampleStack {
   /** Commits these files and reconciles once. Returns a line for each unit on each node that it changed. */
   async merge(files = {}) {
     this.repository.write(files);
-    await this.succeed("generation", "bump");
     this.repository.commit();
     const { stdout } = await this.rollcall("reconcile", "--json");
     return (

@@ -59,7 +59,11 @@ function fileOf(block: CodeBlock): [string, string] {
 function errorsOf(block: CodeBlock): string[] {
   const [path, text] = fileOf(block);
   const roles = path.startsWith("host-roles/") ? `roles: [${basename(path, ".yaml")}]\n` : "";
-  const fleet = { "roster/fleet.yaml": "", "roster/nodes/web-01.yaml": roles, "host-roles/host.yaml": "" };
+  const fleet = {
+    "roster/fleet.yaml": "counters: derived\n",
+    "roster/nodes/web-01.yaml": roles,
+    "host-roles/host.yaml": "",
+  };
   const files = Object.fromEntries(Object.entries(fleet).map(([file, excerpt]) => [file, completed(file, excerpt)]));
   return loadDesired(textFiles({ ...files, [path]: text }))
     .diagnostics.filter(({ severity, code }) => severity === "error" && !MISSING_CONTEXT.has(code))

@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
 import { branchEditor } from "../../../../../src/adapters/git/branch-editor.ts";
-import { gitRepository } from "../../../../../src/adapters/git/git-repository.ts";
+import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
 import { MemoryRefs } from "../../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
 import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
+import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
 import { bumpPullRequest } from "../../../../../src/commands/ci/comment/bump.ts";
 import { clone } from "../../../../support/git-remote/bare-remote.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
@@ -26,9 +27,10 @@ async function bumpAfter(merged: Parameters<PullRequestTrial["commit"]>[0]) {
   trial.remote.git("branch", "topic", head);
   trial.commit(merged, "others");
   const directory = clone(trial.remote);
-  const repository = gitRepository(directory);
+  const { repository } = openFleetRepository(directory);
   const ports = {
     repository,
+    history: gitHistory(directory),
     clock,
     run: new WrittenRun("hubot"),
     commits: remoteCommits(directory, UNSIGNED),
@@ -60,5 +62,13 @@ it.each([
 it("/rollcall bump leaves a branch unchanged when it conflicts in more than version numbers", async () => {
   const { answer, trial, head } = await bumpAfter({ ...fleet(2), "host-roles/edge.yaml": edge(2, "three") });
   await expect(answer()).rejects.toThrow("topic conflicts with origin/main");
+  expect(trial.remote.refs()["refs/heads/topic"]).toBe(head);
+});
+
+it("/rollcall bump commits nothing if main derives its counters", async () => {
+  const { answer, trial, head } = await bumpAfter({
+    "roster/fleet.yaml": "counters: derived\nversion: 2\ngeneration: 1\n",
+  });
+  expect((await answer()).result).toMatchObject({ exitCode: 0, document: { changed: [] } });
   expect(trial.remote.refs()["refs/heads/topic"]).toBe(head);
 });
