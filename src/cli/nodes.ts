@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { Selection } from "../commands/nodes/selectors.ts";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
-import { collectOption, parseDurationOption } from "./options.ts";
+import { collectOption, GENERATION_OPTION, parseDurationOption } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 
 /** Adds the commands that connect to nodes. */
@@ -17,6 +17,7 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
       }),
     );
   addAsk(program, run);
+  addKeep(program, run);
   addKey(program, run);
   addNodeSelectingCommand(program, "apply", "apply what main declares and repair drift, then verify it on the nodes")
     .option("--dry-run", "show what would change, without changing it", false)
@@ -61,6 +62,21 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
       return fleet.overNodes((open) => runAudit({ ...fleet, open }, selectionFromFlags(nodes, options)));
     }),
   );
+}
+
+function addKeep(program: Command, run: ActionWrapper): void {
+  program
+    .command("keep")
+    .description("edit the repository so that it declares a manual change of a file or a package version")
+    .argument("<node>", "the node that has the change")
+    .argument("<item>", "as check and audit name it, such as file:/etc/motd or package:curl")
+    .option(...GENERATION_OPTION)
+    .action(
+      run(async (fleet, node: string, item: string, { generation = null }: { generation?: number | null }) => {
+        const { runKeep } = await import("../commands/keep/keep.ts");
+        return fleet.overNodes((open) => runKeep({ ...fleet, open }, { node, item, generation }));
+      }),
+    );
 }
 
 function addKey(program: Command, run: ActionWrapper): void {

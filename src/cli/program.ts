@@ -89,7 +89,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
     "Changes:",
     ["validate", "render", "vars", "secret", "plan", "reconcile", "apply", "rollout", "revert", "generation"],
   ],
-  ["Inspection:", ["board", "check", "audit", "ask", "log", "metrics"]],
+  ["Inspection:", ["board", "check", "audit", "keep", "ask", "log", "metrics"]],
   ["Parcels (one-time changes):", ["parcel", "register", "proof"]],
   ["Terminal agents:", ["agent", "status", "verify"]],
 ];

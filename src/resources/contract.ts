@@ -184,6 +184,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   readonly reportsOutput?: true;
   /** If true, the type needs neither systemd nor GNU tools, and so works on macOS. */
   readonly runsOnMacos?: true;
+  /** The properties that `keep` can take over from a node. Each is a reason code, a key and an observed field. */
+  readonly keeps?: readonly KeptProperty[];
   /**
    * The keys that digests contain even while they have their default, because release 0.1.0 hashed them that way.
    * This is a stored format: never add to it, and never change one of these defaults.
@@ -330,3 +332,6 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
     siblings: readonly DeclaredResource[],
   ): RestartTrigger | null;
 }
+
+/** A property that the repository can take over from a node. Content is observed as `sha256`. */
+export type KeptProperty = "content" | "mode" | "owner" | "group" | "version";

@@ -11,6 +11,8 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "environment-branches":
     "An environment with keys is not limited to the default branch. Select that branch and no other.",
   "key-before-merge": "A workflow that a pull request starts names the SSH key. Remove it there.",
+  "keep-not-audited":
+    "A comment keeps only what the audit's issue shows. Comment /rollcall audit, and read the issue again.",
   "last-push-approval":
     "A writer can push to a colleague's pull request and approve that push. Require approval of the most recent push.",
   "merge-group": "The merge queue waits for a check that does not run there. Add merge_group to pull-request.yml.",
@@ -35,6 +37,8 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "not-posted": "GitHub did not take the comment. The run's summary has its text.",
   "not-seen":
     "A live plan is made of a commit whose plan was there when you commented. Read that plan, then comment again.",
+  "not-started":
+    "GitHub did not start the workflow. Check that it is enabled, and update it with rollcall workflows --write.",
   "not-tried": "GitHub refused several times, so the rest was not posted. The run's summary has it.",
   "pull-request-required": "Somebody can push to main without review. Require pull requests.",
   "pull-request-target": "Such a workflow runs with secrets for anybody's pull request. Use pull_request.",

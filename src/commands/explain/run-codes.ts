@@ -4,6 +4,13 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "no-answer": "An operator's command came while no node answered. Try again when they do.",
   superseded: "A newer version of the unit took the rollout's place.",
   key: "The controller's key cannot be used; the message says why.",
+  "keep-nothing": "The node has no such difference. rollcall check NODE lists the items that differ.",
+  "keep-secret":
+    "The file may hold a secret, so it must not enter the repository. Make the change by hand, with a secret reference.",
+  "keep-unsupported": "keep cannot turn this difference into an edit of the role. Make the change by hand.",
+  "keep-untrusted":
+    "The change could grant access, or someone other than root could have made it. Write it by hand if you want it.",
+  "keep-waiting": "A change of this item has not reached all its nodes. Finish or revert it first.",
   "no-terminal": "An agent's terminal can be opened only from a terminal.",
   "not-a-state": "A parcel is an event, and cannot be reverted. Withdraw it, or undo it with another one.",
   "not-an-upgrade": "Only upgrades support rollout rollback. For other units, use rollcall revert UNIT.",

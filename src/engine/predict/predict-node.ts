@@ -15,6 +15,7 @@ import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simu
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
 import { classifyOwnedResources } from "../../plan/drift/released.ts";
+import { adoptsManualChange, isDueOnlyFor } from "../../plan/keep/manual-change.ts";
 import type { SimulatedMachine } from "../../ports/simulator.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -192,11 +193,21 @@ function itemsOf(
       );
     });
   const shown = new Set(entries.map(({ item }) => itemKey(item)));
+  const recorded = new Map(
+    [...known.grounds.values()].flatMap((one) => one.drift).map((item) => [itemKey(item), item]),
+  );
+  const adopted = [...work.roles, ...work.dependentRoles].flatMap(({ name, resources }) =>
+    resources.flatMap((resource) => {
+      const item = recorded.get(declaredKey(name, resource));
+      return item !== undefined && adoptsManualChange(resource, item) ? resource.spec.id : [];
+    }),
+  );
   const unseen = work.roles.flatMap((own) =>
     own.resources.flatMap((resource) => {
       const key = declaredKey(own.name, resource);
       const item = shown.has(key) || isHealthCheck(resource.spec) ? undefined : drift.get(key);
-      return item === undefined ? [] : itemFromReport(item, resource, baseline?.halfway === true, facts);
+      if (item === undefined || adoptsManualChange(resource, item) || isDueOnlyFor(item, adopted)) return [];
+      return itemFromReport(item, resource, baseline?.halfway === true, facts);
     }),
   );
   return [...items, ...unseen, ...work.roles.flatMap((own) => healthCheckItems(own, known.applied, items))];

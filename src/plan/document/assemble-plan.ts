@@ -148,6 +148,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     shared: new Map(starting.map((plan) => [plan.unit.id, sharedVisitKey(plan, due, markerOn)])),
     state: source.state,
     baseState: source.baseState,
+    observedState: source.observedState,
     healthy: plans.length === 0 ? new Map() : healthyByClass(source, nodes),
     versionBefore: (plan) => versionBefore(plan, source),
     items: source.items,

@@ -7,12 +7,14 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { rolloutHoursOf } from "../fleet/next-round.ts";
+import { adoptionNotes } from "../keep/adoption-notes.ts";
 import type { Availability } from "../stages/availability.ts";
 import { blastRadius, type HealthyByClass, wavesWithRestarts } from "./blast-radius.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
@@ -24,6 +26,7 @@ import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 export interface UnitContext {
   readonly state: DesiredState;
   readonly baseState: DesiredState | null;
+  readonly observedState: ObservedState;
   readonly healthy: HealthyByClass;
   readonly availability: Availability;
   /** Returns a unit's version in the base revision, or null if the base lacks the unit. */
@@ -82,6 +85,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       : { stages: plan.stages.map(({ name, nodes, state, detail }) => ({ name, nodes: [...nodes], state, detail })) }),
     ...(rechecked.length === 0 ? {} : { rechecked }),
     notes: [
+      ...adoptionNotes(unit.id, context.state, context.observedState),
       ...(rechecked.length === 0
         ? []
         : [

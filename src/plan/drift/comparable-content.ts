@@ -43,14 +43,14 @@ export function comparableContents(
     const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
     // The rest of an edited file belongs to the node and may be secret, so it is shown only for a simulated node.
     if (type.editsPath === true && !isSimulated) return editedPart(role.name, resource, path);
-    const mayHoldSecrets = before.has(path) || canHoldSecrets(resource);
+    const isConfidential = before.has(path) || canHoldSecrets(resource);
     return {
       role: role.name,
       resource: resource.spec.id,
       path,
       declared,
       onNode: found === null ? null : { size: found.size, sha256: found.sha256 },
-      hidden: isSimulated || found === null ? null : whyHidden(mayHoldSecrets, found.mode, resource),
+      hidden: isSimulated || found === null ? null : whyHidden(isConfidential, found.mode, resource),
     };
   });
 }
@@ -61,12 +61,17 @@ function editedPart(role: string, resource: DeclaredResource, path: string): Com
   return declared === null ? [] : [{ role, resource: resource.spec.id, path, declared, onNode: null, hidden }];
 }
 
+/** Returns true if a file's declaration has secrets, or if rollcall once wrote an environment file at its path. */
+export function mayHoldSecrets(resource: DeclaredResource, path: string, facts: NodeFacts): boolean {
+  return canHoldSecrets(resource.shown ?? resource) || canHoldSecrets(resource) || pathsWithSecrets(facts).has(path);
+}
+
 function canHoldSecrets({ marked, spec }: DeclaredResource): boolean {
   return marked !== undefined || resourceType(spec.type).secretRefs !== undefined;
 }
 
-function whyHidden(mayHoldSecrets: boolean, mode: string, resource: DeclaredResource): string | null {
-  return mayHoldSecrets ? "it may hold secrets" : hiddenByMode(mode, resource);
+function whyHidden(isConfidential: boolean, mode: string, resource: DeclaredResource): string | null {
+  return isConfidential ? "it may hold secrets" : hiddenByMode(mode, resource);
 }
 
 /** Returns a resource's content with placeholders for its secrets, even if the run knows their values. */

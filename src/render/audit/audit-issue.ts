@@ -1,9 +1,13 @@
 import { abbreviateList, plural } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
+import { parseUnit } from "../../model/unit.ts";
+import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
+import { describeManualChange, type ManualChange, offeredManualChange } from "../../plan/keep/manual-change.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
+import { markdownAdvice } from "../github/comment-advice.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
@@ -112,15 +116,14 @@ function withDetail(view: AuditView, { run, at }: AuditIssueContext, detail: Det
     ...(recorded.ok === false
       ? ["", `> [!WARNING]\n> Not recorded: **${recorded.code}** ${text(recorded.message)}. ${text(recorded.hint)}`]
       : []),
-    ...section(
-      "Changed on the node. Undo: comment `/rollcall apply NODE` here. Keep: open a pull request",
-      corrective,
-      detail,
-      finding,
-    ),
+    ...section("Changed on the node. Undo: comment `/rollcall apply NODE` here", corrective, detail, (one) => {
+      const change = parseUnit(one.unit)?.kind === "role" ? offeredManualChange(one.item) : null;
+      const offer = change === null ? "" : keepOfferLine(one.node, one.item, change);
+      return offer === "" || offer.length > detail.characters + 200 ? finding(one) : `${finding(one)}\n${offer}`;
+    }),
     ...section(
       hadObservedState
-        ? "Waiting for rollout (no action needed)"
+        ? "Waiting for rollout or promotion"
         : "Differs from the repository (no earlier run to compare with)",
       intentional,
       detail,
@@ -142,14 +145,15 @@ function withDetail(view: AuditView, { run, at }: AuditIssueContext, detail: Det
       "Not responding",
       unreachable,
       detail,
-      (one) => `${markdownCode(one.node)} ${text(describeUnreachable(one, false))}`,
+      (one) =>
+        `${markdownCode(one.node)} ${text(describeUnreachable(one, false))}. To let runs skip it: ${markdownCode(`/rollcall down ${one.node} --reason "…"`)}`,
     ),
     ...section(
       "Marked down, but outdated",
       stale,
       detail,
       ({ node, standing, reason, by, message, hint }) =>
-        `${markdownCode(node)} **${text(standing)}** "${text(reason)}" (${text(by)}): ${text(message)}, next: ${text(hint)}`,
+        `${markdownCode(node)} **${text(standing)}** "${text(reason)}" (${text(by)}): ${text(message)}, next: ${markdownAdvice(hint)}`,
     ),
     ...section(
       "No longer ignored: expired",
@@ -172,16 +176,23 @@ function withDetail(view: AuditView, { run, at }: AuditIssueContext, detail: Det
 
   function finding({ node, unit, item }: NodeFinding): string {
     const { action_to_apply: action, discovered_at: since } = item;
-    const codes = reasonList(item);
+    const codes = [...reasonList(item), ...rotatedSecrets([item]).map(describeSecretChange)];
     const reasons = codes.length > 0 ? ` (${text(codes.join(", "))})` : "";
     const seen = since === undefined ? "" : `, since ${formatTimestamp(since)}`;
     return `${markdownCode(node)} ${markdownCode(unit)} ${markdownCode(truncateText(itemName(item), detail.characters))}: ${action.verb}${reasons}${seen}`;
   }
 }
 
+/** Renders the line that offers to keep a manual change. `/rollcall keep` takes only what such a line shows. */
+export function keepOfferLine(node: string, item: Parameters<typeof itemName>[0], change: ManualChange): string {
+  const name = itemName(item);
+  const command = `/rollcall keep ${node} ${/^[\w.:@/+-]+$/.test(name) ? name : JSON.stringify(name)}`;
+  return `  - Keep: comment ${markdownCode(command)} <sub>${markdownCode(describeManualChange(change))}</sub>`;
+}
+
 function commandLines(view: AuditView): readonly string[] {
   const commands = nextCommands(view);
-  return commands.length === 0 ? [] : [...commands.map((command) => `- next: ${markdownCode(command)}`), ""];
+  return commands.length === 0 ? [] : [...commands.map((command) => `- next: ${markdownAdvice(command)}`), ""];
 }
 
 function section<Row>(

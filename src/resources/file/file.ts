@@ -93,6 +93,7 @@ type Found = NonNullable<PathFact["found"]>;
 export const file: ResourceType<FileSpec> = {
   type: "file",
   alwaysHashed: ["mode", "owner", "group", "state", "template", "create_only"],
+  keeps: ["content", "mode", "owner", "group"],
   replay: replayPath,
   provides: "file",
   summary: "A regular file: its content, mode, owner and group, or its absence.",

@@ -81,6 +81,7 @@ const schema = z
 export const packageType: ResourceType<PackageSpec> = {
   type: "package",
   alwaysHashed: ["version", "state"],
+  keeps: ["version"],
   replay: replayPackage,
   provides: "package",
   summary: "An apt or dnf package: installed in any version or an exact one, or absent.",

@@ -54,29 +54,35 @@ describe("a merged pull request", () => {
     expect([trial.events("promoted", "role/app").length, trial.events("promoted", "role/web").length]).toEqual([1, 0]);
   });
 
-  it("says why its canary failed, is not promoted in part, and is green again after /rollcall revert", async () => {
-    const trial = await stagedTrial();
-    const number = trial.mergeFiles({ ...fleetFile(3), ...roleFile("web", 2, "two") });
-    expect((await trial.reconcile({ faults: [failsOn("stg-01")] })).result.exitCode).toBe(1);
-    expect(statusOf(trial, number)).toMatch(/failed on `stg-01`.*no room.*`\/rollcall revert`/s);
-    expect(trial.comments(number).join("")).not.toContain("@octocat");
-    await trial.reconcile({ isScheduled: true });
-    expect([noticesOf(trial, number).length, trial.openIssues()]).toEqual([1, []]);
-    expect((await trial.comment(number, "/rollcall promote")).exitCode).toBe(2);
+  it.each([
+    ["written", { ...fleetFile(3), ...roleFile("web", 2, "two") }, /version: 3.*"one/s],
+    ["derived", roleFile("web", 1, "two"), /version: 1.*"one/s],
+  ])(
+    "says why its canary failed, and is green again after /rollcall revert, with %s counters",
+    async (counters, files, reverted) => {
+      const trial = await stagedTrial(counters === "derived" ? { counters } : {});
+      const number = trial.mergeFiles(files);
+      expect((await trial.reconcile({ faults: [failsOn("stg-01")] })).result.exitCode).toBe(1);
+      expect(statusOf(trial, number)).toMatch(/failed on `stg-01`.*no room.*`\/rollcall revert`/s);
+      expect(trial.comments(number).join("")).not.toContain("@octocat");
+      await trial.reconcile({ isScheduled: true });
+      expect([noticesOf(trial, number).length, trial.openIssues()]).toEqual([1, []]);
+      expect((await trial.comment(number, "/rollcall promote")).exitCode).toBe(2);
 
-    expect((await trial.comment(number, "/rollcall retry")).exitCode).toBe(0);
-    await trial.reconcile({ faults: [failsOn("stg-01")] });
-    expect(noticesOf(trial, number)).toHaveLength(2);
+      expect((await trial.comment(number, "/rollcall retry")).exitCode).toBe(0);
+      await trial.reconcile({ faults: [failsOn("stg-01")] });
+      expect(noticesOf(trial, number)).toHaveLength(2);
 
-    const { branch } = await trial.comment(number, "/rollcall revert");
-    expect(trial.remote.git("rev-parse", "main")).toBe(trial.head);
-    expect(trial.remote.git("show", `${branch}:host-roles/web.yaml`)).toMatch(/version: 3.*"one/s);
-    const revert = trial.mergeBranch(branch);
-    expect((await trial.reconcile()).result.exitCode).toBe(0);
-    expect([trial.site("stg-01"), trial.site("web-01")]).toEqual(["one\n", "one\n"]);
-    expect(statusOf(trial, number)).toMatch(new RegExp(`status final.*changed again by #${revert}`, "s"));
-    expect(statusOf(trial, revert)).toContain("Rollout: applied");
-  });
+      const { branch } = await trial.comment(number, "/rollcall revert");
+      expect(trial.remote.git("rev-parse", "main")).toBe(trial.head);
+      expect(trial.remote.git("show", `${branch}:host-roles/web.yaml`)).toMatch(reverted);
+      const revert = trial.mergeBranch(branch);
+      expect((await trial.reconcile()).result.exitCode).toBe(0);
+      expect([trial.site("stg-01"), trial.site("web-01")]).toEqual(["one\n", "one\n"]);
+      expect(statusOf(trial, number)).toMatch(new RegExp(`status final.*changed again by #${revert}`, "s"));
+      expect(statusOf(trial, revert)).toContain("Rollout: applied");
+    },
+  );
 
   it("is reverted whole after a rebase merge of several commits, with binary files intact", async () => {
     const trial = await stagedTrial();

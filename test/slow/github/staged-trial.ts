@@ -1,3 +1,4 @@
+import { textContent } from "../../../src/model/text-content.ts";
 import { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
 
 export const MINUTE = 60_000;
@@ -21,7 +22,7 @@ export const roleFile = (name: "web" | "app", version: number, content: string) 
 });
 
 /** A fleet with two roles that are applied on a staging node and a production node. */
-export async function stagedTrial(): Promise<MergeTrial> {
+export async function stagedTrial(more: object = {}): Promise<MergeTrial> {
   const trial = await MergeTrial.of(["stg-01", "web-01"], {
     "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
     "roster/nodes/stg-01.yaml": nodeFile("stg-01", "staging"),
@@ -30,7 +31,7 @@ export async function stagedTrial(): Promise<MergeTrial> {
     ...roleFile("app", 1, "one"),
   });
   await trial.reconcile();
-  trial.commit(fleetFile(2), "Add stages");
+  trial.commit(fleetFile(2, more), "Add stages");
   await trial.reconcile({ accept: "the test adds stages" });
   return trial;
 }
@@ -51,3 +52,9 @@ export const statusOf = (trial: MergeTrial, number: number): string =>
 
 export const noticesOf = (trial: MergeTrial, number: number): readonly string[] =>
   trial.comments(number).filter((body) => body.startsWith("<!-- rollcall:action -->"));
+
+/** Edits /etc/site on a node, as a person who logs in would. */
+export function editFile(trial: MergeTrial, node: string, text: string): void {
+  const files = trial.nodes.get(node)?.files;
+  files?.put("/etc/site", { ...files.get("/etc/site"), content: textContent(text) });
+}

@@ -68,6 +68,15 @@ export const COMMENT_SYNTAX = {
     read: ({ operands: [what, ...others], reason }: CommentArguments) =>
       others.length === 0 ? ({ kind: "revert", what: what ?? null, reason } as const) : null,
   },
+  keep: {
+    usage: "keep NODE ITEM",
+    does: "prepare a pull request that adopts a manual change which the audit shows",
+    operand: /^[A-Za-z0-9][^\p{C}]{0,1000}$/u,
+    read: ({ operands: about }: CommentArguments): NodeCommand | null =>
+      about.length === 2 && /^[\w.-]+$/.test(about[0] ?? "") && isUnitOperand(about[1] ?? "")
+        ? { kind: "run", verb: "keep", about }
+        : null,
+  },
   down: {
     usage: 'down NODE --reason "…"',
     does: "prepare a pull request that marks the node as down, so that runs skip it",
@@ -102,10 +111,10 @@ interface SignalCommand extends Pick<OperatorCommand, "say" | "nodes" | "reason"
   readonly units: readonly string[];
 }
 
-/** A command that needs SSH access. `about` holds at most one unit, and names of nodes. */
+/** A command that needs SSH access. `about` holds at most one unit, and names of nodes, or for `keep` a node and an item. */
 interface NodeCommand {
   readonly kind: "run";
-  readonly verb: "apply" | "check" | "audit";
+  readonly verb: "apply" | "check" | "audit" | "keep";
   readonly about: readonly string[];
 }
 

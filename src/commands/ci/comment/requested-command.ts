@@ -1,5 +1,4 @@
 import { renderCommentAnswer, replyMarker } from "../../../render/github/comment-answer.ts";
-import { PLAIN } from "../../../render/text/colour.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { runApply } from "../../nodes/apply.ts";
 import { runAudit } from "../../nodes/audit.ts";
@@ -7,9 +6,15 @@ import { runCheck } from "../../nodes/check.ts";
 import { type Selection, WHOLE_FLEET } from "../../nodes/selectors.ts";
 import type { Ports, RunFactory } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
+import { readRollouts } from "../../rollout/rollout-view.ts";
 import { postPlan } from "../plan/post-plan.ts";
+import { unsettledUnits } from "../status/merge-statuses.ts";
+import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { parseCommentCommand } from "./comment-command.ts";
-import { isUnitOperand } from "./comment-syntax.ts";
+import { resultFromError } from "./comment-event.ts";
+import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
+import { type CommandOfKind, isUnitOperand } from "./comment-syntax.ts";
+import { type KeepCommentPorts, prepareKeep } from "./keep-comment.ts";
 
 interface RequestedCommand {
   /** The command to run, such as `apply web-01 web-02` or `check role:edge`. */
@@ -19,10 +24,10 @@ interface RequestedCommand {
   readonly actor: string;
 }
 
-type AskedPorts = Pick<Ports, "repository" | "store" | "signatures" | "run" | "forge" | "recheck">;
+type AskedPorts = Omit<KeepCommentPorts, "open"> & Pick<Ports, "recheck" | "history">;
 
 /**
- * Runs `ci reconcile --instead`, which executes a comment's `apply`, `check` or `audit` in the job that has the SSH
+ * Runs `ci reconcile --instead`, which executes a comment's `apply`, `check`, `audit` or `keep` in the job that has the SSH
  * key. A failure to post the reply does not change the exit code.
  */
 export async function runRequestedCommand(
@@ -32,24 +37,49 @@ export async function runRequestedCommand(
 ): Promise<CommandResult> {
   const command = parseCommentCommand(`/rollcall ${instead}`);
   if (command?.kind !== "run") {
-    const hint = "write apply, check or audit, and one unit or names of nodes: apply web-01";
+    const hint = "write apply, check or audit with a unit or nodes, or keep with a node and an item: apply web-01";
     return refused({ code: "usage", message: `${JSON.stringify(instead)} is not to be run here`, hint }, EXIT.usage);
   }
-  const [issue, comment] = answerTo?.split(" ") ?? [];
-  const wanted = selectionOf(command.about);
-  const record = { store: ports.store, signatures: ports.signatures, actor: requestAuthorOf({ answerTo, actor }) };
-  const options = { dryRun: false, allowUnmerged: false, reason: null, diff: false };
-  const result = await overNodes((open) => {
-    if (command.verb === "audit") return runAudit({ ...ports, open }, wanted);
-    if (command.verb === "check") return runCheck({ ...ports, open }, { ...wanted, diff: false });
-    return runApply(ports.repository, open, { ...wanted, ...options }, record);
-  });
-  const to = Number(comment);
+  const [number, comment] = answerTo?.split(" ").map(Number) ?? [];
+  const origin = number === undefined || comment === undefined ? null : { number, comment };
+  const author = requestAuthorOf({ answerTo, actor });
+  const [node = "", item = ""] = command.about;
+  let prepared: CommentOutcome | undefined;
+  const result = await overNodes(async (open) => {
+    if (command.verb !== "keep") return runOnNodes(ports, open, command, author);
+    prepared = await prepareKeep({ ...ports, open }, { node, item }, { author, origin });
+    return prepared.result;
+  }).catch(resultFromError);
   const ended = result.exitCode === EXIT.ok ? "is done" : `ended with exit code ${result.exitCode}`;
-  const headline = `${markdownCode(instead)} ${ended}:`;
-  const answer = renderCommentAnswer({ to, headline, output: result.text(PLAIN), after: [] });
+  // A failure is shown from `result`, in which secrets are masked.
+  const { headline, output, after } =
+    prepared !== undefined && result.exitCode === EXIT.ok
+      ? prepared
+      : printedOutcome(`${markdownCode(instead)} ${ended}:`, result);
+  const answer = renderCommentAnswer({ to: origin?.comment ?? 0, headline, output, after });
   await ports.run.summary(answer);
-  if (comment !== undefined) await postResult(ports, Number(issue), to, answer);
+  if (origin !== null) await postResult(ports, origin.number, origin.comment, answer);
+  return result;
+}
+
+async function runOnNodes(
+  ports: AskedPorts,
+  open: RunFactory,
+  { verb, about }: CommandOfKind<"run">,
+  actor: string,
+): Promise<CommandResult> {
+  const wanted = selectionOf(about);
+  if (verb === "audit") return runAudit({ ...ports, open }, wanted);
+  if (verb === "check") return runCheck({ ...ports, open }, { ...wanted, diff: false });
+  const unfinished = unsettledUnits((await readRollouts(ports)).plans ?? []);
+  const options = { dryRun: false, allowUnmerged: false, reason: null, diff: false };
+  const result = await runApply(
+    ports.repository,
+    open,
+    { ...wanted, ...options },
+    { store: ports.store, signatures: ports.signatures, actor },
+  );
+  if (unfinished.length > 0) await refreshMergeStatuses(ports, unfinished).catch(resultFromError);
   return result;
 }
 

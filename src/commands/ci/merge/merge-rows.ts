@@ -8,8 +8,13 @@ import type { MergeRow } from "../../../render/github/merge-summary.ts";
 
 /** Builds a unit's row in the summary of a merge run. */
 export function mergeSummaryRow(plan: UnitPlan): MergeRow {
-  const { unit, standing, applied, targets, detail, hint, escapes } = summarizeUnitAfterRun(plan);
+  const { unit, standing, applied, targets, detail: status, hint, escapes } = summarizeUnitAfterRun(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
+  // A secret changes without a commit, so nothing else would say why this rollout exists.
+  const causes = new Set(
+    plan.cells.flatMap((cell) => (cell.state === "pending" && cell.reason === "secret-changed" ? cell.detail : [])),
+  );
+  const detail = [status, ...[...causes].filter((cause) => !status.includes(cause))].filter(Boolean).join("; ");
   return { unit, standing, applied, targets, detail, hint, steps: unitAdvice(plan).steps, escapes, ...waves };
 }
 

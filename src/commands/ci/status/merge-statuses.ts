@@ -18,6 +18,7 @@ import {
 import { PLAN_COMMENT_MARKER } from "../../../render/plan/plan-mark.ts";
 import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
+import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import { mergeSummaryRow } from "../merge/merge-rows.ts";
 import { MergeHistory, type MergeHistoryPorts } from "./merge-history.ts";
@@ -69,10 +70,10 @@ export class MergeStatuses {
   }
 
   /** Follows the pull requests that this run is the first to apply, and those whose units it may finish or replace. */
-  async followNew(fleet: FleetOnMain, numbers: readonly number[]): Promise<void> {
+  async followNew(fleet: CheckedMerge, numbers: readonly number[]): Promise<void> {
     await this.#search(fleet, async (history) => {
       for (const number of numbers) await this.#follow(history, number, true);
-      const head = fleet.observedState.reconciled?.commit;
+      const head = fleet.recorded?.commit;
       if (head === undefined || head === fleet.commit) return;
       const earlier = await history.stateAt(head);
       if (earlier !== null) {

@@ -14,7 +14,9 @@ import { remoteCommits } from "../../../../../src/adapters/observed/remote-commi
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
+import { runCiAudit } from "../../../../../src/commands/ci/audit.ts";
 import { runCiComment } from "../../../../../src/commands/ci/comment/comment.ts";
+import { runRequestedCommand } from "../../../../../src/commands/ci/comment/requested-command.ts";
 import { runCiReconcile } from "../../../../../src/commands/ci/merge/reconcile.ts";
 import type { CommandResult } from "../../../../../src/commands/result.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
@@ -62,6 +64,11 @@ interface Proposed {
   readonly head: string;
   /** All the files that it changes. */
   readonly files: Files;
+}
+
+interface JobOptions {
+  readonly faults?: readonly Fault[];
+  readonly secrets?: Readonly<Record<string, string>>;
 }
 
 let runs = 0;
@@ -257,6 +264,55 @@ export class MergeTrial {
       { scheduleMs: null },
     );
     return { exitCode, ...this.#replyTo(number, id) };
+  }
+
+  /** Runs the audit workflow, and returns its open issue. */
+  async audit(more: JobOptions = {}): Promise<{ number: number; body: string }> {
+    await runCiAudit(this.#nodeJob(more));
+    return this.openIssues().find(({ title }) => title.startsWith("Audit")) ?? { number: 0, body: "" };
+  }
+
+  /** Posts a comment, and runs the workflow that it starts, if any. */
+  async follow(number: number, body: string, more: JobOptions = {}): ReturnType<MergeTrial["comment"]> {
+    const { dispatches } = this.api.world;
+    const before = dispatches.length;
+    const answered = await this.comment(number, body);
+    const started = dispatches[before] as { workflow: string; inputs?: Record<string, string> } | undefined;
+    const { instead, answer_to: answerTo = "" } = started?.inputs ?? {};
+    if (instead === undefined) {
+      if (started !== undefined) await (started.workflow === "audit.yml" ? this.audit(more) : this.reconcile(more));
+      return answered;
+    }
+    const job = this.#nodeJob(more);
+    const { exitCode } = await runRequestedCommand(job, { instead, answerTo, actor: BOT }, (work) => work(job.open));
+    return { exitCode, ...this.#replyTo(number, Number(answerTo.split(" ")[1])) };
+  }
+
+  #nodeJob({ faults = [], secrets }: JobOptions) {
+    const directory = this.#clone();
+    const { repository } = openFleetRepository(directory);
+    const { clock } = this;
+    const context = {
+      runId: `run-${++runs}`,
+      transport: new MemoryTransport(this.nodes, faults),
+      secrets: givenSecrets(secrets),
+      clock,
+      progress: { event: () => {}, end: () => {} },
+    };
+    this.nowMs += 60_000;
+    return {
+      run: new WrittenRun(),
+      forge: this.api.forge,
+      forgeProblem: "",
+      repository,
+      history: gitHistory(directory),
+      branch: branchEditor(directory, repository, clock),
+      ...this.#recordFor(directory),
+      clock,
+      signatures: parcelVerifier,
+      recheck: {},
+      open: (parallel: number) => ({ ...context, parallel }),
+    };
   }
 
   #replyTo(number: number, id: number): { reply: string; branch: string | null } {

@@ -1,0 +1,79 @@
+import type { PathFact } from "../../model/node/node-facts.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
+import { trustSubjectOf } from "../trust/trust-paths.ts";
+import type { ManualChange } from "./manual-change.ts";
+
+/** Why a manual change cannot be kept. */
+export interface KeepRefusal {
+  readonly code: "keep-secret" | "keep-untrusted" | "keep-unsupported" | "keep-waiting";
+  readonly why: string;
+}
+
+type Found = NonNullable<PathFact["found"]>;
+
+export interface KeptFile {
+  readonly path: string;
+  readonly found: Found;
+  readonly declaredMode: string;
+  readonly change: ManualChange;
+  /** The directories above the file, by path. */
+  readonly directories: ReadonlyMap<string, Found | null>;
+}
+
+const SPECIAL_BITS = 0o6000;
+const bits = (mode: string): number => Number.parseInt(mode, 8);
+
+/** Returns the directories above a path, starting with the root. */
+export function directoriesAbove(path: string): readonly string[] {
+  const parts = path.split("/").slice(1, -1);
+  return ["/", ...parts.map((_, index) => `/${parts.slice(0, index + 1).join("/")}`)];
+}
+
+/** Judges a file by its path and metadata, before its content is read. Returns null if it may be kept. */
+export function refuseFile(file: KeptFile): KeepRefusal | null {
+  const { path, found, declaredMode, change } = file;
+  const subject = trustSubjectOf(path);
+  if (subject !== null)
+    return { code: "keep-untrusted", why: `it configures ${subject}, which a node must not decide` };
+  if ((bits(found.mode) & SPECIAL_BITS & ~bits(declaredMode)) !== 0)
+    return { code: "keep-untrusted", why: `its mode ${found.mode} adds a setuid or setgid bit` };
+  const writable = whyWritable(file);
+  if (writable !== null) return { code: "keep-untrusted", why: writable };
+  if (!isPublic(file)) return { code: "keep-secret", why: "other accounts cannot read it, so it may hold a secret" };
+  if (change.has("content") && found.size > MAX_TEXT_BYTES)
+    return { code: "keep-unsupported", why: `it is larger than ${MAX_TEXT_BYTES / 1024} KiB` };
+  return null;
+}
+
+function whyWritable({ found, change, directories }: KeptFile): string | null {
+  // An owner can always change the mode and then write. Only root can change the owner, so that alone can be trusted.
+  const isOnlyOwnership = !change.has("content") && !change.has("mode") && (bits(found.mode) & 0o200) === 0;
+  if ((!isRoot(found.uid, found.owner) && !isOnlyOwnership) || isSharedForWriting(found))
+    return "an account other than root can write it";
+  for (const [path, directory] of directories) {
+    if (directory?.type !== "directory") return `${path} is a link, or could not be read`;
+    // In a sticky directory, others could have created the file, but then it would not belong to root.
+    const isSticky = (bits(directory.mode) & 0o1000) !== 0;
+    if (!isRoot(directory.uid, directory.owner) || (isSharedForWriting(directory) && !isSticky))
+      return `an account other than root can replace it, through ${path}`;
+  }
+  return null;
+}
+
+function isRoot(id: number | undefined, name: string): boolean {
+  return id === undefined ? name === "root" : id === 0;
+}
+
+/** With an ACL, the group bits are its mask, so any named account may have them. */
+function isSharedForWriting({ mode, gid, group, acl }: Found): boolean {
+  return (bits(mode) & 0o002) !== 0 || ((bits(mode) & 0o020) !== 0 && (acl !== undefined || !isRoot(gid, group)));
+}
+
+/** Content enters the repository only if every account on the node could read it, both before and after the edit. */
+function isPublic({ found, declaredMode, change, directories }: KeptFile): boolean {
+  const readers = change.has("content") ? 0o004 : 0o044;
+  const isReachable = [...directories.values()].every((directory) => (bits(directory?.mode ?? "0") & 0o001) !== 0);
+  return (
+    [found.mode, declaredMode].every((mode) => (bits(mode) & readers) !== 0) && (isReachable || !change.has("content"))
+  );
+}

@@ -1,0 +1,162 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { incrementVersions } from "../../desired/edit/increment-versions.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { readResourceEntries, setResourceKey } from "../../desired/edit/resource-edit.ts";
+import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
+import { loadDesired } from "../../desired/load-desired.ts";
+import { cached } from "../../kit/cached.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import { decodeUtf8 } from "../../kit/text.ts";
+import type { DriftItem } from "../../model/node/drift-item.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { editTemplate } from "./edit-template.ts";
+import { adoptsManualChange, type ManualChange, renderedFor } from "./manual-change.ts";
+
+export interface KeepRequest {
+  readonly files: DesiredFiles;
+  readonly state: DesiredState;
+  readonly node: Node;
+  readonly item: DriftItem;
+  readonly change: ManualChange;
+  /** The declared content as it is rendered for the node, and the node's own. Null if the content does not differ. */
+  readonly texts: { readonly rendered: string; readonly onNode: string } | null;
+}
+
+export type KeptWrites =
+  /** `others` are the other nodes whose declaration changes. */
+  | { readonly kind: "kept"; readonly writes: readonly FileWrite[]; readonly others: readonly string[] }
+  | { readonly kind: "refused"; readonly why: string };
+
+/**
+ * Edits a role so that it declares what a node has. Loops and conditions hide which entry produced a resource, so each
+ * likely entry is tried, and an edit counts only if loading the fleet shows that it has exactly the wanted effect.
+ */
+export function keptWrites(request: KeepRequest): KeptWrites {
+  const { files, item } = request;
+  const manifest = textOf(files, roleManifestPath(item.role)) ?? "";
+  const nameKey = "path" in item.declared ? "path" : "name";
+  const entries = [...readResourceEntries(manifest).entries()].filter(
+    ([, entry]) => entry.get("type") === item.resource.type,
+  );
+  const candidates = [
+    ...entries.filter(([, entry]) => entry.get(nameKey) === item.declared[nameKey]),
+    ...entries.filter(([, entry]) => isComputed(entry.get(nameKey))),
+  ];
+  let first: KeptWrites | null = null;
+  for (const [index, entry] of candidates) {
+    const writes = editEntry(request, manifest, index, entry);
+    const outcome = typeof writes === "string" ? refusal(writes) : verify(request, incrementVersions(files, writes));
+    if (outcome.kind === "kept") return outcome;
+    first ??= outcome;
+  }
+  return first ?? refusal("it has no entry of its own in the role");
+}
+
+const refusal = (why: string): KeptWrites => ({ kind: "refused", why });
+const isComputed = (value: string | undefined): boolean => /\{[{%#]/.test(value ?? "");
+
+function textOf(files: DesiredFiles, path: string): string | undefined {
+  const bytes = files.read(path)?.bytes();
+  return bytes && decodeUtf8(bytes);
+}
+
+/** Returns the writes for one entry of the role, or the reason why it cannot be edited. */
+function editEntry(
+  request: KeepRequest,
+  manifest: string,
+  index: number,
+  entry: ReadonlyMap<string, string>,
+): readonly FileWrite[] | string {
+  const { item, change } = request;
+  const keys = new Map<string, string>([...change].filter(([property]) => property !== "content"));
+  const computed = [...keys.keys()].find((key) => isComputed(entry.get(key)));
+  if (computed !== undefined) return `its ${computed} comes from a variable`;
+  const content = editContent(request, entry);
+  if (typeof content === "string") return content;
+  let text: string | null = manifest;
+  for (const [key, value] of [...keys, ...content.keys])
+    text = text === null ? null : setResourceKey(text, index, key, value);
+  if (text === null) return "its entry is written in a form that rollcall cannot edit";
+  return [...(text === manifest ? [] : [{ path: roleManifestPath(item.role), text }]), ...content.writes];
+}
+
+interface ContentEdit {
+  readonly keys: readonly (readonly [string, string])[];
+  readonly writes: readonly FileWrite[];
+}
+
+function editContent(
+  { files, state, item, texts }: KeepRequest,
+  entry: ReadonlyMap<string, string>,
+): ContentEdit | string {
+  if (texts === null) return { keys: [], writes: [] };
+  const { source } = item.declared;
+  const path = entry.has("source") && typeof source === "string" ? roleFilesDirectory(item.role) + source : null;
+  const template = (path === null ? entry.get("content") : textOf(files, path)) ?? "";
+  const isTemplate = entry.has("template") && !/^(false|no|off)$/i.test(entry.get("template") ?? "");
+  const isJinja = state.roles.get(item.role)?.byNode !== undefined;
+  const text = isTemplate
+    ? editTemplate({ template, rendered: texts.rendered, wanted: texts.onNode, isJinja })
+    : texts.onNode;
+  if (text === null) return "the edit touches lines that its template computes";
+  // Without this key, text that looks like a template would cause a warning.
+  const keys = !entry.has("template") && isComputed(text) ? [["template", "false"] as const] : [];
+  return path === null ? { keys: [["content", text], ...keys], writes: [] } : { keys, writes: [{ path, text }] };
+}
+
+function verify({ files, state, node, item }: KeepRequest, writes: readonly FileWrite[]): KeptWrites {
+  const { state: after, diagnostics } = loadDesired(overlayWrites(files, writes));
+  if (after === null) return refusal(`the role would be invalid: ${describeError(diagnostics)}`);
+  const kept = findResource(after, node.name, item);
+  if (kept === undefined || !adoptsManualChange(renderedFor(node, kept), item))
+    return refusal("the edited role would not give exactly what the node has");
+  const others: string[] = [];
+  for (const { name } of state.nodes) {
+    const [old, now] = [declarationsOn(state, name), declarationsOn(after, name)];
+    const changed = [...new Set([...old.keys(), ...now.keys()])].filter((key) => old.get(key) !== now.get(key));
+    const foreign = changed.find((key) => key !== keyOf(item.role, item.resource));
+    if (foreign !== undefined) return refusal(`the edit would also change ${foreign} on ${name}`);
+    if (changed.length > 0 && name !== node.name) others.push(name);
+  }
+  return { kind: "kept", writes, others };
+}
+
+function describeError(diagnostics: readonly Diagnostic[]): string {
+  const error = diagnostics.find(({ severity }) => severity === "error");
+  return `${error?.code}: ${error?.message}`;
+}
+
+function keyOf(role: string, { id }: { readonly id: string }): string {
+  return `${id} of ${role}`;
+}
+
+/** Returns a value for each resource of a node that changes whenever its declaration does. */
+function declarationsOn(state: DesiredState, name: string): ReadonlyMap<string, string> {
+  return new Map(
+    resourcesOn(state, name).map((resource) => [keyOf(resource.role, resource.spec), declarationKey(resource)]),
+  );
+}
+
+export function declarationKey({ spec, content }: DeclaredResource): string {
+  return stableJson([spec, content?.sha256 ?? null]);
+}
+
+export function findResource(
+  state: DesiredState,
+  node: string,
+  { role, resource }: Pick<DriftItem, "role" | "resource">,
+): DeclaredResource | undefined {
+  return resourcesOn(state, node).find((one) => one.role === role && one.spec.id === resource.id);
+}
+
+function resourcesOn(state: DesiredState, name: string): readonly DeclaredResource[] {
+  const nodes = cached(nodeIndexes, state, () => new Map(state.nodes.map((one) => [one.name, one])));
+  const node = nodes.get(name);
+  return node === undefined ? [] : assignmentsOf(node, state).flatMap(({ resources }) => resources);
+}
+
+const nodeIndexes = new WeakMap<DesiredState, ReadonlyMap<string, Node>>();

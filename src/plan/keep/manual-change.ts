@@ -1,0 +1,69 @@
+import type { Node } from "../../desired/desired-state.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
+import type { DeclaredResource, KeptProperty } from "../../resources/contract.ts";
+import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
+import { resourceType } from "../../resources/index.ts";
+import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
+import { asReportedFields } from "../../simulation/from-report.ts";
+import { nodeTemplateScope } from "../../templates/node-scope.ts";
+import { trustSubjectOf } from "../trust/trust-paths.ts";
+
+/** Each differing property with its value on the node. Content is given by its SHA-256. */
+export type ManualChange = ReadonlyMap<KeptProperty, string>;
+
+type Item = Pick<RecordedItem, "resource" | "declared" | "observed" | "action_to_apply">;
+
+/** Returns how a node differs, or null if it differs in any way that `keep` cannot take over. */
+export function manualChangeOf({ resource, observed, action_to_apply: { params } }: Item): ManualChange | null {
+  const found = asReportedFields(observed);
+  const reasons: readonly unknown[] = Array.isArray(params?.reasons) ? params.reasons : [];
+  const values = (resourceType(resource.type).keeps ?? []).flatMap((property) => {
+    const value = found[property === "content" ? "sha256" : property];
+    return reasons.includes(property) && typeof value === "string" && value !== "" ? [[property, value] as const] : [];
+  });
+  return values.length > 0 && values.length === reasons.length ? new Map(values) : null;
+}
+
+/** Describes a manual change exactly, so that a later check can tell whether the node still has it. */
+export function describeManualChange(change: ManualChange): string {
+  return [...change].map(([property, value]) => `${property === "content" ? "sha256" : property} ${value}`).join(", ");
+}
+
+/**
+ * Returns the change if an audit may offer to keep it. This judges by the drift item alone, and `keep` checks more. The
+ * item of a file with secrets has no hash, so it is never offered.
+ */
+export function offeredManualChange(item: Item): ManualChange | null {
+  const change = manualChangeOf(item);
+  const { path } = asReportedFields(item.declared);
+  if (typeof path !== "string") return change;
+  const { mode } = asReportedFields(item.observed);
+  const isPublic = (Number.parseInt(String(mode), 8) & (change?.has("content") ? 0o004 : 0o044)) !== 0;
+  return isPublic && trustSubjectOf(path) === null ? change : null;
+}
+
+/** Returns true if a resource, already rendered for its node, declares exactly what a drift item found there. */
+export function adoptsManualChange(resource: DeclaredResource, item: Item): boolean {
+  const change = manualChangeOf(item);
+  if (change === null || secretRefsOf(resource).length > 0) return false;
+  const declared = asReportedFields(resource.spec);
+  const [before, found] = [asReportedFields(item.declared), asReportedFields(item.observed)];
+  if (declared.state !== "present" || declared.path !== before.path || declared.name !== before.name) return false;
+  return (resourceType(resource.spec.type).keeps ?? []).every((property) => {
+    if (property === "content")
+      return resource.content === null ? !change.has(property) : resource.content.sha256 === found.sha256;
+    return declared[property] === (change.get(property) ?? before[property]);
+  });
+}
+
+/** Renders a resource's template for a node, without any secret. */
+export function renderedFor(node: Node, resource: DeclaredResource): DeclaredResource {
+  return bindResource(resource, { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeTemplateScope(node) });
+}
+
+/** Returns true for a restart or command that was due only because these resources were going to be repaired. */
+export function isDueOnlyFor({ action_to_apply: { params } }: Item, ids: readonly string[]): boolean {
+  const { because, reasons } = params ?? {};
+  if (!Array.isArray(because) || !Array.isArray(reasons) || because.length === 0) return false;
+  return because.every((id) => ids.includes(id)) && reasons.every((reason) => TRIGGERED_REASONS.has(reason));
+}
