@@ -8,6 +8,7 @@ export interface ProblemText {
   readonly severity?: Diagnostic["severity"];
   readonly message: string;
   readonly hint: string;
+  readonly isErrorIfNew?: true;
 }
 
 /** Creates a diagnostic located at a key or value of a YAML file. */

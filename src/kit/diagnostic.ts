@@ -16,6 +16,8 @@ export interface Diagnostic {
   readonly message: string;
   /** The suggested fix. */
   readonly hint: string;
+  /** Set on a warning that earlier releases did not report. It is an error in a change that introduces it. */
+  readonly isErrorIfNew?: true;
 }
 
 export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {

@@ -137,6 +137,8 @@ export interface ResourceProblem {
   readonly key: string;
   readonly message: string;
   readonly hint: string;
+  /** Set on a warning that is an error in a change that introduces it. */
+  readonly isErrorIfNew?: true;
 }
 
 /** A restart or reload of a systemd unit that is caused by a change to another resource. */
@@ -196,6 +198,11 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * entry.
    */
   loopId?(fields: Readonly<Record<string, unknown>>, entryId: string): string | null;
+  /** Returns a problem if a template inserted text that the type would not take literally. Both arguments are manifest keys. */
+  misreadInsertion?(
+    written: Readonly<Record<string, unknown>>,
+    rendered: Readonly<Record<string, unknown>>,
+  ): Pick<ResourceProblem, "key" | "message" | "hint"> | null;
   /** The kind of object that this type creates and that other resources can depend on. */
   readonly provides?: "file" | "directory" | "package" | "account" | "group";
   /** Returns the detail that a plan shows beside the action, such as a link's target, or an empty string. */

@@ -168,6 +168,7 @@ function renderBatch(operations: readonly Placed[]): string {
   const into = [...new Set([...records, ...files].map(({ directory }) => directory))];
   const owned = [...directories.map((directory) => ({ ...directory, staged: quote(directory.path) })), ...files];
   return [
+    "rc_fresh=''",
     // If an earlier step has created a create-only file, the batch fails and the steps run one by one.
     ...files.flatMap(({ path, onlyNew }) => (onlyNew === true ? `[ ! -e ${path} ] && [ ! -L ${path} ]` : [])),
     ...call(
@@ -200,6 +201,7 @@ function renderBatch(operations: readonly Placed[]): string {
     ...grouped(owned, ({ mode }) => `chmod -- 0${mode}`),
     `rc_flush ${[...records, ...files].map(({ staged }) => staged).join(" ")}`,
     ...grouped([...records, ...files], ({ directory }) => `mv -f -t ${directory} --`),
+    "rc_label $rc_fresh",
     ...call(
       "rmdir --",
       into.map((directory) => `${directory}/"$rc_new"`),

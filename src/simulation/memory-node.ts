@@ -93,7 +93,7 @@ export class MemoryNode {
   hostKey = "";
   readonly architecture: string = "amd64";
   kernel = "Linux";
-  has: ReadonlySet<"dpkg" | "rpm" | "systemd"> = new Set(["dpkg", "systemd"]);
+  has: ReadonlySet<"dpkg" | "rpm" | "dnf5" | "systemd"> = new Set(["dpkg", "systemd"]);
   /** The node's architecture if it has neither curl nor wget, and otherwise null. */
   fetchesNothing: string | null = null;
   /** The free disk space in bytes, or null if it is unlimited. */

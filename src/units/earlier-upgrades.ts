@@ -62,3 +62,20 @@ export function baseArtifactsOf(
     ({ change }) => change.artifacts.length > 0 && outputHasVersion(change.version, version),
   )?.change.artifacts;
 }
+
+/**
+ * Returns what earlier upgrades declared for the program and for each config file that this one changes, or undefined
+ * if they did not declare all of them.
+ */
+export function previousDeclaration(
+  parcel: Parcel,
+  { configs }: Upgrade,
+  state: DesiredState,
+): (Pick<Upgrade, "version" | "artifacts"> & { readonly configs: readonly DeclaredConfig[] }) | undefined {
+  const earlier = upgradesBefore(parcel, state).filter(({ refusal }) => refusal === null);
+  const program = earlier.findLast(({ change }) => change.artifacts.length > 0)?.change;
+  const declared = earlier.flatMap((one) => one.change.configs.map((config) => ({ ...config, parcel: one })));
+  const restored = configs.flatMap(({ path }) => declared.findLast((config) => config.path === path) ?? []);
+  if (program === undefined || restored.length < configs.length) return undefined;
+  return { version: program.version, artifacts: program.artifacts, configs: restored };
+}

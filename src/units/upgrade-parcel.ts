@@ -16,7 +16,7 @@ import { renderTemplate } from "../templates/render-template.ts";
 import type { ParcelKindSettings } from "./command-parcel.ts";
 import type { Unit } from "./contract.ts";
 import type { DeclaredConfig } from "./earlier-upgrades.ts";
-import { baseArtifactsOf, inheritedConfigs } from "./earlier-upgrades.ts";
+import { baseArtifactsOf, inheritedConfigs, previousDeclaration } from "./earlier-upgrades.ts";
 import { ROLE_KIND } from "./role.ts";
 import { serviceOf } from "./services.ts";
 
@@ -63,6 +63,9 @@ export function upgradeUnit(
     refusal: parcel.refusal ?? unusableConfig(inherited, profiles.get(upgrade.profile), state),
     notes: [
       ...notesOf(upgrade),
+      ...Object.entries(profiles.get(upgrade.profile)?.timeouts ?? {}).map(
+        ([action, ms]) => `the profile sets the timeout of ${action} to ${Math.ceil(ms / 1000)} s`,
+      ),
       ...inherited.map(({ path, parcel: from }) => `where ${path} differs, it is written as ${from.id} declared it`),
     ],
     recovery: recoveryOf(upgrade, profiles.get(upgrade.profile)),
@@ -122,6 +125,7 @@ export function upgradeResources(
     health: healthOf(upgrade, profile),
     ...(upgrade.confirm && { confirm: true }),
     ...(baseArtifacts && { baseArtifacts }),
+    ...(node && previousOf(parcel, upgrade, profile, node, state)),
   };
   const files = configs.map(({ path, content }) => {
     const own: UpgradeConfigSpec = {
@@ -133,6 +137,23 @@ export function upgradeResources(
     return { spec: own, content };
   });
   return [{ spec }, ...files];
+}
+
+/** Returns the `previous` part of an upgrade's resource, or null if a template of it no longer renders for the node. */
+function previousOf(
+  parcel: Parcel,
+  upgrade: Upgrade,
+  profile: Profile,
+  node: Node,
+  state: DesiredState,
+): Pick<UpgradeSpec, "previous"> | null {
+  const declared = previousDeclaration(parcel, upgrade, state);
+  if (declared === undefined) return null;
+  const configs = declared.configs.flatMap((config) => {
+    const content = rendered(config, profile, node);
+    return content === null ? [] : { path: config.path, content };
+  });
+  return configs.length < declared.configs.length ? null : { previous: { ...declared, configs } };
 }
 
 function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeSpec["health"] {

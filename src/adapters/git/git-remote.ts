@@ -44,8 +44,8 @@ export function runRemoteGit(
   return retryDuringOutage(directory, () => runRemoteOnce(directory, words, options), outageIn);
 }
 
-/** Matches connection errors that retrying cannot fix. */
-const PERMANENT = /certificate|host key verification|returned error: 4(?!08|29)/i;
+/** Matches errors that retrying cannot fix. A push that lost a race also says that the remote hung up. */
+const PERMANENT = /atomic push failed|certificate|host key verification|returned error: 4(?!08|29)/i;
 
 function outageIn(answer: GitResult): string | null {
   if (answer.code === 0 || PERMANENT.test(answer.err)) return null;

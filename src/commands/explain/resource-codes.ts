@@ -30,6 +30,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "template-unit": "A template such as getty@.service cannot run. Name an instance of it.",
   "trigger-after-unit": "The service is declared above a file that it depends on. Move the file up.",
   "trigger-without-start": "Only a service that must run is restarted. Write state: started.",
+  "purge-incomplete":
+    "`purge` does not empty a subdirectory that it keeps. Declare that directory, with or without `purge`.",
   "two-owners": "A role and an upgrade want the same file. Leave it to the upgrade.",
   "unknown-agent": "The node has no agent of this name.",
   "unknown-kind": "There is no parcel of this kind.",

@@ -1,7 +1,7 @@
 import type { GroupStatus } from "../../plan/groups/group-status.ts";
 import { renderGroup } from "../../render/run/group.ts";
 import { groupJson } from "../json/rollouts.ts";
-import { type CommandResult, EXIT } from "../result.ts";
+import { type CommandResult, EXIT, refused } from "../result.ts";
 
 const GOOD: ReadonlySet<GroupStatus["state"]> = new Set(["pending", "running", "completed"]);
 
@@ -16,7 +16,7 @@ export function groupStatusResult(group: GroupStatus): CommandResult {
 
 /** Sends a signal to each component of an upgrade group. It fails only if every component refuses. */
 export async function signalGroup(
-  { id, components }: GroupStatus,
+  { id, components, next }: GroupStatus,
   say: string,
   signal: (unit: string) => Promise<CommandResult>,
 ): Promise<CommandResult> {
@@ -25,6 +25,12 @@ export async function signalGroup(
   // Components are rolled back in reverse order.
   for (const unit of say === "rollback" ? units.toReversed() : units) answers.push(await signal(unit));
   const taken = answers.filter(({ exitCode }) => exitCode === EXIT.ok);
+  const failed = components.find(({ status }) => status?.standing === "failed");
+  if (taken.length === 0 && failed !== undefined && say === "resume")
+    return refused(
+      { code: "wrong-state", message: `${id} stopped because ${failed.unit} failed`, hint: next },
+      EXIT.refused,
+    );
   const reported = taken.length === 0 ? answers.slice(0, 1) : taken;
   return {
     exitCode: reported[0]?.exitCode ?? EXIT.refused,

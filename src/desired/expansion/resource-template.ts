@@ -176,8 +176,10 @@ export class ResourceTemplate {
         ? this.#renderer.shared(value.flatMap((id) => aliases.get(String(id)) ?? id))
         : value,
     );
-    if (fields.id === null)
-      fields.id = RESOURCE_CATALOGUE.find(({ type }) => type === fields.type)?.loopId?.(fields, this.alias) ?? null;
+    const type = RESOURCE_CATALOGUE.find((one) => one.type === fields.type);
+    if (fields.id === null) fields.id = type?.loopId?.(fields, this.alias) ?? null;
+    const misread = type?.misreadInsertion?.(this.#fields, fields) ?? null;
+    if (misread !== null) scope.noteAmbiguousUse(childOrigin(this.#origin, misread.key), "inserted", misread);
     const content = this.#inlineContent(scope, item);
     const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>
       this.#check({ ...fields, content }),

@@ -7,11 +7,12 @@ import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.t
 import { containsSecret, secretMark } from "../../templates/jinja/secret-marks.ts";
 import type { Template } from "../../templates/jinja/template.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
-import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
+import { limitError, TemplateError, type TemplatePlace, typeError } from "../../templates/jinja/template-error.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, mapValues } from "../../templates/jinja/value.ts";
 import type { AmbiguousVariableUse } from "../desired-state.ts";
 import type { DraftEntry } from "../draft.ts";
+import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { AMBIGUOUS_VALUE, TextTracer, type WrittenValue } from "./ambiguous-values.ts";
@@ -135,16 +136,25 @@ export class VariableScope {
     }
   }
 
+  /** Records that a value is not read as its author probably meant. `use` tells several uses at one origin apart. */
+  noteAmbiguousUse(
+    origin: SourceOrigin,
+    use: string,
+    { message, hint }: Pick<ProblemText, "message" | "hint">,
+    place?: TemplatePlace,
+  ): void {
+    const text = { message, hint, code: AMBIGUOUS_VALUE, severity: "warning" } as const;
+    const key = `${origin.path.join(".")} ${use}`;
+    for (const warning of expansionErrorAt(origin, text, place).diagnostics)
+      this.ambiguousUses.set(`${key} ${warning.file} ${warning.line}`, { key, warning });
+  }
+
   #renderReviewed(template: Template, values: TemplateGlobals, origin: SourceOrigin): TemplateValue {
     try {
       const result = this.#renderer.render(template, values);
       for (const misreading of this.#renderer.review(template, values).misreadings) {
         const problem = this.#tracer.explain(misreading, template, origin);
-        if (problem === null) continue;
-        const text = { ...problem, code: AMBIGUOUS_VALUE, severity: "warning" } as const;
-        const key = `${origin.path.join(".")} ${misreading.key}`;
-        for (const warning of expansionErrorAt(origin, text, misreading.place).diagnostics)
-          this.ambiguousUses.set(`${key} ${warning.file} ${warning.line}`, { key, warning });
+        if (problem !== null) this.noteAmbiguousUse(origin, misreading.key, problem, misreading.place);
       }
       return result;
     } catch (error) {

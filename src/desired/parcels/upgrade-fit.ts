@@ -146,6 +146,11 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
     const hint = `${place}, make the directory writable only by root, and give the service a separate directory for its data.`;
     return { code: "unsafe-path", message, hint };
   }
+  if (resourceType(spec.type).editsPath && Reflect.get(spec, "path") === file) {
+    const hint = `${place}, remove ${spec.id}, and put its text into the upgrade's template.`;
+    const message = `${file} is edited by ${whose}, and each would undo the other`;
+    return { code: "two-owners", severity: "warning", isErrorIfNew: true, message, hint };
+  }
   const isBroughtOnce = "create_only" in spec && spec.create_only === true;
   if (isBroughtOnce || !resourceType(spec.type).claims(spec).includes(`path:${file}`)) return null;
   const hint = `${place}, set \`create_only: true\` so that the role installs only the first version, or remove the resource.`;

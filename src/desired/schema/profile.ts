@@ -52,7 +52,9 @@ export const profileSchema = z
     timeouts: z
       .partialRecord(z.enum(ACTION_NAMES), duration)
       .default({})
-      .describe("Timeouts of single actions, such as `{ acquire_artifact: 30m }`."),
+      .describe(
+        "Timeouts of single actions, such as `{ acquire_artifact: 30m }`. From `stop_node` on, they can only be extended.",
+      ),
     vars: variableNamesSchema.describe(
       "Variables of the templates of config files, as `{{ vars.NAME }}`; a node's own come first.",
     ),

@@ -219,8 +219,8 @@ export async function applySteps(
   if (result.kind === "failure") return result;
   const after = compareWithFacts(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
-    // A rollback or a wait has no steps that depend on the node's current state, so it can be sent again.
-    if (steps.length === 0 && rounds > 1) return applySteps(after, steps, run, more, rounds - 1);
+    // A stale request ran nothing, and these steps do not depend on the node's state, so it can be sent again.
+    if (rounds > 1) return applySteps(after, steps, run, more, rounds - 1);
     return { kind: "failure", message: "another run changed this node in the meantime" };
   }
   return { kind: "done", results: result.steps, undo: withShowableRollbackOutput(after.work, result.undo), after };

@@ -1,3 +1,4 @@
+import { abbreviateList } from "../../kit/text.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
 import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts";
 import { type Step, stepName } from "../../model/node/node-operation.ts";
@@ -194,8 +195,20 @@ function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
   const why = entry.finding.reasons.map((reason) =>
     done.steps.length === 0 ? reason : (AFTER_STEPS[reason] ?? reason),
   );
-  const differs = `${entry.item.resource.id} ${how}: ${why.join(", ")}${explanation(entry)}`;
+  const differs = `${entry.item.resource.id} ${how}: ${why.join(", ")}${explanation(entry)}${laterCause(entry, done)}`;
   return logged === "" ? differs : `${differs}; its log ends with: ${logged}`;
+}
+
+/** Names the packages and commands that ran after a resource's own step, since they may have changed it again. */
+function laterCause({ resource, finding }: DriftEntry, { steps, earlier, before }: AppliedStepResults): string {
+  const ran = [...(earlier?.steps ?? []), ...steps].map((step) => step.resource);
+  const own = ran.lastIndexOf(resource.spec.id);
+  if (own === -1 || !finding.reasons.some((reason) => reason === "content" || reason === "missing")) return "";
+  const later = new Set(ran.slice(own + 1));
+  const causes = before.work.everyRole
+    .flatMap(({ resources }) => resources)
+    .flatMap(({ spec }) => (later.has(spec.id) && resourceType(spec.type).hasSideEffects ? spec.id : []));
+  return causes.length === 0 ? "" : `; it was written, and then changed by ${abbreviateList(causes)}`;
 }
 
 /** Returns the resource type's explanation of an error, since the code alone does not tell the user what to do. */
@@ -214,7 +227,7 @@ const AFTER_STEPS: Readonly<Record<string, string>> = {
   "live-value": "live-value; the kernel adjusted the value, or a later parameter reset it",
 };
 
-/** Summarizes the last log output of a failed service, excluding systemd's own messages. */
+/** Summarizes the last log output of a failed service, and systemd's result. */
 export function serviceLogSummary(
   { resource }: DriftEntry,
   { after, redact }: Pick<AppliedStepResults, "after" | "redact">,

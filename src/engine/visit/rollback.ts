@@ -196,6 +196,12 @@ function withRollbackResult(
   return withMessage({ ...failed, outcome: "failed-rollback" }, words);
 }
 
+/** Words the outcome of a `rollout rollback` that failed and was undone, where `rolled-back` would say the opposite. */
+export function withFailedReversal(ended: ConvergeResult): ConvergeResult {
+  if (ended.outcome.outcome !== "rolled-back") return ended;
+  return { ...ended, outcome: withMessage({ ...ended.outcome, outcome: "failed" }, "the node still has the upgrade") };
+}
+
 /** Says why a failed change stays, or how to roll it back by hand. */
 function describeKeptChange(
   { rollbacks: [rollback], irreversible }: ConvergeResult,

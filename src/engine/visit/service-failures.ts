@@ -1,4 +1,4 @@
-import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
+import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
@@ -15,22 +15,24 @@ const ERROR_LINE =
 
 /**
  * Returns the lines of a program's output that most likely name the cause, or the last lines if none looks like an
- * error.
+ * error. systemd's result always follows them.
  */
 export function errorSummary(output: readonly string[], redact: Redact): string {
-  const lines = [
+  const all = [
     ...new Set(
       redact(output.join("\n"))
         .split("\n")
         .map((line) => line.trim()),
     ),
   ].filter((line) => line !== "");
+  const result = all.filter((line) => line.startsWith(UNIT_RESULT_PREFIX)).slice(-1);
+  const lines = all.filter((line) => !result.includes(line));
   const first = lines.findIndex((line) => ERROR_LINE.test(line));
   const chosen =
     first === -1
       ? lines.slice(-LINES)
       : lines.slice(Math.min(first, Math.max(0, lines.length - LINES))).slice(0, LINES);
-  return chosen.map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line)).join(" | ");
+  return [...chosen, ...result].map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line)).join(" | ");
 }
 
 /** Describes the first required health check that fails, or returns null if all pass. */

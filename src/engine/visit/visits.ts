@@ -44,7 +44,13 @@ import {
 import { rebootIfNeeded } from "./needed-reboot.ts";
 import { type NodeCheck, uncontactedNodeCheck } from "./node-check.ts";
 import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
-import { confirmOrRollBack, forgetRollbacks, rollBackAfterLateFailure, unattendedRollbackOutcome } from "./rollback.ts";
+import {
+  confirmOrRollBack,
+  forgetRollbacks,
+  rollBackAfterLateFailure,
+  unattendedRollbackOutcome,
+  withFailedReversal,
+} from "./rollback.ts";
 import { errorSummary } from "./service-failures.ts";
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
 import { SkippedCommands } from "./skipped-commands.ts";
@@ -203,7 +209,8 @@ export class Visits {
     const judged = unit.repeats
       ? rebooted
       : withUnitConflicts(rebooted, wholeBefore, (after) => this.#forAllUnits(after), redact);
-    const settled = await confirmOrRollBack(before, decideRollback(judged, policy), unit, othersFollow, run);
+    const ended = await confirmOrRollBack(before, decideRollback(judged, policy), unit, othersFollow, run);
+    const settled = visitKind(unit, target, false)?.undoes ? withFailedReversal(ended) : ended;
     // If the answer to the steps was lost, a later observation still lists the copies.
     const laterCopies =
       settled.after === null || !applied.acted ? [] : savedCopiesOfRun(settled.after.facts, run.runId);

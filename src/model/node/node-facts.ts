@@ -58,7 +58,7 @@ export interface NodeIdentity {
   /** The kernel name from `uname -s`, such as `Linux` or `Darwin`. */
   readonly kernel: string;
   /** The package and service managers that the node has. */
-  readonly has: ReadonlySet<"dpkg" | "rpm" | "systemd">;
+  readonly has: ReadonlySet<"dpkg" | "rpm" | "dnf5" | "systemd">;
   /** The output of `uname -m` if the node has neither curl nor wget, or null if it can download files itself. */
   readonly fetchesNothing: string | null;
 }
@@ -156,7 +156,12 @@ export interface UnitFact {
   readonly dependents?: readonly string[];
   /** The dependents that declare `PartOf=` this unit. */
   readonly parts?: readonly string[];
+  /** The services that this timer, socket or path unit starts. Their facts are reported too. */
+  readonly triggers?: readonly string[];
 }
+
+/** Starts the line of a failed unit's log that says how it ended, such as `systemd: exit-code, exited 3/NOTIMPLEMENTED`. */
+export const UNIT_RESULT_PREFIX = "systemd: ";
 
 /**
  * A unit that systemd restarted automatically counts as crash-looping until it has been up for this many milliseconds.

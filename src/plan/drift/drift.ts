@@ -88,7 +88,7 @@ export function compareNode(
       const finding =
         missingSecretFinding(resource) ??
         withSecretHistory(
-          refuseRemovalIfInUse(type.compare(resource, facts, context), resource, facts, needs),
+          refuseRemovalIfInUse(type.compare(resource, facts, context), resource, facts, context),
           resource,
           facts,
         );

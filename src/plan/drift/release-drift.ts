@@ -90,7 +90,7 @@ function judge(
 }
 
 function entryOf(
-  { owned, gone }: OwnedEntry,
+  { owned, gone, isPurged }: OwnedEntry,
   finding: ResourceFinding,
   scope: ReleasedResourceContext,
   facts: NodeFacts,
@@ -101,7 +101,10 @@ function entryOf(
   const observed = gone === null ? null : resourceType(owned.type).observe(gone, facts);
   const ready = finding.verb !== "noop" && gone !== null && isReady(gone, scope, facts);
   const item = driftItem({ host: scope.host, role: role.name, resource, finding, observed, at: at.toISOString() });
-  return { role, resource, finding, item, release: { owned, ready, isFinal: !isReworded(resource, scope) } };
+  // A file that leaves a purged tree is rolled back with the rest of the change, like any other purged entry.
+  const isPartOfChange =
+    isReworded(resource, scope) || (isPurged === true && scope.roles.some(({ name }) => name === owned.role));
+  return { role, resource, finding, item, release: { owned, ready, isFinal: !isPartOfChange } };
 }
 
 /**
@@ -164,7 +167,7 @@ function difference(
     needs,
     siblings: [],
   };
-  return refuseRemovalIfInUse(resourceType(gone.spec.type).compare(gone, facts, context), gone, facts, needs);
+  return refuseRemovalIfInUse(resourceType(gone.spec.type).compare(gone, facts, context), gone, facts, { needs });
 }
 
 /**

@@ -1,6 +1,12 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { DeclaredResource, ResourceDependency, ResourceFinding } from "../../resources/contract.ts";
+import type {
+  CompareContext,
+  DeclaredResource,
+  ResourceDependency,
+  ResourceFinding,
+} from "../../resources/contract.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
+import { warningFinding } from "../../resources/not-in-force.ts";
 import { pathInside } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
@@ -39,20 +45,24 @@ function ownNeeds(by: DeclaredResource, facts: NodeFacts): readonly ResourceDepe
   ];
 }
 
-/** Replaces a removal with an error if another resource declares or needs what would be removed. */
+/** Replaces a removal with an error if another resource declares or needs what would be removed. A role that is already applied only gets a warning. */
 export function refuseRemovalIfInUse(
   finding: ResourceFinding | null,
   resource: DeclaredResource,
   facts: NodeFacts,
-  needs: () => readonly ResourceDependency[],
+  { needs, isApplied }: Pick<CompareContext, "needs" | "isApplied">,
 ): ResourceFinding | null {
   if (finding?.verb !== "remove") return finding;
   const users = new Set(
-    needs()
+    (needs?.() ?? [])
       .filter((need) => isTaken(need, resource, facts))
       .map(({ by }) => `${(by.shown ?? by).spec.id} of ${by.role}`),
   );
-  return users.size === 0 ? finding : unsatisfiableFinding("in-use", ...[...users].slice(0, 3));
+  if (users.size === 0) return finding;
+  const named = [...users].slice(0, 3);
+  return isApplied === true
+    ? warningFinding("in-use", `it is not removed, because ${named.join(", ")} needs it`)
+    : unsatisfiableFinding("in-use", ...named);
 }
 
 function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResource, facts: NodeFacts): boolean {

@@ -4,6 +4,7 @@ import { parseUnit } from "../../model/unit.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { describeManualChange, type ManualChange, offeredManualChange } from "../../plan/keep/manual-change.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { nodeWarnings } from "../../plan/status/node-warnings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
@@ -140,6 +141,12 @@ function withDetail(view: AuditView, { run, at }: AuditIssueContext, detail: Det
       staleFacts(view.reports),
       detail,
       (one) => `${markdownCode(one.node)}: ${text(one.detail)}`,
+    ),
+    ...section(
+      "Warnings",
+      nodeWarnings(view.reports),
+      detail,
+      (one) => `${markdownCode(one.resource)} on ${markdownCode(one.node)}: ${text(one.detail)}`,
     ),
     ...section(
       "Not responding",

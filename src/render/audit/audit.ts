@@ -8,6 +8,7 @@ import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
 import type { BusyNode } from "../../plan/rollout/busy-nodes.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { nodeWarnings } from "../../plan/status/node-warnings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
@@ -74,6 +75,12 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       paint.yellow("stale facts"),
       staleFacts(view.reports),
       ({ node, detail }) => [node, escapeUnprintable(detail)],
+      paint,
+    ),
+    section(
+      paint.yellow("warnings"),
+      nodeWarnings(view.reports),
+      ({ node, resource, detail }) => [node, escapeUnprintable(resource), escapeUnprintable(detail)],
       paint,
     ),
     section(paint.red("not responding"), view.unreachable, unreachableRow, paint),

@@ -77,7 +77,10 @@ function problems(spec: CronSpec): readonly ResourceProblem[] {
     ...(size > COMMAND_BYTES
       ? [resourceError("invalid-value", "run", message, "put it in a script, and run that")]
       : []),
-    ...Object.entries(spec.env ?? {}).flatMap(([name, value]) => unexpandedVariable(name, value)),
+    ...Object.entries(spec.env ?? {}).flatMap(([name, value]) => [
+      ...unexpandedVariable(name, value),
+      ...overlongVariable(name, value),
+    ]),
     ...inlineSecretProblems("env", spec.env ?? {}).map((problem) => ({
       ...problem,
       hint: "every user can read a cron job: keep the secret in a file that the job reads, and rotate it",
@@ -92,6 +95,28 @@ function unexpandedVariable(name: string, value: string): readonly ResourceProbl
   const hint = `write the whole value, or set it in run: export ${name}=…; COMMAND`;
   return [{ code: "invalid-value", severity: "warning", key: `env.${name}`, message, hint }];
 }
+
+/** Reports a variable that is too long, for which Debian's cron ignores the whole file. */
+function overlongVariable(name: string, value: string): readonly ResourceProblem[] {
+  const size = new TextEncoder().encode(`${name}="${value}"`).length;
+  if (size <= COMMAND_BYTES) return [];
+  const message = `${name} has ${size} bytes, and cron ignores a job with a line of more than ${COMMAND_BYTES}`;
+  const hint = `set ${name} in a script, and run that`;
+  return [{ code: "invalid-value", severity: "warning", isErrorIfNew: true, key: `env.${name}`, message, hint }];
+}
+
+/** Reports `\%` in a value that a template inserted into `run`, where it means `%` as in a crontab. */
+const misreadInsertion: ResourceType["misreadInsertion"] = (written, rendered) => {
+  const escapes = (run: unknown): number =>
+    (String(run).match(/\\[\\%]/g) ?? []).filter((pair) => pair === "\\%").length;
+  // A variable may hold a whole line of a crontab, in which the escape is meant.
+  if (!/\bquote\b/.test(String(written.run)) || escapes(rendered.run) <= escapes(written.run)) return null;
+  return {
+    key: "run",
+    message: "a quoted value contains \\%, which loses its backslash in a cron job",
+    hint: "Pass the value in env, and use that variable in run.",
+  };
+};
 
 function fileOf({ name, schedule, run = "", user, env = {}, state }: CronSpec): RegularFile {
   const variables = Object.entries(env)
@@ -135,6 +160,7 @@ export const cron: ResourceType<CronSpec> = {
   },
   schema,
   problems: ({ spec }) => problems(spec),
+  misreadInsertion,
   needs: ({ user }) => ({ accounts: [user] }),
   claims: (spec) => [`path:${fileOf(spec).path}`],
   stands: ({ spec }, facts) => pathExistsOnNode(fileOf(spec).path, facts),

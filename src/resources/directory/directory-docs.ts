@@ -7,6 +7,7 @@ import {
   NOT_OBSERVED,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
+import { WRONG_KIND_REASON } from "../paths/replaced-kind.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 
 export const DIRECTORY_DOCS: ResourceDocs = {
@@ -44,6 +45,7 @@ export const DIRECTORY_DOCS: ResourceDocs = {
       severity: "error",
       means: "its entries could not be listed, or a name contains a control character or is not UTF-8",
     },
+    WRONG_KIND_REASON,
     ...PATH_OBSTACLES,
     IN_USE,
     NOT_OBSERVED,

@@ -22,6 +22,7 @@ import { attributeFinding, missingParentFinding, withAttributeDefaults } from ".
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
+import { mayReplaceKind, WRONG_KIND } from "../paths/replaced-kind.ts";
 import { removeTree } from "../paths/tree-operations.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
@@ -30,6 +31,7 @@ import type { DirectoryContent } from "./directory-content.ts";
 import { contentOperations, contentQueries, describeContent, withDirectoryContentDrift } from "./directory-content.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
 import { parentOperations } from "./parent-operations.ts";
+import { unpurgedSubdirectories } from "./unpurged-subdirectories.ts";
 
 export interface DirectorySpec extends PathDeclaration, DirectoryContent {
   readonly source?: string | undefined;
@@ -62,7 +64,7 @@ const schema = z
     purge: boolean
       .optional()
       .describe(
-        "true: remove everything in it that no role of the node declares or needs, such as a home or the target of a link. With `state: absent`, remove it with its content.",
+        "true: remove everything in it that no role of the node declares or needs, such as a home or the target of a link. A subdirectory that stays is emptied only by a `purge` of its own, which the directories of `source` inherit. With `state: absent`, remove it with its content.",
       ),
     force: boolean
       .optional()
@@ -97,7 +99,11 @@ export const directory: ResourceType<DirectorySpec> = {
     "lstat of all paths and their parent directories; for paths to be removed, whether they are empty; `find` for purge and recurse",
   docs: DIRECTORY_DOCS,
   schema,
-  problems: ({ spec }) => [...pathProblems(spec.path), ...contentProblems(spec)],
+  problems: ({ spec }, siblings) => [
+    ...pathProblems(spec.path),
+    ...contentProblems(spec),
+    ...unpurgedSubdirectories(spec, siblings),
+  ],
   ...pathOwnerHooks,
   agrees: (one, other) => one.recurse === other.recurse && haveSameValuesExcept(one, other, "parents"),
   expand,
@@ -116,6 +122,7 @@ export const directory: ResourceType<DirectorySpec> = {
 
 function describe(spec: DirectorySpec, finding: ResourceFinding): string {
   if (finding.verb === "remove") return spec.purge ? "with all that it contains" : "";
+  if (finding.reasons.includes(WRONG_KIND)) return "removes the file at its path";
   const parents = finding.verb === "install" && spec.parents ? "with any missing parents" : "";
   return [parents, describeContent(spec, finding)].filter((part) => part !== "").join("; ");
 }
@@ -203,7 +210,8 @@ function expand(spec: DirectorySpec, list: (source: string) => readonly string[]
 
 /** Returns the directory's effective attributes. Undeclared attributes keep their current values. */
 function effective(spec: DirectorySpec, facts: NodeFacts): OwnedPath {
-  const found = facts.paths.get(spec.path)?.found;
+  const there = facts.paths.get(spec.path)?.found;
+  const found = there?.type === "directory" ? there : undefined;
   const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = spec;
   return withAttributeDefaults({ path, mode: bits, owner, group }, "0755");
 }
@@ -233,6 +241,8 @@ function compare(
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (spec.state === "absent") return compareAbsent(spec, fact.found, context);
   const wanted = effective(spec, facts);
+  if (fact.found?.type === "file" && mayReplaceKind(spec.path, context))
+    return { ...install(wanted), reasons: [WRONG_KIND], params: { ...install(wanted).params, purges: ["."] } };
   const obstacle = spec.parents ? null : missingParentFinding(spec.path, facts, context);
   const own = fact.found === null ? (obstacle ?? install(wanted)) : comparePresent(wanted, fact.found);
   return withDirectoryContentDrift(own, spec, facts, context);
@@ -282,6 +292,7 @@ function operations(
     group,
     ...(dropsAcl ? { dropsAcl } : {}),
   };
+  if (finding.reasons.includes(WRONG_KIND)) return [{ do: "remove-file", path }, own];
   // An earlier step may create the directory together with its content.
   const due =
     spec.recurse && finding.verb === "install" ? { ...finding, params: { except: [], ...finding.params } } : finding;

@@ -11,6 +11,7 @@ import { removeDirectory, writeFile } from "../../simulation/files/file-operatio
 import asOwner from "../paths/as-owner.sh";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
+import { exportProxy } from "../proxy-key.ts";
 import script from "./download.sh";
 import probeScript from "./unpacked.sh";
 
@@ -19,6 +20,11 @@ const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, script];
 interface Remote {
   readonly url: string;
   readonly sha256: string;
+  readonly proxy: string | undefined;
+}
+
+function renderFetch({ url, sha256, proxy }: Remote): string {
+  return `${exportProxy(proxy)}rc_my_fetch ${quoteWords(url, sha256)}`;
 }
 
 export interface UnpackedArchive {
@@ -59,7 +65,7 @@ export function unpackedKey({ key, path }: UnpackedArchive): string {
 }
 
 export const downloadFile = defineOperation<Remote & OwnedPath>("download-file", {
-  shell: ({ url, sha256, path, owner, group, mode }) => `rc_my_fetch ${quoteWords(url, sha256)} || return 1
+  shell: ({ url, sha256, proxy, path, owner, group, mode }) => `${renderFetch({ url, sha256, proxy })} || return 1
 rc_text_${sha256}() { cat "$rc_my_work/file"; }
 rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${quoteWords(path, owner, group, mode, sha256, "mode,")}`,
   functions,
@@ -74,8 +80,8 @@ rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${quoteWords(path,
 export const stageArchive = defineOperation<
   Remote & { readonly strip: number; readonly exclude: readonly string[]; readonly version: string }
 >("stage-archive", {
-  shell: ({ url, sha256, strip, exclude, version }) =>
-    `rc_my_fetch ${quoteWords(url, sha256)} && rc_my_stage_archive ${quoteWords(url, String(strip), version, ...exclude)}`,
+  shell: ({ url, sha256, proxy, strip, exclude, version }) =>
+    `${renderFetch({ url, sha256, proxy })} && rc_my_stage_archive ${quoteWords(url, String(strip), version, ...exclude)}`,
   functions,
   simulate: () => null,
   inverse: () => [],

@@ -244,7 +244,9 @@ rc_my_unpack() {
   mkdir -p -- "${rc_my_record%/*}" && rm -rf -- "$rc_my_record" && mv -- "$rc_my_work/record" "$rc_my_record" || return 1
   cat "$rc_my_work/directories" "$rc_my_work/files" | tr '\n' '\0' |
     tar -c -C "$rc_my_work/tree" --owner="+$(stat -c %u .)" --group="+$(stat -c %g .)" --numeric-owner --no-recursion --null -T - -f - |
-    rc_my_as_owner tar -xm --no-overwrite-dir -f - && sync -f . && rm -rf -- "$rc_my_work"
+    rc_my_as_owner tar -x --no-overwrite-dir -f - && sync -f . || return 1
+  ! rc_labels_tree || cat "$rc_my_record/made" "$rc_my_work/files" | tr '\n' '\0' | xargs -0 -r restorecon
+  rm -rf -- "$rc_my_work"
 }
 
 # PATH KEY KEPT: removes the files of an unpacked archive, after saving them for a rollback.

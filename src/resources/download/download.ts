@@ -27,6 +27,7 @@ import { IN_USE } from "../paths/path-docs.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import { compareRegularFile, observePath, pathQueries, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
+import { proxySchema } from "../proxy-key.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { SharedArchivePaths, UnpackedArchive } from "./download-operations.ts";
@@ -48,6 +49,7 @@ const schema = z
       .optional()
       .describe("What the node fetches with curl or wget. With curl, `file:` names a file on the node."),
     sha256: sha256.optional().describe("The checksum of the downloaded file. It is checked before anything changes."),
+    proxy: proxySchema,
     path: absolutePath.describe(
       "The file, or with `unpack` the directory. Several archives may share one if each has an `id`.",
     ),
@@ -231,7 +233,7 @@ function operations(spec: DownloadSpec, finding: ResourceFinding, facts: NodeFac
   const { spared = [], neighbours = [] } = finding.params as Partial<SharedArchivePaths>;
   const place = { ...placeOf(spec), kept: keptFiles(finding), spared, neighbours };
   if (state === "absent") return [unpack ? removeUnpacked(place) : { do: "remove-file", path }];
-  const remote = { url: spec.url ?? "", sha256: spec.sha256 ?? "" };
+  const remote = { url: spec.url ?? "", sha256: spec.sha256 ?? "", proxy: spec.proxy };
   if (!unpack) return [downloadFile({ ...remote, ...fileOf(spec) })];
   const version = versionOf(spec);
   const created = !pathExistsOnNode(path, facts) || answers(spec, facts).includes("created");

@@ -31,12 +31,15 @@ import {
 } from "../paths/path-docs.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
+import { type IgnoredSetting, SSHD_REASON, sshdQueries, sshdSettingFinding } from "../paths/sshd-settings.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import type { ReasonDoc, ResourceVerbDoc } from "../resource-docs.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { validateKeySchema, validationRuns } from "../validate-key.ts";
+import { linePattern, matchingLines } from "./line-pattern.ts";
 import { narrowedMode, SECRET_MODE_REASONS, withSecretMode } from "./secret-mode.ts";
+import { isMeantGlobally } from "./sshd-sections.ts";
 
 /** The keys shared by `line` and `block`, which change part of a file and preserve the rest. */
 export interface EditSpec extends ResourceSpec {
@@ -62,32 +65,6 @@ export interface Splice {
  */
 export type LineEdit = readonly Splice[] | { readonly reason: string; readonly at: readonly number[] };
 
-export const linePattern = z
-  .string()
-  .min(1)
-  .max(1000)
-  .superRefine((pattern, context) => {
-    if (/\[:[a-z]+:\]|(?<!\\)\\[AZz]/.test(pattern))
-      context.addIssue({
-        code: "custom",
-        message: "must be a JavaScript regular expression: write \\s for [[:space:]], ^ for \\A and $ for \\Z",
-      });
-    try {
-      compileLinePattern(pattern);
-    } catch (cause) {
-      context.addIssue({ code: "custom", message: `must be a regular expression: ${(cause as Error).message}` });
-    }
-  });
-
-export function compileLinePattern(pattern: string): RegExp {
-  return pattern.startsWith("(?i)") ? new RegExp(pattern.slice(4), "i") : new RegExp(pattern);
-}
-
-export function matchingLines(lines: readonly string[], pattern: string): number[] {
-  const expression = compileLinePattern(pattern);
-  return lines.flatMap((line, index) => (expression.test(line) ? index : []));
-}
-
 /**
  * The schema of `after` and `before`. It rejects Ansible's `BOF` and `EOF`, which would match no line and silently
  * append the text.
@@ -99,7 +76,9 @@ const anchor = linePattern
 export const editKeys = {
   after: anchor
     .optional()
-    .describe("New text goes after the last line that matches this expression. Without a match it is appended."),
+    .describe(
+      "New text goes after the last line that matches this expression. Without a match it is appended. Anchors only place new text: they do not limit `match`, and never move existing text.",
+    ),
   before: anchor
     .optional()
     .describe(
@@ -238,7 +217,7 @@ export function fileEditor<R extends EditSpec>(
       const found = editOf(resource, facts);
       return spliced(resource.spec.path, "reason" in found ? [] : found, facts);
     },
-    queries: ({ path }) => ({ ...pathQueries(path), texts: [path] }),
+    queries: ({ path }) => ({ ...pathQueries(path), texts: [path], probes: sshdQueries(path) }),
     observe: ({ spec }, facts) => observePath(spec.path, facts),
     compare(resource, facts, context) {
       const { path } = resource.spec;
@@ -247,7 +226,10 @@ export function fileEditor<R extends EditSpec>(
         found: facts.paths.get(path)?.found ?? null,
         isInPlace: () => !("reason" in splices) && splices.every(({ count }) => count > 0),
       };
-      const finding = compareEdit(resource.spec, splices, facts, context);
+      const isOwn = (setting: IgnoredSetting): boolean =>
+        isMeantGlobally(setting, resource, insertedLines(edit(resource, [])), fileLines(path, facts), context);
+      const finding =
+        compareEdit(resource.spec, splices, facts, context) ?? sshdSettingFinding(resource, facts, context, isOwn);
       return rejectUnsafePath(path, facts, context, withSecretMode(finding, resource, file, context));
     },
     actions: (resource, finding, facts) =>
@@ -359,6 +341,7 @@ export const EDIT_REASONS: readonly ReasonDoc[] = [
   { codes: ["too-large"], severity: "error", means: "the file is larger than 256 KiB, or changed while it was read" },
   { codes: ["not-text"], severity: "error", means: "the file is binary or UTF-16; manage all of it as a `file`" },
   ...SECRET_MODE_REASONS,
+  SSHD_REASON,
   PATH_IS_DIRECTORY_REASON,
   { codes: ["link-in-the-way"], severity: "error", means: "the path is a link; name the file that it points to" },
   ...PATH_OBSTACLES.filter(({ codes }) => !codes.includes("link-in-the-way")),

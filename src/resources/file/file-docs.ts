@@ -10,6 +10,8 @@ import {
   PATH_IS_DIRECTORY_REASON,
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
+import { WRONG_KIND_REASON } from "../paths/replaced-kind.ts";
+import { SSHD_REASON } from "../paths/sshd-settings.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 
 export const FILE_DOCS: ResourceDocs = {
@@ -23,7 +25,12 @@ export const FILE_DOCS: ResourceDocs = {
     {
       verb: "write",
       does: "writes the file in a private directory beside it, sets owner and mode there, and renames it into place",
-      params: { ...MODE_AND_OWNER_PARAMS, sha256: "of the new content", size: "size of the new content in bytes" },
+      params: {
+        ...MODE_AND_OWNER_PARAMS,
+        sha256: "of the new content",
+        size: "size of the new content in bytes",
+        purges: "set if it replaces a directory",
+      },
     },
     ...ATTRIBUTE_VERBS,
     { verb: "remove", does: "removes the file, or the link", params: {} },
@@ -37,6 +44,8 @@ export const FILE_DOCS: ResourceDocs = {
     ...PATH_OBSTACLES,
     PATH_IS_DIRECTORY_REASON,
     { codes: ["unreadable"], severity: "error", means: "the content could not be read" },
+    WRONG_KIND_REASON,
+    SSHD_REASON,
     IN_USE,
     NOT_OBSERVED,
   ],

@@ -29,6 +29,8 @@ import {
 } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
+import { isNeededInside, mayReplaceKind, WRONG_KIND } from "../paths/replaced-kind.ts";
+import { sshdQueries, sshdSettingFinding } from "../paths/sshd-settings.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -102,6 +104,8 @@ export const file: ResourceType<FileSpec> = {
   schema,
   problems: (resource): readonly ResourceProblem[] => fileProblems(resource),
   shownPath: (spec) => spec.path,
+  describe: (_spec, { reasons }) =>
+    reasons.includes(WRONG_KIND) ? "removes the directory with all that it contains" : "",
   runs: validationRuns,
   ...pathOwnerHooks,
   removal: (spec) => (isAttributesOnly(spec) ? "stays" : pathOwnerHooks.removal(spec)),
@@ -116,6 +120,7 @@ export const file: ResourceType<FileSpec> = {
       { path: spec.path, hash: spec.state === "present" && !isAttributesOnly(spec), entries: false },
       ...directoryQueries(spec.path),
     ],
+    probes: sshdQueries(spec.path),
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
@@ -171,8 +176,18 @@ function compare(
   if (isAttributesOnly(spec)) return compareAttributes(resource.spec, fact.found, context);
   if (content === null) throw new Error(`${spec.id} of role ${resource.role} is present and has no content`);
   if (fact.found === null) return missingParentFinding(spec.path, facts, context) ?? write(spec, content, ["missing"]);
+  if (fact.found.type === "directory" && mayReplaceKind(spec.path, context) && !isNeededInside(spec.path, context))
+    return withPurgedDirectory(write(spec, content, [WRONG_KIND]));
   if (spec.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
-  return comparePresent(spec, content, fact.found);
+  return (
+    comparePresent(spec, content, fact.found) ??
+    sshdSettingFinding(resource, facts, context, ({ section }) => section === null)
+  );
+}
+
+/** Marks a write as deleting a directory's content, which plans show like any other purge. */
+function withPurgedDirectory(finding: ResourceFinding): ResourceFinding {
+  return { ...finding, params: { ...finding.params, purges: ["."] } };
 }
 
 function comparePresent(spec: OwnedPath, content: FileContent, found: Found): ResourceFinding | null {

@@ -6,13 +6,13 @@
 rc_status_script='
 status() {
   exec git --git-dir=.git --work-tree=. --no-optional-locks -c core.fsmonitor= -c core.quotePath=false "$@" \
-    status --porcelain=v2 --branch --no-renames --untracked-files="${key%% *}" --ignored="$ignored"
+    status --porcelain=v2 --branch --no-renames --untracked-files="${key%% *}" --ignored="$ignored" --ignore-submodules="$submodules"
 }
 for key; do
   printf "@%s\n" "$key"
   cd -P "${key#* }" && [ -O . ] || continue
-  ignored=no
-  [ "${key%% *}" = no ] || ignored=traditional
+  ignored=no submodules=all
+  [ "${key%% *}" = no ] || ignored=traditional submodules=none
   found=$(status)
   case $found in
     *" 100755 100644 "* | *" 100644 100755 "*)

@@ -81,7 +81,17 @@ rc_my_check_out() {
   rc_my_commit=$(rc_my_git rev-parse "$4^{commit}")
   [ "$rc_my_commit" = "$4" ] || rc_fail fetch-failed "$4 is a tag; declare its commit, $rc_my_commit" || return 1
   rc_my_save_edits "$1" "$5" || return 1
-  rc_my_sparing "$5" "$4" rc_my_switch "$3" "$4"
+  rc_my_sparing "$5" "$4" rc_my_switch "$3" "$4" && rc_my_label_checkout
+}
+
+# Labels a new checkout, or the files that the commit added to an existing one.
+rc_my_label_checkout() {
+  rc_labels_tree || return 0
+  if [ -z "$rc_my_head" ]; then
+    rc_label -R .
+  else
+    rc_my_git diff-tree -rtz --name-only --diff-filter=A "$rc_my_head" HEAD | sed -z 's|^|./|' | xargs -0 -r restorecon || :
+  fi
 }
 
 # REPO COMMIT: stashes local edits, saves the old state for a rollback, and checks out the commit.
@@ -95,11 +105,13 @@ rc_my_switch() {
     printf '%s\n' "old ${rc_my_branch:-$rc_my_head} ${rc_my_stash:--} $(rc_my_git config remote.origin.url)" >"${rc_my_saved:-/dev/null}"
     [ -z "$rc_my_stash" ] || { rc_my_git stash store -m 'replaced by rollcall' "$rc_my_stash" && rc_my_git reset -q --hard; } || return 1
   fi
-  rc_my_git config remote.origin.url "$1" && rc_my_git_or_fail checkout -q --no-overwrite-ignore --detach "$2"
+  rc_my_git config remote.origin.url "$1" && rc_my_git_or_fail checkout -q --no-overwrite-ignore --detach "$2" &&
+    rc_my_exempt_line_endings
 }
 
 rc_my_switch_back() {
-  rc_my_git checkout -qf "$rc_my_head" -- && { [ "$rc_my_stash" = - ] || rc_my_git stash apply -q "$rc_my_stash"; }
+  rc_my_git checkout -qf "$rc_my_head" -- && rc_my_exempt_line_endings &&
+    { [ "$rc_my_stash" = - ] || rc_my_git stash apply -q "$rc_my_stash"; }
 }
 
 # PATH JOURNAL KEPT: restores the checkout to the state that the journal recorded.

@@ -35,10 +35,12 @@ import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { removeTree } from "../paths/tree-operations.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
+import { exportProxy, proxySchema } from "../proxy-key.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import probeScript from "./checkouts.sh";
 import script from "./git.sh";
+import lineEndings from "./line-endings.sh";
 import secretEdits from "./secret-edits.sh";
 
 const schema = z
@@ -52,7 +54,7 @@ const schema = z
       .optional()
       .describe("What the node fetches from, with the credentials of the directory's owner."),
     path: absolutePath.describe(
-      "The directory of the checkout. Untracked files in it are kept. Submodules are not fetched.",
+      "The directory of the checkout. Untracked files in it are kept. Submodules are neither fetched nor compared.",
     ),
     commit: z
       .string()
@@ -62,6 +64,7 @@ const schema = z
       )
       .optional()
       .describe("A full hash, so that the plan says exactly what will be there."),
+    proxy: proxySchema,
     owner: account.optional().describe("Owns the checkout and runs git. Default: root for a new directory."),
     group: account.optional().describe("The checkout's group. Default: root for a new directory."),
     state: presenceSchema,
@@ -108,7 +111,7 @@ function unquoted(name: string): string {
   return name.startsWith('"') ? name.slice(1, -1).replace(/\\(["\\])/g, "$1") : name;
 }
 
-const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, secretEdits, script];
+const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, secretEdits, lineEndings, script];
 const journalOf = (path: string): string => `git-${sha256Hex(path).slice(0, 16)}`;
 
 const checkOut = defineOperation<{
@@ -117,9 +120,10 @@ const checkOut = defineOperation<{
   readonly commit: string;
   readonly kept: readonly string[];
   readonly secretFiles: readonly string[];
+  readonly proxy: string | undefined;
 }>("check-out", {
-  shell: ({ path, repo, commit, kept, secretFiles }) =>
-    `rc_my_check_out ${quoteWords(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"))}`,
+  shell: ({ path, repo, commit, kept, secretFiles, proxy }) =>
+    `${exportProxy(proxy)}rc_my_check_out ${quoteWords(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"))}`,
   functions,
   simulate: (node, { path, commit }) => setSimulatedValue(node, `git ${path}`, commit),
   inverse: ({ path, kept }, facts) => [
@@ -210,7 +214,7 @@ export const git: ResourceType<GitSpec> = {
     const isCheckout = checkoutOf(spec, facts).commit !== undefined;
     return singleAction(verb, [
       ...prepareDirectory(spec, isCheckout, facts),
-      checkOut({ path, repo, commit, kept: keptFiles(finding), secretFiles }),
+      checkOut({ path, repo, commit, kept: keptFiles(finding), secretFiles, proxy: spec.proxy }),
     ]);
   },
   describe: (spec, { verb }) =>

@@ -3,6 +3,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ResourceType } from "../contract.ts";
 import type { HealthSpec } from "../health-check.ts";
 import { healthCommand } from "../health-check.ts";
+import { REDIRECT_REASON, redirectWarning } from "../procedure/verify.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 export const health: ResourceType<HealthSpec> = {
@@ -12,7 +13,7 @@ export const health: ResourceType<HealthSpec> = {
   docs: {
     example: "health: [pg_isready -q]",
     verbs: [],
-    reasons: [{ codes: ["unhealthy"], severity: "drift", means: "The check fails on the node." }],
+    reasons: [{ codes: ["unhealthy"], severity: "drift", means: "The check fails on the node." }, REDIRECT_REASON],
   },
   // This type is generated from a role's `health` list, and cannot be declared under `resources`.
   schema: z.custom<HealthSpec>(() => false),
@@ -30,11 +31,12 @@ export const health: ResourceType<HealthSpec> = {
     const result = checks.get(spec.id);
     return result?.kind === "ran" ? { exit_status: result.exit } : null;
   },
-  compare({ spec }, { checks }) {
+  compare({ spec }, { checks }, context) {
     const result = checks.get(spec.id);
     if (result?.kind !== "ran") return unsatisfiableFinding("not-observed");
     if (result.exit === 0) return null;
-    return { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };
+    const warning = redirectWarning(spec.check, result.exit, context);
+    return warning ?? { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };
   },
   actions: () => [],
 };

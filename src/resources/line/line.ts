@@ -6,7 +6,6 @@ import { commonKeys, withDefaultId } from "../common-keys.ts";
 import type { DeclaredResource, ResourceType } from "../contract.ts";
 import type { LineEdit } from "../edits/file-edit.ts";
 import {
-  compileLinePattern,
   EDIT_REASONS,
   EDIT_VERBS,
   editKeys,
@@ -14,10 +13,9 @@ import {
   fileEditor,
   fileLines,
   insertionSplice,
-  linePattern,
-  matchingLines,
   pickOccurrence,
 } from "../edits/file-edit.ts";
+import { compileLinePattern, linePattern, matchingLines } from "../edits/line-pattern.ts";
 import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
 

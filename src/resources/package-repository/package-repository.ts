@@ -10,6 +10,7 @@ import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { commonKeys, presenceSchema, publicUrl, sourcePath, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceType } from "../contract.ts";
+import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { exclusiveKeyProblems, requiredWhenPresent } from "../key-problems.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
@@ -168,7 +169,7 @@ export const packageRepository: ResourceType<RepositorySpec> = {
     verbs: [
       {
         verb: "write",
-        does: "writes the key and the definition, then refreshes the lists; it fails if they cannot be read",
+        does: "writes the key and the definition, then refreshes its lists; it fails if they cannot be read or lack a component",
         params: {},
       },
       {
@@ -183,6 +184,7 @@ export const packageRepository: ResourceType<RepositorySpec> = {
         severity: "error",
         means: "a repository with `suites` needs apt, and one without needs dnf",
       },
+      DNF5_REASON,
       ...REGULAR_FILE_REASONS,
     ],
   },
@@ -199,7 +201,7 @@ export const packageRepository: ResourceType<RepositorySpec> = {
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   queries: (spec) => mergeQueries(Object.values(pathsOf(spec)).map((path) => pathQueries(path, { hash: true }))),
   observe: ({ spec }, facts) => observePath(definitionPath(spec), facts) ?? observePath(pathsOf(spec).apt, facts),
-  compare,
+  compare: (resource, facts, context) => refuseDnf5(compare(resource, facts, context), facts),
   actions: (resource, { verb }, facts) => {
     const files = filesOf(resource).filter(({ path, content }) => content !== null || pathExistsOnNode(path, facts));
     const refresh = refreshLists({ name: resource.spec.name, mayFail: verb === "remove" });

@@ -1,3 +1,4 @@
+import { DNF5_REASON } from "../dnf5.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 
@@ -39,6 +40,7 @@ export const PACKAGE_DOCS: ResourceDocs = {
     },
   ],
   reasons: [
+    DNF5_REASON,
     { codes: ["missing"], severity: "drift", means: "not installed, or only for another architecture" },
     {
       codes: ["config-files", "not-installed"],

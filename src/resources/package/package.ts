@@ -13,6 +13,7 @@ import type {
   ResourceProblem,
   ResourceType,
 } from "../contract.ts";
+import { refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { exclusiveKeyProblems, haveSameValuesExcept } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -111,7 +112,7 @@ export const packageType: ResourceType<PackageSpec> = {
     purge ? "purge" : hold === undefined || state === "absent" ? "" : `hold: ${hold}`,
   queries: (spec) => ({ ...NO_QUERIES, packages: [spec.name] }),
   observe: ({ spec }, facts) => observe(spec, facts),
-  compare,
+  compare: (resource, facts, context) => refuseDnf5(compare(resource, facts, context), facts),
   actions: (resource, finding, facts) =>
     singleAction(finding.verb, withHoldAndPurge(resource.spec, operations(resource, finding, facts), facts)),
   interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),

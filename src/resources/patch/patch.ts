@@ -2,6 +2,8 @@ import * as z from "zod";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ResourceType } from "../contract.ts";
+import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
+import { driftFinding } from "../drift-finding.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { PatchSpec } from "./patch-spec.ts";
@@ -27,6 +29,7 @@ export const patch: ResourceType<PatchSpec> = {
     ],
     reasons: [
       { codes: ["not-patched"], severity: "drift", means: "the patch has not finished on the node" },
+      DNF5_REASON,
       NOT_OBSERVED,
     ],
   },
@@ -46,12 +49,7 @@ export const patch: ResourceType<PatchSpec> = {
     if (fact === undefined) return unsatisfiableFinding("not-observed");
     if (fact.found !== null) return null;
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
-    return {
-      verb: "run",
-      severity: "drift",
-      reasons: ["not-patched"],
-      params: { run: `install ${spec.updates} updates${except}` },
-    };
+    return refuseDnf5(driftFinding("run", ["not-patched"], { run: `install ${spec.updates} updates${except}` }), facts);
   },
   actions: ({ spec: { receipt, updates, exclude, timeoutMs } }) => [
     { name: "patch", operations: [{ do: "patch-packages", receipt, updates, exclude }], timeoutMs, undo: null },

@@ -3,6 +3,8 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ResourceFinding, ResourceSpec } from "../contract.ts";
 import type { OwnedPath } from "./path-comparison.ts";
+import { WRONG_KIND } from "./replaced-kind.ts";
+import { removeTree } from "./tree-operations.ts";
 
 /**
  * Returns the operations that write or remove a regular file. Attribute changes also write a new file, because the
@@ -22,6 +24,7 @@ export function fileOperations(
   const keepsAcl = facts.paths.get(path)?.found?.acl !== undefined && !finding.reasons.includes("acl");
   const more = { ...(onlyNew ? { onlyNew } : {}), ...(keepsAcl ? { keepsAcl } : {}) };
   return [
+    ...(finding.reasons.includes(WRONG_KIND) ? [removeTree({ path })] : []),
     { do: "write-file", path, content, mode, owner, group, ...more, ...(validate === undefined ? {} : { validate }) },
   ];
 }

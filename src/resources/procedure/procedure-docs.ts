@@ -1,5 +1,6 @@
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
+import { REDIRECT_REASON } from "./verify.ts";
 
 export const PROCEDURE_DOCS: ResourceDocs = {
   example: "",
@@ -12,6 +13,7 @@ export const PROCEDURE_DOCS: ResourceDocs = {
       severity: "warn",
       means: "verify cannot fail, so apply runs once and is not verified",
     },
+    REDIRECT_REASON,
     NOT_OBSERVED,
   ],
 };

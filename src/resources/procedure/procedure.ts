@@ -2,11 +2,17 @@ import * as z from "zod";
 import { type CheckFact, MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
-import type { ObservedResourceState, ResourceFinding, ResourceType, ReviewableScript } from "../contract.ts";
+import type {
+  CompareContext,
+  ObservedResourceState,
+  ResourceFinding,
+  ResourceType,
+  ReviewableScript,
+} from "../contract.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
 import type { ProcedureSpec } from "./procedure-spec.ts";
-import { type BuiltinCheckResult, verificationOf } from "./verify.ts";
+import { type BuiltinCheckResult, redirectWarning, verificationOf } from "./verify.ts";
 
 export const procedure: ResourceType<ProcedureSpec> = {
   type: "procedure",
@@ -31,7 +37,7 @@ export const procedure: ResourceType<ProcedureSpec> = {
     return { ...NO_QUERIES, checks: [{ key: spec.id, step: stepOf(spec, verification.run) }] };
   },
   observe: ({ spec }, facts) => observe(spec, facts),
-  compare: ({ spec }, facts) => compare(spec, facts),
+  compare: ({ spec }, facts, context) => compare(spec, facts, context),
   actions: ({ spec }) => [
     {
       name: "apply",
@@ -77,7 +83,7 @@ function observe(spec: ProcedureSpec, facts: NodeFacts): ObservedResourceState |
   return reading.kind === "ran" ? { verify_exit: reading.exit, output: reading.output } : null;
 }
 
-function compare(spec: ProcedureSpec, facts: NodeFacts): ResourceFinding | null {
+function compare(spec: ProcedureSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
   const run = (reason: string, params: ResourceFinding["params"]): ResourceFinding => ({
     verb: "run",
     severity: spec.verify === null ? "warn" : "drift",
@@ -89,7 +95,8 @@ function compare(spec: ProcedureSpec, facts: NodeFacts): ResourceFinding | null 
   if (reading === undefined) return unsatisfiableFinding("not-observed");
   if ("holds" in reading) return reading.holds ? null : run("verify-fails", { found: reading.found });
   if (reading.kind === "payload-missing") return run("payload-missing", {});
-  return reading.exit === 0 ? null : run("verify-fails", { verify_exit: reading.exit });
+  if (reading.exit === 0) return null;
+  return redirectWarning(spec.verify, reading.exit, context) ?? run("verify-fails", { verify_exit: reading.exit });
 }
 
 function evidence(spec: ProcedureSpec, facts: NodeFacts): string {

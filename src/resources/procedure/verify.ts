@@ -3,6 +3,9 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { absolutePath, sha256, text } from "../../model/scalar.ts";
 import { quote } from "../../shell/text.ts";
+import type { CompareContext, ResourceFinding } from "../contract.ts";
+import { warningFinding } from "../not-in-force.ts";
+import type { ReasonDoc } from "../resource-docs.ts";
 
 /** The schema of a shell script that runs on a node. */
 export const shellScriptSchema = z
@@ -21,7 +24,9 @@ export const builtinCheckSchema = z.union([
   z.strictObject({
     package_version: z.strictObject({ name: text, version: text }).describe("The package has exactly this version."),
   }),
-  z.strictObject({ http_ok: url.describe("This URL, asked on the node, answers without an error.") }),
+  z.strictObject({
+    http_ok: url.describe("This URL, requested on the node, answers without an error. Redirects are followed."),
+  }),
   z.strictObject({
     command_output: z
       .strictObject({ run: shellScriptSchema, equals: z.string() })
@@ -100,9 +105,33 @@ function serviceName(written: string): string {
   return written.includes(".") ? written : `${written}.service`;
 }
 
-/** Returns a shell command that requests a URL with curl or wget, whichever the node has. */
+/** The exit status of `http_ok` if the URL answers with a redirect that leads to an error. */
+const REDIRECT_FAILS = 30;
+
+/** Returns a shell command that requests a URL with curl or wget, whichever the node has, and follows redirects. */
 function httpStep(address: string): string {
   const to = quote(address);
-  return `if command -v curl >/dev/null; then curl -fsS -o /dev/null --max-time 20 ${to}
+  return `if command -v curl >/dev/null; then
+next=$(curl -fsS -o /dev/null -w '%{redirect_url}' --max-time 20 ${to}) || exit
+[ -z "$next" ] || curl -fsSL -o /dev/null --max-time 20 -- "$next" || { echo "after a redirect to $next"; exit ${REDIRECT_FAILS}; }
 else wget -q -O /dev/null --timeout=20 --tries=1 ${to}; fi`;
 }
+
+/**
+ * Returns a warning instead of a failure if a check of an applied unit fails only behind a redirect, because releases
+ * before 0.3.0 accepted that.
+ */
+export function redirectWarning(
+  check: string | BuiltinCheck,
+  exit: number,
+  { isApplied }: Pick<CompareContext, "isApplied">,
+): ResourceFinding | null {
+  if (typeof check === "string" || !("http_ok" in check) || exit !== REDIRECT_FAILS || isApplied !== true) return null;
+  return warningFinding("redirect-fails", `${check.http_ok} redirects to a URL that fails; check that URL instead`);
+}
+
+export const REDIRECT_REASON: ReasonDoc = {
+  codes: ["redirect-fails"],
+  severity: "warn",
+  means: "`http_ok` of a unit that is already applied gets a redirect, whose target fails",
+};

@@ -1,6 +1,7 @@
-import { type NodeFacts, STABLE_AFTER_MS, type UnitFact } from "../../model/node/node-facts.ts";
+import { type NodeFacts, STABLE_AFTER_MS, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import { agentService } from "../../model/node/terminals.ts";
 import type { CompareContext, ResourceFinding, ResourceSpec } from "../contract.ts";
+import { warningFinding } from "../not-in-force.ts";
 import { findUndeclaredDropIns } from "../overriding-files.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -38,13 +39,26 @@ export function compareSession(
   const isEnding = because.length > 0 || spec.state !== "started";
   if (found !== undefined && isForeign(found, spec, unit, isEnding)) return unsatisfiableFinding("ownership-mismatch");
   if (spec.state !== "started") return toStop(spec.state, unit);
-  if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit)], because);
+  if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit), ...lastExit(unit)], because);
   if (because.length > 0) return restart(["projection-drift", "restart-due"], because);
   // The tmux server's own resource restores the socket. Until then, the state of the session is unknown.
   if (facts.terminals?.server === "silent") return unsatisfiableFinding("missing-session", "server-silent");
   if (found === undefined) return restart(["missing-session"], []);
-  if (isCrashLooping(unit)) return restart(["missing-session", "crash-loop"], []);
-  return found.projection === spec.projection ? null : restart(["projection-drift"], []);
+  if (isCrashLooping(unit)) return restart(["missing-session", "crash-loop", ...lastExit(unit)], []);
+  return found.projection === spec.projection ? restartWarning(unit) : restart(["projection-drift"], []);
+}
+
+/** Warns about an agent that has just been restarted again, before it counts as a crash loop. */
+function restartWarning(unit: UnitFact): ResourceFinding | null {
+  if (unit.restarts < RESTARTS_IN_A_ROW - 1 || !isFresh(unit)) return null;
+  return warningFinding("restarting", [`systemd restarted it ${unit.restarts} times`, ...lastExit(unit)].join(", "));
+}
+
+/** Returns how the agent's process last ended, if the journal says so. */
+function lastExit({ said }: UnitFact): readonly string[] {
+  const [, how, status] = /, (exited|killed|dumped) (\d{1,3})\b/.exec(said.at(-1) ?? "") ?? [];
+  if (status === undefined || !said.at(-1)?.startsWith(UNIT_RESULT_PREFIX)) return [];
+  return [how === "exited" ? `exit status ${status}` : `signal ${status}`];
 }
 
 type Session = NonNullable<NodeFacts["terminals"]>["sessions"][number];
@@ -81,9 +95,12 @@ function downReasons({ loadState, activeState, result }: UnitFact): readonly str
 }
 
 /** Returns whether an agent keeps exiting. An occasional restart is allowed, except during a visit's health wait. */
-function isCrashLooping({ replaced, restarts, activeForMs }: UnitFact): boolean {
-  const isFresh = activeForMs !== null && activeForMs < STABLE_AFTER_MS;
-  return replaced || (restarts >= RESTARTS_IN_A_ROW && isFresh);
+function isCrashLooping(unit: UnitFact): boolean {
+  return unit.replaced || (unit.restarts >= RESTARTS_IN_A_ROW && isFresh(unit));
+}
+
+function isFresh({ activeForMs }: UnitFact): boolean {
+  return activeForMs !== null && activeForMs < STABLE_AFTER_MS;
 }
 
 /**

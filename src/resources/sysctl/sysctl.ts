@@ -1,5 +1,6 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { mergeQueries } from "../../model/node/node-query.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
@@ -9,11 +10,11 @@ import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
+import { warningFinding } from "../not-in-force.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
-  generatedFile,
   pathQueries,
   putRegularFile,
   REGULAR_FILE_REASONS,
@@ -23,6 +24,7 @@ import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { isSameValue, kernelValue } from "./kernel-value.ts";
 import liveValues from "./live-values.sh";
+import { conflictingValue, earlyFile, firstResetAtBoot, plainFile, SYSCTL_CONF } from "./sysctl-files.ts";
 
 const schema = z
   .strictObject({
@@ -94,13 +96,14 @@ function procPath({ name }: SysctlSpec): string {
   return `/proc/sys/${name.replace(/[./]/g, (sign) => (sign === "." ? "/" : "."))}`;
 }
 
-/**
- * Returns the sysctl.d file for a parameter. Its name sorts after the usual `99-…` files, because the last file wins at
- * boot.
- */
-function fileOf({ name, value, state }: SysctlSpec): RegularFile {
-  const path = `/etc/sysctl.d/zz-rollcall-${name.replaceAll("/", "_")}.conf`;
-  return generatedFile(path, state === "absent" ? null : `${name} = ${value}\n`);
+/** Returns the files that may hold the parameter, starting with the one that is written. */
+function filesOf(spec: SysctlSpec): readonly [RegularFile, ...RegularFile[]] {
+  const early = earlyFile(spec);
+  return early === null ? [plainFile(spec)] : [early, plainFile(spec)];
+}
+
+function isStored(spec: SysctlSpec, facts: NodeFacts): boolean {
+  return filesOf(spec).some(({ path }) => pathExistsOnNode(path, facts));
 }
 
 export const sysctl: ResourceType<SysctlSpec> = {
@@ -111,7 +114,11 @@ export const sysctl: ResourceType<SysctlSpec> = {
     requiredUnlessAbsent: ["value"],
     example: "- type: sysctl\n  name: net.core.somaxconn\n  value: 1024",
     verbs: [
-      { verb: "write", does: "sets the live value and writes `/etc/sysctl.d/zz-rollcall-NAME.conf`", params: {} },
+      {
+        verb: "write",
+        does: "sets the live value and writes `/etc/sysctl.d/zz-rollcall-NAME.conf`, or `zz-rollcall-0-NAME.conf` for a parameter that resets others",
+        params: {},
+      },
       { verb: "remove", does: "removes the file; the live value stays until the next boot", params: {} },
     ],
     reasons: [
@@ -122,6 +129,13 @@ export const sysctl: ResourceType<SysctlSpec> = {
           "the running kernel has another value; a parameter that resets others, such as net.ipv4.ip_forward, must come first",
       },
       {
+        codes: ["boot-order"],
+        severity: "drift",
+        means:
+          "an earlier release gave it a file that is loaded after a parameter which it resets. A role that is already applied only gets a warning until it changes",
+      },
+      { codes: ["overridden"], severity: "warn", means: "`/etc/sysctl.conf` has another value for it" },
+      {
         codes: ["unknown-parameter"],
         severity: "error",
         means: "the kernel has no such parameter; check the name, or load its module first",
@@ -131,26 +145,35 @@ export const sysctl: ResourceType<SysctlSpec> = {
   },
   schema,
   problems: ({ spec }) => requiredWhenPresent(spec, "value"),
-  claims: (spec) => [`path:${fileOf(spec).path}`],
+  claims: (spec) =>
+    filesOf(spec)
+      .map(({ path }) => `path:${path}`)
+      .reverse(),
   mayLockOut: ({ name }) => name.startsWith("net."),
-  stands: ({ spec }, facts) => pathExistsOnNode(fileOf(spec).path, facts),
+  stands: ({ spec }, facts) => isStored(spec, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   queries: (spec) => ({
-    ...pathQueries(fileOf(spec).path, { hash: true }),
+    ...mergeQueries(filesOf(spec).map(({ path }) => pathQueries(path, { hash: true }))),
+    texts: [SYSCTL_CONF],
     probes: coupledPaths(procPath(spec)).map((key) => ({ probe: LIVE, key })),
   }),
   observe: ({ spec }, facts) => ({
     value: liveValue(procPath(spec), facts) ?? null,
-    persistent: pathExistsOnNode(fileOf(spec).path, facts),
+    persistent: isStored(spec, facts),
   }),
   compare,
-  actions: ({ spec }, { verb }) =>
-    singleAction(verb, [
+  actions: ({ spec }, { verb }, facts) => {
+    const [file, ...former] = filesOf(spec);
+    return singleAction(verb, [
       ...(verb === "remove" ? [] : [setLive({ path: procPath(spec), value: spec.value ?? "" })]),
-      putRegularFile(fileOf(spec)),
-    ]),
+      putRegularFile(file),
+      ...former
+        .filter(({ path }) => pathExistsOnNode(path, facts))
+        .map((one) => putRegularFile({ ...one, content: null })),
+    ]);
+  },
   describe: ({ value }, { verb }) => (verb === "write" ? `= ${value}` : ""),
-  seed: (node, spec, isLeaving) => seedRegularFile(node, fileOf(spec).path, isLeaving),
+  seed: (node, spec, isLeaving) => seedRegularFile(node, filesOf(spec)[0].path, isLeaving),
 };
 
 function compare(
@@ -158,10 +181,37 @@ function compare(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  const stored = compareRegularFile(fileOf(spec), facts, context);
+  const found = filesOf(spec).findLast(({ path }) => pathExistsOnNode(path, facts)) ?? filesOf(spec)[0];
+  const stored = compareRegularFile(found, facts, context);
   if (spec.state === "absent") return stored;
   const live = liveValue(procPath(spec), facts);
   if (live === undefined && !context.earlierDrift) return unsatisfiableFinding("unknown-parameter");
   const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(spec.name, spec.value ?? "", live));
-  return stored ?? (isLive ? null : driftFinding("write", ["live-value"]));
+  if (stored !== null || !isLive) return stored ?? driftFinding("write", ["live-value"]);
+  return (
+    (found.path === filesOf(spec)[0].path ? null : bootOrderFinding(spec, context)) ?? conflictWarning(spec, facts)
+  );
+}
+
+/** Reports a parameter whose file, written by an earlier release, is loaded after that of a parameter which it resets. */
+function bootOrderFinding(spec: SysctlSpec, { everyResource = [], isApplied }: CompareContext): ResourceFinding | null {
+  const names = everyResource.flatMap((one) => (one.spec.type === spec.type ? (one.spec as SysctlSpec).name : []));
+  const reset = firstResetAtBoot(spec, names);
+  if (reset === undefined) return null;
+  return isApplied === false
+    ? driftFinding("write", ["boot-order"])
+    : warningFinding(
+        "boot-order",
+        `it may reset ${reset} at the next boot; the next change of the role renames its file`,
+      );
+}
+
+function conflictWarning(spec: SysctlSpec, facts: NodeFacts): ResourceFinding | null {
+  const other = conflictingValue(spec, facts);
+  return other === undefined
+    ? null
+    : warningFinding(
+        "overridden",
+        `${SYSCTL_CONF} sets it to ${other}, which sysctl --system applies last; remove that line`,
+      );
 }

@@ -1,6 +1,7 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
+import { warningFinding } from "../not-in-force.ts";
 import { findUndeclaredDropIns } from "../overriding-files.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { hasStaleInstallLinks } from "./install-links.ts";
@@ -50,7 +51,10 @@ export function compareUnit(
   const [obstacle, ...details] = obstacles(spec, fact, facts, context, due);
   if (obstacle !== undefined) return unsatisfiableFinding(obstacle, ...details);
   return (
-    difference(spec, fact, due, facts, context) ?? failedParts(spec, fact, facts) ?? overridden(spec, fact, context)
+    difference(spec, fact, due, facts, context) ??
+    failedParts(spec, fact, facts) ??
+    failedTrigger(spec, fact, facts) ??
+    overridden(spec, fact, context)
   );
 }
 
@@ -63,6 +67,18 @@ function failedParts(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): Reso
   const user = spec.user ?? null;
   const units = (fact.parts ?? []).filter((name) => facts.units.get(unitKey({ name, user }))?.activeState === "failed");
   return units.length === 0 ? null : { verb: "noop", severity: "drift", reasons: ["part-failed"], params: { units } };
+}
+
+/** Warns if the service that a timer, socket or path unit starts has failed, since that unit stays active regardless. */
+function failedTrigger(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): ResourceFinding | null {
+  const failed = (spec.state === "started" ? (fact.triggers ?? []) : [])
+    .map((name) => facts.units.get(unitKey({ name, user: spec.user ?? null })))
+    .find((service) => service?.activeState === "failed");
+  if (failed === undefined) return null;
+  return warningFinding(
+    "service-failed",
+    `the last run of ${failed.id} failed (${failed.result}); see journalctl -u ${failed.id}`,
+  );
 }
 
 /**

@@ -89,6 +89,11 @@ const OBSTACLES: readonly ReasonDoc[] = [
     means:
       "drop-ins that no role declares change the unit file that a role declares: declare them as files, or remove them",
   },
+  {
+    codes: ["service-failed"],
+    severity: "warn",
+    means: "the service that this timer, socket or path starts has failed",
+  },
   { codes: ["unit-file-missing"], severity: "error", means: "its unit_file does not exist" },
   {
     codes: ["unit-masked"],

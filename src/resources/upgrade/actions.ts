@@ -9,7 +9,7 @@ export type UpgradePhase = "PREPARING" | "STOPPED" | "MUTATING" | "STARTING" | "
 /** The definition of one upgrade action, independent of the service's runtime. */
 interface UpgradeAction {
   readonly phase: UpgradePhase;
-  /** Returns the default timeout for each of the action's programs, in milliseconds. A profile can extend it. */
+  /** Returns the default timeout for each of the action's programs, in milliseconds. A profile can set another. */
   timeoutMs(runtime: ServiceRuntime, upgrade: UpgradeSpec, facts: NodeFacts): number;
   operations(runtime: ServiceRuntime, upgrade: UpgradeSpec): Action["operations"];
   /** Returns the operations that undo the action. A rollback runs these for the completed actions in reverse order. */

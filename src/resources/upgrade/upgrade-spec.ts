@@ -73,6 +73,8 @@ export interface UpgradeSpec extends ServiceSpec {
     readonly content: FileContent;
     readonly inheritedFrom?: string;
   }[];
+  /** What the previous upgrade declared for the files that this one changes, for a rollback without the node's backup. */
+  readonly previous?: Pick<UpgradeSpec, "version" | "artifacts" | "configs">;
   readonly confirm?: boolean;
   readonly overwritesEdits?: boolean;
   /** All config files of the service. They are backed up whether or not they change. */

@@ -5,6 +5,7 @@ import type { Action, ResourceFinding, ResourceType } from "../contract.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { MINUTE, UPGRADE_ACTIONS, type UpgradePhase } from "./actions.ts";
 import { healthQueries, isServiceUnhealthy } from "./current-health.ts";
+import { reinstallOfPrevious } from "./lost-backup.ts";
 import type { ServiceRuntime, ServiceStatus } from "./runtimes/contract.ts";
 import { runtimeOf } from "./runtimes/index.ts";
 import { UPGRADE_DOCS } from "./upgrade-docs.ts";
@@ -38,7 +39,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   },
   compare: ({ spec }, facts) => compare(spec, facts),
   actions: ({ spec }, { verb }, facts) => {
-    const actions = buildUpgradeActions(runtimeOf(spec.runtime), spec, facts);
+    const actions = buildUpgradeActions(runtimeOf(spec.runtime), reinstallOfPrevious(spec, facts) ?? spec, facts);
     // Only the health check runs. The other actions are kept without operations, so that a rollback can still undo
     // them.
     return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] })) : actions;
@@ -86,12 +87,13 @@ const WATCH = "watch_health";
 export function buildUpgradeActions(runtime: ServiceRuntime, own: UpgradeSpec, facts: NodeFacts): readonly Action[] {
   const actions = ACTION_NAMES.map((name): Action => {
     const { phase, timeoutMs, operations, undo } = UPGRADE_ACTIONS[name];
+    const usual = timeoutMs(runtime, own, facts);
     return {
       name,
       phase,
       operations: operations(runtime, own),
-      // A profile can only extend a timeout, because a service that is still flushing data must not be killed.
-      timeoutMs: Math.max(own.timeouts[name] ?? 0, timeoutMs(runtime, own, facts)),
+      // From the stop on, a profile can only extend a timeout, because a service that is flushing data must not be killed.
+      timeoutMs: phase === "PREPARING" ? (own.timeouts[name] ?? usual) : Math.max(own.timeouts[name] ?? 0, usual),
       undo: undo(runtime, own),
     };
   });

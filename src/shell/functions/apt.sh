@@ -15,13 +15,29 @@ rc_my_unattended() {
   export APT_LISTCHANGES_FRONTEND=none APT_LISTBUGS_FRONTEND=none
 }
 
+# FILE: makes later calls of apt-get in this step read no other sources, and leave the lists and caches of those alone.
+rc_my_only_sources=''
+rc_my_limit_sources() {
+  rc_my_only_sources="-o Dir::Etc::SourceList=$1 -o Dir::Etc::SourceParts=/dev/null -o APT::Get::List-Cleanup=0"
+  rc_my_only_sources="$rc_my_only_sources -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache="
+}
+
+# Succeeds if apt cannot parse its sources, and sets rc_my_said to its error and the files that name the same address.
+rc_my_sources_broken() {
+  rc_my_said=$(apt-get indextargets --no-release-info 2>&1 >/dev/null) && return 1
+  rc_my_said=$(printf '%s\n' "$rc_my_said" | grep -m 1 '^E: ')
+  rc_my_address=$(printf '%s\n' "$rc_my_said" | sed -n 's,.* regarding source \([^ ]*[^ /]\)/* .*,\1,p')
+  [ -z "$rc_my_address" ] ||
+    rc_my_said="$rc_my_said; see$(grep -lsF -- "$rc_my_address" /etc/apt/sources.list /etc/apt/sources.list.d/* | sed 's/^/ /' | tr -d '\n')"
+}
+
 # Runs apt-get without questions, keeping edited conffiles.
 rc_my_apt() {
   rc_my_unattended
   rc_my_spend
   rc_my_patience=$((rc_timeout * 2 / 3))
   set -- apt-get -q -y -o "DPkg::Lock::Timeout=$rc_my_patience" -o Dpkg::Options::=--force-confdef \
-    -o Dpkg::Options::=--force-confold -o Dpkg::Use-Pty=0 -o APT::Get::AutomaticRemove=false "$@"
+    -o Dpkg::Options::=--force-confold -o Dpkg::Use-Pty=0 -o APT::Get::AutomaticRemove=false $rc_my_only_sources "$@"
   case " $* " in *' -s '*) timeout "$rc_timeout" "$@" ;; *) rc_my_unlocked rc_timed "$@" ;; esac
 }
 
@@ -94,7 +110,7 @@ rc_my_sources_changed() {
 
 rc_my_fetch_lists() {
   rc_my_said=$(timeout -k 10 "$((rc_timeout / 3 + 1))" apt-get -q -y -o APT::Update::Error-Mode=any \
-    -o Acquire::Retries=0 -o Acquire::http::Timeout=20 -o Acquire::https::Timeout=20 update 2>&1)
+    -o Acquire::Retries=0 -o Acquire::http::Timeout=20 -o Acquire::https::Timeout=20 $rc_my_only_sources update 2>&1)
 }
 
 # Refreshes the package lists. On failure, rc_my_update_error has the reason.
@@ -103,7 +119,7 @@ rc_my_update() {
   # A failed refresh also renews the timestamps, and must not make changed sources look fetched.
   if rc_my_sources_changed; then rc_store apt-sources changed; fi
   if rc_my_unlocked rc_my_fetch_lists; then
-    rc_store apt-sources "$(rc_my_sources_digest)"
+    [ -n "$rc_my_only_sources" ] || rc_store apt-sources "$(rc_my_sources_digest)"
     return 0
   fi
   printf '%s\n' "$rc_my_said"
@@ -119,4 +135,14 @@ rc_my_refresh() {
   rc_my_update && return 0
   [ -n "$rc_code" ] || rc_fail package-failed "$rc_my_update_error"
   return 1
+}
+
+# FILE: refreshes the lists of one source. Other sources may still wait for their part of the same change.
+rc_my_refresh_source() {
+  ! rc_my_sources_broken || rc_fail package-failed "apt cannot read its sources: $rc_my_said" || return 1
+  rc_my_limit_sources "$1"
+  rc_my_refresh || return 1
+  # apt only warns about a component that the repository lacks.
+  rc_my_said=$(printf '%s\n' "$rc_my_said" | grep -m 1 '^W: Skipping acquire') || return 0
+  rc_fail package-failed "$rc_my_said"
 }

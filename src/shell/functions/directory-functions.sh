@@ -111,3 +111,15 @@ rc_my_unstage() {
   rm -f .rollcall.new
   rmdir "../$rc_my_new"
 }
+
+# Gives new files the SELinux label that the policy has for their path, instead of that of their directory. restorecon
+# does nothing where SELinux is disabled.
+rc_label() {
+  [ $# -eq 0 ] || ! command -v restorecon >/dev/null 2>&1 || restorecon "$@" || :
+}
+
+# Succeeds if new files below the working directory get labels from the policy. If someone gave that directory another
+# label, its files are meant to inherit it.
+rc_labels_tree() {
+  command -v restorecon >/dev/null 2>&1 && [ -z "$(restorecon -nv . 2>&1)" ]
+}

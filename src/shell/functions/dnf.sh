@@ -191,6 +191,8 @@ rc_my_sync_rpm_keys() {
 rc_my_refresh_repository() {
   if rc_my_uses_dnf; then
     rc_my_sync_rpm_keys "$1" && rc_my_dnf makecache --refresh ${1:+--repo="$1"}
+  elif [ -f "/etc/apt/sources.list.d/$1.sources" ]; then
+    rc_my_refresh_source "/etc/apt/sources.list.d/$1.sources"
   else
     rc_my_refresh
   fi

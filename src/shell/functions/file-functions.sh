@@ -87,15 +87,18 @@ rc_my_at() {
 
 rc_my_write() {
   rc_my_in_the_way "$1" && return 1
+  rc_my_keeps_label=''
+  [ -n "$rc_my_shared" ] || [ ! -f "$1" ] || rc_my_keeps_label=yes
   rc_my_stage || return 1
-  rc_my_put "$@" && "${rc_my_validator:-true}" && mv -f -T .rollcall.new "../$rc_my_name" && sync ..
+  rc_my_put "$@" && "${rc_my_validator:-true}" && mv -f -T .rollcall.new "../$rc_my_name" &&
+    { [ -n "$rc_my_keeps_label" ] || rc_label "../$rc_my_name"; } && sync ..
   rc_my_left=$? rc_my_validator=''
   rc_my_unstage
   return "$rc_my_left"
 }
 
 rc_my_put() {
-  [ -n "$rc_my_shared" ] || [ ! -f "$1" ] || rc_keep "$6" .rollcall.new "$1" || return 1
+  [ -z "$rc_my_keeps_label" ] || rc_keep "$6" .rollcall.new "$1" || return 1
   "rc_text_$5" >.rollcall.new || return 1
   rc_my_sum=$(sha256sum .rollcall.new) || return 1
   if [ "${rc_my_sum%% *}" != "$5" ]; then
@@ -115,7 +118,7 @@ rc_my_make() {
     rc_fail special-in-the-way "$1 is no directory"
     return 1
   fi
-  [ -d "$rc_my_name" ] || { mkdir -m 700 "$rc_my_name" && rc_bare "$rc_my_name"; } || return 1
+  [ -d "$rc_my_name" ] || { mkdir -m 700 "$rc_my_name" && rc_bare "$rc_my_name" && rc_label "$rc_my_name"; } || return 1
   cd -P "$rc_my_name" || return 1
   [ -z "$rc_my_shared" ] || rc_my_check_shared_directory "$@" || return 1
   [ "$5" != drop ] || setfacl -b . || {

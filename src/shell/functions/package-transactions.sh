@@ -112,6 +112,14 @@ rc_my_apt_transaction() {
   rc_my_explain_unknown "$@"
 }
 
+# Vendor packages add sources of their own, which can contradict a declared one and so break every later use of apt.
+rc_my_checked_apt_transaction() {
+  rc_my_sources_before=$(rc_my_sources_digest)
+  rc_my_apt_transaction "$@" || return 1
+  [ "$rc_my_sources_before" != "$(rc_my_sources_digest)" ] && rc_my_sources_broken || return 0
+  rc_fail package-failed "a package changed apt's sources, and apt cannot read them any more: $rc_my_said"
+}
+
 # Handles a package that no source offers. An earlier package of the transaction may add its source, so those are
 # installed first.
 rc_my_explain_unknown() {
@@ -163,7 +171,7 @@ rc_my_change_packages() {
     rc_my_await_locks || return 1
     rc_my_inventory >"$rc_my_journal.new" && sync "$rc_my_journal.new" && mv -f "$rc_my_journal.new" "$rc_my_journal.before"
   fi
-  if rc_my_uses_dnf; then rc_my_dnf_transaction rc_my_dnf_install; else rc_my_apt_transaction "$@"; fi
+  if rc_my_uses_dnf; then rc_my_dnf_transaction rc_my_dnf_install; else rc_my_checked_apt_transaction "$@"; fi
   set -- $?
   [ -z "$rc_my_journal" ] || rc_my_inventory >"$rc_my_journal.after"
   return "$1"
@@ -226,6 +234,8 @@ rc_my_revert_transaction() {
   rc_my_locate_journal "$1"
   if [ -s "$rc_my_journal.before" ] && [ ! -s "$rc_my_journal.after" ]; then rc_my_inventory >"$rc_my_journal.after"; fi
   if rc_my_interrupted; then rc_my_finish || return 1; fi
+  # Removing a package needs no sources, and that package may have broken them.
+  if ! rc_my_uses_dnf && rc_my_sources_broken; then rc_my_limit_sources /dev/null; fi
   rc_my_along=$(rc_my_reverse_journal)
   rc_my_select "$@" $rc_my_along
   [ -n "$rc_my_due" ] || return 0

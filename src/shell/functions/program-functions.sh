@@ -14,6 +14,7 @@ rc_up_get() {
 
 rc_up_missed() {
   rc_up_said=$(tail -n 1 "$rc_log")
+  [ "$2" != 124 ] || rc_up_said="not finished within the timeout of acquire_artifact, $rc_timeout s"
   case $rc_up_status in *text/html*) rc_up_said='got a web page' ;; esac
   rc_up_said="$1: $rc_up_said${rc_up_status:+ (status $rc_up_status)}"
   case "$2 ${rc_up_status%% *}" in

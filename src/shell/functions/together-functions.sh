@@ -1,5 +1,9 @@
+# PATH...: fails unless each path is a regular file or missing, and adds the missing ones to rc_fresh.
 rc_all_free() {
-  for rc_one; do [ ! -L "$rc_one" ] && { [ -f "$rc_one" ] || [ ! -e "$rc_one" ]; } || return 1; done
+  for rc_one; do
+    [ ! -L "$rc_one" ] && { [ -f "$rc_one" ] || [ ! -e "$rc_one" ]; } || return 1
+    [ -e "$rc_one" ] || rc_fresh="$rc_fresh $rc_one"
+  done
 }
 
 rc_all_folders() {
@@ -30,7 +34,7 @@ rc_all_made() {
     shift
     [ -d "$rc_one" ] || set -- "$@" "$rc_one"
   done
-  [ $# -eq 0 ] || { mkdir -m 700 -- "$@" && rc_bare "$@"; }
+  [ $# -eq 0 ] || { mkdir -m 700 -- "$@" && rc_bare "$@" && rc_label "$@"; }
 }
 
 rc_all_staged() {

@@ -1,4 +1,5 @@
 import { MAX_LOG_BYTES } from "../library.ts";
+import { UNIT_RESULT_FUNCTION } from "../services/service-logs.ts";
 import unitFunctionsScript from "./unit-functions.sh";
 
 /**
@@ -8,4 +9,5 @@ import unitFunctionsScript from "./unit-functions.sh";
  * fails.
  */
 export const UNIT_FUNCTIONS = `rc_words_kept=${MAX_LOG_BYTES}
+${UNIT_RESULT_FUNCTION}
 ${unitFunctionsScript}`;

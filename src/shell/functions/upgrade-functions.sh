@@ -91,7 +91,9 @@ rc_up_place() {
   if [ -e "$rc_up_gone" ]; then
     rm -f -- "$rc_up_real" "$rc_up_gone"
   elif [ -e "$rc_up_new" ]; then
-    mv -f -- "$rc_up_new" "$rc_up_real"
+    [ -e "$rc_up_real" ] || set -- "$1" "$rc_up_real"
+    shift
+    mv -f -- "$rc_up_new" "$rc_up_real" && rc_label "$@"
   fi
 }
 

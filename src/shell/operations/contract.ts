@@ -88,7 +88,7 @@ export function restoreFile(path: string): RollbackStep {
 
 export function restoreDirectory(path: string, facts: NodeFacts): RollbackStep {
   const was = facts.paths.get(path)?.found ?? null;
-  if (was === null) return { phase: "path", operation: { do: "remove-directory", path } };
+  if (was === null || was.type === "file") return { phase: "path", operation: { do: "remove-directory", path } };
   const { mode, owner, group } = was;
   return { phase: "path", operation: { do: "make-directory", path, mode, owner, group } };
 }

@@ -28,7 +28,11 @@ export const FILE_OPERATIONS = {
     functions: [FILE_FUNCTIONS, STEP_FUNCTIONS],
     simulate: (node, operation) =>
       simulatedCommands.simulateValidation(node, operation.validate) ?? simulatedFiles.writeFile(node, operation),
-    inverse: ({ path }) => [restoreFile(path)],
+    // A directory at the path is moved away by an earlier operation, whose own rollback brings it back.
+    inverse: ({ path }, facts) =>
+      facts.paths.get(path)?.found?.type === "directory"
+        ? [{ phase: "path", operation: { do: "remove-file", path } }]
+        : [restoreFile(path)],
     writes: ({ path }) => [path],
     overwrites: ({ path, content, onlyNew, onlyAdds }) => ({
       path,

@@ -18,12 +18,13 @@ interface OnUnit {
 
 /**
  * Renders the start of a unit and waits for the result. Its failed state is reset first, unless `forgiven`, because a
- * start limit would outlast the fix.
+ * start limit would outlast the fix. An upgrade, which has reset it before its stop, restarts the unit, since something else
+ * may have started the old program meanwhile.
  */
 const startUnit = ({ unit, forgiven = false }: OnUnit & { readonly forgiven?: boolean }): string =>
   forgiven
     ? `rc_my_manager ${who(unit)} || return 1
-rc_my_systemctl start -- ${quote(unit.name)} || rc_my_explain_unit_failure ${quote(unit.name)}`
+rc_my_systemctl restart -- ${quote(unit.name)} || rc_my_explain_unit_failure ${quote(unit.name)}`
     : `rc_my_run ${who(unit)} start ${quote(unit.name)}`;
 
 const restartUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} restart ${quote(unit.name)}`;
@@ -31,8 +32,12 @@ const restartUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} restar
 /** Renders the reload of a unit. A stopped unit is started, and a unit that cannot reload is restarted. */
 const reloadUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} reload-or-restart ${quote(unit.name)}`;
 
-/** Renders the stop of a unit, including a unit that is still starting. */
-const stopUnit = ({ unit }: OnUnit): string => `rc_my_stop ${who(unit)} ${quote(unit.name)}`;
+/**
+ * Renders the stop of a unit, including a unit that is still starting. One that had to be killed would otherwise stay
+ * listed as failed, even after its file is removed.
+ */
+const stopUnit = ({ unit }: OnUnit): string =>
+  `rc_my_stop ${who(unit)} ${quote(unit.name)} && rc_my_reset_failed ${who(unit)} ${quote(unit.name)}`;
 
 /**
  * Renders the enabling of a unit by its real name, because systemctl rejects aliases. An instance keeps its `@` suffix.

@@ -113,7 +113,7 @@ function fromBackup(backup: string, paths: readonly string[], optional: readonly
   };
   const each = (verb: string) => paths.map((path) => call(verb, path)).join(" &&\n");
   return `rc_up_backup ${quote(backup)}
-[ -e "$rc_up_folder/manifest.json" ] || { rc_fail backup-missing "$rc_up_folder has no backup"; return 1; }
+[ -e "$rc_up_folder/manifest.json" ] || { rc_fail backup-missing "$rc_up_folder has no backup; register an upgrade to the version that you need"; return 1; }
 ${each("rc_up_check_copy")} || return 1
 ${each("rc_up_stage_copy")} || { [ -n "$rc_code" ] || rc_fail write-failed; return 1; }`;
 }

@@ -11,6 +11,7 @@ rc_print_identity() {
   fi
   if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then
     echo 'has rpm'
+    [ ! /usr/bin/dnf -ef /usr/bin/dnf5 ] || echo 'has dnf5'
     rc_print_rpm_reboot
   fi
   if [ -d /run/systemd/system ] && command -v systemctl >/dev/null 2>&1; then echo 'has systemd'; fi

@@ -59,7 +59,7 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
       rebootRequired: lines.includes("reboot-required"),
       kernel: values("kernel")[0] ?? "",
       fetchesNothing: values("fetches-nothing")[0] ?? null,
-      has: new Set(values("has").filter((program) => program === "dpkg" || program === "rpm" || program === "systemd")),
+      has: new Set((["dpkg", "rpm", "dnf5", "systemd"] as const).filter((program) => values("has").includes(program))),
     },
     fence: parseFence(values("fence")[0] ?? ""),
     authority,

@@ -69,10 +69,11 @@ const PROPERTIES = [
   "WantedBy",
   "UpheldBy",
   "TriggeredBy",
+  "Triggers",
   ...DEPENDENT_PROPERTIES,
 ];
 
-const SHOW = `rc_properties=${PROPERTIES.join(",")} rc_relations=${DEPENDENT_PROPERTIES.join(",")}\n${unitQuery}`;
+const SHOW = `rc_properties=${PROPERTIES.join(",")} rc_relations=Triggers,${DEPENDENT_PROPERTIES.join(",")}\n${unitQuery}`;
 
 interface Answer {
   readonly uptimeMs: number | null;
@@ -157,6 +158,7 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
   return {
     reachable: true,
     ...(dependents.length === 0 ? {} : { dependents, parts: services("ConsistsOf") }),
+    ...(services("Triggers").length === 0 ? {} : { triggers: services("Triggers") }),
     id: value("Id"),
     loadState: value("LoadState"),
     activeState: value("ActiveState"),

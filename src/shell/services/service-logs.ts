@@ -1,10 +1,20 @@
-import { STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
+import { STABLE_AFTER_MS, UNIT_RESULT_PREFIX } from "../../model/node/node-facts.ts";
 import { latin1ToText } from "../text.ts";
 import failedServices from "./failed-services.sh";
 
 /** The number of log lines read from a failed unit. `BYTES` limits the length of each line. */
 const LINES = 7;
 const BYTES = 4000;
+
+/**
+ * Defines `rc_unit_result`, which condenses systemd's own messages about a unit into one line that says how it last
+ * failed. A service that times out or is killed does not log that itself.
+ */
+export const UNIT_RESULT_FUNCTION = `rc_unit_result() {
+awk '/ process exited, code=/ { sub(/.*code=/, ""); sub(/, status=/, " "); status = $0 }
+/Failed with result / { sub(/.* result ./, ""); sub(/..$/, ""); result = $0 (status == "" ? "" : ", " status); status = "" }
+END { if (result != "") print "${UNIT_RESULT_PREFIX}" result }'
+}`;
 
 /**
  * Defines `rc_note_if_failed INVOCATION`, which adds `<invocation>/<unit>` to `$rc_failed` if the unit failed,
@@ -18,13 +28,16 @@ ${failedServices}`;
  * is one. The journal is searched by unit, because it misses the invocation of a process that exits immediately.
  */
 export const READ_LOGS = `if [ -n "$rc_failed" ]; then
+${UNIT_RESULT_FUNCTION}
 timeout 10 journalctl --sync 2>/dev/null
 rc_window=''
 [ -z "\${rc_began-}" ] || { rc_clock; rc_window=--since=-$((rc_now - rc_began + 1))s; }
 for rc_one in $rc_failed; do
 rc_id=\${rc_one#*/}
-timeout 20 journalctl -q --no-pager -o cat -n ${LINES} $rc_window \\
-"_SYSTEMD_UNIT=$rc_id" + "_SYSTEMD_USER_UNIT=$rc_id" 2>/dev/null | while IFS= read -r rc_line; do
+{
+timeout 20 journalctl -q --no-pager -o cat -n ${LINES} $rc_window "_SYSTEMD_UNIT=$rc_id" + "_SYSTEMD_USER_UNIT=$rc_id"
+timeout 20 journalctl -q --no-pager -o cat -n 12 $rc_window "UNIT=$rc_id" + "USER_UNIT=$rc_id" | rc_unit_result
+} 2>/dev/null | while IFS= read -r rc_line; do
 printf '%s %.${BYTES}s\\n' "\${rc_one%%/*}" "$rc_line"
 done
 done
@@ -44,7 +57,7 @@ export function parseLogs(section: string): ReadonlyMap<string, readonly string[
       .replace(/\u001b\[[0-9;]*[A-Za-z]/g, "")
       .replace(/\p{Cc}+/gu, " ")
       .trim();
-    if (text !== "") logs.set(invocation, [...(logs.get(invocation) ?? []), text].slice(-LINES));
+    if (text !== "") logs.set(invocation, [...(logs.get(invocation) ?? []), text].slice(-LINES - 1));
   }
   return logs;
 }

@@ -13,6 +13,8 @@ export function keepBackup(node: MemoryNode, { backup, paths, profile }: Operati
   const key = `version:${profile}`;
   const files = new Map(paths.map((path) => [path, node.files.get(path)]));
   node.backups.set(backup, { files, said: [key, node.saying.get(key)] });
+  const sums = [...files].map(([path, entry]) => [path, entry?.type === "file" ? entry.content.sha256 : "absent"]);
+  putFile(node, `${STATE_DIRECTORY}/upgrade-backup/${backup}/manifest.json`, JSON.stringify(Object.fromEntries(sums)));
   return null;
 }
 

@@ -3,11 +3,18 @@ import { compileFunction, createContext, Script } from "node:vm";
 import type { Environment } from "minijinja-js";
 import BINDINGS from "minijinja-js/dist/node/minijinja_js.js?text";
 import WASM_BASE64 from "minijinja-js/dist/node/minijinja_js_bg.wasm?base64";
-import { limitError } from "./template-error.ts";
+import { limitError, TemplateError } from "./template-error.ts";
 
 /** The engine's memory limit, in WebAssembly pages of 64 KiB. */
 const MEMORY_PAGES = 1536;
 const CPU_LIMIT_MS = 1000;
+
+/** Node reserves 10 GiB of address space for each WebAssembly memory, which `ulimit -v` may forbid. */
+const ADDRESS_SPACE_LIMITED = {
+  code: "template-limit",
+  message: "templates cannot run, because the address space of this process is limited",
+  hint: "Set NODE_OPTIONS=--disable-wasm-trap-handler, or allow 16 GiB with ulimit -v.",
+};
 
 /**
  * Creates a new MiniJinja instance. The bindings are evaluated from source, because an instance is unusable after
@@ -21,7 +28,11 @@ export function createJinjaEnvironment(): Environment {
   };
   const module = { exports: {} as { Environment: typeof Environment } };
   const load = compileFunction(BINDINGS, ["module", "require", "__dirname", "console"]);
-  load(module, (name: string) => modules[name], "", { error: () => {} });
+  try {
+    load(module, (name: string) => modules[name], "", { error: () => {} });
+  } catch (error) {
+    throw error instanceof RangeError ? new TemplateError(ADDRESS_SPACE_LIMITED) : error;
+  }
   return new module.exports.Environment();
 }
 

@@ -229,8 +229,8 @@
   replace: if (outcome.outcome === "not-converged") return
 - rows: [5.verify-first, 5.twice]
   file: src/resources/procedure/procedure.ts
-  find: "return reading.exit === 0 ? null :"
-  replace: 'return reading.exit === 0 ? { ...run("verify-fails", {}), severity: "warn" } :'
+  find: "if (reading.exit === 0) return null;"
+  replace: 'if (reading.exit === 0) return { ...run("verify-fails", {}), severity: "warn" };'
 - rows: [5.apply-fails-rollback]
   file: src/resources/procedure/procedure.ts
   find: "undo: spec.rollback === null ?"

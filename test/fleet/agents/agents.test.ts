@@ -203,6 +203,18 @@ until systemctl -q is-active rollcall-agent@taken; do sleep 0.1; done`);
     expect(await processOf("taken")).not.toBe(before);
   });
 
+  it("an agent that keeps exiting is a finding with its exit status, and leaves no failed unit when it is removed", async () => {
+    await edit("add", node.name, "flaky", "launch.command=trap '' TERM; read -r code; exit $code");
+    expect((await apply()).code).toBe(0);
+    for (let restarts = 1; restarts <= 2; restarts++)
+      await run(`${TMUX} send-keys -t =flaky: 7 Enter
+until [ "$(systemctl show -p NRestarts -p ActiveState --value rollcall-agent@flaky | sort | xargs)" = '${restarts} active' ]; do sleep 0.1; done`);
+    expect((await repository.rollcall("status")).stdout).toContain("restarted it 2 times, exit status 7");
+    await edit("remove", node.name, "flaky");
+    expect((await apply()).code).toBe(0);
+    expect(await run("systemctl --failed --no-legend | grep flaky")).toBe("");
+  }, 120_000);
+
   it("an agent killed for lack of memory is reported as missing-session, and apply restarts only it", async () => {
     const others = () =>
       run(`for name in $(ls /etc/rollcall/agents | cut -d. -f1 | grep -v hungry); do

@@ -142,6 +142,22 @@ printf '[Service]\\nExecStartPre=/bin/sleep 4\\n' >/etc/systemd/system/ssh.servi
   );
 }, 120_000);
 
+it.each([
+  ["line", (key) => ({ type: "line", path: "/srv/keys", create: "true", line: key })],
+  ["block", (key) => ({ type: "block", path: "/srv/keys", create: "true", name: "ci", content: key })],
+  ["file", (key) => ({ type: "file", path: "/srv/keys", content: `restrict ${key}` })],
+  ["user", (key) => ({ type: "user", name: "other", authorized_keys: [key] })],
+])("key rotate refuses while a %s declares the old key", async (type, declare) => {
+  const key = `${host.fleet.repository.directory}/.git/key-for-${type}`;
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+  const before = await host.sh(`cat ${SHARED}`);
+  host.merge([declare(before.split("\n")[0])]);
+  const refusal = expect.stringContaining(`declares the old key in ${type}:`);
+  expect(await host.rollcall("key", "rotate", key)).toMatchObject({ code: 2, text: refusal });
+  host.merge([]);
+  expect(await host.sh(`cat ${SHARED}`)).toBe(before);
+});
+
 it("key rotate gives the new key the authorized_keys options of the old one", async () => {
   const options = 'from="*,!192.0.2.1",no-agent-forwarding';
   await host.sh(

@@ -88,7 +88,7 @@ describe("the health wait of a started service", () => {
     expect(answer).toMatchObject({
       outcome: "not-converged",
       message:
-        "systemd_unit:dies.service still differs after apply: failed, exit-code; its log ends with: starting | cannot bind port 80",
+        "systemd_unit:dies.service still differs after apply: failed, exit-code; its log ends with: starting | cannot bind port 80 | systemd: exit-code, exited 1/FAILURE",
     });
   });
 
@@ -110,6 +110,6 @@ describe("the health wait of a started service", () => {
       "fails",
       roleOf("fails", ["Type=notify", "ExecStart=/bin/sh -c 'echo no licence; exit 3'"]),
     );
-    expect(answer).toMatchObject({ outcome: "failed", message: "systemd_unit:fails.service: unit-failed: no licence" });
+    expect(answer).toMatchObject({ outcome: "failed", message: "systemd_unit:fails.service: unit-failed: no licence | systemd: exit-code, exited 3/NOTIMPLEMENTED" });
   });
 });

@@ -220,7 +220,7 @@ describe("the shell code generated for operations", () => {
     expect(operations.slice(0, 3).map(renderOperation)).toEqual([
       "rc_my_run '' start a.service",
       "rc_my_run '' start b.service",
-      "rc_my_stop 'it'\\''s' -.mount",
+      "rc_my_stop 'it'\\''s' -.mount && rc_my_reset_failed 'it'\\''s' -.mount",
     ]);
   });
 

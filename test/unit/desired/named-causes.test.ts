@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { runValidate } from "../../../src/commands/repository/validate.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { FLEET, textFiles } from "../../support/desired/text-files.ts";
 import { fleet } from "../../support/templates/ambiguous-fleet.ts";
@@ -32,4 +33,46 @@ it.each(["include", "extends"])("a template that names itself in %s is reported 
   const [error] = loadDesired(fleet(`{% ${tag} "a.j2" %}`)).diagnostics.filter(({ severity }) => severity === "error");
   expect(error.file).toBe("host-roles/web/files/a.j2");
   expect(error.message).not.toMatch(/t[\da-f]{24}/);
+});
+
+const jobs = (resources, more = "") =>
+  textFiles({
+    "roster/fleet.yaml": `version: 2\ngeneration: ${more === "" ? 1 : 2}\nvars: { format: '\\%F' }\n`,
+    "roster/nodes/n1.yaml": "name: n1\nclass: web\naddress: n1.invalid\nroles: [jobs]\n",
+    "host-roles/jobs.yaml": `role: jobs\nversion: ${more === "" ? 1 : 2}\ndescription: Test.${more}\nsyntax: jinja
+resources: ${JSON.stringify(resources)}\n`,
+  });
+const job = (more) => ({ type: "cron", name: "a", schedule: "@daily", run: "date", ...more });
+
+it.each([
+  ["a variable of 1,100 bytes", job({ env: { LIST: "x".repeat(1100) } }), "cron ignores a job"],
+  ["a quoted value with an escaped percent sign", job({ run: "echo {{ format | quote }}" }), "loses its backslash"],
+])(
+  "a cron job with %s is a warning where it is merged, and an error in a change",
+  async (_title, resource, message) => {
+    const files = jobs([resource], " New.");
+    const severities = async (base) => {
+      const repository = { workingTree: async () => files, at: async () => base };
+      const { document } = await runValidate({ repository, signatures: null }, { base: "main" });
+      return document.diagnostics.filter((one) => one.message.includes(message)).map(({ severity }) => severity);
+    };
+    expect(await severities(files)).toEqual(["warning"]);
+    expect(await severities(jobs([job()]))).toEqual(["error"]);
+  },
+);
+
+it.each([
+  [
+    "an undeclared subdirectory",
+    [],
+    ["purge keeps /etc/app/sub with all its entries, because a path in it is declared"],
+  ],
+  ["a declared subdirectory", [{ type: "directory", path: "/etc/app/sub" }], []],
+])("purge above a file in %s warns only if entries would stay unnoticed", (_title, between, expected) => {
+  const resources = [
+    { type: "directory", path: "/etc/app", purge: "true" },
+    ...between,
+    { type: "file", path: "/etc/app/sub/a", content: "" },
+  ];
+  expect(loadDesired(jobs(resources)).diagnostics.map(({ message }) => message)).toEqual(expected);
 });

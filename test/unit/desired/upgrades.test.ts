@@ -84,6 +84,14 @@ describe("validation of an upgrade parcel", () => {
     expect(codes({ config_changes: CONFIG }, { templates, node: { vars: { workers: "4" } } })).toBe("");
   });
 
+  it.each([
+    { type: "line", line: "log=debug" },
+    { type: "block", name: "log", content: "log=debug" },
+  ])("reports a config that a role edits with a $type", (edit) => {
+    const role = { resources: [{ ...edit, path: CONFIG[0].path }] };
+    expect(codes({ config_changes: CONFIG }, { templates: { "config.toml": "" }, role })).toBe("two-owners");
+  });
+
   it("rejects a file that a role also manages without create_only", () => {
     const resources = [{ type: "file", path: "/usr/local/bin/api", content: "v1", mode: "0755" }];
     expect(codes({}, { role: { resources } })).toBe("two-owners");

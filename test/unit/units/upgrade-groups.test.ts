@@ -110,6 +110,10 @@ describe("an upgrade group with two components", () => {
   it("with failure_policy: manual waits after a failure, and can be rolled back as a whole", async () => {
     const desk = await failing("manual");
     expect((await desk.status(GROUP)).text).toContain(`rollcall rollout rollback ${GROUP}`);
+    expect(await desk.signal("resume", GROUP)).toMatchObject({
+      exit: 2,
+      text: expect.stringContaining("rollcall rollout retry parcel:db-v1.5.0"),
+    });
     expect(await desk.signal("rollback", GROUP, { reason: "slow" })).toMatchObject({ exit: 0 });
     await desk.reconcile();
     expect(versions(desk)).toBe("old/old old/old old/old");

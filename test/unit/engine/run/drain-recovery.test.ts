@@ -85,3 +85,16 @@ it.each(["a", "z"])("the load balancer %s is never in the same wave as a node th
   const { units } = currentPlan(state("two"), world.observedState, world.clock.now());
   expect(units.find(({ unit }) => unit.id === "role:web").next.waves.map((wave) => wave.length)).toEqual([1, 1]);
 });
+
+it("a drain command is sent again when a run that lost the lock has just changed the load balancer", async () => {
+  const { world, commandsOn, firstCell } = await settled();
+  let isFirst = true;
+  const onChange = (name) => {
+    if (name !== "lb1" || !isFirst) return;
+    isFirst = false;
+    world.node(name).fence = { epoch: 1, runId: "taken-over" };
+  };
+  await world.reconcile(fleet("two"), { onChange });
+  expect(commandsOn("lb1")).toEqual(["out w1", "in w1", "out w2", "in w2"]);
+  expect(firstCell(fleet("two")).state).toBe("applied");
+});

@@ -1,0 +1,48 @@
+# Reports the lines of sshd configuration files that sshd does not follow, as "NUMBER SECTION SOURCE VALUE". SECTION is
+# the line number of the enclosing Match, or 0. SOURCE is the file that sets the keyword first, or -.
+#
+# An option on the command line overrides every file. A line is therefore in force if passing it there changes nothing,
+# and sshd itself takes care of units, synonyms and lists.
+
+rc_sshd_effective() { sshd -T "$@" || sshd -G "$@"; }
+
+# FILE: prints "ROUND NUMBER SECTION LINE" for each setting. A keyword that occurs again belongs to the next round.
+rc_sshd_lines() {
+  awk '
+    { sub(/\r$/, ""); sub(/^[ \t]+/, ""); keyword = tolower($0); sub(/[ \t=].*/, "", keyword) }
+    keyword == "match" { section = tolower($2) == "all" ? 0 : NR; next }
+    keyword ~ /^[a-z]/ && keyword != "include" && keyword != "subsystem" { print ++seen[keyword], NR, section + 0, $0 }' "$1"
+}
+
+rc_sshd_now=$(rc_sshd_effective) || return 0
+for rc_key; do
+  [ -f "$rc_key" ] || continue
+  rc_sshd_all=$(rc_sshd_lines "$rc_key")
+  for rc_round in 1 2 3; do
+    set --
+    while read -r rc_number _ _ rc_line; do
+      [ "$rc_number" != "$rc_round" ] || set -- "$@" -o "$rc_line"
+    done <<RC_LINES
+$rc_sshd_all
+RC_LINES
+    [ $# -gt 0 ] && rc_sshd_forced=$(rc_sshd_effective "$@") || break
+    set -- /etc/ssh/sshd_config.d/*.conf
+    [ -e "$1" ] || set --
+    printf '%s\n\n%s\n\n%s\n' "$rc_sshd_now" "$rc_sshd_forced" "$rc_sshd_all" | awk -v probe="$rc_probe" -v round="$rc_round" '
+      BEGIN { key = ARGV[1]; ARGV[1] = "" }
+      FILENAME != "-" {
+        if (FNR == 1) inMatch = 0
+        word = tolower($1); sub(/=.*/, "", word)
+        if (word == "match") inMatch = 1
+        if (!inMatch && !(word in source)) source[word] = FILENAME
+        next
+      }
+      $0 == "" { part++; next }
+      part == 0 { now[$0] = 1; value[$1] = $0 }
+      part == 1 && !($0 in now) { differs[$1] = 1 }
+      part == 2 && $1 == round {
+        word = tolower($4); sub(/=.*/, "", word)
+        if (word in differs) print probe " " key "\t" $2, $3, (word in source ? source[word] : "-"), value[word]
+      }' "$rc_key" "$@" /etc/ssh/sshd_config -
+  done
+done
