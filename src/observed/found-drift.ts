@@ -29,19 +29,19 @@ export function findDriftChanges(
 ): readonly FoundDrift[] {
   return markers.flatMap((marker) => {
     const { unit, proved: proof } = marker;
-    const items = changedSince(marker, after);
+    const items = driftFromProof(marker, after);
     if (
       items === null ||
       proof === null ||
-      joinedItemKeys(items) === joinedItemKeys(changedSince(marker, before) ?? [])
+      joinedItemKeys(items) === joinedItemKeys(driftFromProof(marker, before) ?? [])
     )
       return [];
     return [{ at, node: after.node, unit, proof, items }];
   });
 }
 
-/** Returns the drift from what a marker applied, or null if the report was not compared with that marker. */
-function changedSince(marker: Marker, report: NodeReport | undefined): readonly RecordedItem[] | null {
+/** Returns the drift from what a marker last verified, or null if the report was not compared with that. */
+export function driftFromProof(marker: Marker, report: NodeReport | undefined): readonly RecordedItem[] | null {
   if (report === undefined || !wasComparedWithMarker(report, marker)) return null;
   // A pending restart only follows from another item, and does not mean that the service itself drifted.
   const items = report.items.filter(
@@ -52,10 +52,13 @@ function changedSince(marker: Marker, report: NodeReport | undefined): readonly 
     : items;
 }
 
-/** Returns whether a report was compared with exactly the version that this marker applied. */
+/** Returns whether a report was compared with exactly the version that this marker last verified. */
 export function wasComparedWithMarker({ against, digests }: NodeReport, marker: Marker): boolean {
-  const { unit, result, digest } = marker;
-  return result === "converged" && against[unit] === markerId(marker) && digests[unit] === digest;
+  const { unit, result, digest, proved } = marker;
+  // After a newer version has failed, the node may have been rolled back to the verified one.
+  const isVerified = result === "converged" || (result === "differs" && digest !== proved?.digest);
+  const verified = result === "converged" ? digest : proved?.digest;
+  return isVerified && verified !== undefined && against[unit] === markerId(marker) && digests[unit] === verified;
 }
 
 export function joinedItemKeys(items: readonly RecordedItem[]): string {

@@ -7,6 +7,11 @@ export interface ObservedState {
   /** The commit of the observed branch, or null if the branch does not exist yet. */
   readonly commit: string | null;
   readonly reconciled: ReconciledRevision | null;
+  /**
+   * Set once a build that repairs deployed versions has reconciled a new commit. Until then such repairs need an explicit
+   * `apply`, because upgrading rollcall alone must not change a node.
+   */
+  readonly allowsRepairs?: true;
   readonly states: ReadonlyMap<string, NodeState>;
   /** The newest report of each node, from `observed-live` if present and otherwise from `observed`. */
   readonly reports: ReadonlyMap<string, NodeReport>;

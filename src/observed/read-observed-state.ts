@@ -19,6 +19,7 @@ import {
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
+  REPAIRS_FILE,
 } from "../model/observed/observed-layout.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { name as nodeName } from "../model/scalar.ts";
@@ -59,6 +60,7 @@ export function readObservedState(
   return {
     commit: observed.commit,
     reconciled,
+    ...(observed.paths.includes(REPAIRS_FILE) && { allowsRepairs: true }),
     states,
     reports,
     heartbeats,

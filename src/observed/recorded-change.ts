@@ -7,7 +7,7 @@ import {
   nodeStateSchema,
   type ReconciledRevision,
 } from "../model/observed/node-record.ts";
-import { FLEET_STATE_FILE, nodeReportPath, nodeStatePath } from "../model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE, nodeReportPath, nodeStatePath, REPAIRS_FILE } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
@@ -21,6 +21,7 @@ export type RecordedChange =
   | { readonly kind: "looked"; readonly node: string; readonly newReport: NewReport }
   /** Moves a renamed node's data to its new name. */
   | (RenamedNode & { readonly kind: "renamed" })
+  | { readonly kind: "repairs-allowed" }
   | { readonly kind: "reconciled"; readonly reconciled: ReconciledRevision };
 
 /** The mutable parts of observed state that a `RecordedChange` affects. */
@@ -28,6 +29,7 @@ export interface MutableObservedParts {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
   reconciled: ReconciledRevision | null;
+  allowsRepairs?: true;
   /** An optional index of the nodes that have a marker for each address. */
   readonly visitedAt?: Map<string, Set<string>>;
 }
@@ -79,6 +81,9 @@ export function applyChange(observedState: MutableObservedParts, change: Recorde
       for (const marker of observedState.states.get(change.node)?.markers ?? [])
         addVisit(observedState.visitedAt, change.node, marker);
       return;
+    case "repairs-allowed":
+      observedState.allowsRepairs = true;
+      return;
     case "reconciled":
       observedState.reconciled = change.reconciled;
   }
@@ -88,7 +93,7 @@ export function applyChange(observedState: MutableObservedParts, change: Recorde
 export function loadAffectedState(files: ObservedFiles, changes: readonly RecordedChange[]): MutableObservedParts {
   const observedState: MutableObservedParts = { states: new Map(), reports: new Map(), reconciled: null };
   for (const change of changes) {
-    if (change.kind === "reconciled") continue;
+    if (!("node" in change)) continue;
     const { node, kind } = change;
     const former = kind === "renamed" ? [change.state, change.report].filter((name) => name !== null) : [];
     for (const name of [node, ...former]) readInto(observedState, files, name, kind);
@@ -117,13 +122,21 @@ export function readStoredNodeState(files: ObservedFiles, node: string): NodeSta
 }
 
 /** Serializes the changed state to file contents, keyed by path. */
-export function changedFiles({ states, reports, reconciled }: MutableObservedParts): Map<string, string> {
+export function changedFiles({
+  states,
+  reports,
+  reconciled,
+  allowsRepairs,
+}: MutableObservedParts): Map<string, string> {
   return new Map([
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
     ...(reconciled === null ? [] : [[FLEET_STATE_FILE, reconciledText(reconciled)] as const]),
+    ...(allowsRepairs ? [[REPAIRS_FILE, REPAIRS_TEXT] as const] : []),
   ]);
 }
+
+const REPAIRS_TEXT = "Runs may repair nodes that wait for a change. See docs/state-format.md of rollcall.\n";
 
 function stateAfter(before: NodeState | undefined, change: Extract<RecordedChange, { kind: "marker" }>): NodeState {
   const { node, marker, machineId = before?.machine_id ?? null } = change;

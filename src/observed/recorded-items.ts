@@ -45,8 +45,12 @@ export function rotatedSecrets(items: readonly (DriftItem | RecordedItem)[]): re
   ];
 }
 
-export function isStaleSecret({ action_to_apply: { params } }: RecordedItem): boolean {
-  return Array.isArray(params?.reasons) && params.reasons.includes(STALE_SECRET);
+export function isStaleSecret(item: RecordedItem): boolean {
+  return hasReason(item, STALE_SECRET);
+}
+
+export function hasReason({ action_to_apply: { params } }: RecordedItem, reason: string): boolean {
+  return Array.isArray(params?.reasons) && params.reasons.includes(reason);
 }
 
 /**

@@ -44,6 +44,8 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly hasUnfitSecret?: true;
   /** True if the resource was rendered for a single node, so it may contain that node's name or address. */
   readonly isOwn?: true;
+  /** True if the resource belongs to an earlier version and must not be restored, because main has revoked it. */
+  readonly isWithheld?: true;
   /** How long a health check is retried after a change, in milliseconds. */
   readonly retryMs?: number;
   /** Returns the drift code for a finding, if this kind of unit has its own codes. */
@@ -235,6 +237,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   secretText?(resource: DeclaredResource<R>): SecretTextQuery | null;
   /** Returns one line for each access right that the resource grants. Plans show changes to these in full. */
   grants?(spec: R): readonly string[];
+  /** Returns the declaration with only those of its grants that are listed. */
+  withGrants?(spec: R, grants: ReadonlySet<string>): R;
   /** Returns whether applying the declaration revokes a grant that it does not list. */
   revokes?(spec: R, grant: string): boolean;
   /**

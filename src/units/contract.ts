@@ -7,6 +7,7 @@ import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
+import type { TemplateScope } from "../templates/render-template.ts";
 
 /** A kind of unit: role, parcel or agent. Code outside its own file and its loader treats all kinds alike. */
 export interface UnitKind {
@@ -59,6 +60,8 @@ export interface ApplicableUnit {
   readonly onRelease: OnRelease;
   /** Set if the unit's steps may be interleaved with those of other independent units on a node. */
   readonly independent?: true;
+  /** Set if this is the earlier version that a node keeps while the newest one waits. */
+  readonly isPinned?: true;
   readonly resources: readonly DeclaredResource[];
 }
 
@@ -82,6 +85,8 @@ export interface Assignment extends ApplicableUnit {
   readonly registeredAt: string | null;
   /** Whether the unit must not run, in which case none of its commands runs on the node, not even read-only ones. */
   readonly isRefused: boolean;
+  /** The variables of an earlier commit for simple templates. By default they are the node's current ones. */
+  readonly scope?: TemplateScope;
 }
 
 /**
@@ -142,6 +147,8 @@ export interface Unit {
   readonly overwritesEdits?: boolean;
   /** Other upgrades of the same service. Whichever was applied last is the one in effect on a node. */
   readonly kin?: readonly string[];
+  /** The parcels that this one supersedes. */
+  readonly supersedes?: readonly string[];
   /** Whether a run rolls back a failed change automatically, or only prints how to. */
   readonly onFailure: "print" | "rollback";
   /**

@@ -13,9 +13,15 @@ export function unitsOf(state: DesiredState, observedState: NodeMarkersAndReport
   return units.map((unit) => ({ ...unit, targets: unit.targets.filter(({ node }) => !retired.has(node)) }));
 }
 
+/** A desired state in which some nodes have earlier versions of some units. */
+export interface PinnedState extends DesiredState {
+  /** All assignments of these nodes, keyed by node name. */
+  readonly pinned?: ReadonlyMap<string, readonly Assignment[]>;
+}
+
 /** Returns all units assigned to one node, in apply order. */
-export function assignmentsOf(node: Node, state: DesiredState): readonly Assignment[] {
-  return UNIT_KIND_CATALOGUE.flatMap((kind) => kind.assignments(node, state));
+export function assignmentsOf(node: Node, state: PinnedState): readonly Assignment[] {
+  return state.pinned?.get(node.name) ?? UNIT_KIND_CATALOGUE.flatMap((kind) => kind.assignments(node, state));
 }
 
 const READ_FOR_MS = 30 * 24 * 3_600_000;

@@ -134,6 +134,7 @@ function parcelUnit(parcel: ActiveParcel, state: DesiredState): Unit[] {
       escapes: [...registration.escapes, ...bypassed(parcel)].map((one) => ({ ...one, at: registration.at })),
       targets: targets.map((node) => unitTarget(node, "converge", digest)),
       requires: after,
+      ...(parcel.supersedes.length === 0 ? {} : { supersedes: parcel.supersedes.map((id) => unitId("parcel", id)) }),
       ...(group === undefined ? {} : { group }),
       ...particularsOf(parcel, state),
     },

@@ -26,6 +26,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     outcomes: result.outcomes.map(outcomeJson),
     corrective: result.corrective.map(findingJson),
     intentional: result.intentional.map(findingJson),
+    unchecked: result.unchecked.map((one) => pickJsonFields(one, "node", "unit", "resource", "why")),
     aside: result.aside.map(excludedFindingJson),
     silence: result.unreachable.map((node) =>
       pickJsonFields(node, "node", "reason", "since", "hint", "behind", "detail"),

@@ -13,6 +13,7 @@ import type { Repository } from "../../ports/repository.ts";
 import { renderRecordedApply } from "../../render/run/apply.ts";
 import type { ShownOverride } from "../../render/text/overrides.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
+import { earlierCommits } from "../earlier-commits.ts";
 import { uncheckedScopeJson } from "../json/checks.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { applyJson } from "../json/runs.ts";
@@ -110,7 +111,8 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   if (barred !== null) return refused(barred, EXIT.refused);
   const named = namesOf(selection, fleet);
   const asked = { nodes: works.map(({ node }) => node.name), units: unitsOf(works), named };
-  const result = await applyRecorded({ state, secrets, ...asked, commit, actor, recorder }, locked);
+  const commits = earlierCommits(repository, { commit, files }, apply.signatures, clock.now());
+  const result = await applyRecorded({ state, secrets, commits, ...asked, commit, actor, recorder }, locked);
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
   const applied = withoutExcludedFindings(result, state, clock.now());
   const shown = { ...applied, escapes, tookOver: held.tookOver };

@@ -7,6 +7,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
 import type { Paint } from "../../render/text/colour.ts";
+import { earlierCommits } from "../earlier-commits.ts";
 import { auditJson } from "../json/checks.ts";
 import { howToReachMainHint } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
@@ -29,7 +30,7 @@ export async function runAudit(
   report: (audited: FinishedAudit) => Promise<CommandResult> = async ({ answer }) => answer,
 ): Promise<CommandResult> {
   const { repository, recheck } = ports;
-  return runOverNodes(ports, selection, EXIT.notObserved, async ({ files, works, run, view, state }) => {
+  return runOverNodes(ports, selection, EXIT.notObserved, async ({ files, works, run, view, state, secrets }) => {
     const repositoryStatus = await repository.status(files);
     const objection = refuseUnmergedCheckout(repositoryStatus);
     const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
@@ -44,7 +45,8 @@ export async function runAudit(
       );
     const main: AuditScope["main"] =
       objection === null ? { is: true, recheck, pages } : { is: false, why: objection.message };
-    const result = await audit(works, run, { state, store, main });
+    const commits = earlierCommits(repository, { commit, files }, ports.signatures, run.clock.now());
+    const result = await audit(works, run, { state, secrets, commits, store, main });
     const status = auditStatus(works, result);
     const audited = {
       ...result,

@@ -1,8 +1,9 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { isNamePattern, namePattern } from "../../kit/name-pattern.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { ownerOf, unitOfOwner } from "../../model/unit.ts";
+import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
+import { PARCEL_KIND } from "../../units/parcel.ts";
 import { didYouMeanHint, type Refusal } from "../result.ts";
 
 /** The nodes and roles selected on the command line. If all lists are empty, the whole fleet is selected. */
@@ -121,6 +122,18 @@ function byRole(state: DesiredState, name: string, asked: string): ResolvedSelec
   }
   const nodes = namesWhere(state, (node) => assignmentsOf(node, state).some((role) => role.name === name));
   if (nodes.size > 0) return { asked, kind: "role", nodes, role: name };
+  // Nodes still have an earlier upgrade or parcel while the one that replaces it waits.
+  const successors = PARCEL_KIND.units(state).filter(({ kin = [], supersedes = [] }) =>
+    [...kin, ...supersedes].includes(name),
+  );
+  const waiting = new Set(successors.flatMap(({ targets }) => targets.map(({ node }) => node)));
+  if (waiting.size > 0) return { asked, kind: "role", nodes: waiting, role: name };
+  if (parseUnit(name)?.kind === "parcel")
+    return {
+      code: "unused-role",
+      message: `${name} has no targets`,
+      hint: "rollcall board lists the units that have some",
+    };
   const hint = `add it to a node: rollcall node set NAME roles+=${name} --generation ${state.fleet.generation}`;
   return { code: "unused-role", message: `no node has the role ${name}`, hint };
 }

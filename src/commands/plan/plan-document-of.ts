@@ -3,10 +3,12 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
+import type { EarlierCommits } from "../../engine/deployed/deployed-fleet.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { indexDesiredState, withoutMachineData } from "../../engine/predict/known-state.ts";
 import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "../../engine/predict/plan-items.ts";
 import { withWorstCaseItems } from "../../engine/predict/possible-items.ts";
+import { predictRepairs } from "../../engine/predict/predict-repairs.ts";
 import type { PredictionInput } from "../../engine/predict/prediction.ts";
 import { earlierDeclaredState } from "../../engine/predict/renamed-nodes.ts";
 import { selectJointPlans } from "../../engine/run/joint-waves.ts";
@@ -29,6 +31,7 @@ import type { RepositoryStatus } from "../../ports/repository.ts";
 import { checkImmutableContent } from "../check-merge-fence.ts";
 import { checkBehindMain, findComparisonBase } from "../compared-base.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
+import { earlierCommits } from "../earlier-commits.ts";
 import type { Ports, RunFactory } from "../ports.ts";
 import { EXIT, type Refusal } from "../result.ts";
 import { validateAgainstBase } from "../validate-against-base.ts";
@@ -59,7 +62,7 @@ export interface PlanWithInputs {
 
 interface PlanSources {
   readonly state: DesiredState;
-  readonly input: PredictionInput;
+  readonly input: PredictionInput & { readonly commits: EarlierCommits };
   readonly observed: ObservedFiles;
   readonly live: ObservedFiles;
   readonly repositoryStatus: RepositoryStatus;
@@ -124,7 +127,9 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   );
   const source = { blocks, warnings: [...warnings, ...damaged], head, scheduleMs: request.scheduleMs };
   const trust = trustChanges(base.side, { state, files: headFiles });
-  const answer = await planned(ports, { state, observedState, base, source: { ...source, trust } });
+  const main = { commit: repositoryStatus.head, files: headFiles };
+  const commits = earlierCommits(repository, main, null, ports.clock.now());
+  const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust } });
   return "refusal" in answer
     ? answer
     : { document: answer.document, made: { state, input: answer.input, observed, live, repositoryStatus } };
@@ -157,6 +162,7 @@ async function baseOf(
 interface PlanInputs {
   readonly state: DesiredState;
   readonly observedState: ObservedState;
+  readonly commits: EarlierCommits;
   readonly base: Base;
   readonly source: {
     readonly blocks: readonly PlanFinding[];
@@ -169,9 +175,9 @@ interface PlanInputs {
 
 async function planned(
   { repository, simulator, clock, open }: PlanPorts,
-  { state, observedState: before, base, source }: PlanInputs,
+  { state, observedState: before, commits, base, source }: PlanInputs,
 ): Promise<
-  | { readonly document: PlanDocument; readonly input: PredictionInput }
+  | { readonly document: PlanDocument; readonly input: PlanSources["input"] }
   | { readonly refusal: Refusal; readonly exitCode: number }
 > {
   const now = clock.now();
@@ -192,7 +198,7 @@ async function planned(
   const secrets = run === null ? null : await secretValues(state, run.secrets);
   if (secrets !== null && "kind" in secrets) return { refusal: secrets, exitCode: EXIT.refused };
   const live = run === null || secrets === null ? null : { run, secrets };
-  const input = { head, sources, observedState: known, simulator, now };
+  const input = { head, commits, sources, observedState: known, simulator, now };
   const { items: expected, asked } = await planItems(visits, input, live);
   const items = await withWorstCaseItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
   const document = assemblePlan({
@@ -205,6 +211,7 @@ async function planned(
     base: base.told,
     baseState: base.side?.state ?? null,
     items,
+    repairs: await predictRepairs(plan, input, commits),
     asked: live === null ? null : asked,
   });
   return { document, input };

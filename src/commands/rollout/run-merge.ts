@@ -8,6 +8,7 @@ import type { Notification } from "../../plan/rollout/notifications.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import { renderReconcile, type ShardedWaveSummary } from "../../render/run/reconcile.ts";
+import { earlierCommits } from "../earlier-commits.ts";
 import { reconcileJson, shardedWaveJson } from "../json/runs.ts";
 import type { MergedState } from "../merged-state.ts";
 import { howToReachMainHint } from "../next-step-to-main.ts";
@@ -83,6 +84,7 @@ export async function runMerge(
     actor,
     recorder,
     visits: new Visits({ state, secrets, observedState, now: run.clock.now() }),
+    commits: earlierCommits(ports.repository, merged, ports.signatures, run.clock.now()),
     budgetMs: options.budgetMs,
     options: { heal: state.fleet.drift.heal, respectsHours: options.isScheduled ?? false },
     marksReconciled: true,

@@ -2,10 +2,14 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Recheck } from "../../ports/recheck.ts";
+import type { SecretValues } from "../../resources/contract.ts";
+import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
 
 /** The inputs of an audit other than its nodes. */
 export interface AuditScope {
   readonly state: DesiredState;
+  readonly secrets: SecretValues;
+  readonly commits: EarlierCommits;
   /** The store of observed state, or null if there is none to read or write. */
   readonly store: ObservedStore | null;
   /**

@@ -15,6 +15,7 @@ import {
   workingCopy,
 } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
+import { repairAdvice } from "../../plan/deployed/repairs.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type UnreachableNode, unreachableNodes } from "../../plan/fleet/unreachable-nodes.ts";
@@ -25,6 +26,7 @@ import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
+import { auditDeployedVersions } from "../deployed/audit-deployed.ts";
 import { buildNodeReport, withMarkerIds } from "../node/node-report.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { observeFleet } from "../node/observe-fleet.ts";
@@ -45,6 +47,8 @@ export interface AuditResult extends AuditFindings {
   readonly verdicts: readonly RecheckedDownNode[];
   /** The status of each unit after the audit, in rollout order, as the board will show it. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
+  /** The commands that restore the deployed versions of waiting nodes. */
+  readonly repairHints: readonly string[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -68,7 +72,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
   const observations = await observeFleet(works, run);
   const outcomes: NodeOutcome[] = [];
   const reports: DriftReport[] = [];
-  const nodeReports = new Map<string, NodeReport>();
+  const newest = new Map<string, NodeReport>();
   for (const observation of observations) {
     if (observation.kind === "left") {
       outcomes.push(observation.outcome);
@@ -80,10 +84,13 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     outcomes.push(outcome);
     reports.push(driftReport(observed, run, { dryRun: true }));
     const newNodeReport = withMarkerIds(buildNodeReport(observed, run.secrets), observedState);
-    nodeReports.set(outcome.node, mergedReport(observedState.reports.get(outcome.node), newNodeReport));
+    newest.set(outcome.node, mergedReport(observedState.reports.get(outcome.node), newNodeReport));
   }
   assertSshKeyAccepted(outcomes);
-  const found = auditFindings(scope.state, observedState, nodeReports, run.clock.now());
+  const only = works[0]?.only ?? null;
+  const deployed = await auditDeployedVersions({ ...scope, observedState, only, reports: newest }, run);
+  const nodeReports = deployed.reports;
+  const found = auditFindings(scope.state, observedState, newest, run.clock.now(), deployed);
   const { findings, counts } = delayAlerts(
     found,
     observedState,
@@ -100,8 +107,12 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     states: statesAfter(observedState, doubts),
   };
   const { units } = currentPlan(scope.state, seen, run.clock.now());
+  const compared = withoutExcludedFindings({ reports, outcomes }, scope.state, run.clock.now());
+  const drifted = new Set(found.corrective.map(({ node }) => node));
   return {
-    ...withoutExcludedFindings({ reports, outcomes }, scope.state, run.clock.now()),
+    ...compared,
+    outcomes: compared.outcomes.map((one) => (drifted.has(one.node) ? { ...one, outcome: "drift" } : one)),
+    repairHints: units.flatMap((plan) => repairAdvice(plan)?.hint || []),
     ...findings,
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),
     verdicts,

@@ -2,10 +2,18 @@ import { addressOf } from "../../desired/node-address.ts";
 import { markerId } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { ownerOf, type UnitId } from "../../model/unit.ts";
+import { driftFromProof } from "../../observed/found-drift.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
+import {
+  isSecretChange,
+  itemKey,
+  type RecordedItem,
+  recordedItems,
+  unitOfItem,
+} from "../../observed/recorded-items.ts";
 import type { Secrets } from "../../ports/secrets.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { readReportedVersion } from "../../resources/upgrade/running-version.ts";
 import { extractVersion } from "../../resources/upgrade/version-text.ts";
@@ -62,4 +70,33 @@ function lacksSecret({ resources }: Assignment): boolean {
   return resources.some((resource) =>
     secretRefsOf(resource).some((reference) => resource.secrets?.valueOf(reference) === null),
   );
+}
+
+/**
+ * Keeps the recorded drift of units whose newest version waits, since a comparison with that version cannot tell whether
+ * the drift is still there. Only the results of health checks and the new values of secrets are replaced.
+ */
+export function withRecordedDrift(
+  newReport: NewReport,
+  observedState: Pick<ObservedState, "states" | "reports">,
+): NewReport {
+  const { report } = newReport;
+  const before = observedState.reports.get(report.node);
+  if (before === undefined || before.items.length === 0 || before.machine_id !== report.machine_id) return newReport;
+  let { digests, items } = report;
+  for (const marker of observedState.states.get(report.node)?.markers ?? []) {
+    const { unit, proved } = marker;
+    if (proved === null || (digests[unit] ?? proved.digest) === proved.digest) continue;
+    const drift = (driftFromProof(marker, before) ?? []).filter(({ resource }) => !isHealthCheck(resource));
+    if (drift.length === 0) continue;
+    const isVerifiedCheck = ({ resource }: RecordedItem): boolean =>
+      isHealthCheck(resource) && proved.resources.some(({ id }) => id === resource.id);
+    digests = { ...digests, [unit]: proved.digest };
+    items = [
+      ...items.filter((item) => unitOfItem(item) !== unit || isVerifiedCheck(item) || isSecretChange(item)),
+      ...drift,
+    ];
+    items = [...new Map(items.toReversed().map((item) => [itemKey(item), item])).values()];
+  }
+  return { ...newReport, report: { ...report, digests, items } };
 }

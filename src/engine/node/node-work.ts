@@ -103,7 +103,7 @@ export function nodeWork(
   isAsked: (one: Assignment) => boolean = () => true,
 ): NodeWork {
   const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
-  const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeTemplateScope(node) }));
+  const roles = everyRole.map((role) => bind(role, { secrets, scope: role.scope ?? nodeTemplateScope(node) }));
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const queries = roles.flatMap((role) =>
     role.resources.map(({ spec }) => resourceType(spec.type).queries(spec, secrets)),

@@ -2,9 +2,9 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
-import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
+import { wasRolledBack } from "../../plan/rollout/rolled-back-visits.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -138,24 +138,6 @@ export function validMarkers(node: string, observedState: ObservedState): Readon
     return proved !== null && wasRolledBack(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];
   });
   return new Map(valid.map((marker) => [marker.unit, marker]));
-}
-
-function wasRolledBack(node: string, { unit, result, run_id }: Marker, { rollouts }: ObservedState): boolean {
-  if (result !== "differs") return false;
-  const known =
-    rolledBack.get(rollouts) ?? new Set([...rollouts].flatMap(([id, events]) => visitsRolledBack(id, events)));
-  rolledBack.set(rollouts, known);
-  return known.has(`${unit} ${node} ${run_id}`);
-}
-
-/** Caches the rolled-back visits, so that the events are scanned once for all nodes. */
-const rolledBack = new WeakMap<ObservedState["rollouts"], ReadonlySet<string>>();
-
-function visitsRolledBack(id: string, events: readonly RolloutEvent[]): readonly string[] {
-  const unit = id.slice(0, id.lastIndexOf("@"));
-  return events.flatMap((event) =>
-    event.event === "node-failed" && event.outcome === "rolled-back" ? [`${unit} ${event.node} ${event.run_id}`] : [],
-  );
 }
 
 export function indexDesiredState(state: DesiredState): DeclaredState {

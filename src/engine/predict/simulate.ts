@@ -6,6 +6,7 @@ import type { SimulatedFaults } from "../../plan/document/simulated-faults.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SimulatedMachine } from "../../ports/simulator.ts";
+import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
 import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
 import { RunRecorder } from "../run/run-recorder.ts";
 import { Visits } from "../visit/visits.ts";
@@ -21,6 +22,7 @@ export interface SimulationInput extends PredictionInput {
   readonly observed: ObservedFiles;
   readonly live: ObservedFiles;
   readonly faults: SimulatedFaults;
+  readonly commits: EarlierCommits;
 }
 
 export interface Simulation {
@@ -80,7 +82,7 @@ async function oneRun(
   machines: ReadonlyMap<string, SimulatedMachine>,
   input: SimulationInput,
 ): Promise<SimulatedRun> {
-  const { state, commit, simulator, faults, now } = input;
+  const { state, commit, commits, simulator, faults, now } = input;
   const takeOver = runId === "run-1" ? null : "the simulated controller was killed";
   const lock = await store.lock({ holder: "simulation", runId, leaseMs: 600_000, takeOver });
   if (lock.kind === "refused") throw new Error(lock.message);
@@ -102,7 +104,7 @@ async function oneRun(
     now: run.clock.now(),
   });
   const rest = { budgetMs: null, marksReconciled: true, missingSecrets: new Set<string>() };
-  const request = { state, commit, actor: "simulation", recorder, visits, ...rest };
+  const request = { state, commit, commits, actor: "simulation", recorder, visits, ...rest };
   try {
     const result = await reconcile(request, run);
     await lock.lock.release();

@@ -18,6 +18,9 @@ export interface WavePlan extends Pick<UnitPlan, "unit" | "proved"> {
   readonly processes?: number;
 }
 
+/** The part of a unit's plan that is needed to log the start of its next wave. */
+export type StartingPlan = Pick<ReadyUnitPlan, "unit" | "next" | "rollout" | "proved" | "asked">;
+
 export interface AnnouncedWave {
   /** The wave's number, starting at 1. */
   readonly number: number;
@@ -28,7 +31,7 @@ export interface AnnouncedWave {
  * Logs the start of a wave, preceded by the list of waves if that is new. Returns null if the rollout must be started
  * by hand.
  */
-export async function announceWave(plan: ReadyUnitPlan, context: RolloutRun): Promise<AnnouncedWave | null> {
+export async function announceWave(plan: StartingPlan, context: RolloutRun): Promise<AnnouncedWave | null> {
   const { run, visited, recorder, stopCheck } = context;
   const { unit, next, rollout } = plan;
   const id = rolloutId(unit.id, unit.digest);
@@ -51,13 +54,13 @@ export async function announceWave(plan: ReadyUnitPlan, context: RolloutRun): Pr
 }
 
 /** Returns the nodes of a unit's next wave that this run selected. */
-export function nextWaveNodes({ asked, next }: ReadyUnitPlan): readonly string[] {
+export function nextWaveNodes({ asked, next }: StartingPlan): readonly string[] {
   const may = asked === null ? null : new Set(asked.attempt);
   return (next.waves[0] ?? []).filter((node) => may?.has(node) !== false);
 }
 
 /** Logs a new round of waves and returns the number of its first wave. */
-function formWaves({ unit, next }: ReadyUnitPlan, context: RolloutRun): 1 {
+function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
   const { commit, actor, state, overrides, reviews, recorder } = context;
   const { round, strategy, targets, waves, reasons, leftOut } = next;
   recorder.append(unit.id, unit.digest, {

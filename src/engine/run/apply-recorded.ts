@@ -8,6 +8,8 @@ import { planFleet } from "../../plan/fleet/planner.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import { downStatus } from "../../plan/status/down-verdict.ts";
 import type { SecretValues } from "../../resources/contract.ts";
+import { recordDeployedDrift } from "../deployed/audit-deployed.ts";
+import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
@@ -33,6 +35,7 @@ export interface RecordedApplyRequest {
   readonly actor: string;
   /** The recorder, opened while holding this run's lock. */
   readonly recorder: RunRecorder;
+  readonly commits: EarlierCommits;
 }
 
 export interface RecordedApply {
@@ -64,7 +67,7 @@ export async function applyRecorded(
   request: RecordedApplyRequest,
   run: RunContext,
 ): Promise<RecordedApply | RefusedApply> {
-  const { recorder, secrets, commit, actor, units } = request;
+  const { recorder, secrets, commit, commits, actor, units } = request;
   const state = withoutDownMarks(request.state, request.named);
   const missing = missingSecrets(state, secrets);
   const asked = new Set(request.nodes);
@@ -90,7 +93,8 @@ export async function applyRecorded(
   const down = request.nodes.filter((name) => isDown(name, state, recorder, run));
   const checkFirst = request.nodes.filter((name) => !down.includes(name));
   const before = await visits.check(checkFirst, run);
-  const turns = { visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
+  if (commit !== null) await recordDeployedDrift(before, { state, secrets, commits, units }, recorder, run);
+  const turns = { commits, visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
   const held = deferredUnits(asked, planWith(options));
   const after = checkFirst.map((name) => visits.latestCheck(name, run));
@@ -164,9 +168,14 @@ function outcomeOf(name: string, { result, before, held, down, state }: ApplySum
   const waits = behind.map(({ unit, why }) => `${unit} waits: ${why}`);
   const own = result.outcomes.filter(({ node }) => node === name);
   const saved = own.flatMap((one) => one.saved ?? []);
+  const repaired = result.repairs.flatMap(({ node, message }) => (node === name ? message : []));
   if (failed === undefined)
     return withSavedCopies(
-      { node: name, outcome: waits.length > 0 ? "not-converged" : "converged", message: waits.join("; ") },
+      {
+        node: name,
+        outcome: waits.length > 0 ? "not-converged" : "converged",
+        message: [...repaired, ...waits].join("; "),
+      },
       saved,
     );
   // The message of the failed unit already describes its own copies.

@@ -10,6 +10,9 @@ import { type ReconciledUnit, summarizeUnitAfterRun, unfinishedNodes } from "../
 import { groupRollbackSignals } from "../../plan/groups/groups.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
 import { type RolloutSummary, summarizeRollout } from "../../plan/rollout/summarize-rollout.ts";
+import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
+import { RepairQueue } from "../deployed/repair-queue.ts";
+import { runRepairWave } from "../deployed/repair-wave.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { shouldShardWave, startShardedWave, type WaveShardSet } from "../shards/sharded-wave.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
@@ -29,6 +32,8 @@ export interface ReconcileRequest {
   /** The recorder that this run opened while it held the fleet lock. */
   readonly recorder: RunRecorder;
   readonly visits: Visits;
+  /** Reads the versions that waiting nodes have. Without it, those nodes are not repaired. */
+  readonly commits?: EarlierCommits;
   /** The time limit of the run in milliseconds, or null for no limit. */
   readonly budgetMs: number | null;
   /**
@@ -70,6 +75,8 @@ export interface ReconcileResult {
   /** The waves and node states of each rollout that this run worked on. */
   readonly courses: readonly RolloutSummary[];
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
+  /** Those of the outcomes that come from restoring a deployed version. */
+  readonly repairs: readonly NodeOutcome[];
   readonly reports: readonly DriftReport[];
   /** Why the run ended early, or null if it finished. */
   readonly stopped: RunStopReason | null;
@@ -142,6 +149,7 @@ class Reconciliation {
     if (state.parcels.size > 0) this.#finishedParcels = finishedParcels(this.#plan());
     const before = recorder.revision;
     if (this.#marksReconciled) this.#markReconciled(reviews);
+    if (this.#marksReconciled && this.#isNewGeneration) recorder.allowRepairs();
     if (commit !== null) {
       const { units, ownerless } = this.#plan();
       for (const plan of units) endSupersededRollouts(plan, recorder);
@@ -154,10 +162,11 @@ class Reconciliation {
 
   /** Runs all due rollouts. The final push may fetch a signal that an operator sent during the last wave, and then the run continues. */
   async #applyEverythingDue(): Promise<void> {
+    const repairs = new RepairQueue(this.#request.options?.isExplicit ? [] : this.#plan().units);
     await this.#checkNodes([...new Set(this.#plan().units.flatMap(({ unread }) => unread))]);
     for (;;) {
       await this.#restoreDrained();
-      const isFinished = await this.#runRollouts();
+      const isFinished = await this.#runRollouts(repairs);
       const signalsBefore = this.#signalCount;
       await this.#recordEnd();
       if (!isFinished || this.#stopCheck.stop !== null || this.#signalCount === signalsBefore) return;
@@ -204,11 +213,11 @@ class Reconciliation {
   }
 
   /** Puts back the healthy nodes that an earlier run left out of service, except those that this run changes again. */
-  async #restoreDrained(): Promise<void> {
+  async #restoreDrained(only?: ReadonlySet<string>): Promise<void> {
     const { state, recorder } = this.#request;
     for (const { name: node } of state.nodes) {
       const marker = recorder.observedState.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
-      if (marker === undefined || !(await this.#stopCheck.mayContinue())) continue;
+      if (marker === undefined || only?.has(node) === false || !(await this.#stopCheck.mayContinue())) continue;
       if (this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptedWaves(plan).flat().includes(node)))
         continue;
       const message = await restoreDrainedNode(node, { ...this.#request, run: this.#run });
@@ -233,8 +242,9 @@ class Reconciliation {
   }
 
   /** Runs waves until nothing is due. Returns false if the run has to end while work remains. */
-  async #runRollouts(): Promise<boolean> {
+  async #runRollouts(repairs: RepairQueue): Promise<boolean> {
     const { state, commit, actor, visits, recorder, overrides = new Map(), reviews = [] } = this.#request;
+    const leftDrained = new Set<string>();
     const context = {
       state,
       commit,
@@ -248,25 +258,59 @@ class Reconciliation {
       canaries: new Map(),
       stopCheck: this.#stopCheck,
       run: this.#run,
+      staysDrained: (node: string, unit: string): boolean => {
+        const stays = repairs.hasInstall(this.#plan().units, node, unit);
+        if (stays) leftDrained.add(node);
+        return stays;
+      },
       onNode: (visit: FinishedVisit): void => void this.#visits.push(visit),
     };
     this.#announceNodes();
     for (;;) {
       const { units } = this.#plan();
-      // An unmerged group must not roll back rollouts of main.
-      const rolledBackGroups = commit === null ? [] : groupRollbackSignals(units);
-      for (const { unit, digest, event } of rolledBackGroups) {
-        recorder.append(unit, digest, event);
-        // A rollback visits the nodes a second time.
-        for (const { name } of state.nodes) this.#visited.delete(visitKey(unit, name));
-      }
-      if (rolledBackGroups.length > 0) continue;
+      if (this.#rollBackGroups(units)) continue;
+      const rolloutRun = { ...context, drains: context, signalCount: this.#signalCount };
+      const hasRepaired = await this.#repairNext(repairs, units, rolloutRun);
+      if (hasRepaired && this.#stopCheck.stop !== null) return false;
+      if (hasRepaired) continue;
       const plans = this.#selectNextPlans(units);
-      if (plans.length === 0) return true;
-      const end = await this.#applyPlans(plans, { ...context, drains: context, signalCount: this.#signalCount });
+      if (plans.length === 0) break;
+      const end = await this.#applyPlans(plans, rolloutRun);
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
       if (end === "unreachable") for (const plan of plans) await this.#skipUnreachableCandidates(plan);
     }
+    await this.#restoreDrained(leftDrained);
+    return true;
+  }
+
+  /** Logs the rollbacks that failed upgrade groups call for. Returns whether there were any. */
+  #rollBackGroups(units: readonly UnitPlan[]): boolean {
+    const { state, commit, recorder } = this.#request;
+    // An unmerged group must not roll back rollouts of main.
+    const signals = commit === null ? [] : groupRollbackSignals(units);
+    for (const { unit, digest, event } of signals) {
+      recorder.append(unit, digest, event);
+      // A rollback visits the nodes a second time.
+      for (const { name } of state.nodes) this.#visited.delete(visitKey(unit, name));
+    }
+    return signals.length > 0;
+  }
+
+  /** Runs the next wave of repairs. Returns false if none is due before the next rollout. */
+  async #repairNext(repairs: RepairQueue, units: readonly UnitPlan[], context: RolloutRun): Promise<boolean> {
+    const { commits, options } = this.#request;
+    const plan = repairs.next(units);
+    if (plan === undefined || commits === undefined) return false;
+    // Units that were not selected also have to be compared at their deployed versions.
+    const all =
+      options?.units === undefined
+        ? units
+        : planFleet(context.state, context.recorder.observedState, this.#run.clock.now()).units;
+    const others = all.filter(({ unit }) => unit.id !== plan.unit.id);
+    const nodes = await runRepairWave(plan, [plan, ...others], commits, context);
+    repairs.finish(plan, nodes);
+    await this.#checkNodes(nodes);
+    return true;
   }
 
   async #applyPlans(
@@ -375,6 +419,7 @@ class Reconciliation {
         rollout !== null && this.#startedUnits.has(unit.id) ? [summarizeRollout(rollout)] : [],
       ),
       outcomes: this.#visits.map(({ unit, outcome }) => ({ unit, ...outcome })),
+      repairs: this.#visits.flatMap(({ isRepair, outcome }) => (isRepair ? outcome : [])),
       reports: this.#visits.flatMap(({ reports }) => reports),
       stopped: this.#stopCheck.stop,
       unfinished: plan.units.flatMap(unfinishedNodes),

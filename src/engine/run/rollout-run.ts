@@ -20,6 +20,8 @@ export interface RolloutRun {
   readonly drains?: DrainContext;
   readonly stopCheck: StopCheck;
   readonly run: RunContext;
+  /** Returns whether a drained node stays out of service after this unit, because the run has more to install on it. */
+  readonly staysDrained?: (node: string, unit: string) => boolean;
   /** The gate overrides, keyed by unit. */
   readonly overrides: ReadonlyMap<string, PreRolloutOverride>;
   /** The pull requests that were merged since the previous run. */
@@ -60,4 +62,6 @@ export interface FinishedVisit {
   readonly unit: string;
   readonly outcome: NodeOutcome;
   readonly reports: readonly DriftReport[];
+  /** Set if the visit restored the node's deployed version instead of applying the newest. */
+  readonly isRepair?: true;
 }

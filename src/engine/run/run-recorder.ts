@@ -36,7 +36,7 @@ import type {
 } from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { withRedactedText } from "../node/masked.ts";
-import { withMarkerIds } from "../node/node-report.ts";
+import { withMarkerIds, withRecordedDrift } from "../node/node-report.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 
 /** The identity and settings of the run that a recorder writes for. */
@@ -167,7 +167,7 @@ export class RunRecorder {
 
   /** Records the report of a node that was just read. */
   report(node: string, newReport: NewReport): void {
-    const held = withMarkerIds(newReport, this.#known);
+    const held = withMarkerIds(withRecordedDrift(newReport, this.#known), this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();
     const seen = mergedReport(reports.get(node), held);
@@ -201,6 +201,11 @@ export class RunRecorder {
   /** Records the commit that is being reconciled. Called when a run starts. */
   reconciled(reconciled: ReconciledRevision): void {
     this.#change({ kind: "reconciled", reconciled });
+  }
+
+  /** Records that runs may repair deployed versions by themselves from now on. */
+  allowRepairs(): void {
+    if (this.#known.allowsRepairs !== true) this.#change({ kind: "repairs-allowed" });
   }
 
   /** Returns the nodes whose visits have finished but are not yet stored in git. */

@@ -186,7 +186,8 @@ export class RunningWave {
       return;
     }
     this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
-    const message = drains && marker?.drained ? await restoreDrainedNode(node, drains) : null;
+    const isRestored = marker?.drained !== undefined && this.#context.staysDrained?.(node, this.unit.id) !== true;
+    const message = drains && isRestored ? await restoreDrainedNode(node, drains) : null;
     if (message === null) return;
     // The wave stops, because every further node would stay out of service too.
     this.isHeld = true;

@@ -4,6 +4,7 @@ import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts"
 import { type Step, stepName } from "../../model/node/node-operation.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { itemName } from "../../model/node/resource-name.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
@@ -15,6 +16,7 @@ import {
   isBlockingError,
 } from "../../plan/drift/requirements.ts";
 import { actionableEntries } from "../../plan/drift/steps.ts";
+import { WITHHELD } from "../../plan/drift/withheld.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -102,9 +104,19 @@ export function outcomeWithoutSteps(read: ObservedNode, { secrets }: Pick<RunCon
 
 /** Returns warnings about a node, for inclusion in its outcome message. */
 export function describeNodeWarnings(observed: ObservedNode): string {
-  return [describeRejectedEntries(observed), describeAdoption(observed), stillUnhealthy(observed)]
+  return [
+    describeRejectedEntries(observed),
+    describeAdoption(observed),
+    stillUnhealthy(observed),
+    describeWithheld(observed),
+  ]
     .filter((words) => words !== "")
     .join("; ");
+}
+
+function describeWithheld({ entries }: ObservedNode): string {
+  const names = entries.flatMap(({ finding, item }) => (finding.reasons.includes(WITHHELD) ? itemName(item) : []));
+  return names.length === 0 ? "" : `not restored, because the waiting change replaces it: ${abbreviateList(names)}`;
 }
 
 function stillUnhealthy({ entries, work }: ObservedNode): string {

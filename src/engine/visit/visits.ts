@@ -101,7 +101,7 @@ type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">>;
 export class Visits {
   readonly skippedCommands = new SkippedCommands();
   readonly #state: DesiredState;
-  readonly #secrets: SecretValues;
+  readonly secrets: SecretValues;
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #machines: MachineIdIndex;
   readonly #loginTracker = new LoginTracker();
@@ -124,8 +124,18 @@ export class Visits {
     this.#statesBefore = new Map(observedState.states);
     this.#state = state;
     this.#nodes = new Map(state.nodes.map((node) => [node.name, node]));
-    this.#secrets = secrets;
+    this.secrets = secrets;
     this.#machines = new MachineIdIndex(state, observedState);
+  }
+
+  /** Returns separate visits for the same run, in which nodes have other versions of their units. */
+  forState(state: DesiredState, secrets: SecretValues, observedState: VisitsOptions["observedState"]): Visits {
+    return new Visits({ state, secrets, observedState, now: this.#now });
+  }
+
+  /** Discards the latest checks of nodes that something else has changed since. */
+  forgetChecks(names: readonly string[]): void {
+    for (const name of names) this.#checks.delete(name);
   }
 
   /** Checks nodes in parallel, each in one round trip. A node that was checked a moment ago is not contacted again. */
@@ -448,7 +458,7 @@ export class Visits {
       const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
       return proved?.digest !== one.digest || isWithinRecheckPeriod(one, proved.at, this.#now);
     };
-    const work = nodeWork(this.#state, node, only, this.#secrets, isAsked);
+    const work = nodeWork(this.#state, node, only, this.secrets, isAsked);
     const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS] }]);
     return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
   }

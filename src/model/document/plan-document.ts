@@ -234,6 +234,8 @@ const plannedUnit = z.strictObject({
       }),
     )
     .optional(),
+  /** The earlier versions that are restored on nodes for which this one waits. Absent if there are none. */
+  repairs: z.array(z.strictObject({ unit: unitIdSchema, commit: commitId, groups: z.array(group) })).optional(),
   /** Nodes without a current observation, where any resource of the unit may be corrected. */
   rechecked: z.array(z.string()).optional(),
   duration: z.strictObject({

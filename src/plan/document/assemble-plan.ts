@@ -36,6 +36,7 @@ export interface PlanSource {
   readonly head: PlanDocument["head"];
   /** The changes that the next run will make, keyed by unit and then by node. */
   readonly items: ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
+  readonly repairs?: UnitContext["repairs"];
   /** The time (RFC 3339) at which each node answered a live read, or null if the plan is not live. */
   readonly asked: ReadonlyMap<string, string> | null;
   readonly blocks: readonly PlanFinding[];
@@ -130,7 +131,8 @@ export function blockedPlan(
  * Returns whether a unit appears in the plan. An observe-only unit appears if it changed, so that reviewers see that it
  * will not be applied.
  */
-function isShown({ unit, next }: UnitPlan, base: DesiredState | null): boolean {
+function isShown({ unit, next, repairs }: UnitPlan, base: DesiredState | null): boolean {
+  if (repairs.length > 0) return true;
   if (next.kind === "nothing" || unit.targets.length === 0) return false;
   if (next.kind !== "observe") return true;
   return base !== null && declarationOf(unit.id, base)?.digest !== unit.digest;
@@ -152,6 +154,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     healthy: plans.length === 0 ? new Map() : healthyByClass(source, nodes),
     versionBefore: (plan) => versionBefore(plan, source),
     items: source.items,
+    repairs: source.repairs ?? new Map(),
     availability: new Availability(source.state, source.observedState),
     nodeDurations: nodeDurations(source.observedState),
     scheduleMs: source.scheduleMs,

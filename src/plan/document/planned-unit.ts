@@ -10,6 +10,7 @@ import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../m
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
+import { describeVersion, type VerifiedVersion } from "../deployed/deployed-version.ts";
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
@@ -22,6 +23,13 @@ import { withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
 
+/** The predicted changes that restore one deployed version, keyed by node. */
+export interface PredictedRepair {
+  readonly unit: Unit;
+  readonly version: VerifiedVersion;
+  readonly items: ReadonlyMap<string, readonly PlannedItem[]>;
+}
+
 /** The context shared by all units of one plan. */
 export interface UnitContext {
   readonly state: DesiredState;
@@ -33,6 +41,8 @@ export interface UnitContext {
   readonly versionBefore: (plan: UnitPlan) => number | null;
   /** The planned items, keyed by unit and then by node. */
   readonly items: ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
+  /** The repairs of earlier versions, keyed by the unit that waits. */
+  readonly repairs: ReadonlyMap<string, readonly PredictedRepair[]>;
   readonly nodeDurations: ReadonlyMap<string, number>;
   /** The interval between scheduled runs in milliseconds, or null if unknown. */
   readonly scheduleMs: number | null;
@@ -57,6 +67,12 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
   const rechecked = plan.uncompared.filter((node) => attempted.has(node));
   const shared = context.shared.get(unit.id) ?? null;
   const isBeside = (id: string) => shared !== null && context.shared.get(id) === shared;
+  const repairs = (context.repairs.get(unit.id) ?? []).map((repair) => ({
+    version: repair.version,
+    groups: groupsOf(repair, new Set(repair.items.keys()), repair.items).map((group) =>
+      withDrainItems(group, repair.unit, context.availability),
+    ),
+  }));
   return {
     unit: unit.id,
     kind: unit.kind,
@@ -84,8 +100,12 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ? {}
       : { stages: plan.stages.map(({ name, nodes, state, detail }) => ({ name, nodes: [...nodes], state, detail })) }),
     ...(rechecked.length === 0 ? {} : { rechecked }),
+    ...(repairs.length > 0 && {
+      repairs: repairs.map(({ version, groups }) => ({ unit: version.unit, commit: version.proof.commit, groups })),
+    }),
     notes: [
       ...adoptionNotes(unit.id, context.state, context.observedState),
+      ...repairs.flatMap(({ version, groups }) => groups.map((group) => repairNote(version, group))),
       ...(rechecked.length === 0
         ? []
         : [
@@ -109,6 +129,13 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     conflicts: [],
   };
 }
+
+function repairNote(version: VerifiedVersion, { nodes, items }: PlannedGroup): string {
+  const changed = items.flatMap(({ resource, verb }) => (verb === "noop" ? [] : resource));
+  return `while this change waits, ${describeVersion(version)} is restored on ${abbreviateList(nodes)}: ${abbreviateList(changed, MAX_REPAIRED)}`;
+}
+
+const MAX_REPAIRED = 10;
 
 function stageNote({ name, nodes, detail }: UnitStage): string {
   return nodes.length === 0
@@ -149,7 +176,7 @@ function countItems(groups: readonly PlannedGroup[]): PlanCounts {
 
 /** Groups nodes of the same class that have identical items, largest group first. */
 function groupsOf(
-  { unit }: UnitPlan,
+  { unit }: Pick<UnitPlan, "unit">,
   attempted: ReadonlySet<string>,
   itemsOf: ReadonlyMap<string, readonly PlannedItem[]>,
 ): PlannedGroup[] {

@@ -10,6 +10,7 @@ import type { ApplicableUnit } from "../../units/contract.ts";
 import { driftItem } from "./drift-item.ts";
 import { lazyResourceNeeds, refuseRemovalIfInUse } from "./resource-needs.ts";
 import { withSecretHistory } from "./secret-history.ts";
+import { withheldFromRepair } from "./withheld.ts";
 
 /** One resource that differs from its declaration, with the finding to act on and the item to report. */
 export interface DriftEntry {
@@ -85,13 +86,14 @@ export function compareNode(
         needs,
         siblings: role.resources,
       };
-      const finding =
+      const found =
         missingSecretFinding(resource) ??
         withSecretHistory(
           refuseRemovalIfInUse(type.compare(resource, facts, context), resource, facts, context),
           resource,
           facts,
         );
+      const finding = withheldFromRepair(found, resource, role);
       if (finding === null) continue;
       const observed = type.observe(resource, facts);
       entries.push({

@@ -6,7 +6,7 @@ import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { describeStoppedRollout } from "../status/rollout-cause.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
-import { currentPlan, unitStatus } from "./unit-status.ts";
+import { currentPlan, rolloutStatus, unitStatus } from "./unit-status.ts";
 import { unreachableNodes } from "./unreachable-nodes.ts";
 
 /** Builds the board: the current state of every unit on each of its target nodes. */
@@ -53,6 +53,7 @@ function unitOf(plan: UnitPlan): BoardUnit {
   const pending = only(cells, "pending");
   const grade = (wanted: string): number => applied.filter((cell) => cell.grade === wanted).length;
   const { standing, detail, hint } = unitStatus(plan);
+  const why = plan.deployed.length === 0 ? detail : rolloutStatus(plan).detail;
   const waves = new Map(
     next.kind === "start" ? next.waves.flatMap((names, at) => names.map((name) => [name, at])) : [],
   );
@@ -69,7 +70,7 @@ function unitOf(plan: UnitPlan): BoardUnit {
     applied: applied.map(({ node }) => node),
     claimed: claimed.map(({ node }) => node),
     pending: pending.map((cell) =>
-      pendingOf(behindGate(cell, next), { next, rollout: plan.held ?? rollout }, detail, waves.get(cell.node)),
+      pendingOf(behindGate(cell, next), { next, rollout: plan.held ?? rollout }, why, waves.get(cell.node)),
     ),
     not_for_me: only(cells, "not-for-me").map(({ node, reason, by }) => ({ node, reason, by })),
     grades: { transition: grade("transition"), "already-true": grade("already-true") },

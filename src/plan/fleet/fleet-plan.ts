@@ -1,6 +1,7 @@
 import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { GateOverride, Unit } from "../../units/contract.ts";
+import type { DeployedVersion } from "../deployed/deployed-version.ts";
 import type { HeldRollout } from "../rollout/holder.ts";
 import type { Rollout, RolloutState } from "../rollout/rollout.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -82,6 +83,10 @@ export interface UnitPlan {
   readonly uncompared: readonly string[];
   /** Which of the selected nodes may be attempted, or null if the run is not limited to certain nodes. */
   readonly asked: SelectedNodesPlan | null;
+  /** What has been released to the targets that lack the newest version. */
+  readonly deployed: readonly DeployedVersion[];
+  /** Those of them that the run restores or installs. */
+  readonly repairs: readonly DeployedVersion[];
   /** The rollouts of other versions that this one replaces. */
   readonly supersedes: readonly { readonly id: string; readonly state: RolloutState }[];
 }

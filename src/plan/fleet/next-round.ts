@@ -13,7 +13,7 @@ import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
 /** The inputs for deciding what happens next with one unit. `cells` has the state of each target. */
-export interface NextRoundInput extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved"> {
+export interface NextRoundInput extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved" | "deployed"> {
   /** The due targets that no other unit or missing secret blocks. */
   readonly due: readonly DueTarget[];
   readonly leftOut: readonly LeftOutTarget[];
@@ -23,6 +23,8 @@ export interface NextRoundInput extends Pick<UnitPlan, "unit" | "cells" | "rollo
   readonly visited: ReadonlySet<string>;
   /** When a scheduled run may start more nodes, or null if it may now. */
   readonly opens: string | null;
+  /** Whether a parcel that a stage already has may be repeated there without passing the stages again. */
+  readonly restoresParcels?: boolean;
   /** Whether to use a single wave, as when an operator applies unmerged changes. */
   readonly atOnce: boolean;
   /** Returns the commands that help after these nodes failed, best first. */

@@ -5,6 +5,8 @@ import { type ObservedState, withCurrentNodeNames } from "../../observed/observe
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
+import { deployedVersions } from "../deployed/deployed-version.ts";
+import { dueRepairs, withConditions } from "../deployed/repairs.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { findPausedOrCancelledRollout } from "../rollout/holder.ts";
@@ -84,6 +86,10 @@ export function planFleet(
     order: new RoleOrder(staging.stageOf),
     staging,
     availability: new Availability(state, observedState),
+    repairsByItself:
+      observedState.allowsRepairs === true ||
+      options.isNewGeneration === true ||
+      observedState.reconciled?.generation !== state.fleet.generation,
     missingSecrets: options.missingSecrets ?? new Set(observedState.reconciled?.missing_secrets),
   };
   const planned = units.map((unit) => planUnit(unit, context));
@@ -92,8 +98,16 @@ export function planFleet(
   return {
     generation: state.fleet.generation,
     ownerless: wanted === undefined ? undeclaredRollouts(units, context.rollouts) : [],
-    units: wanted === undefined ? plans : plans.filter(({ unit }) => wanted.has(unit.id)),
+    units: wanted === undefined ? plans : plans.flatMap((plan) => selectedPart(plan, wanted)),
   };
+}
+
+/** Selecting an earlier upgrade selects its repairs, but not the newer upgrade that waits. */
+function selectedPart(plan: UnitPlan, wanted: ReadonlySet<string>): readonly UnitPlan[] {
+  if (wanted.has(plan.unit.id)) return [plan];
+  if (!plan.deployed.some(({ unit }) => wanted.has(unit))) return [];
+  const repairs = plan.repairs.filter(({ unit }) => wanted.has(unit));
+  return [{ ...plan, repairs, cells: [], unread: [], asked: null, next: { kind: "nothing" } }];
 }
 
 interface Context
@@ -120,6 +134,8 @@ interface Context
   /** The ids of the units that other units require. */
   readonly required: ReadonlySet<string>;
   readonly missingSecrets: ReadonlySet<string>;
+  /** Whether runs may restore what was released to a node without an explicit `apply`. */
+  readonly repairsByItself: boolean;
 }
 
 function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = new Map()): UnitPlan {
@@ -151,6 +167,11 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
   );
   const due = waiting.size === 0 ? all : all.filter(({ candidate }) => !waiting.has(candidate.node));
   const proved = provedOn(unit, { cells, proofs });
+  const deployed = deployedVersions(
+    { unit, cells, proofs },
+    { ...context, stageOf: context.staging.stageOf, withdrawn: context.state.fleet.withdrawn },
+  );
+  const opens = options.respectsHours === true ? nextOpeningTime(unit, context.now) : null;
   const {
     next: alone,
     stages,
@@ -167,7 +188,9 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
       leftOut: cells.flatMap((cell) => excludedTarget(cell) ?? []),
       visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
       atOnce: options.atOnce === true,
-      opens: options.respectsHours === true ? nextOpeningTime(unit, context.now) : null,
+      opens,
+      deployed,
+      restoresParcels: context.repairsByItself || options.isExplicit === true,
       remedies: (failed) => suggestRemedies(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
     },
     all,
@@ -176,6 +199,10 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
   );
   const next = applyGroupOrder(unit, afterWaiting(unit, waiting, stoppedBy(damage, alone, rollout)), context);
   const asked = options.nodes === undefined ? null : planSelectedNodes(next, options.nodes, due);
+  // A machine is not set up without the secrets that its unit needs.
+  const restorable = damage === null ? deployed.filter(({ isInstall }) => !isInstall || missing.length === 0) : [];
+  const repairs = repairsOf({ unit, held, next, deployed: restorable }, opens !== null, context);
+  const repaired = repairs.map(({ node }) => node);
   const moved = unit.repeats ? [] : unit.targets.filter((_, index) => needsCheck(proofs[index]));
   const unread = new Set([
     ...unreadOn(unit, cells, context),
@@ -184,6 +211,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
     // Read the peers first, because an availability budget needs current health data.
     ...(next.kind === "start" ? context.availability.peers(unit, next.waves.flat()) : []),
     ...(next.kind === "waiting" && next.stage === undefined ? context.availability.peers(unit, next.nodes) : []),
+    ...context.availability.peers(unit, repaired),
     ...moved.map(({ node }) => node),
   ]);
   const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
@@ -191,12 +219,16 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
   if (context.required.has(unit.id)) {
     blocked.add(
       unit.id,
-      unit.enforced ? neverAppliedOn(unit, { cells, proofs }, coming, context) : differingOn(unit, context),
+      unit.enforced
+        ? neverAppliedOn(unit, { cells, proofs }, new Set([...coming, ...repaired]), context)
+        : differingOn(unit, context),
     );
   }
   return {
     unit,
-    cells,
+    cells: withConditions(cells, deployed),
+    deployed,
+    repairs,
     rollout,
     open,
     held,
@@ -211,6 +243,29 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
       .map(({ node }) => node),
     supersedes: supersededRollouts(unit, own, rollout),
   };
+}
+
+function repairsOf(
+  { unit, held, next, deployed }: Pick<UnitPlan, "unit" | "held" | "next" | "deployed">,
+  isOutOfHours: boolean,
+  context: Context,
+): UnitPlan["repairs"] {
+  if (deployed.length === 0) return [];
+  const attempted = new Set(next.kind === "start" ? next.waves.flat() : []);
+  return dueRepairs(deployed, {
+    unit,
+    held,
+    options: context.options,
+    isAutomatic: context.repairsByItself,
+    isOutOfHours,
+    isWaiting: (node) => !attempted.has(node) && mayRepair(unit, node, context),
+  });
+}
+
+function mayRepair(unit: Unit, node: string, { facts, blocked, options, current }: Context): boolean {
+  const { down = true, unreachable = false } = facts.get(node) ?? {};
+  if (down || (unreachable && options.assumesStillUnreachable === true)) return false;
+  return blocked.before(node, unit.requires).length === 0 && current.get(unit.id)?.skipped.has(node) !== true;
 }
 
 /**

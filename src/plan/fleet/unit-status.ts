@@ -4,6 +4,7 @@ import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { repairAdvice } from "../deployed/repairs.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { missingSecretsText } from "../status/missing-secrets.ts";
 import type { FleetPlan, NextUnitAction, UnitPlan, UnitStage } from "./fleet-plan.ts";
@@ -33,7 +34,22 @@ export function currentPlan(state: DesiredState, observedState: ObservedState, n
 }
 
 /** Returns the status of a unit from a {@link currentPlan}. */
-export function unitStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells" | "next">): UnitStatus {
+export function unitStatus(
+  plan: Pick<UnitPlan, "unit" | "cells" | "next" | "held" | "deployed" | "repairs">,
+): UnitStatus {
+  const status = rolloutStatus(plan);
+  const repair = repairAdvice(plan);
+  if (repair === null) return status;
+  return {
+    standing: repair.hasFailed && plan.next.kind !== "stopped" ? "failed" : status.standing,
+    detail: [status.detail, repair.detail].filter(Boolean).join("; "),
+    // What stopped a rollout matters to more nodes than one repair does.
+    hint: plan.next.kind === "stopped" ? status.hint : repair.hint || status.hint,
+  };
+}
+
+/** Returns the status of the newest version alone. */
+export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells" | "next">): UnitStatus {
   if (!unit.enforced) return { standing: "observed", detail: "", hint: "" };
   switch (next.kind) {
     case "start":

@@ -73,7 +73,7 @@ const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] 
  * and new nodes that get what their stage already runs.
  */
 function exemptions(
-  { unit, cells }: NextRoundInput,
+  { unit, cells, rollout, deployed, restoresParcels }: NextRoundInput,
   due: readonly DueTarget[],
   isOwn: (target: UnitTarget) => boolean,
 ): ReadonlySet<string> {
@@ -83,10 +83,17 @@ function exemptions(
       .filter((target, index) => isOwn(target) && cells[index]?.state === "applied")
       .map(({ cohort }) => cohort),
   );
-  const isExempt = ({ because, candidate }: DueTarget): boolean =>
+  const isRunning = ({ because, candidate }: DueTarget): boolean =>
+    because === "heal" || (because === "joined" && running.has(cohorts.get(candidate.node)));
+  const outdated = new Set(deployed.map(({ node }) => node));
+  const isCompleted = due.every(({ candidate }) => !outdated.has(candidate.node));
+  // Only upgrades gain targets after their registration, and a node that the rollout has listed is not one of those.
+  const isNew = ({ because, candidate }: DueTarget): boolean =>
+    because === "heal" || (unit.reversible && isCompleted && rollout?.nodes.has(candidate.node) !== true);
+  const isExempt = (one: DueTarget): boolean =>
     unit.repeats
-      ? because === "heal" || (because === "joined" && running.has(cohorts.get(candidate.node)))
-      : because === "leaving";
+      ? isRunning(one)
+      : one.because === "leaving" || (restoresParcels === true && isRunning(one) && isNew(one));
   return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
 }
 

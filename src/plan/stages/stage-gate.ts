@@ -166,8 +166,12 @@ function promotionOf(
   );
   if (last === undefined) return undefined;
   const markers = waiting.map((node) => markerOf(unit, node, observedState));
-  if (markers.some((marker) => marker?.result === "converged" && Date.parse(marker.at) > Date.parse(last.at)))
-    return undefined;
+  const hasChanged = (marker: Marker | undefined): boolean =>
+    marker?.result === "converged" &&
+    Date.parse(marker.at) > Date.parse(last.at) &&
+    // A repair of an earlier version leaves the approved change as it was.
+    (marker.proved?.unit_digest === unit.digest || Date.parse(marker.proved?.at ?? "") > Date.parse(last.at));
+  if (markers.some(hasChanged)) return undefined;
   if (last.version === version) return last;
   // A node that has released the unit is no target any more, which must not void the promotion of the others.
   return waiting.every(

@@ -1,8 +1,10 @@
 import type { DesiredState, IgnoredDrift, Node } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { UnitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { isSecretChange, unitOfItem } from "../../observed/recorded-items.ts";
+import { isSecretChange, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import {
@@ -14,7 +16,23 @@ import {
 } from "./excluded-findings.ts";
 import { driftIgnoreMatcher, isExpiredIgnore } from "./ignored-drift.ts";
 
+/** A part of a deployed version that an audit could not compare. */
+export interface UncheckedResource {
+  readonly node: string;
+  readonly unit: string;
+  /** The resource's name, or null for the whole unit. */
+  readonly resource: string | null;
+  readonly why: string;
+}
+
+/** How the nodes that wait for a change differ from their deployed versions. */
+export interface DeployedComparison {
+  readonly drift: readonly NodeFinding[];
+  readonly unchecked: readonly UncheckedResource[];
+}
+
 export interface AuditFindings {
+  readonly unchecked: readonly UncheckedResource[];
   /** True drift: the node was verified at this version and has changed since. */
   readonly corrective: readonly NodeFinding[];
   /** Differences caused by a change of desired state that has not been rolled out to the node yet. */
@@ -32,27 +50,38 @@ export function auditFindings(
   observedState: ObservedState,
   reports: ReadonlyMap<string, NodeReport>,
   now: Date,
+  deployed: DeployedComparison = { drift: [], unchecked: [] },
 ): AuditFindings {
   const expiredIgnores = state.fleet.drift.ignore.filter((entry) => isExpiredIgnore(entry, now));
   const rules = { state, ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now) };
   const corrective: NodeFinding[] = [];
   const intentional: NodeFinding[] = [];
   const aside: ExcludedFinding[] = [];
+  const driftByNode = groupBy(deployed.drift, ({ node }) => node);
   let compared = 0;
   for (const node of state.nodes) {
     const report = reports.get(node.name);
     if (report === undefined) continue;
     compared += Object.keys(report.digests).filter((unit) => isAsked(unit, node, state)).length;
-    const own = report.items.filter((item) => item.severity !== "warn" && !isOver(unitOfItem(item), node, state));
-    for (const item of own) {
-      const finding = { node: node.name, unit: unitOfItem(item), item };
+    const drifted = driftByNode.get(node.name) ?? [];
+    const known = new Set(drifted.map(({ item }) => differenceKey(item)));
+    const others = report.items
+      .filter((item) => item.severity !== "warn" && !isOver(unitOfItem(item), node, state))
+      .filter((item) => known.size === 0 || !known.has(differenceKey(item)))
+      .map((item) => ({ node: node.name, unit: unitOfItem(item), item }));
+    for (const [index, finding] of [...drifted, ...others].entries()) {
       const set = findExclusion(finding, node, rules);
       if (set !== null) aside.push({ ...finding, ...set });
-      else if (isProvedLost(finding, observedState, report)) corrective.push(finding);
+      else if (index < drifted.length || isProvedLost(finding, observedState, report)) corrective.push(finding);
       else intentional.push(finding);
     }
   }
-  return { corrective, intentional, aside, expiredIgnores, compared };
+  return { corrective, intentional, aside, expiredIgnores, compared, unchecked: deployed.unchecked };
+}
+
+/** Returns a key that is equal for a difference that both the deployed and the waiting version show. */
+export function differenceKey({ role, resource, declared, action_to_apply: { verb, params } }: RecordedItem): string {
+  return stableJson([role, resource, declared, verb, params?.sha256]);
 }
 
 /** Returns whether a parcel no longer applies to a node because it was withdrawn or superseded. */

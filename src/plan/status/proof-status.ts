@@ -152,8 +152,10 @@ export function comparedItems(
 ): readonly RecordedItem[] | null {
   const report = observedState.reports.get(node.name);
   if (report?.digests[unit] !== digest) return null;
+  // A repair reports the new value of a secret only as a warning, but that value is still due.
   return report.items.filter(
-    (item) => isDrift(item) && unitOfItem(item) === unit && ignores(node.name, item) === undefined,
+    (item) =>
+      (isDrift(item) || isSecretChange(item)) && unitOfItem(item) === unit && ignores(node.name, item) === undefined,
   );
 }
 

@@ -28,6 +28,7 @@ export interface AuditView extends AuditFindings {
   readonly unreachable: readonly UnreachableNode[];
   readonly verdicts: readonly VerdictView[];
   readonly units: readonly { readonly unit: string; readonly hint: string }[];
+  readonly repairHints: readonly string[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
   readonly hadObservedState: boolean;
   readonly recorded:
@@ -64,6 +65,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       paint,
     ),
     ...(view.aside.length === 0 ? [] : [[...excludedFindingLines(view.aside, paint), ""]]),
+    section(paint.yellow("not compared with the released version"), view.unchecked, uncheckedRow, paint),
     section(paint.yellow("secrets not compared (missing in this run)"), view.reports.flatMap(secretless), same, paint),
     section(
       paint.yellow("logins that differ from the repository"),
@@ -122,6 +124,10 @@ function secretless({ host, items }: AuditView["reports"][number]): string[][] {
 
 const same = (row: readonly string[]): readonly string[] => row;
 
+function uncheckedRow({ node, unit, resource, why }: AuditView["unchecked"][number]): string[] {
+  return [node, unit, escapeUnprintable(resource === null ? why : `${resource}: ${why}`)];
+}
+
 function unreachableRow(unreachable: UnreachableNode): string[] {
   return [
     unreachable.node,
@@ -177,11 +183,12 @@ export function nextCommands({
   unreachable,
   verdicts,
   toMain,
-}: Pick<AuditView, "units" | "unreachable" | "verdicts" | "toMain">): string[] {
+  repairHints,
+}: Pick<AuditView, "units" | "repairHints" | "unreachable" | "verdicts" | "toMain">): string[] {
   // Unmerged changes come first, because every other command acts on main.
   if (toMain !== null) return [toMain];
   const commands = [...units, ...unreachable, ...verdicts].flatMap(({ hint }) => (hint === "" ? [] : [hint]));
-  return [...new Set(commands)].slice(0, MAX_COMMANDS);
+  return [...new Set([...repairHints, ...commands])].slice(0, MAX_COMMANDS);
 }
 
 const MAX_COMMANDS = 5;

@@ -132,6 +132,12 @@ export const user: ResourceType<UserSpec> = {
     ...groups.map((group) => `group ${group}`),
     ...authorized_keys,
   ],
+  withGrants: (spec, grants) => ({
+    ...spec,
+    group: grants.has(`${PRIMARY_GROUP}${spec.group}`) ? spec.group : undefined,
+    groups: spec.groups?.filter((group) => grants.has(`group ${group}`)),
+    authorized_keys: spec.authorized_keys?.filter((key) => grants.has(key)),
+  }),
   revokes: ({ state, group, groups, append, authorized_keys }, grant) => {
     if (state === "absent") return true;
     if (grant.startsWith(PRIMARY_GROUP)) return group !== undefined;

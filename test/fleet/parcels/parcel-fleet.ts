@@ -46,6 +46,10 @@ export class ParcelFleet {
     await this.#fleet.stop();
   }
 
+  get knownHostsFile(): string {
+    return this.#fleet.knownHostsFile;
+  }
+
   get canary(): FleetNode {
     const [node] = this.nodes;
     if (node === undefined) throw new Error("there is no node");

@@ -14,8 +14,8 @@
 - name: an audit that looked while a change was waiting is not forgotten by its revert
   fleet: n1 n2 d1 | a
   do: [edit a, tamper a on n1, audit, revert a]
-  says: { a: "d1 unread, n1 unread, n2 unread" }
-  ends: alone
+  says: { a: "d1 unread, n1 proof-lost, n2 unread" }
+  ends: advised
 - name: a release that was cut off and taken back is due again
   fleet: n1 n2 | a | remove
   do: [move a on n1, reconcile killed after its first effect of change 1 of n1, move a on n1]
@@ -263,7 +263,7 @@
 - name: an apply by the old name of a machine that was cut off is no retry of its change
   fleet: n1 n2 d1 | a
   do: [cutting a, down or up n2, reconcile, swap n1 and n2, apply n1]
-  says: { a: "d1 other-digest, n1 unfinished, n2 down" }
+  says: { a: "d1 other-digest, n1 other-digest, n2 down" }
   ends: alone
 - name: an apply brings no agent to a machine that was reinstalled before the server that it requires
   fleet: n1 n2 n3 d1 | a | concurrent heal

@@ -13,9 +13,9 @@ export interface SentSteps {
  */
 export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): string[] {
   return sent.flatMap(({ node, steps }) => {
-    const items = plan.units.flatMap(({ groups }) =>
-      groups.flatMap((group) => (group.nodes.includes(node) ? group.items : [])),
-    );
+    const items = plan.units
+      .flatMap(({ groups, repairs = [] }) => [...groups, ...repairs.flatMap((repair) => repair.groups)])
+      .flatMap((group) => (group.nodes.includes(node) ? group.items : []));
     return steps.flatMap(({ role, resource, operations }) => {
       const shown = items.filter(
         (item) =>

@@ -44,6 +44,17 @@ type Files = Readonly<Record<string, string>>;
 
 const FILES = new WeakMap<Files, DesiredFiles>();
 
+/** Identical files share one object, so only the first command parses them. */
+function parsedOnce(files: Files): DesiredFiles {
+  const parsed = FILES.get(files) ?? textFiles(files);
+  FILES.set(files, parsed);
+  return parsed;
+}
+
+function commitOf(count: number): string {
+  return String(count).padStart(40, "c");
+}
+
 export interface Answer {
   readonly exit: number;
   readonly text: string;
@@ -76,6 +87,8 @@ export class FleetDesk {
   readonly told: CloudEvent[] = [];
   /** The files of main at the last reconcile, or null if they are the current ones. */
   earlier: Files | null = null;
+  /** The commits that are not ancestors of main. */
+  readonly foreign = new Set<string>();
   /** Whether runs are interrupted as soon as they start. */
   isInterrupted = false;
   /** Whether the repository has any commit. */
@@ -85,6 +98,8 @@ export class FleetDesk {
   nowMs = Date.parse("2026-11-30T10:00:00Z");
   readonly #clock = { now: () => new Date(this.nowMs) };
   #commits = 1;
+  /** The files of earlier commits. */
+  #history: ReadonlyMap<string, Files> = new Map();
   #runs = 0;
 
   constructor(names: readonly string[], files: Files) {
@@ -99,13 +114,20 @@ export class FleetDesk {
     Object.assign(copy, { faults: this.faults, earlier: this.earlier, nowMs: this.nowMs });
     Object.assign(copy.refs, { observed: this.refs.observed, live: this.refs.live, lock: this.refs.lock });
     copy.#commits = this.#commits;
+    copy.#history = this.#history;
     copy.#runs = this.#runs;
     return copy;
   }
 
   merge(files: Files): void {
+    this.#history = new Map([...this.#history, [commitOf(this.#commits), this.files]]);
     this.files = { ...this.files, ...files };
     this.#commits += 1;
+  }
+
+  /** Returns the commit that was main this many merges ago. */
+  commitBefore(merges: number): string {
+    return commitOf(this.#commits - merges);
   }
 
   reconcile(isScheduled = false): Promise<Answer> {
@@ -266,14 +288,12 @@ export class FleetDesk {
   }
 
   #repository(): Repository {
-    // Identical files share one object, so only the first command parses them.
-    const files = FILES.get(this.files) ?? textFiles(this.files);
-    FILES.set(this.files, files);
-    const commit = String(this.#commits).padStart(40, "c");
+    const files = parsedOnce(this.files);
+    const commit = commitOf(this.#commits);
     const main = { branch: "origin/main", commit };
     return {
       workingTree: async () => files,
-      at: async (ref) => (this.earlier === null || ref === commit ? files : textFiles(this.earlier)),
+      at: async (ref) => (ref === commit ? files : parsedOnce(this.earlier ?? this.#history.get(ref) ?? this.files)),
       status: async () => ({
         git: this.hasHistory,
         head: this.hasHistory ? commit : null,
@@ -287,7 +307,7 @@ export class FleetDesk {
       remote: async () => null,
       lineage: async (head, recorded) => ({
         shallow: false,
-        descends: true,
+        descends: !this.foreign.has(recorded ?? ""),
         same: this.earlier === null || head === recorded,
         newest: null,
         recordedFleetFile: undefined,

@@ -1,0 +1,47 @@
+import type { DesiredState } from "../desired/desired-state.ts";
+import { loadDesired } from "../desired/load-desired.ts";
+import { loadWithCurrentNodes } from "../desired/with-current-nodes.ts";
+import type { EarlierCommits } from "../engine/deployed/deployed-fleet.ts";
+import { cached } from "../kit/cached.ts";
+import { parseUnit } from "../model/unit.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
+import type { Repository } from "../ports/repository.ts";
+import { withTrustedParcels } from "./trusted-parcels.ts";
+
+interface Main {
+  /** The commit whose ancestors may be read, or null if there is none. */
+  readonly commit: string | null;
+  readonly files: DesiredFiles;
+}
+
+/**
+ * Reads the commits that nodes were last verified with. Observed state names them, and anyone who can write it could name
+ * an unreviewed commit, so only ancestors of main are read. Without `signatures`, parcels are not verified.
+ */
+export function earlierCommits(
+  repository: Pick<Repository, "at" | "lineage">,
+  main: Main,
+  signatures: SignatureVerifier | null,
+  now: Date,
+): EarlierCommits {
+  const ancestors = new Map<string, Promise<DesiredFiles | undefined>>();
+  const states = new Map<string, Promise<DesiredState | null>>();
+  const readAncestor = async (commit: string): Promise<DesiredFiles | undefined> =>
+    main.commit !== null && (await repository.lineage(main.commit, commit)).descends
+      ? repository.at(commit)
+      : undefined;
+  const filesAt = (commit: string) => cached(ancestors, commit, () => readAncestor(commit));
+  return {
+    async load(commit, unit, currentNodes) {
+      const files = await filesAt(commit);
+      if (files === undefined) return null;
+      const state = await cached(states, [commit, ...(currentNodes ?? [])].join(" "), async () =>
+        currentNodes === undefined ? loadDesired(files).state : loadWithCurrentNodes(files, main.files, currentNodes),
+      );
+      if (state === null || signatures === null || parseUnit(unit)?.kind !== "parcel") return state;
+      const trust = { files, trusted: main.files, verifier: signatures, now, observedState: null, named: unit };
+      return withTrustedParcels(state, trust);
+    },
+  };
+}

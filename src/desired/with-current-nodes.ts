@@ -1,0 +1,40 @@
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { DesiredState } from "./desired-state.ts";
+import { readDraft } from "./draft.ts";
+import { validateDraft } from "./load-desired.ts";
+
+/**
+ * Loads an earlier commit with some nodes as main describes them, so that its units can be rendered for a new or
+ * rebuilt machine. A node that the commit already had keeps the variables and agents that it had there, because a
+ * change of those is what may be waiting. Returns null if the combination is not valid.
+ */
+export function loadWithCurrentNodes(
+  earlier: DesiredFiles,
+  main: DesiredFiles,
+  names: ReadonlySet<string>,
+): DesiredState | null {
+  const draft = readDraft(earlier);
+  const current = readDraft(main).nodes.filter(({ stem }) => names.has(stem));
+  const added = current.map(({ stem, source, value }) => {
+    const before = draft.nodes.find((one) => one.stem === stem || value.aliases.includes(one.stem))?.value;
+    const node = {
+      ...value,
+      roles: value.roles.filter((role) => draft.names.roles.has(role)),
+      groups: before?.groups ?? value.groups.filter((group) => draft.names.groups.has(group)),
+      profiles: value.profiles.filter((profile) => draft.names.profiles.has(profile)),
+      vars: (before ?? value).vars,
+      agents: (before ?? value).agents,
+      jump: null,
+      declines: [],
+      claims: [],
+    };
+    return { stem, source, value: node };
+  });
+  const taken = new Set(added.flatMap(({ stem, value }) => [stem, ...value.aliases, `${value.address} ${value.port}`]));
+  const kept = draft.nodes.filter(
+    ({ stem, value }) => !taken.has(stem) && !taken.has(`${value.address} ${value.port}`),
+  );
+  const nodes = [...kept, ...added].sort((a, b) => (a.stem < b.stem ? -1 : 1));
+  return validateDraft({ ...draft, nodes, names: { ...draft.names, nodes: new Set(nodes.map(({ stem }) => stem)) } })
+    .state;
+}

@@ -1,0 +1,54 @@
+import { attemptedWaves } from "../../plan/fleet/attempts.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { visitKey } from "../../plan/fleet/planner.ts";
+
+/** Decides when a run restores deployed versions, and makes sure that it tries each node and unit once. */
+export class RepairQueue {
+  readonly #finished: Set<string>;
+
+  /**
+   * `planned` is the plan that reviewers saw, or empty for an `apply`, which has none. A repair that it could not show is
+   * left to the next run: that of a node which was to get the newest version, and any further one of a parcel.
+   */
+  constructor(planned: readonly UnitPlan[]) {
+    this.#finished = new Set(
+      planned.flatMap((plan) => {
+        const { unit, repairs, deployed } = plan;
+        const shown = new Set(repairs.map(({ node }) => node));
+        const attempted = deployed.length === 0 ? [] : attemptedWaves(plan).flat();
+        const unshown = unit.repeats
+          ? attempted
+          : unit.targets.map(({ node }) => node).filter((node) => !shown.has(node));
+        return unshown.map((node) => visitKey(unit.id, node));
+      }),
+    );
+  }
+
+  /** Returns the first unit with repairs to run now. On each node, units keep their order. */
+  next(plans: readonly UnitPlan[]): UnitPlan | undefined {
+    if (plans.every(({ repairs }) => repairs.length === 0)) return undefined;
+    const busy = new Set<string>();
+    for (const plan of plans) {
+      const repairs = plan.repairs.filter(
+        ({ node, isInstall }) => !this.#finished.has(visitKey(plan.unit.id, node)) && !(isInstall && busy.has(node)),
+      );
+      if (repairs.length > 0) return { ...plan, repairs };
+      const waves = attemptedWaves(plan);
+      for (const node of waves.length === 0 ? [] : (plan.asked?.attempt ?? waves.flat())) busy.add(node);
+    }
+    return undefined;
+  }
+
+  /** Returns whether the run still has to install a deployed version on this node, other than that of `unit`. */
+  hasInstall(plans: readonly UnitPlan[], node: string, unit: string): boolean {
+    return plans.some(
+      (plan) =>
+        !this.#finished.has(visitKey(plan.unit.id, node)) &&
+        plan.repairs.some((one) => one.isInstall && one.node === node && one.unit !== unit),
+    );
+  }
+
+  finish({ unit }: UnitPlan, nodes: readonly string[]): void {
+    for (const node of nodes) this.#finished.add(visitKey(unit.id, node));
+  }
+}

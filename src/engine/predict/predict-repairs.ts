@@ -1,0 +1,54 @@
+import { formerNames } from "../../desired/former-names.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
+import { versionKey } from "../../plan/deployed/deployed-version.ts";
+import type { PredictedRepair } from "../../plan/document/planned-unit.ts";
+import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
+import { type EarlierCommits, type LoadedVersion, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
+import { indexDesiredState } from "./known-state.ts";
+import { predictNodes } from "./predict.ts";
+import type { PredictionInput } from "./prediction.ts";
+import { earlierDeclaredState } from "./renamed-nodes.ts";
+
+/** Predicts how the next run restores deployed versions. The result is keyed by the unit that waits. */
+export async function predictRepairs(
+  { units }: FleetPlan,
+  input: PredictionInput,
+  commits: EarlierCommits,
+): Promise<ReadonlyMap<string, readonly PredictedRepair[]>> {
+  const due = new Set(units.flatMap(({ repairs }) => repairs));
+  if (due.size === 0) return new Map();
+  const { state } = input.head;
+  const fleet = await loadDeployedFleet(state, units, new Set([...due].map(({ node }) => node)), commits);
+  const head = indexDesiredState(fleet.state);
+  const earlier = [...new Set(fleet.loaded.map(({ source }) => source))].map((source) => {
+    const known = new Set(source.nodes.map(({ name }) => name));
+    return earlierDeclaredState(
+      source,
+      formerNames(state.nodes, (name) => known.has(name)),
+    );
+  });
+  // What is on a new machine, or on one whose repair did not finish, is unknown.
+  const isKnown = ({ version }: LoadedVersion): boolean => version.condition === "drifted";
+  const alike = groupBy(
+    fleet.loaded.filter(({ version }) => due.has(version)),
+    (one) => `${versionKey(one.version)} ${isKnown(one)}`,
+  );
+  const predicted: (PredictedRepair & { readonly waiting: string })[] = [];
+  for (const versions of alike.values()) {
+    const [first] = versions;
+    if (first === undefined) continue;
+    const { unit, version, waiting } = first;
+    const visits = new Map(versions.map((one) => [one.version.node, [{ unit: unit.id, action: "converge" } as const]]));
+    const observedState = isKnown(first) ? input.observedState : EMPTY_OBSERVED_STATE;
+    const nodes = await predictNodes(visits, {
+      ...input,
+      head,
+      sources: [...earlier, ...input.sources],
+      observedState,
+    });
+    const items = new Map([...nodes].map(([node, prediction]) => [node, prediction.get(unit.id) ?? []]));
+    predicted.push({ waiting, unit, version, items });
+  }
+  return groupBy(predicted, ({ waiting }) => waiting);
+}

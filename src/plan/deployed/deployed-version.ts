@@ -1,0 +1,161 @@
+import { addressOf } from "../../desired/node-address.ts";
+import type { Marker, Proof } from "../../model/observed/marker.ts";
+import { rolloutId, unitId } from "../../model/unit.ts";
+import { driftFromProof } from "../../observed/found-drift.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
+import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { foldRollout } from "../rollout/fold-rollout.ts";
+import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
+import type { BoardCell } from "../status/cell.ts";
+import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
+import { StageVersions } from "./stage-versions.ts";
+
+/** A version that was verified on a node, and can be read from a commit. */
+export interface VerifiedVersion {
+  /** The unit that was verified. For an upgrade or a parcel, it is an earlier one than the unit that waits. */
+  readonly unit: string;
+  readonly proof: Proof & { readonly commit: string };
+  /** The node on which it was verified. */
+  readonly verifiedOn: string;
+}
+
+/**
+ * The version of a unit that has been released to a node which lacks the newest one. Audits compare the node with it,
+ * and repairs restore it.
+ */
+export interface DeployedVersion extends VerifiedVersion {
+  readonly node: string;
+  /** Whether the machine is new or rebuilt, so that the version is that of its stage. */
+  readonly isInstall: boolean;
+  /**
+   * `partial` means that an attempt at a newer version has left changes behind, which no repair undoes. `interrupted`
+   * and `failed` describe the last repair.
+   */
+  readonly condition: "intact" | "drifted" | "missing" | "interrupted" | "failed" | "partial";
+  /** The recorded differences from this version. */
+  readonly drift: readonly RecordedItem[];
+}
+
+export interface DeployedContext extends ProofContext {
+  readonly seen: ReadonlyMap<string, NodeObservedSummary>;
+  readonly stageOf: ReadonlyMap<string, number>;
+  readonly withdrawn: readonly { readonly parcel: string }[];
+}
+
+interface UnitState {
+  readonly unit: Unit;
+  /** The board cell and the verification status of each target, in target order. */
+  readonly cells: readonly BoardCell[];
+  readonly proofs: readonly ProofStatus[];
+}
+
+/** Returns the deployed version of each target that still waits for the unit's newest version. */
+export function deployedVersions({ unit, cells, proofs }: UnitState, context: DeployedContext): DeployedVersion[] {
+  if (!unit.enforced || context.observedState.states.size === 0) return [];
+  const withdrawn = new Set<string>(context.withdrawn.map(({ parcel }) => unitId("parcel", parcel)));
+  const line = new Set([unit.id, ...(unit.kin ?? []), ...(unit.supersedes ?? [])].filter((id) => !withdrawn.has(id)));
+  const lastOn = (node: string) => lastVerifiedMarker(context.seen.get(node)?.state?.markers ?? [], line);
+  const stages = new StageVersions({ unit, cells }, (node) => verifiedVersion(node, lastOn(node)), context);
+  return unit.targets.flatMap((target, index) => {
+    const seen = context.seen.get(target.node);
+    if (cells[index]?.state !== "pending" || seen === undefined || seen.node.inactive !== undefined) return [];
+    if (target.action === "release" && !unit.repeats) return [];
+    const last = lastOn(target.node);
+    const facts = { unit, target, seen, line, context };
+    const install = stageInstallOf(last, stages, facts);
+    if (install !== null || last === undefined || last.machine_id !== seen.machine) return install ?? [];
+    const isNewest = last.unit === unit.id && last.proved?.digest === target.digest;
+    return isNewest && proofs[index]?.kind !== "secret-changed" ? [] : (ownVersionOf(last, facts) ?? []);
+  });
+}
+
+interface TargetFacts {
+  readonly unit: Unit;
+  readonly target: UnitTarget;
+  readonly seen: NodeObservedSummary;
+  /** The unit and the units that it replaces. */
+  readonly line: ReadonlySet<string>;
+  readonly context: DeployedContext;
+}
+
+function lastVerifiedMarker(markers: readonly Marker[], line: ReadonlySet<string>): Marker | undefined {
+  const verifiedAt = ({ proved }: Marker): number => Date.parse(proved?.at ?? "");
+  return markers
+    .filter(({ unit, proved, result }) => line.has(unit) && proved !== null && result !== "released")
+    .sort((a, b) => verifiedAt(a) - verifiedAt(b))
+    .at(-1);
+}
+
+/** An unmerged version has no commit, so nothing can be compared with it. */
+function verifiedVersion(node: string, marker: Marker | undefined): VerifiedVersion | null {
+  const proof = marker?.proved ?? null;
+  if (marker === undefined || proof === null || proof.commit === null) return null;
+  return { unit: marker.unit, proof: { ...proof, commit: proof.commit }, verifiedOn: node };
+}
+
+function ownVersionOf(marker: Marker, facts: TargetFacts): DeployedVersion | null {
+  const { node, report } = facts.seen;
+  const version = verifiedVersion(node.name, marker);
+  // Until the node is read at its new address, it may be another machine.
+  const isSameMachine = marker.visited_as === null && [marker.address, report?.address].includes(addressOf(node));
+  if (version === null || !isSameMachine) return null;
+  const drift = (driftFromProof(marker, report) ?? []).filter(
+    (item) => facts.context.ignores(node.name, item) === undefined,
+  );
+  const isRepair = (one: Marker): boolean => one === marker && one.digest === version.proof.digest;
+  const condition = unfinishedCondition(isRepair, facts) ?? (drift.length > 0 ? "drifted" : "intact");
+  return { ...version, node: node.name, isInstall: false, condition, drift };
+}
+
+/** Returns the stage's version if the machine is new, or if installing that version on it has not finished. */
+function stageInstallOf(
+  last: Marker | undefined,
+  stages: StageVersions<VerifiedVersion>,
+  facts: TargetFacts,
+): DeployedVersion | null {
+  const { unit: waiting, target, seen } = facts;
+  const isNewMachine = last === undefined || last.machine_id !== seen.machine;
+  // The targets of a parcel are fixed, so a new node never gets an earlier one.
+  const isTarget = target.action === "converge" && (waiting.repeats || waiting.reversible || last !== undefined);
+  const version = isTarget && (isNewMachine || last.result !== "converged") ? stages.of(target, last) : null;
+  if (version === null || !(isNewMachine || wasInstallBegun(version, facts))) return null;
+  const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
+  const condition = unfinishedCondition(isRepair, facts) ?? "missing";
+  return { ...version, node: facts.target.node, isInstall: true, condition, drift: [] };
+}
+
+/** Returns whether the node's unfinished marker belongs to an attempt at this version, according to its log. */
+function wasInstallBegun({ unit, proof }: VerifiedVersion, { target, seen, context }: TargetFacts): boolean {
+  const marker = seen.state?.markers.find((one) => one.unit === unit);
+  const events = context.observedState.rollouts.get(rolloutId(unit, proof.unit_digest)) ?? [];
+  if (marker === undefined || marker.result === "converged" || marker.digest === target.digest) return false;
+  const isStart = events.some(
+    (event) => event.event === "node-started" && event.node === target.node && event.run_id === marker.run_id,
+  );
+  return isStart && marker.digest !== marker.proved?.digest && foldRollout(events)?.commit === proof.commit;
+}
+
+/** Describes what an unfinished visit has left on the machine, or returns null if there is nothing. */
+function unfinishedCondition(
+  isRepair: (marker: Marker) => boolean,
+  { seen, line, context }: TargetFacts,
+): DeployedVersion["condition"] | null {
+  const unfinished = (seen.state?.markers ?? []).filter(
+    ({ unit, result, machine_id }) =>
+      line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
+  );
+  if (unfinished.some((one) => !isRepair(one) && !wasRolledBack(seen.node.name, one, context.observedState)))
+    return "partial";
+  const repair = unfinished.find(isRepair);
+  return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";
+}
+
+/** Names a version for people, as in `version 3 of role:web`. */
+export function describeVersion({ unit, proof }: VerifiedVersion): string {
+  return `${proof.version === null ? unit : `version ${proof.version} of ${unit}`} (commit ${proof.commit.slice(0, 12)})`;
+}
+
+/** Returns a key that is equal for the nodes of one version. */
+export function versionKey({ unit, proof }: VerifiedVersion): string {
+  return `${unit} ${proof.unit_digest} ${proof.spec} ${proof.commit}`;
+}

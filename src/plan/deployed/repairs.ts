@@ -1,0 +1,117 @@
+import { abbreviateList } from "../../kit/text.ts";
+import { needsExplicitApply } from "../../observed/recorded-items.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
+import type { HeldRollout } from "../rollout/holder.ts";
+import type { BoardCell } from "../status/cell.ts";
+import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
+import { type DeployedVersion, describeVersion } from "./deployed-version.ts";
+
+export interface RepairRules {
+  readonly unit: Unit;
+  readonly held: HeldRollout | null;
+  readonly options: PlanOptions;
+  /** Whether runs may repair without being asked. See `ObservedState.allowsRepairs`. */
+  readonly isAutomatic: boolean;
+  /** Whether `rollout.hours` keeps a scheduled run from starting nodes. */
+  readonly isOutOfHours: boolean;
+  /** Returns whether the run could change this node, and does not bring it the newest version anyway. */
+  readonly isWaiting: (node: string) => boolean;
+}
+
+/** Selects the deployed versions that a run restores or installs. */
+export function dueRepairs(deployed: readonly DeployedVersion[], rules: RepairRules): readonly DeployedVersion[] {
+  const { unit, held, options, isAutomatic, isOutOfHours, isWaiting } = rules;
+  const failures = deployed.filter(({ condition }) => condition === "failed").length;
+  const isUnasked = isAutomatic && !isOutOfHours && failures <= unit.policy.failureThreshold;
+  const isExplicit = options.isExplicit === true;
+  const isDue = (version: DeployedVersion): boolean => {
+    const { condition, drift, isInstall } = version;
+    if (condition === "missing") return isUnasked || isExplicit;
+    // Like the newest parcel, an earlier one is repeated only if the operator selects it.
+    const isSelected = unit.repeats || [unit.id, version.unit].some((id) => options.units?.has(id));
+    if (condition === "failed") return isExplicit && (isSelected || isInstall);
+    if (!isRepairable(version) || !isSelected) return false;
+    return isExplicit || (isUnasked && options.heal && !needsExplicitApply(drift));
+  };
+  return deployed.filter((version) => {
+    const { node, condition, proof } = version;
+    if (options.atOnce === true || options.nodes?.has(node) === false || !isWaiting(node)) return false;
+    // A pause holds back the version that it names, and newer ones.
+    if (held?.unit === version.unit && held.digest === proof.unit_digest) return false;
+    return condition === "interrupted" ? isAutomatic || isExplicit : isDue(version);
+  });
+}
+
+function isRepairable({ condition, drift }: DeployedVersion): boolean {
+  return condition === "drifted" && drift.some((item) => !isHealthCheck(item.resource) && !isUnfixableByApply(item));
+}
+
+/** Says how a node differs from its deployed version, or returns an empty string if it does not. */
+function describeCondition(version: DeployedVersion): string {
+  const name = describeVersion(version);
+  switch (version.condition) {
+    case "drifted":
+      return `differs from ${name}: ${summarizeDriftItems(version.drift)}`;
+    case "missing":
+      return `lacks ${name}, which its stage runs`;
+    case "interrupted":
+      return `was being restored to ${name} when a run ended`;
+    case "failed":
+      return `could not be restored to ${name}`;
+    default:
+      return "";
+  }
+}
+
+/** Adds to each pending cell how its node differs from the deployed version. */
+export function withConditions(
+  cells: readonly BoardCell[],
+  deployed: readonly DeployedVersion[],
+): readonly BoardCell[] {
+  const drifted = new Map(deployed.flatMap((one) => (one.condition === "drifted" ? [[one.node, one] as const] : [])));
+  if (drifted.size === 0) return cells;
+  return cells.map((cell) => {
+    const version = drifted.get(cell.node);
+    if (version === undefined || cell.state !== "pending") return cell;
+    return { ...cell, detail: [describeCondition(version), cell.detail].filter(Boolean).join("; ") };
+  });
+}
+
+export interface RepairAdvice {
+  readonly detail: string;
+  /** The command that repairs the nodes, or an empty string if none would. */
+  readonly hint: string;
+  readonly hasFailed: boolean;
+}
+
+/** Describes the waiting nodes that differ from their deployed version, or returns null if there are none. */
+export function repairAdvice({
+  unit,
+  next,
+  held,
+  deployed,
+  repairs,
+}: Pick<UnitPlan, "unit" | "next" | "held" | "deployed" | "repairs">): RepairAdvice | null {
+  const coming = new Set(next.kind === "start" ? next.waves.flat() : []);
+  const differing = deployed.filter((one) => !coming.has(one.node) && describeCondition(one) !== "");
+  const [first, ...others] = differing;
+  if (first === undefined) return null;
+  const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;
+  const options = { heal: true, isExplicit: true, units: new Set([unit.id]) } as const;
+  const [manual] = dueRepairs(differing, {
+    unit,
+    held,
+    options,
+    isAutomatic: true,
+    isOutOfHours: false,
+    isWaiting: () => true,
+  });
+  const apply = manual && `rollcall apply ${unit.repeats ? "" : `--unit ${manual.unit} `}${manual.node}`;
+  return {
+    detail: `${first.node} ${describeCondition(first)}${more}`,
+    hint: repairs.length > 0 ? "rollcall reconcile" : (apply ?? ""),
+    hasFailed: differing.some(({ condition }) => condition === "failed"),
+  };
+}

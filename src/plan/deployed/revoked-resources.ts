@@ -1,0 +1,91 @@
+import { stableJson } from "../../kit/stable-json.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { claimsOf } from "../drift/ownership.ts";
+
+/** What main declares for a node, against which the resources of an earlier version are judged. */
+export interface CurrentDeclarations {
+  /** The resources of all the node's units. */
+  readonly resources: readonly DeclaredResource[];
+  /** The claims of the other units that the node has at their newest version. */
+  readonly takenClaims: ReadonlySet<string>;
+  /** The passwords that the earlier commit had in plain variables, and main no longer has. */
+  readonly formerPasswords: readonly string[];
+}
+
+const ACCESS_PATH = /sudoers|doas\.(conf|d)|\/\.ssh\/|authorized_(keys|principals)|\/etc\/(passwd|shadow|group)\b/;
+const KEY_TEXT = /\b(ssh-(rsa|dss|ed25519)|ecdsa-sha2-\w+|sk-[\w-]+@openssh\.com) AAAA|-----BEGIN [A-Z ]*KEY/;
+
+/**
+ * Marks a resource of an earlier version as withheld if restoring it would bring back a key, account, sudo rule or
+ * secret value that main has removed or replaced. A new machine still gets an account with the rights that remain,
+ * because its other resources may belong to that account.
+ */
+export function withoutRevokedAccess(
+  resource: DeclaredResource,
+  current: CurrentDeclarations,
+  isInstall: boolean,
+): DeclaredResource {
+  const claims = claimsOf(resource);
+  const successors = current.resources.filter(
+    (other) => other.spec.id === resource.spec.id || claimsOf(other).some((claim) => claims.includes(claim)),
+  );
+  if (successors.some((other) => isSameDeclaration(other, resource))) return resource;
+  const withheld = { ...resource, isWithheld: true } as const;
+  if (claims.some((claim) => current.takenClaims.has(claim)) || hasFormerSecret(resource, successors, current))
+    return withheld;
+  const type = resourceType(resource.spec.type);
+  if (type.provides !== "account" && type.provides !== "group")
+    return grantsAccess(resource) && !successors.some((other) => hasEveryLine(other, resource)) ? withheld : resource;
+  if (type.removal(resource.spec) === null) return resource;
+  const present = successors.filter(({ spec }) => spec.type === type.type && type.removal(spec) !== null);
+  if (present.length === 0) return withheld;
+  const granted = new Set(present.flatMap(({ spec }) => type.grants?.(spec) ?? []));
+  if ((type.grants?.(resource.spec) ?? []).every((grant) => granted.has(grant))) return resource;
+  const spec = isInstall ? type.withGrants?.(resource.spec, granted) : undefined;
+  return spec === undefined ? withheld : { ...resource, spec };
+}
+
+function isSameDeclaration(one: DeclaredResource, other: DeclaredResource): boolean {
+  return one.content?.sha256 === other.content?.sha256 && stableJson(one.spec) === stableJson(other.spec);
+}
+
+/** The reference of an `age:` secret names its revision, so a replaced value has another reference. */
+function hasFormerSecret(
+  resource: DeclaredResource,
+  successors: readonly DeclaredResource[],
+  { formerPasswords }: CurrentDeclarations,
+): boolean {
+  const references = new Set(successors.flatMap(secretRefsOf));
+  return (
+    secretRefsOf(resource).some((reference) => !references.has(reference)) ||
+    formerPasswords.some((password) => textOf(resource).includes(password))
+  );
+}
+
+function grantsAccess(resource: DeclaredResource): boolean {
+  if (resourceType(resource.spec.type).removal(resource.spec) === null && resource.content === null)
+    return ACCESS_PATH.test(scriptsOf(resource)) || KEY_TEXT.test(scriptsOf(resource));
+  return ACCESS_PATH.test(stableJson(resource.spec)) || KEY_TEXT.test(textOf(resource));
+}
+
+function scriptsOf({ spec }: DeclaredResource): string {
+  return (resourceType(spec.type).runs?.(spec) ?? []).map(({ text }) => text).join("\n");
+}
+
+/** A file to which main only adds lines takes no right away. */
+function hasEveryLine(successor: DeclaredResource, resource: DeclaredResource): boolean {
+  const lines = new Set(contentOf(successor).split("\n"));
+  const own = contentOf(resource);
+  return own !== "" && own.split("\n").every((line) => lines.has(line));
+}
+
+function textOf(resource: DeclaredResource): string {
+  return `${stableJson(resource.spec)}\n${contentOf(resource)}`;
+}
+
+function contentOf({ content }: DeclaredResource): string {
+  return content === null || content.size > MAX_TEXT_BYTES ? "" : new TextDecoder().decode(content.bytes());
+}

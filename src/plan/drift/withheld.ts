@@ -1,0 +1,27 @@
+import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
+
+/** The drift reason of a resource that a repair leaves to the waiting change. */
+export const WITHHELD = "waits-for-change";
+
+/**
+ * Turns a finding into a warning if repairing an earlier version must not act on it. That version never gets back what
+ * main has revoked, and never delivers a secret's new value ahead of its stage.
+ */
+export function withheldFromRepair(
+  finding: ResourceFinding | null,
+  resource: DeclaredResource,
+  { isPinned }: ApplicableUnit,
+): ResourceFinding | null {
+  if (finding === null || isPinned !== true) return finding;
+  const absent = secretRefsOf(resource).filter((reference) => resource.secrets?.valueOf(reference) === null);
+  const isRotated = finding.params.new_secret === true || finding.reasons.includes("secret-rotated");
+  if (resource.isWithheld !== true && !isRotated && absent.length === 0) return finding;
+  return {
+    verb: "noop",
+    severity: "warn",
+    reasons: [...new Set([WITHHELD, ...(absent.length === 0 ? finding.reasons : ["secret-absent"])])],
+    params: absent.length === 0 ? finding.params : { secrets: absent },
+  };
+}
