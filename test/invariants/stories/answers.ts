@@ -32,10 +32,14 @@ export async function expectAnswers(world: World, { exits, says, next = "" }: An
   expect(summary).toContain(`**${says}**`);
   if (issue === null) return;
   expect(issue).toContain(`**${says}**`);
-  const typed = next
-    .split(", or ")
-    .map((one) => `\`${one.replace(/^rollcall (rollout |(?=apply |check |audit ))/, "/rollcall ")}\``);
-  expect(/^\*\*next:\*\* (.*)$/m.exec(issue)?.[1]).toBe(next === "" ? undefined : typed.join(", or "));
+  const typed = next.split(", or ").flatMap((one) => {
+    const comment = one.replace(/^rollcall (rollout |(?=apply |check |audit |revert ))/, "/rollcall ");
+    // An issue also offers to mark a node down that does not answer.
+    const node = /^rollcall audit (\S+)$/.exec(one)?.[1];
+    return node === undefined ? comment : [comment, `/rollcall down ${node} --reason "…"`];
+  });
+  const expected = typed.map((one) => `\`${one}\``).join(", or ");
+  expect(/^\*\*next:\*\* (.*)$/m.exec(issue)?.[1]).toBe(next === "" ? undefined : expected);
 }
 
 /** Renders the summary of a merge run, and the rollout's issue if it has one. */
