@@ -6,6 +6,7 @@ import {
   describeLastAnswer,
   hasSameClassAndOs,
   unreachableRank,
+  unreachableWarning,
 } from "./reachability.ts";
 
 export interface CanaryChoice {
@@ -54,12 +55,6 @@ function passedOver(wanted: string, instead: string, all: readonly WaveCandidate
         ? "is down or does not answer"
         : "failed before";
   return `the declared canary ${wanted} ${reason}; ${instead} goes first`;
-}
-
-/** Warns in advance about a canary that will probably not answer. */
-function unreachableWarning(canary: WaveCandidate): readonly string[] {
-  if (unreachableRank(canary) === 0) return [];
-  return [`the canary ${canary.node} ${describeLastAnswer(canary).replace("never", "has never")}`];
 }
 
 /**

@@ -38,3 +38,19 @@ export function describeClass(candidate: NodeTraits): string {
 export function distinctClassesAndOses(candidates: readonly NodeTraits[]): readonly string[] {
   return [...new Set(candidates.map(describeClass))];
 }
+
+/** Warns in advance about a canary that will probably not answer. */
+export function unreachableWarning(canary: WaveCandidate): readonly string[] {
+  if (unreachableRank(canary) === 0) return [];
+  return [`${warningStart(canary.node)}${describeLastAnswer(canary).replace("never", "has never")}`];
+}
+
+/** Drops the warnings about canaries that have answered since. A rollout stores its warnings only as text. */
+export function withoutDisprovedWarnings(warnings: readonly string[], answered: readonly string[]): readonly string[] {
+  const starts = answered.flatMap((node) => [`${warningStart(node)}has never`, `${warningStart(node)}last answered`]);
+  return warnings.filter((warning) => !starts.some((start) => warning.startsWith(start)));
+}
+
+function warningStart(node: string): string {
+  return `the canary ${node} `;
+}

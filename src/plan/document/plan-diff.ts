@@ -24,7 +24,7 @@ export function diffPlans(reviewed: PlanDocument, fresh: PlanDocument): readonly
     if (at === undefined || (was !== undefined && is !== undefined && actionKey(was.item) === actionKey(is.item)))
       return [];
     const code = was === undefined ? "new" : is === undefined ? "gone" : "changed";
-    const text = `${describeAction(was?.item)} → ${describeAction(is?.item)}`;
+    const text = describeChange(was?.item, is?.item);
     return [{ code, unit: at.unit, node: at.node, subject: at.item.resource, text }];
   });
 }
@@ -41,6 +41,17 @@ function byPlace(document: PlanDocument) {
 /** Serializes what an item does, ignoring its basis, explanation and file diff. */
 function actionKey({ basis: _basis, why: _why, content: _content, ...done }: PlannedItem): string {
   return stableJson(done);
+}
+
+/** Names what differs if both plans have the same action, because `write → write` would say nothing. */
+function describeChange(was: PlannedItem | undefined, is: PlannedItem | undefined): string {
+  const [from, to] = [describeAction(was), describeAction(is)];
+  if (from !== to || was === undefined || is === undefined) return `${from} → ${to}`;
+  const keys = Object.keys({ ...was.params, ...is.params }).filter(
+    (key) => stableJson(was.params[key] ?? null) !== stableJson(is.params[key] ?? null),
+  );
+  const names = new Set(keys.map((key) => (key === "sha256" || key === "size" ? "content" : key)));
+  return `${to}, with different ${[...names].join(", ") || "details"}`;
 }
 
 function describeAction(item: PlannedItem | undefined): string {

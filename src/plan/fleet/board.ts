@@ -3,6 +3,7 @@ import { isLater } from "../../kit/compare-text.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
+import { currentWarnings } from "../rollout/summarize-rollout.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { describeStoppedRollout } from "../status/rollout-cause.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
@@ -132,7 +133,10 @@ function rolloutOf(rollout: Rollout): BoardUnit["rollout"] {
 
 /** Returns the warnings about current or upcoming waves. Those of a finished rollout are dropped. */
 function warningsOf(next: NextUnitAction, rollout: Rollout | null): string[] {
-  const standing = rollout !== null && !FINAL_ROLLOUT_STATES.has(rollout.state) ? rollout.reasons : null;
+  const standing =
+    rollout !== null && !FINAL_ROLLOUT_STATES.has(rollout.state)
+      ? { ...rollout.reasons, warnings: currentWarnings(rollout) }
+      : null;
   const reasons = next.kind === "start" ? next.reasons : standing;
   if (reasons === null) return [];
   const { missing, why } = reasons.second_canary;

@@ -18,8 +18,10 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
   const { unit, next, held, rollout } = plan;
   const { standing, hint } = unitStatus(plan);
   const steps = hint === "" ? [] : hint.split(", or ");
-  if (next.kind === "waiting")
-    return next.stage === undefined ? waitingAdvice(plan, next.on) : stageAdvice(unit.id, next.stage);
+  if (next.kind === "waiting") {
+    const advice = next.stage === undefined ? waitingAdvice(plan, next.on) : stageAdvice(unit.id, next.stage);
+    return { ...advice, steps: [...new Set([...steps, ...advice.steps])] };
+  }
   if (standing === "silent") return { steps: [...new Set([...steps, ...markDown(plan.cells)])], needsPerson: null };
   const isStopped = (next.kind === "stopped" && held === null && !rollout?.rolledBack) || standing === "failed";
   const failures = [...(rollout?.failures.values() ?? [])].map(({ node, at }) => `${node} ${at}`);
@@ -29,6 +31,7 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
 function stageAdvice(unit: string, { name, state, version, awaitsApproval, blockers = [] }: UnitStage): UnitAdvice {
   const promote = `rollcall rollout promote ${unit}`;
   const override = `${promote} --reason "…"`;
+  // Marking a node down does not open the stage, so it is no step here.
   if (state === "blocked")
     return { steps: [...blockers.slice(0, 1).flatMap(unblock), override], needsPerson: `blocked ${name}` };
   return awaitsApproval

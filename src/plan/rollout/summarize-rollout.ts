@@ -1,3 +1,5 @@
+import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import { withoutDisprovedWarnings } from "../../strategies/reachability.ts";
 import type { Rollout, RolloutNode } from "./rollout.ts";
 
 /** A summary of a rollout's results, wave by wave. */
@@ -22,6 +24,17 @@ export interface RolloutSummaryNode {
   readonly outcome: RolloutNode["outcome"];
   /** `signal` if an operator skipped the node, or null if it was not skipped. */
   readonly skipped: "signal" | null;
+}
+
+/** Returns the warnings from the start of a rollout that still hold. */
+export function currentWarnings({ reasons, nodes }: Pick<Rollout, "reasons" | "nodes">): readonly string[] {
+  const answered = [...nodes.values()].filter(
+    ({ state, outcome }) => state === "succeeded" || (outcome !== null && OUTCOMES[outcome].observed),
+  );
+  return withoutDisprovedWarnings(
+    reasons.warnings,
+    answered.map(({ node }) => node),
+  );
 }
 
 export function summarizeRollout({
@@ -49,6 +62,6 @@ export function summarizeRollout({
     canary: reasons.canary,
     second_canary_missing: whyMissing,
     second_look_missing: whyMissing,
-    warnings: reasons.warnings,
+    warnings: currentWarnings({ reasons, nodes }),
   };
 }

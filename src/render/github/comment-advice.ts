@@ -7,6 +7,9 @@ const NAME = String.raw`([\w.:@-]*\w)`;
 const GENERATION = String.raw`(?: --generation \d+)?`;
 const inNodeFile = (edit: string): string => `in a pull request, edit roster/nodes/$1.yaml and ${edit}`;
 
+const withInput = (input: string): string => `start reconcile.yml under Actions with a reason in ${input}`;
+const BUMP = "open a pull request with any edit in roster/, and comment /rollcall bump on it";
+
 /** How to do on GitHub what each advised command does in a clone. The first match wins. */
 const REWRITES: readonly (readonly [RegExp, string])[] = [
   [command("rollout (?:nodes|get) "), "/rollcall status "],
@@ -24,7 +27,11 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [command(`node claim ${NAME} ${NAME}${GENERATION}(?: --note "…")?`), inNodeFile("add $2 to claims")],
   [command(`node adopt ${NAME} --remove`), inNodeFile("remove adopt")],
   [command(`node adopt ${NAME} --reason "…"`), inNodeFile("add adopt")],
-  [command(`generation bump(?: --base ${NAME})?`), "/rollcall bump on an open pull request"],
+  [/Run: rollcall generation bump(?: --[a-z]+ \w+)*/g, BUMP],
+  [/open a pull request with rollcall generation bump/g, BUMP],
+  [command('reconcile --take-over-lock --reason "…"'), withInput("take_over_lock")],
+  [command('reconcile --main-rewritten --reason "…"'), withInput("main_rewritten")],
+  [command('reconcile --state-lost --reason "…"'), withInput("accept_escalation")],
   [command("(apply|check|audit) --unit "), "/rollcall $1 "],
   [command('(apply|check|revert|keep) (?=[\\w"])'), "/rollcall $1 "],
   [command(String.raw`audit\b(?! --| finds| reads)`), "/rollcall audit"],

@@ -199,7 +199,13 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
   const done = asked.size === 0 ? idle : `${asked.size - bad.size} of ${plural(asked.size, "node")} converged`;
   const away =
     silent.length === 0 ? "" : `; no answer from ${silent.slice(0, 8).join(", ")}${silent.length > 8 ? ", …" : ""}`;
-  return `generation ${generation} at ${commit?.slice(0, 12) ?? "an unmerged working tree"}: ${done}${away}`;
+  // A node converges for the units that were due, which says nothing about its manual changes.
+  const drifted = units.filter(({ standing }) => standing === "drift").length;
+  const drift =
+    asked.size === 0 || drifted === 0
+      ? ""
+      : ` for what was due; ${plural(drifted, "unit")} changed on the node and not repaired`;
+  return `generation ${generation} at ${commit?.slice(0, 12) ?? "an unmerged working tree"}: ${done}${drift}${away}`;
 }
 
 function stoppedLines({ stopped, unrecorded, unpublished }: ReconcileView, paint: Paint): readonly string[] {

@@ -2,6 +2,7 @@ import { plural } from "../../kit/text.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
 import type { Rollout, RolloutNode } from "../../plan/rollout/rollout.ts";
+import { currentWarnings } from "../../plan/rollout/summarize-rollout.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
@@ -22,7 +23,10 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDeta
   const { id, generation, commit, createdBy, createdAt, lastAt, reasons } = rollout;
   const { status, signals, damaged } = aspects;
   const { missing, why } = reasons.second_canary;
-  const loud = [...(missing && rollout.strategy !== "safe" ? [`no second canary: ${why}`] : []), ...reasons.warnings];
+  const loud = [
+    ...(missing && rollout.strategy !== "safe" ? [`no second canary: ${why}`] : []),
+    ...currentWarnings(rollout),
+  ];
   const lines = [
     ...(status === null ? [`${paint.bold(id)}  ${rollout.state}`] : headLines(id, status, paint)),
     paint.dim(

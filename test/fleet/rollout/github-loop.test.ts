@@ -157,10 +157,11 @@ test("the GitHub workflows plan a pull request, apply the merge, and open and cl
   const waves = remote.git("grep", "-h", "wave-started", "observed", "--", "rollouts").split("\n");
   expect(waves.length).toBeGreaterThan(2);
   expect(readFileSync(join(remote.path, "pushes"), "utf8")).toContain("refs/heads/observed\n");
+  // Only the first commit had no pull request.
   expect(issues().map(({ title, state }) => [title, state])).toEqual([
     ["Rollout of role:site, generation 1", "closed"],
-    ["Rollout of role:site, generation 2", "closed"],
   ]);
+  expect(comments(number)).toMatchObject([{ body: expect.stringContaining("### Rollout: applied") }]);
 
   const [node] = fleet.nodes;
   if (node === undefined) throw new Error("no node");
@@ -175,19 +176,34 @@ test("the GitHub workflows plan a pull request, apply the merge, and open and cl
   expect(found).toMatchObject({ title: "Audit: 1 node changed", state: "open" });
   expect(found?.body).toContain(node.name);
 
+  /** Posts a comment, and runs the workflow that answers it. */
+  async function comment(on: number, body: string) {
+    const { id } = world.comment(on, "octocat", body);
+    const place = { number: on, ...(world.issues.get(on)?.pull && { pull_request: {} }) };
+    const payload = { action: "created", issue: place, comment: { id, body, user: { login: "octocat" } } };
+    expect((await happens("comment", { ...onMain(), name: "issue_comment", payload })).conclusion).toBe("success");
+  }
+  const dispatched = () =>
+    happens("reconcile", {
+      ...onMain(),
+      name: "workflow_dispatch",
+      payload: { inputs: world.dispatches.at(-1)?.inputs },
+    });
+  const prepared = (on: number, path: string) =>
+    remote.git("show", `${/compare\/main\.\.\.([^?]+)/.exec(comments(on).at(-1)?.body ?? "")?.[1]}:${path}`);
+  const auditIssue = found?.number ?? 0;
+
+  await comment(number, "/rollcall revert");
+  expect(prepared(number, "roster/fleet.yaml")).toContain("generation: 3");
+  await comment(auditIssue, `/rollcall keep ${node.name} file:/etc/site`);
+  expect((await dispatched()).conclusion).toBe("success");
+  expect(prepared(auditIssue, "host-roles/site.yaml")).toContain("by hand");
+
   // An operator posts the command that the issue suggests.
-  const said = world.comment(found?.number ?? 0, "octocat", `/rollcall apply ${node.name}`);
-  const { id, body } = said;
-  const payload = {
-    action: "created",
-    issue: { number: said.issue },
-    comment: { id, body, user: { login: "octocat" } },
-  };
-  expect((await happens("comment", { ...onMain(), name: "issue_comment", payload })).conclusion).toBe("success");
-  const inputs = world.dispatches.at(-1)?.inputs;
-  const healed = await happens("reconcile", { ...onMain(), name: "workflow_dispatch", payload: { inputs } });
+  await comment(auditIssue, `/rollcall apply ${node.name}`);
+  const healed = await dispatched();
   expect(healed.jobs.reconcile).toMatchObject({ conclusion: "success", log: expect.stringContaining(node.name) });
-  expect(comments(said.issue).at(-1)?.body).toContain(`apply ${node.name}\` is done:`);
+  expect(comments(auditIssue).at(-1)?.body).toContain(`apply ${node.name}\` is done:`);
   expect((await happens("audit", audited)).conclusion).toBe("success");
   expect(found).toMatchObject({ state: "closed" });
   await github.close();

@@ -132,7 +132,7 @@ describe("the second canary", () => {
       "the others are claimed or declined",
       [node("a"), node("b")],
       [kin("z"), kin("y")],
-      "nodes of another class or OS failed, are claimed or declined: y, z",
+      "nodes of another class or OS do not change now: y, z",
     ],
     // rollout-model/4.wave-other-mandatory
   ])("is reported as missing, with the reason, when %s", (_what, candidates, others, why) => {

@@ -167,17 +167,19 @@ const DEPLOYMENT_STATES: Readonly<Record<RolloutState, DeploymentState>> = {
 };
 
 const TODO = {
-  fenced: "another run is changing this node: check which runs are active",
-  "foreign-fleet": "decide which fleet manages the node, then remove it from the roster of the other",
-  "failed-rollback": "part of the failed change is still on the node: fix it there, then fix or revert the change",
-  "health-unknown": "its health check gives no answer: look at the service there, then retry the rollout",
-  "identity-mismatch": "check the address; a reinstalled machine needs its new machine_id in the roster",
-  "duplicate-machine": "two nodes are one machine: fix the address of one of them, or remove it",
+  fenced: "another run is changing this node: check which runs are active, then rollcall reconcile",
+  "foreign-fleet": "decide which fleet manages the node, then remove it from the roster of the other in a pull request",
+  "failed-rollback":
+    "part of the failed change is still on the node: fix it there, then rollcall revert UNIT, or rollcall rollout retry UNIT",
+  "health-unknown": "its health check gives no answer: check the service there, then rollcall rollout retry UNIT",
+  "identity-mismatch":
+    "check the address; a reinstalled machine needs a pull request with its new machine_id in the roster",
+  "duplicate-machine": "two nodes are one machine: fix the address of one of them in a pull request, or remove it",
 } as const;
 
 function incidentsOf({ outcomes, unrecorded }: Pick<ReconcileResult, "outcomes" | "unrecorded">): readonly Incident[] {
-  const seen = outcomes.flatMap(({ node, outcome, message }): Incident[] => {
-    const todo = outcome in TODO ? TODO[outcome as keyof typeof TODO] : undefined;
+  const seen = outcomes.flatMap(({ node, unit, outcome, message }): Incident[] => {
+    const todo = outcome in TODO ? TODO[outcome as keyof typeof TODO].replaceAll("UNIT", unit) : undefined;
     return todo === undefined ? [] : [{ node, code: outcome, message, todo }];
   });
   const lost = unrecorded.map((node) => ({

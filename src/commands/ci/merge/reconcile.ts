@@ -151,22 +151,24 @@ function summarizeOutcome(
       todo: [stopped.reason === "unrecorded" ? stopped.hint : again],
     };
   }
-  const staged = units.filter(({ standing }) => standing === "staged").map(({ unit }) => unit);
-  if (exitCode === EXIT.ok && staged.length > 0)
-    return { standing: `waiting for the next stage: ${staged.join(", ")}`, todo };
   const others = units.filter(({ standing }) => standing !== "applied" && standing !== "no-targets");
-  if (exitCode === EXIT.ok && others.length > 0) {
-    const parts = [...groupBy(others, ({ standing }) => STATUS_LABELS[standing])].map(
-      ([words, those]) => `${words}: ${those.map(({ unit }) => unit).join(", ")}`,
-    );
-    return { standing: `${parts.join("; ")}; the rest is applied`, todo };
+  const isAway = ({ standing }: (typeof units)[number]): boolean => standing === "silent" || standing === "down";
+  const parts = [
+    ...groupBy(others, ({ standing }) =>
+      standing === "staged" ? "waiting for the next stage" : STATUS_LABELS[standing],
+    ),
+  ].map(([words, those]) => `${words}: ${those.map(({ unit }) => unit).join(", ")}`);
+  if (exitCode === EXIT.ok) {
+    const rest =
+      others.length < units.length && others.every(({ standing }) => standing !== "staged")
+        ? ["the rest is applied"]
+        : [];
+    return { standing: others.length === 0 ? "all units applied" : [...parts, ...rest].join("; "), todo };
   }
-  if (exitCode === EXIT.ok) return { standing: "all units applied", todo };
-  if (exitCode === EXIT.notObserved)
-    return {
-      standing: `applied on all nodes that answered; no answer from ${silent.join(", ") || "nodes marked down"}`,
-      todo,
-    };
+  if (exitCode === EXIT.notObserved) {
+    const done = others.every(isAway) ? ["applied on all nodes that answered"] : parts;
+    return { standing: [...done, `no answer from ${silent.join(", ") || "nodes marked down"}`].join("; "), todo };
+  }
   const open = units.filter((unit) => !isSettledStatus(unit)).map(({ unit }) => unit);
   const nowhere = units.filter(({ applied, targets }) => applied === 0 && targets > 0).map(({ unit }) => unit);
   if (open.length === 0 && nowhere.length > 0) return { standing: `applied on no node: ${nowhere.join(", ")}`, todo };

@@ -108,6 +108,7 @@ describe("comparing the plan at merge time with the reviewed plan", () => {
       item.type === "file" ? { ...item, params: { ...item.params, sha256: "f".repeat(64) } } : item,
     ]);
     expect(findEscalations(fresh, otherBytes)).toEqual([]);
+    expect(diffPlans(fresh, otherBytes)[0]?.text).toMatch(/^write \(.*\), with different content$/);
     expect(diffPlans(fresh, otherBytes).map(({ code }) => code)).toEqual(Array.from({ length: 4 }, () => "changed"));
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { RolloutSummary } from "../../../../src/plan/rollout/summarize-rollout.ts";
+import { currentWarnings, type RolloutSummary } from "../../../../src/plan/rollout/summarize-rollout.ts";
 import { type ReconcileView, renderReconcile } from "../../../../src/render/run/reconcile.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 
@@ -59,6 +59,21 @@ function course(waves: string, more: Partial<RolloutSummary> = {}): RolloutSumma
 }
 
 describe("the text output of reconcile", () => {
+  it("does not call a node converged without mentioning its manual changes", () => {
+    const units = [unit("role:db", { standing: "drift", applied: 0, targets: 1 })];
+    const outcomes = [{ unit: "role:edge", node: "db-01", outcome: "converged", message: "" }];
+    expect(text({ units, outcomes })).toContain("1 of 1 node converged for what was due; 1 unit changed on the node");
+  });
+
+  it("drops the warning that a canary has never answered once it has", () => {
+    const reasons = { warnings: ["the canary db-01 has never answered", "another warning"] };
+    const warnings = (state: string, outcome: string | null) =>
+      currentWarnings({ reasons, nodes: new Map([["db-01", { node: "db-01", state, outcome }]]) });
+    expect(warnings("succeeded", null)).toEqual(["another warning"]);
+    expect(warnings("failed", "rolled-back")).toEqual(["another warning"]);
+    expect(warnings("failed", "unreachable")).toEqual(reasons.warnings);
+  });
+
   it("shows a rollout wave by wave, and summarizes units that were already applied", () => {
     const units = [unit("role:host"), unit("role:edge"), unit("role:db"), unit("role:seen", { standing: "observed" })];
     const warnings = ["the canary db-01 has never answered"];

@@ -263,6 +263,7 @@ export class MergeTrial {
       },
       { scheduleMs: null },
     );
+    this.nowMs += 1000;
     return { exitCode, ...this.#replyTo(number, id) };
   }
 
