@@ -9,6 +9,7 @@ const IN_ENVIRONMENT = {
   "ssh-key": "ROLLCALL_SSH_KEY",
   "ssh-signer": "ROLLCALL_SSH_SIGNER",
   "signing-key": "ROLLCALL_SIGNING_KEY",
+  "parcel-key": "ROLLCALL_PARCEL_KEY",
 };
 /**
  * Action inputs that become CLI options of the same name. They come from a manual workflow run or a pull request

@@ -18,6 +18,8 @@ inputs:
     description: Instead of ssh-key, the address of who signs a key for this run. The job needs the permission id-token write.
   signing-key:
     description: The private key that signs the record, for a fleet that signs it.
+  parcel-key:
+    description: The private key with which /rollcall register signs parcels.
   accept_escalation:
     description: Of reconcile, why it may do more than what was reviewed.
   take_over_lock:

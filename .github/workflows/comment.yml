@@ -20,7 +20,7 @@ jobs:
     if: ${{ github.event_name == 'issue_comment' && startsWith(github.event.comment.body, '/rollcall') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
-    # Its one secret signs the record. Without reviewers: a pause cannot wait for an approval.
+    # Its secrets sign observed state and parcels. Without reviewers: a pause cannot wait for an approval.
     environment:
       name: rollcall-record
       deployment: false
@@ -58,6 +58,7 @@ jobs:
           command: comment
           directory: fleet
           signing-key: ${{ secrets.ROLLCALL_SIGNING_KEY }}
+          parcel-key: ${{ secrets.ROLLCALL_PARCEL_KEY }}
           arguments: |
             --schedule
             1h

@@ -48,7 +48,10 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
     .option("--take-over-lock <reason>", "take over the fleet lock from its holder")
     .option("--main-rewritten <reason>", "accept that main no longer descends from what was last reconciled")
     .option("--instead <command>", "run this instead of reconciling: apply UNIT|NODE…, or check UNIT|NODE…")
-    .option("--answer-to <comment>", "with --instead: the issue, comment and author of the request")
+    .option(
+      "--answer-to <comment>",
+      "with --instead or --accept-escalation: the issue, comment and author of the request",
+    )
     .option("--shard-size <n>", "split larger waves into jobs of about this many nodes", parseWholeNumber)
     .option("--shard <name>", "apply one job's part of a wave")
     .option("--wave <name>", "record the results of a wave's jobs, and start nothing")
@@ -72,6 +75,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
           return runRequestedCommand(ports, asked, ports.overNodes);
         }
         const { runCiReconcile } = await import("../commands/ci/merge/reconcile.ts");
+        const { requestAuthorOf } = await import("../commands/ci/comment/requested-command.ts");
         const { budget = null, mainRewritten: rewritten } = options;
         const acceptEscalation =
           options.acceptEscalation ?? deprecatedVariable("ROLLCALL_ACCEPT_ESCALATION", "--accept-escalation") ?? null;
@@ -81,6 +85,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
         const request = {
           budgetMs: budget,
           acceptEscalation,
+          acceptedBy: requestAuthorOf({ answerTo: options.answerTo ?? null, actor: lock.actor }),
           isScheduled: ports.event.name === "schedule",
           ...lock,
           ...(shardSize !== undefined && { shardSize }),
@@ -108,7 +113,8 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
         const ports = await inWorkflow(fleet, command);
         if (!live) {
           const { runCiComment } = await import("../commands/ci/comment/comment.ts");
-          return runCiComment(ports, { scheduleMs: schedule });
+          const { commentSigner } = await import("../adapters/signatures/sign-parcel.ts");
+          return runCiComment({ ...ports, signer: commentSigner(originalEnvironment()) }, { scheduleMs: schedule });
         }
         const { runCiLiveComment } = await import("../commands/ci/comment/comment-live.ts");
         // Host keys come from the working tree, which is a checkout of main and not of the pull request.

@@ -92,13 +92,14 @@ export function addGitHubSetup(program: Command, run: ActionWrapper): void {
     .option("--apply", "create them", false)
     .option("--ssh-key <file>", "the private key for the nodes, stored as the secret ROLLCALL_SSH_KEY")
     .option("--approvals <n>", "approvals that a pull request needs; 0 if you work alone", approvalCount, 1)
+    .option("--comment-signing", "let everyone with write access sign parcels with /rollcall register", false)
     .action(
-      run(async (fleet, options: { apply: boolean; sshKey?: string; approvals: number }) => {
+      run(async (fleet, options: { apply: boolean; sshKey?: string; approvals: number; commentSigning: boolean }) => {
         const { runGitHubSetup } = await import("../commands/repository/github-setup.ts");
         const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
         const { newKeyPair, isUnlockedPrivateKey } = await import("../adapters/ssh/keys/private-keys.ts");
         const { tryGit } = await import("../adapters/git/git-process.ts");
-        const { repository, directory } = fleet;
+        const { repository, editor, directory } = fleet;
         const sshKey = options.sshKey === undefined ? null : await readFile(options.sshKey, "utf8").catch(() => "");
         if (sshKey !== null && !isUnlockedPrivateKey(sshKey)) {
           const message = `${options.sshKey} is not a readable private key without a passphrase`;
@@ -114,7 +115,10 @@ export function addGitHubSetup(program: Command, run: ActionWrapper): void {
         const main = await repository.main();
         const mergedWorkflow = async (file: string) =>
           (main && (await tryGit(directory, "cat-file", "blob", `${main.commit}:.github/workflows/${file}`))) ?? "";
-        return runGitHubSetup({ repository, forge: setup.forge, newKeyPair, mergedWorkflow }, { ...options, sshKey });
+        return runGitHubSetup(
+          { repository, editor, forge: setup.forge, newKeyPair, mergedWorkflow },
+          { ...options, sshKey },
+        );
       }),
     );
 }

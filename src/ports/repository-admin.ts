@@ -1,4 +1,4 @@
-import type { ForgeResponse } from "../model/github/forge.ts";
+import type { DeployKey, ForgeResponse } from "../model/github/forge.ts";
 
 export interface RequiredCheck {
   readonly name: string;
@@ -15,6 +15,7 @@ export interface RepositoryAdmin {
    */
   restrictEnvironment(environment: string, branch: string): ForgeResponse<unknown>;
   setSecret(environment: string, name: string, value: string): ForgeResponse<unknown>;
+  deployKeys(): ForgeResponse<readonly DeployKey[]>;
   addDeployKey(title: string, publicKey: string): ForgeResponse<unknown>;
   protectDefaultBranch(check: RequiredCheck, approvals: number): ForgeResponse<unknown>;
   /** Adds a ruleset that accepts the required check on the default branch only from the given app. */

@@ -100,6 +100,7 @@ function pullRequest(
     baseBranch: raw.base.ref,
     // `head.repo` is null if the fork was deleted, although the types do not allow that.
     fromFork: (raw.head.repo as { full_name: string } | null)?.full_name !== raw.base.repo.full_name,
+    author: raw.user?.login ?? "",
     authorType: raw.user?.type === "Bot" ? "bot" : "person",
   };
 }

@@ -46,6 +46,15 @@ export function repositoryAdmin({ client, place }: GitHubRepo): RepositoryAdmin 
           encrypted_value: sealedBox(value, key),
         });
       }),
+    deployKeys: () =>
+      callGitHub(async () => {
+        const keys = await client.paginate(repos.listDeployKeys, { ...place, ...PAGE_SIZE });
+        return keys.map(({ title, read_only, enabled }) => ({
+          title,
+          canWrite: !read_only,
+          isEnabled: enabled ?? true,
+        }));
+      }),
     addDeployKey: (title, key) => callGitHub(() => repos.createDeployKey({ ...place, title, key, read_only: false })),
     protectDefaultBranch: (check, approvals) =>
       addDefaultBranchRules("default branch", [

@@ -8,6 +8,17 @@ export function parcelSigner(environment: NodeJS.ProcessEnv): ParcelSigner {
   };
 }
 
+/** Signs for `/rollcall register`. It uses no other key, so that a comment never signs with the key of observed state. */
+export function commentSigner({ ROLLCALL_PARCEL_KEY: key = "" }: NodeJS.ProcessEnv): ParcelSigner {
+  return key.trim() === "" ? { sign: async () => NO_COMMENT_KEY } : parcelSigner({ ROLLCALL_SIGNING_KEY: key });
+}
+
+const NO_COMMENT_KEY: SignatureProblem = {
+  kind: "problem",
+  detail: "the parcel must be signed, and comments have no signing key",
+  hint: "Register it in a clone with your own key. An administrator can let everyone with write access sign in comments: rollcall workflows --write, and rollcall github setup --comment-signing",
+};
+
 const NO_KEY: SignatureProblem = {
   kind: "problem",
   detail:

@@ -7,6 +7,11 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "check-source": "Anyone with write permission can post the required check. Accept it only from GitHub Actions.",
   "code-owner-review":
     "Code owners are asked for a review, but a merge does not need it. Require it in the branch rules.",
+  "deploy-key":
+    "The workflows cannot push, because their deploy key is missing or disabled. Run rollcall github setup --apply.",
+  "nothing-to-accept": "/rollcall accept works on the pull request or issue where a refused run posted its plan.",
+  "self-approval":
+    "The branch rules require an approval, so the author of the newest merge cannot accept its plan. Ask someone else.",
   environment: "The environment rollcall is missing, so every workflow could read the SSH key. Create it.",
   "environment-branches":
     "An environment with keys is not limited to the default branch. Select that branch and no other.",
@@ -36,7 +41,7 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "not-open": "The pull request was merged or closed, so there is nothing to plan.",
   "not-posted": "GitHub did not take the comment. The run's summary has its text.",
   "not-seen":
-    "A live plan is made of a commit whose plan was there when you commented. Read that plan, then comment again.",
+    "A live plan, a registration or an acceptance needs a plan that was there when you commented. Read that plan, then comment again.",
   "not-started":
     "GitHub did not start the workflow. Check that it is enabled, and update it with rollcall workflows --write.",
   "not-tried": "GitHub refused several times, so the rest was not posted. The run's summary has it.",
@@ -45,7 +50,8 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "record-protected": "People can push to the branches of the observed state. Let only the workflows' app do that.",
   "record-signed": "Observed state is not signed, so anyone who can push to it decides what counts as applied.",
   "required-check": "A pull request can be merged while its plan is blocked. Require the check rollcall.",
-  "secret-everywhere": "The age, signing or push key is a secret of the whole repository. Move it to the environments.",
+  "secret-everywhere":
+    "The age, signing, parcel or push key is a secret of the whole repository. Move it to the environments.",
   "ssh-key": "The environment has no ROLLCALL_SSH_KEY, so no run can reach a node.",
   "ssh-key-everywhere": "The SSH key is a secret of the whole repository. Move it to the environment.",
   "stale-approvals": "Approvals survive new commits. Set the branch rules to dismiss stale approvals.",

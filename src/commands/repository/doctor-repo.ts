@@ -6,6 +6,7 @@ import type { Repository } from "../../ports/repository.ts";
 import { renderDoctorRepo } from "../../render/repository/doctor-repo.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
+import { deployKeyFindings, readDeployKeyState } from "./deploy-key.ts";
 import { environmentFindings } from "./environment-findings.ts";
 import {
   defaultBranchFindings,
@@ -40,16 +41,25 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
   const observed = fleet?.observedBranch ?? "observed";
   const main = await forge.guard(defaultBranch);
   const queue = main.rules.kind === "ok" ? main.rules.value.mergeQueue : null;
+  const observedFindings: RepoFinding[] = [];
+  for (const branch of [observed, `${observed}-live`, `${observed}-lock`])
+    observedFindings.push(observedBranchFinding(await forge.guard(branch)));
+  const present = await workflows();
   const findings: readonly RepoFinding[] = [
     ...defaultBranchFindings(main),
     ...reviewFindings(main),
     ...settingsFindings(settings, await forge.environmentSecrets(SSH_KEY_ENVIRONMENT), Boolean(fleet?.sshSigner)),
     ...(await environmentFindings(forge, settings, defaultBranch)),
-    observedBranchFinding(await forge.guard(observed)),
-    observedBranchFinding(await forge.guard(`${observed}-live`)),
-    observedBranchFinding(await forge.guard(`${observed}-lock`)),
+    ...observedFindings,
+    ...deployKeyFindings(
+      settings.environments.kind === "ok"
+        ? await readDeployKeyState(forge, settings.environments.value)
+        : settings.environments,
+      observedFindings.some(({ level }) => level === "fine"),
+      present.find(({ file }) => file === "reconcile.yml")?.text ?? "",
+    ),
     signedStateFinding(stateSigners(files) !== null),
-    ...workflowFindings(await workflows(), queue),
+    ...workflowFindings(present, queue),
   ];
   const bad = findings.some(({ level }) => level === "problem" || level === "unknown");
   return {

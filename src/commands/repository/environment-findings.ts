@@ -3,15 +3,18 @@ import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { type ConditionResult, evaluateForgeCondition, ruleFinding, SSH_KEY_ENVIRONMENT } from "./repo-findings.ts";
 
+export const COMMENT_ENVIRONMENT = "rollcall-record";
+
 /**
  * The GitHub environments that hold rollcall's secrets. The second is for jobs that write observed state but contact no
  * node.
  */
-export const GITHUB_ENVIRONMENTS = [SSH_KEY_ENVIRONMENT, "rollcall-record"];
+export const GITHUB_ENVIRONMENTS = [SSH_KEY_ENVIRONMENT, COMMENT_ENVIRONMENT];
 export const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
+export const PARCEL_SECRET = "ROLLCALL_PARCEL_KEY";
 
 /** The secrets to check besides the SSH key, which has its own finding. */
-const OTHER_KEYS = ["ROLLCALL_AGE_KEY", "ROLLCALL_SIGNING_KEY", PUSH_SECRET];
+const OTHER_KEYS = ["ROLLCALL_AGE_KEY", "ROLLCALL_SIGNING_KEY", PUSH_SECRET, PARCEL_SECRET];
 
 /** Checks that only the default branch can read the keys. */
 export async function environmentFindings(

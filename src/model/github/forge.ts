@@ -101,6 +101,8 @@ export interface PullRequest {
   readonly baseBranch: string;
   /** Whether the head branch is in another repository, including a deleted one. */
   readonly fromFork: boolean;
+  /** The login of the user who opened it, or an empty string for a deleted account. */
+  readonly author: string;
   readonly authorType: "person" | "bot";
 }
 
@@ -151,6 +153,12 @@ export interface RepositorySettings {
   /** The sorted names of the secrets. GitHub never returns their values. */
   readonly secrets: ForgeAnswer<readonly string[]>;
   readonly environments: ForgeAnswer<readonly ForgeEnvironment[]>;
+}
+
+export interface DeployKey {
+  readonly title: string;
+  readonly canWrite: boolean;
+  readonly isEnabled: boolean;
 }
 
 export interface ForgeEnvironment {

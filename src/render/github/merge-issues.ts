@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
@@ -7,6 +8,7 @@ import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { markdownAdvice } from "./comment-advice.ts";
 import { escalationLines, failureLine, type MergeRow } from "./merge-summary.ts";
+import { type OfferedPlan, offerMarker, renderOfferedPlan } from "./offered-plan.ts";
 
 /** The text of a GitHub issue. `mark` is the hidden marker on the first line of the body. */
 export interface IssueText {
@@ -128,6 +130,7 @@ export interface RefusalView {
   readonly escalations: readonly Escalation[];
   readonly notes: readonly string[];
   readonly run: string | null;
+  readonly offer?: OfferedPlan | undefined;
 }
 
 export const REFUSAL_ISSUE_MARKER = "<!-- rollcall:refused -->";
@@ -136,12 +139,29 @@ export const ESCALATION_COMMENT_MARKER = "<!-- rollcall:escalation -->";
 
 /** Renders the GitHub issue that explains why merge runs are refused and what to do. */
 export function refusalIssue(view: RefusalView): IssueText {
-  const body = [REFUSAL_ISSUE_MARKER, ...refusalLines(view), ""].join("\n");
+  const body = refusalBody(REFUSAL_ISSUE_MARKER, view);
   return { mark: REFUSAL_ISSUE_MARKER, title: `Merge not applied: ${view.code}`, body };
 }
 
 export function escalationComment(view: RefusalView): string {
-  return [ESCALATION_COMMENT_MARKER, ...refusalLines(view), ""].join("\n");
+  return refusalBody(ESCALATION_COMMENT_MARKER, view);
+}
+
+function refusalBody(marker: string, view: RefusalView): string {
+  const { offer, run } = view;
+  if (offer === undefined) return [marker, ...refusalLines(view), ""].join("\n");
+  // The plan must fit, and the summary of the run has the full lists.
+  const summary = truncateLines(refusalLines(view), MAX_SUMMARY);
+  const start = [marker, offerMarker(offer), ...summary, "", ""].join("\n");
+  return start + renderOfferedPlan(offer, run, FORGE_BODY_LIMIT - start.length);
+}
+
+/** The maximum number of characters before an offered plan. */
+const MAX_SUMMARY = 6000;
+
+function truncateLines(lines: readonly string[], limit: number): readonly string[] {
+  const count = lines.findLastIndex((_, index) => lines.slice(0, index + 1).join("\n").length <= limit) + 1;
+  return count === lines.length ? lines : [...lines.slice(0, count), "", "The summary of the run has the rest."];
 }
 
 /** Renders the text that replaces an issue or comment once its problem is resolved. */

@@ -31,12 +31,14 @@ export function blockLines(
     "",
     ...truncatedLines(blocks, detail, (finding) => findingLine(finding, frame, detail), pluralizer("problem")),
     ...(blocks.some(({ code }) => BUMP_FIXABLE_CODES.includes(code)) ? [BUMP] : []),
+    ...(blocks.some(({ code }) => code === "unregistered") ? [REGISTER] : []),
   ];
 }
 
 /** The diagnostic codes that `generation bump` fixes. */
 export const BUMP_FIXABLE_CODES = ["stale-generation", "role-version"];
 const BUMP = "\nTo increment the numbers, comment `/rollcall bump` on the pull request.";
+const REGISTER = "\nTo register it without a clone, comment `/rollcall register` on the pull request.";
 
 export function warningLines(
   { warnings }: PlanDocument,

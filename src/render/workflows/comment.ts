@@ -34,7 +34,7 @@ jobs:
     if: ${githubExpression("github.event_name == 'issue_comment' && startsWith(github.event.comment.body, '/rollcall')")}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
-    # Its one secret signs the record. Without reviewers: a pause cannot wait for an approval.
+    # Its secrets sign observed state and parcels. Without reviewers: a pause cannot wait for an approval.
     environment:
       name: rollcall-record
       deployment: false
@@ -51,7 +51,10 @@ ${pushingCheckoutSteps(setup)}
 ${actionStep(setup, {
   id: "comment",
   command: "comment",
-  inputs: { "signing-key": githubExpression("secrets.ROLLCALL_SIGNING_KEY") },
+  inputs: {
+    "signing-key": githubExpression("secrets.ROLLCALL_SIGNING_KEY"),
+    "parcel-key": githubExpression("secrets.ROLLCALL_PARCEL_KEY"),
+  },
   words: scheduleArguments(setup.schedule),
 })}
 

@@ -1,7 +1,12 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
+import { openFleetRepository } from "../../../src/cli/fleet-repository.ts";
 import { runGitHubSetup, type SetupOptions } from "../../../src/commands/repository/github-setup.ts";
-import { textFiles } from "../../support/desired/text-files.ts";
+import { PLAIN } from "../../../src/render/text/colour.ts";
+import { gitFleet } from "../../support/desired/git-fleet.ts";
 import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
 import { closeServers, trial } from "../../support/github/forge-fixture.ts";
 import type { World } from "../../support/github/world.ts";
@@ -11,16 +16,18 @@ closeServers();
 
 async function newRepository(workflows = FLEET_WORKFLOWS) {
   const made = await trial({ login: "octocat", permissions: ADMIN_PERMISSIONS });
+  const fleet = gitFleet();
+  fleet.write({ "roster/fleet.yaml": "version: 2\ngeneration: 1\n" });
   const ports = {
+    ...openFleetRepository(fleet.root),
     forge: made.forge,
     newKeyPair,
-    repository: { workingTree: async () => textFiles({ "roster/fleet.yaml": "version: 2\ngeneration: 1\n" }) },
     mergedWorkflow: async (file: string) => workflows.get(file) ?? "",
   };
   const setup = (options: Partial<SetupOptions> = {}) =>
     runGitHubSetup(ports, { apply: true, sshKey: "the key", approvals: 1, ...options });
   const writes = () => made.github.requests.filter((id) => !/\/(get|list)/.test(id));
-  return { ...made, setup, writes };
+  return { ...made, setup, writes, root: fleet.root };
 }
 
 it("github setup previews its changes, applies exactly those, and then has nothing to do", async () => {
@@ -111,3 +118,49 @@ it.each([2, 0])(
     expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [] });
   },
 );
+
+/** Asks OpenSSH for the public half of a stored key. */
+function publicHalfOf(privateKey: string | undefined, directory: string): string {
+  writeFileSync(join(directory, "key"), privateKey ?? "", { mode: 0o600 });
+  return execFileSync("ssh-keygen", ["-y", "-f", join(directory, "key")], { encoding: "utf8" })
+    .split(/\s/, 2)
+    .join(" ");
+}
+
+it.each([
+  ["GitHub has deleted the key", (world: World) => world.keys.splice(0)],
+  ["a secret is gone", (world: World) => world.environmentSecrets.set("rollcall-record", [])],
+])("github setup replaces the deploy key when %s, and warns about the token", async (_what, lose) => {
+  const { setup, world, root } = await newRepository();
+  await setup();
+  lose(world);
+  expect((await setup({ sshKey: null })).text(PLAIN)).toMatch(/warning: .* token that created it is revoked/);
+  for (const name of ["rollcall", "rollcall-record"])
+    expect(world.deployKeys.at(-1)).toContain(publicHalfOf(world.secretValues.get(name)?.ROLLCALL_PUSH_KEY, root));
+  expect(world.rules.get("observed")).toHaveLength(2);
+  expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [], warnings: [] });
+});
+
+it("github setup names the organization's setting when a deploy key is refused or disabled", async () => {
+  const { setup, world, github } = await newRepository();
+  const hint = expect.stringContaining("Member privileges → Deploy keys");
+  github.fault({ on: "repos/create-deploy-key", kind: "answer", status: 422 });
+  expect((await setup()).document).toMatchObject({ error: { hint } });
+  await setup();
+  for (const key of world.keys) key.enabled = false;
+  await expect(setup()).rejects.toMatchObject({ refusal: { hint } });
+});
+
+it("github setup --comment-signing stores a separate key, and lists it for parcels only", async () => {
+  const { setup, world, root } = await newRepository();
+  const stored = (name: string) => world.secretValues.get(name)?.ROLLCALL_PARCEL_KEY;
+  await setup();
+  await setup({ commentSigning: true, apply: false });
+  expect(stored("rollcall-record")).toBeUndefined();
+  await setup({ commentSigning: true });
+  expect(readFileSync(join(root, "roster/allowed_signers"), "utf8")).toBe(
+    `rollcall-comments namespaces="rollcall-parcel" ${publicHalfOf(stored("rollcall-record"), root)}\n`,
+  );
+  expect(stored("rollcall")).toBeUndefined();
+  expect((await setup({ commentSigning: true, sshKey: null })).document).toMatchObject({ changes: [] });
+});

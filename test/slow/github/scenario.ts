@@ -1,4 +1,4 @@
-// Follows docs/github.md with a fleet in a subdirectory, on a default branch called trunk. act.test.ts runs it in a network namespace.
+// Follows docs/github.md with written counters, in a subdirectory, on a default branch called trunk. act.test.ts runs it in a network namespace.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -67,6 +67,8 @@ async function localFleet(): Promise<void> {
   gitIn(directory, "init", "--quiet", "-b", BRANCH, "clone");
   await rollcall(`init ${infra}`, 0, directory);
   git("config", "init.defaultBranch", BRANCH);
+  edit("roster/fleet.yaml", "counters: derived", "counters: written");
+  edit("host-roles/host.yaml", "role: host\n", "role: host\nversion: 1\n");
   edit("roster/fleet.yaml", "user: deploy", "user: ops");
   edit("roster/fleet.yaml", /$/, "github: { statuses: true }\n");
   write("roster/known_hosts", readFileSync(fleet.knownHostsFile, "utf8"));

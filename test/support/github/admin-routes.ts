@@ -67,10 +67,14 @@ export const adminRoutes: Readonly<Record<string, Route>> = {
       return ok({}, 201);
     },
   },
+  "repos/list-deploy-keys": {
+    needs: ["administration:read"],
+    answer: ({ world }) => listed(world.keys.map((key) => ({ ...exampleOf("deploy-key"), ...key }))),
+  },
   "repos/create-deploy-key": {
     needs: ADMIN,
     answer: ({ world, body }) => {
-      if (!body.read_only) world.deployKeys.push(body.key);
+      world.keys.push({ key: body.key, title: body.title, read_only: body.read_only });
       return ok(exampleOf("deploy-key"), 201);
     },
   },

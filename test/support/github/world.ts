@@ -88,7 +88,14 @@ export class World {
   readonly statuses: Made[] = [];
   readonly deployments: Made[] = [];
   /** Public keys with write access. */
-  readonly deployKeys: string[] = [];
+  /** The deploy keys, as the API lists them. */
+  keys: { key: string; title: string; read_only: boolean; enabled?: boolean }[] = [];
+
+  /** The public keys that may push. */
+  get deployKeys(): string[] {
+    return this.keys.filter(({ read_only, enabled }) => !read_only && enabled !== false).map(({ key }) => key);
+  }
+
   readonly environmentBranches = new Map<string, readonly string[]>();
   /** Decrypted secrets, by environment. */
   readonly secretValues = new Map<string, Record<string, string>>();

@@ -5,35 +5,24 @@ import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import { runGenerationBump } from "../../roster/generation.ts";
-import { type CommentEvent, failedCommentResult, textCommandResult } from "./comment-event.ts";
-import { dispatchWorkflow, PULL_REQUEST_WORKFLOW } from "./dispatch-workflow.ts";
+import { type CommentEvent, textCommandResult } from "./comment-event.ts";
+import { fetchWritablePullRequest, recheckBranch } from "./pull-request-branch.ts";
 
-const APPROVE = "If the required check is waiting, press *Approve workflows to run* on this pull request.";
 const NOT_NEEDED =
   "nothing to change: this fleet derives its counters, so the merge gets its numbers by itself; /rollcall plan updates the plan";
 
 /**
- * `/rollcall bump` merges main into the pull request's branch and commits `generation bump` there. After a push with the job's token, GitHub
- * holds the check for approval, so a dispatched run updates the plan comment in the meantime. The branch is only read as data.
+ * `/rollcall bump` merges main into the pull request's branch and commits `generation bump` there. The branch is only read as data.
  */
 export async function bumpPullRequest(
   ports: Pick<Ports, "repository" | "history" | "store" | "clock" | "commits" | "branch" | "run">,
-  { forge, number, author }: CommentEvent,
+  event: CommentEvent,
 ): Promise<{ readonly result: CommandResult; readonly after: readonly string[] }> {
-  const pull = await forge.pullRequest(number);
-  if (pull.kind === "failed") return { result: failedCommentResult(pull.code, pull.message, pull.hint), after: [] };
-  const { state, fromFork, headSha, headBranch: branch } = pull.value;
-  if (state !== "open")
-    return { result: failedCommentResult("not-open", `it is ${state}`, "open a new one"), after: [] };
-  if (fromFork)
-    return {
-      result: failedCommentResult("fork", "its branch is in a fork", "there: rollcall generation bump"),
-      after: [],
-    };
-  if (!(await ports.commits.fetch(headSha)))
-    return { result: failedCommentResult("no-commit", `${headSha.slice(0, 7)} is gone`, "comment again"), after: [] };
+  const pull = await fetchWritablePullRequest(ports, event, "rollcall generation bump");
+  if ("exitCode" in pull) return { result: pull, after: [] };
+  const { headSha, headBranch: branch } = pull;
   const main = await ports.repository.main();
-  const message = `chore: increment the generation\n\nAsked for by ${author}.\n`;
+  const message = `chore: increment the generation\n\nAsked for by ${event.author}.\n`;
   const editor = ports.branch({ name: branch, head: headSha }, main, copyCountersFromBase, message);
   const { reconciled } = await readRollouts(ports);
   if (main !== null && (await needsNoNumbers(ports, { head: headSha, main: main.commit, reconciled })))
@@ -41,11 +30,7 @@ export async function bumpPullRequest(
   const bases = [main, reconciled].flatMap((one) => one?.commit ?? []);
   const options = { generation: null, above: null, bases };
   const result = await runGenerationBump({ editor, repository: ports.repository }, options);
-  if (result.exitCode !== EXIT.ok) return { result, after: [] };
-  // A push with the deploy key triggers the required check by itself.
-  if ((await ports.repository.origin?.())?.usesSsh) return { result, after: [] };
-  const after = [await dispatchWorkflow(ports, forge, PULL_REQUEST_WORKFLOW, { branch }), APPROVE];
-  return { result, after };
+  return { result, after: result.exitCode === EXIT.ok ? await recheckBranch(ports, event, branch) : [] };
 }
 
 interface Commits {

@@ -3,6 +3,7 @@ import { ExpectedError } from "../../../kit/expected-error.ts";
 import { mayWrite } from "../../../model/github/forge.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { Forge } from "../../../ports/forge.ts";
+import type { ParcelSigner } from "../../../ports/parcel-signatures.ts";
 import { type CommentAnswer, renderCommentAnswer, replyMarker } from "../../../render/github/comment-answer.ts";
 import { markdownText } from "../../../render/text/markdown-text.ts";
 import type { Ports } from "../../ports.ts";
@@ -12,7 +13,8 @@ import { type PlanSubject, type SubjectPorts, trialMergeSubject } from "../plan/
 import { type CommentCommand, hasTextBelowCommand, parseCommentCommand } from "./comment-command.ts";
 
 /** The ports of the job that answers comments. It has no key to any node. */
-export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch" | "history">;
+export type CiCommentPorts = PullRequestPorts &
+  Pick<Ports, "store" | "branch" | "history" | "signatures"> & { readonly signer: ParcelSigner };
 
 export type CommentPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem">;
 

@@ -11,11 +11,9 @@ import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import type { SubjectPorts } from "../plan/pull-request-subject.ts";
 import { repositoryAtCommit } from "../plan/recomputed-plan.ts";
-import { storedPlans } from "../plan/stored-plan.ts";
 import {
   type CommentEvent,
   type CommentPorts,
-  failedCommentResult,
   nothingToDoResult,
   postCommentReply,
   readCommentEvent,
@@ -23,6 +21,7 @@ import {
   textCommandResult,
   trialMergeOf,
 } from "./comment-event.ts";
+import { refuseUnseenCommit } from "./pull-request-branch.ts";
 import { createReadOnlyRun, type ReadOnlyRun } from "./read-only-run.ts";
 
 type CiLivePorts = CommentPorts & Omit<PlanPorts, "open"> & Pick<Ports, "open"> & Pick<SubjectPorts, "commits">;
@@ -59,7 +58,7 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
     const change = await trialMergeOf(event, ports.commits, "rollcall plan --live, on main");
     if ("exitCode" in change) return change;
     const { merge, base, head } = change;
-    const unseen = await unseenCommit(event, head);
+    const unseen = await refuseUnseenCommit(event, head);
     if (unseen !== null) return unseen;
     const main = await loadMergedState(ports.repository);
     if ("exitCode" in main) return { ...main, exitCode: EXIT.failed };
@@ -81,19 +80,6 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
   } catch (error) {
     return resultFromError(error);
   }
-}
-
-/**
- * Refuses unless this commit's plan was posted before the comment, because the commit may have been pushed afterwards.
- */
-async function unseenCommit({ forge, writtenAt }: CommentEvent, head: string): Promise<CommandResult | null> {
-  const plans = await storedPlans(forge, head);
-  if (plans.kind === "failed")
-    return failedCommentResult(plans.code, plans.message, `${plans.hint}; then comment again`);
-  const asked = Date.parse(writtenAt ?? "");
-  if (plans.value.some(({ at }) => Date.parse(at) <= asked)) return null;
-  const message = `the plan of ${head.slice(0, 7)}, the newest commit, was not there yet when you commented`;
-  return failedCommentResult("not-seen", message, "read that plan, then comment again");
 }
 
 /** The maximum number of unread nodes to list by name. The rest are only counted. */

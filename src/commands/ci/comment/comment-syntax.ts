@@ -1,3 +1,5 @@
+import { parseUnit } from "../../../model/unit.ts";
+import { STEP_GATES } from "../../../registration/index.ts";
 import type { OperatorCommand } from "../../rollout/rollout-signal.ts";
 import type { CommentArguments } from "./comment-arguments.ts";
 
@@ -17,6 +19,10 @@ export interface CommandSyntax<Command> extends CommandRow {
   read(given: CommentArguments): Command | null;
 }
 
+const GATE_OVERRIDES = STEP_GATES.flatMap(({ overrideFlag: flag }) =>
+  flag?.startsWith("--allow-") ? flag.slice(2) : [],
+);
+
 /** The syntax of every comment command, in the order of `/rollcall help`. Its `kind` selects the handler in comment.ts. */
 export const COMMENT_SYNTAX = {
   plan: {
@@ -30,6 +36,31 @@ export const COMMENT_SYNTAX = {
     "bump",
     "merge main into the branch of this pull request, increment the generation there, and check it again",
   ),
+  register: {
+    usage: 'register [PARCEL…] [--allow-… --reason "…"]',
+    does: "check, sign and commit the registration of the parcels that this pull request adds",
+    flags: ["reason", ...GATE_OVERRIDES],
+    read: ({ operands, flags, reason }: CommentArguments) => {
+      const allowed = flags.filter((flag) => flag !== "reason").map((flag) => `--${flag}`);
+      const parcels = [
+        ...new Set(
+          operands.map((operand) =>
+            parseUnit(operand)?.kind === "parcel" ? operand.slice(operand.indexOf(":") + 1) : operand,
+          ),
+        ),
+      ];
+      return allowed.length > 0 === (reason !== null)
+        ? ({ kind: "register", parcels, allowed, reason } as const)
+        : null;
+    },
+  },
+  accept: {
+    usage: 'accept [--reason "…"]',
+    does: "run the combined plan that a refused run posted here",
+    flags: ["reason"],
+    read: ({ operands, reason }: CommentArguments) =>
+      operands.length === 0 ? ({ kind: "accept", reason } as const) : null,
+  },
   status: {
     usage: "status [UNIT…]",
     does: "show status, reason and next command",

@@ -1,5 +1,6 @@
 import { renderCommandTable } from "../../../render/github/comment-answer.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
+import { acceptPlan } from "./accept-comment.ts";
 import { bumpPullRequest } from "./bump.ts";
 import { COMMAND_ROWS } from "./comment-command.ts";
 import {
@@ -13,6 +14,7 @@ import {
 import { type CommentOutcome, needsPullRequestOutcome, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
 import type { CommandOfKind, ValidCommand } from "./comment-syntax.ts";
 import { forwardToReconcile, startReconcile } from "./dispatch-comment.ts";
+import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
 import { prepareRevert } from "./revert-comment.ts";
 import { prepareNodeDown, prepareNodeUp } from "./roster-comment.ts";
@@ -39,6 +41,8 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   help: showHelp,
   plan: onPullRequest((ports, event, _command, { scheduleMs }) => repostPlan(ports, event, scheduleMs)),
   bump: onPullRequest(bump),
+  register: onPullRequest(registerParcels),
+  accept: acceptPlan,
   status: answerStatus,
   signal: recordSignals,
   run: forwardToReconcile,

@@ -11,18 +11,19 @@ export function forwardToReconcile(
   event: CommentEvent,
   { verb, about }: CommandOfKind<"run">,
 ): Promise<CommentOutcome> {
-  if (about.length === 0) return dispatch(ports, event, verb, AUDIT_WORKFLOW, {}, "It reports in the audit's issue.");
+  if (about.length === 0)
+    return dispatchFromComment(ports, event, verb, AUDIT_WORKFLOW, {}, "It reports in the audit's issue.");
   // Quoting keeps a path with spaces in one piece when the other job parses the command again.
   const words = [verb, ...about.map((word) => (/^[\w.:@/-]+$/.test(word) ? word : JSON.stringify(word)))].join(" ");
   const inputs = { instead: words, answer_to: `${event.number} ${event.comment} ${event.author}` };
-  return dispatch(ports, event, words, RECONCILE_WORKFLOW, inputs, "The result will appear here.");
+  return dispatchFromComment(ports, event, words, RECONCILE_WORKFLOW, inputs, "The result will appear here.");
 }
 
 export function startReconcile(ports: CiCommentPorts, event: CommentEvent): Promise<CommentOutcome> {
-  return dispatch(ports, event, "reconcile", RECONCILE_WORKFLOW, {}, "It applies everything that is due.");
+  return dispatchFromComment(ports, event, "reconcile", RECONCILE_WORKFLOW, {}, "It applies everything that is due.");
 }
 
-async function dispatch(
+export async function dispatchFromComment(
   ports: CiCommentPorts,
   { forge }: CommentEvent,
   words: string,

@@ -21,8 +21,9 @@ import {
   renderResolvedNotice,
   rolloutIssue,
 } from "../../../render/github/merge-issues.ts";
+import { isSameOffer, readPlanOffer } from "../../../render/github/offered-plan.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
-import type { IssueSync } from "../issue-sync.ts";
+import { ALL_ISSUES, type IssueSync } from "../issue-sync.ts";
 import type { FleetOnMain, MergeStatuses } from "../status/merge-statuses.ts";
 import { rolloutView } from "./merge-rows.ts";
 
@@ -119,8 +120,19 @@ export class MergeNotifications {
   /** Reports a refused run in an issue and in a comment on each affected pull request. */
   async refusal(view: RefusalView, pullRequests: readonly { readonly number: number }[]): Promise<void> {
     const { redact } = this.#ports;
-    await this.#keep(refusalIssue(view), "open", "the issue of the refusal", true);
-    for (const { number } of pullRequests) await this.#comment(number, redact(escalationComment(view)), true);
+    const dated = await this.#withFirstPosting(view);
+    await this.#keep(refusalIssue(dated), "open", "the issue of the refusal", true);
+    for (const { number } of pullRequests) await this.#comment(number, redact(escalationComment(dated)), true);
+  }
+
+  /** A scheduled run posts the same plan again, which must not void an acceptance that was written meanwhile. */
+  async #withFirstPosting(view: RefusalView): Promise<RefusalView> {
+    const { offer } = view;
+    if (offer === undefined) return view;
+    const search = { label: ALL_ISSUES.label.name, mark: REFUSAL_ISSUE_MARKER, state: "open" } as const;
+    const issues = await this.#ports.reporter.report("the issue of the refusal", (forge) => forge.findIssues(search));
+    const before = readPlanOffer(issues?.[0]?.body ?? "");
+    return before !== undefined && isSameOffer(before, offer) ? { ...view, offer: { ...offer, at: before.at } } : view;
   }
 
   /** Marks the issue and comments about an earlier refusal as resolved. */
@@ -136,8 +148,12 @@ export class MergeNotifications {
     await this.#ports.reporter.report(`the comment on #${number}`, async (forge) => {
       const before = await forge.findComment(number, ESCALATION_COMMENT_MARKER);
       if (before.kind === "failed" || before.value?.body === body) return before;
-      if (before.value !== null) return forge.updateComment(before.value.id, body);
-      return isNew ? forge.createComment(number, body) : before;
+      if (before.value === null) return isNew ? forge.createComment(number, body) : before;
+      if (!isNew || isSameOffer(readPlanOffer(before.value.body), readPlanOffer(body)))
+        return forge.updateComment(before.value.id, body);
+      // Another plan gets its own comment, so that nobody accepts a text that changed after they read it.
+      const replaced = await forge.updateComment(before.value.id, "A later comment has the current plan.");
+      return replaced.kind === "failed" ? replaced : forge.createComment(number, body);
     });
   }
 

@@ -1,6 +1,7 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
+import { fingerprintPlan } from "../../../plan/document/plan-fingerprint.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan } from "../../../plan/fleet/unit-status.ts";
@@ -10,11 +11,14 @@ import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../../ports/observed-store.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { type MergeView, mergeSummary } from "../../../render/github/merge-summary.ts";
+import type { OfferedPlan } from "../../../render/github/offered-plan.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
 import type { CheckedMerge, MergeApproval, MergeHooks } from "../../rollout/reconcile-options.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
+import { withReviewLimit } from "../plan/review-limit.ts";
 import type { FleetOnMain, MergeStatuses } from "../status/merge-statuses.ts";
+import { type Acceptance, findSelfApproval } from "./acceptance.ts";
 import { checkEscalation, type EscalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";
 import { mergeSummaryRow } from "./merge-rows.ts";
@@ -29,8 +33,8 @@ export interface MergeReportPorts {
   readonly reviews: ReviewPorts;
   readonly clock: Clock;
   readonly redact: (text: string) => string;
-  /** The operator's reason for allowing unreviewed changes, or null if they are not allowed. */
-  readonly accept: string | null;
+  /** The permission to make unreviewed changes, or null if nobody gave it. */
+  readonly accept: Acceptance | null;
 }
 
 /**
@@ -107,11 +111,13 @@ export class MergeReport implements MergeHooks {
     this.#merge = merge;
     const check = await checkEscalation(this.#ports.reviews, merge);
     this.#check = check;
-    const { accept, run } = this.#ports;
-    const isForThis = run.commit === null || run.commit === merge.commit;
-    this.#accept = isForThis ? accept : null;
+    const { accept } = this.#ports;
     const { escalations } = check;
-    if (escalations.length > 0 && this.#accept === null) return refusalOf(check, accept === null ? null : run.commit);
+    if (escalations.length > 0) {
+      const objection = accept && (await this.#objectionTo(accept, merge, check));
+      if (accept === null || objection !== null) return refusalOf(check, objection);
+      this.#accept = accept.reason;
+    }
     if (merge.state.fleet.github?.statuses && merge.recorded?.commit !== merge.commit)
       this.#pendingStatus = this.#ports.notifications.commitStatus(
         merge.commit,
@@ -127,6 +133,24 @@ export class MergeReport implements MergeHooks {
         approved_earlier: approvals?.flatMap(({ by, commit }) => (commit === headSha ? [] : [by])) ?? [],
       })),
     };
+  }
+
+  /** Returns why the acceptance does not cover this run, or null if it does. */
+  async #objectionTo({ by, plan }: Acceptance, merge: CheckedMerge, check: EscalationCheck): Promise<string | null> {
+    const { run, reviews } = this.#ports;
+    const commit = plan?.commit ?? run.commit ?? merge.commit;
+    if (commit !== merge.commit) return `the reason given was for ${commit.slice(0, 12)}, and main has moved`;
+    if (plan !== null && check.fresh !== null && plan.fingerprint !== fingerprintPlan(check.fresh, check.escalations))
+      return `the plan has changed since ${by} accepted it`;
+    return findSelfApproval(reviews.forge, merge.branch, check.pullRequests[0], by);
+  }
+
+  /** Returns the refused plan, unless it is too large to be shown in full. */
+  #offer(): OfferedPlan | undefined {
+    const [merge, check] = [this.#merge, this.#check];
+    if (merge === null || !check?.fresh || withReviewLimit(check.fresh) !== check.fresh) return undefined;
+    const fingerprint = fingerprintPlan(check.fresh, check.escalations);
+    return { commit: merge.commit, fingerprint, at: this.#ports.clock.now().toISOString(), document: check.fresh };
   }
 
   ended(result: ReconcileResult): void {
@@ -152,7 +176,8 @@ export class MergeReport implements MergeHooks {
     else if (refusal.code !== "locked") {
       const { escalations, notes, pullRequests } = this.#check ?? { escalations: [], notes: [], pullRequests: [] };
       const isEscalation = refusal.code === ESCALATION;
-      await notifications.refusal({ ...refusal, escalations, notes, run: run.url }, isEscalation ? pullRequests : []);
+      const view = { ...refusal, escalations, notes, run: run.url, offer: isEscalation ? this.#offer() : undefined };
+      await notifications.refusal(view, isEscalation ? pullRequests : []);
       const main = this.#merge ?? (await this.#ports.reviews.repository.main());
       if (main !== null)
         await this.#ports.statuses.refuse(
@@ -242,19 +267,13 @@ export class MergeReport implements MergeHooks {
 
 const ESCALATION = "escalation";
 
-/** Builds the refusal for unreviewed changes. `acceptedFor` is the commit for which a reason was given, or null. */
-function refusalOf({ escalations, kind }: EscalationCheck, acceptedFor: string | null): Refusal {
+/** Builds the refusal for unreviewed changes. `objection` says why an acceptance did not count. */
+function refusalOf({ escalations, kind }: EscalationCheck, objection: string | null): Refusal {
   const [first] = escalations;
   const more = escalations.length > 1 ? `, and ${escalations.length - 1} more` : "";
-  const late = acceptedFor === null ? "" : `; the reason given was for ${acceptedFor.slice(0, 12)}, and main has moved`;
-  // A new plan lists everything that is still due, but only its own trust changes.
-  const canReview = kind === "reviewed" && escalations.every(({ code }) => code !== "trust");
-  const review = canReview
-    ? "open a pull request with rollcall generation bump, whose plan shows what is new. Or "
-    : "";
   return {
     code: ESCALATION,
-    message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${late}`,
-    hint: `${review}revert it: rollcall revert COMMIT. Or review what is new and start this workflow again with a reason in accept_escalation`,
+    message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${objection === null ? "" : `; ${objection}`}`,
+    hint: "review the combined plan and comment /rollcall accept, or start this workflow again with a reason in accept_escalation. Or revert it: rollcall revert COMMIT",
   };
 }

@@ -15,6 +15,7 @@ import { GitHubReporter, reportProblemLines } from "../github-reporter.ts";
 import { ALL_ISSUES, IssueSync } from "../issue-sync.ts";
 import { OUTPUTS_MISSING, WaveJobs, type WaveOptions } from "../shards/wave-jobs.ts";
 import { MergeStatuses } from "../status/merge-statuses.ts";
+import { parseAcceptance } from "./acceptance.ts";
 import { MergeNotifications } from "./merge-notifications.ts";
 import { MergeReport } from "./merge-report.ts";
 import type { ReviewPorts } from "./reviews.ts";
@@ -24,6 +25,8 @@ type CiReconcilePorts = Omit<ReconcilePorts, "companion"> & ReviewPorts & Pick<P
 export interface CiReconcileOptions extends ReconcileOptions, WaveOptions {
   /** The operator's reason for allowing unreviewed changes, or null if they are not allowed. */
   readonly acceptEscalation: string | null;
+  /** The person who allowed them, if a comment started the workflow. */
+  readonly acceptedBy?: string;
 }
 
 /**
@@ -40,7 +43,9 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   const statuses = new MergeStatuses({ ...ports, reporter, page: run.url, redact });
   const notificationPorts = { reporter, issues, statuses, page: run.url, redact, runId: () => runId };
   const notifications = new MergeNotifications(notificationPorts);
-  const accept = (options.acceptEscalation ?? "").trim() || null;
+  const accept = parseAcceptance(options.acceptEscalation, options.acceptedBy ?? options.actor);
+  // An accepted plan covers nothing but that plan.
+  const override = accept?.plan === null ? accept.reason : null;
   const report = new MergeReport({ run, reporter, notifications, statuses, reviews: ports, clock, redact, accept });
   const jobs = new WaveJobs(ports, options);
   const ended = await reportingErrors(report, () =>
@@ -58,7 +63,7 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
         store: (branch) => report.watched(ports.store(branch)),
         observer: report,
       },
-      { ...options, ...jobs.options, stateLost: accept !== null, reason: options.reason ?? accept },
+      { ...options, ...jobs.options, stateLost: override !== null, reason: options.reason ?? override },
     ),
   );
   const applied = onlyClaimed(report).length > 0 ? { ...ended, exitCode: EXIT.failed } : ended;

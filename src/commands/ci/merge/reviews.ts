@@ -20,7 +20,7 @@ export interface Reviews {
   /** The reviewed plans, newest first. */
   readonly plans: readonly PlanDocument[];
   /** The pull requests that were merged, newest first. */
-  readonly pullRequests: readonly (Pick<PullRequest, "number" | "url" | "headSha"> & {
+  readonly pullRequests: readonly (Pick<PullRequest, "number" | "url" | "headSha" | "author"> & {
     /** The approvals of the pull request, or null if GitHub did not return them. */
     readonly approvals: readonly Approval[] | null;
   })[];
@@ -65,9 +65,9 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
     else unknown.push({ commit: pullRequest.headSha, why: seen.why });
   }
   const pullRequests: Reviews["pullRequests"][number][] = [];
-  for (const { number, url, headSha } of merged.values()) {
+  for (const { number, url, headSha, author } of merged.values()) {
     const approvals = await ports.forge.approvals(number);
-    pullRequests.push({ number, url, headSha, approvals: approvals.kind === "ok" ? approvals.value : null });
+    pullRequests.push({ number, url, headSha, author, approvals: approvals.kind === "ok" ? approvals.value : null });
   }
   return { plans, pullRequests, unknown, unreachable: null };
 }

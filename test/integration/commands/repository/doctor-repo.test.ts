@@ -39,6 +39,8 @@ const reviewed = pullRequests();
 const NAMED = { protected_branches: false, custom_branch_policies: true };
 const ENVIRONMENTS = ["rollcall", "rollcall-record"];
 
+const DEPLOY_KEY = { key: "ssh-ed25519 AAAA", title: "rollcall: observed state", read_only: false };
+
 /** A correctly configured repository. Each test breaks one thing. */
 async function sound(permissions = ADMIN): Promise<Trial> {
   const made = await trial({ permissions });
@@ -48,7 +50,9 @@ async function sound(permissions = ADMIN): Promise<Trial> {
     world.rules.set(branch, [rule("update"), rule("deletion")]);
   world.environments = ENVIRONMENTS.map((name) => ({ name, deployment_branch_policy: NAMED }));
   for (const name of ENVIRONMENTS) world.environmentBranches.set(name, ["main"]);
-  world.environmentSecrets.set("rollcall", ["ROLLCALL_SSH_KEY"]);
+  world.environmentSecrets.set("rollcall", ["ROLLCALL_PUSH_KEY", "ROLLCALL_SSH_KEY"]);
+  world.environmentSecrets.set("rollcall-record", ["ROLLCALL_PUSH_KEY"]);
+  world.keys = [DEPLOY_KEY];
   return made;
 }
 
@@ -68,6 +72,25 @@ async function diagnosed({ forge }: Trial, files: readonly WorkflowFile[] = OWN,
 }
 
 describe("doctor --repo", () => {
+  it.each([
+    ["deleted", [], "problem"],
+    ["read-only", [{ ...DEPLOY_KEY, read_only: true }], "problem"],
+    ["disabled", [{ ...DEPLOY_KEY, enabled: false }], "problem"],
+    ["replaced under another title", [{ ...DEPLOY_KEY, title: "ours" }], "advice"],
+  ])("reports a deploy key that was %s", async (_what, keys, level) => {
+    const made = await sound();
+    made.world.keys = keys;
+    expect((await diagnosed(made)).findings).toContainEqual(expect.objectContaining({ code: "deploy-key", level }));
+  });
+
+  it("needs no deploy key only if the workflows push with an app's token", async () => {
+    const made = await sound();
+    made.world.keys = [];
+    made.world.environmentSecrets.set("rollcall", ["ROLLCALL_SSH_KEY"]).set("rollcall-record", []);
+    const withApp = OWN.map(({ file, text }) => ({ file, text: text.replace(/ssh-key:(?=.*PUSH_KEY)/, "token:") }));
+    expect([(await diagnosed(made)).problems, (await diagnosed(made, withApp)).problems]).toEqual([["deploy-key"], []]);
+  });
+
   it("advises signing observed state when no signers are listed", async () => {
     expect((await diagnosed(await sound(), OWN, textFiles({}))).advice).toContain("record-signed");
   });

@@ -23,7 +23,7 @@ const SECRETS: Readonly<Record<string, readonly string[]>> = {
   collect: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY"],
   audit: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY", "ROLLCALL_SSH_KEY"],
   live: ["ROLLCALL_SSH_KEY"],
-  command: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY"],
+  command: ["ROLLCALL_PARCEL_KEY", "ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY"],
 };
 
 /** The jobs that connect to nodes. With an SSH signer, they get an OIDC token instead of a stored key. */

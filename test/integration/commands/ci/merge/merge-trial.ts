@@ -12,6 +12,7 @@ import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts
 import { gitObservedStore } from "../../../../../src/adapters/observed/git-store.ts";
 import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
+import { commentSigner } from "../../../../../src/adapters/signatures/sign-parcel.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
 import { runCiAudit } from "../../../../../src/commands/ci/audit.ts";
@@ -186,6 +187,7 @@ export class MergeTrial {
   async reconcile(
     more: {
       accept?: string;
+      actor?: string;
       /** The commit that main pointed to when the run was started. */
       startedOn?: string;
       forge?: Forge | null;
@@ -230,7 +232,7 @@ export class MergeTrial {
         mainRewritten: false,
         reason: null,
         holder: `octocat, ${runId}`,
-        actor: "octocat",
+        actor: more.actor ?? "octocat",
         acceptEscalation: more.accept ?? null,
         isScheduled: more.isScheduled ?? false,
       },
@@ -240,11 +242,19 @@ export class MergeTrial {
   }
 
   /** Posts a comment as a person with write access, runs the job that answers it, and returns the reply. */
-  async comment(number: number, body: string): Promise<{ exitCode: number; reply: string; branch: string | null }> {
+  async comment(
+    number: number,
+    body: string,
+    { login = "octocat", parcelKey = "", atMs = this.nowMs } = {},
+  ): Promise<{ exitCode: number; reply: string; branch: string | null }> {
     const { world, forge } = this.api;
-    const { id } = world.comment(number, "octocat", body);
+    const { id } = world.comment(number, login, body);
     const issue = { number, ...(world.issues.get(number)?.pull && { pull_request: {} }) };
-    const payload = { action: "created", issue, comment: { id, body, user: { login: "octocat" } } };
+    const payload = {
+      action: "created",
+      issue,
+      comment: { id, body, user: { login }, created_at: new Date(atMs).toISOString() },
+    };
     const directory = this.#clone();
     const { repository } = openFleetRepository(directory);
     const { exitCode } = await runCiComment(
@@ -260,6 +270,7 @@ export class MergeTrial {
         simulator: memorySimulator,
         clock: this.clock,
         signatures: parcelVerifier,
+        signer: commentSigner({ ROLLCALL_PARCEL_KEY: parcelKey }),
       },
       { scheduleMs: null },
     );

@@ -122,7 +122,7 @@ describe("the review check of ci reconcile", () => {
     expect(text).toContain("file:/etc/site would be removed");
     expect(JSON.stringify(result.document)).toContain("no plan of the newest commit");
     expect(world.site("web-01")).toBe("one\n");
-    expect(world.comments(change).at(-1)).toMatch(/^<!-- rollcall:escalation -->\n\*\*Not applied/);
+    expect(world.comments(change).at(-1)).toMatch(/^<!-- rollcall:escalation -->\n.*\n\*\*Not applied/);
   });
 
   it.each([
@@ -285,7 +285,7 @@ describe("the generation check of ci reconcile", () => {
     world.commit({ ...change(2, "site", "one\n"), ...change(2, "other", "one\n") }, "ship files");
     await world.reconcile();
     for (const pull of ["site", "other"].map((file) => world.proposed(change(3, file, "two\n")))) world.merge(pull);
-    expect((await world.reconcile()).text).toMatch(/no plan showed the combined result.*rollcall generation bump/s);
+    expect((await world.reconcile()).text).toMatch(/no plan showed the combined result.*\/rollcall accept/s);
     expect(world.site("web-01")).toBe("one\n");
     world.merge(world.proposed({ "roster/fleet.yaml": fleet(4) }));
     expect((await world.reconcile()).result.exitCode).toBe(0);

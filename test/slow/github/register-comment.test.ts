@@ -1,0 +1,74 @@
+import { expect, it } from "vitest";
+import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
+import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
+import { openFleetRepository } from "../../../src/cli/fleet-repository.ts";
+import { runValidate } from "../../../src/commands/repository/validate.ts";
+import { PLAIN } from "../../../src/render/text/colour.ts";
+import { MergeTrial, node } from "../../integration/commands/ci/merge/merge-trial.ts";
+import { clone } from "../../support/git-remote/bare-remote.ts";
+import { gitIn } from "../../support/git-remote/git-in.ts";
+import { closeServers } from "../../support/github/forge-fixture.ts";
+
+closeServers();
+
+const key = newKeyPair();
+const SIGNING = { parcelKey: key.private };
+const parcel = (id: string, apply = `touch /etc/${id}`) => ({
+  [`parcels/${id}/parcel.yaml`]: `id: ${id}\ntitle: Test\ntargets: [all]\nverify: test -e /etc/${id}\napply: ${apply}\nrollback: rm /etc/${id}\n`,
+});
+const MISSING_FILE = parcel("local", "cp ./local /etc/local");
+
+async function proposing(files: Record<string, string>, counters = "derived", pull: object = {}) {
+  const trial = await MergeTrial.of(["web-01"], {
+    "roster/fleet.yaml": `version: 2\nfleet: { id: 0123456789abcdef }\ncounters: ${counters}\ngeneration: 1\n`,
+    "roster/nodes/web-01.yaml": node("web-01", { roles: [] }),
+    "roster/allowed_signers": `rollcall-comments namespaces="rollcall-parcel" ${key.public.trim()}\n`,
+  });
+  const number = trial.proposed(files);
+  trial.remote.git("branch", "topic", `refs/pull/${number}/head`);
+  const head = trial.remote.git("rev-parse", "topic");
+  Object.assign(trial.api.world.issues.get(number)?.pull ?? {}, { headSha: head, headBranch: "topic", ...pull });
+  return { trial, number, isUnchanged: () => trial.remote.git("rev-parse", "topic") === head };
+}
+
+it.each(["derived", "written"])(
+  "/rollcall register commits all new parcels with the current targets, and the branch is valid with %s counters",
+  async (counters) => {
+    const { trial, number } = await proposing({ ...parcel("one"), ...parcel("two") }, counters);
+    trial.commit({ "roster/nodes/web-02.yaml": node("web-02", { roles: [], address: "192.0.2.2" }) }, "another node");
+    const { exitCode, reply } = await trial.comment(number, "/rollcall register", SIGNING);
+    expect(exitCode, reply).toBe(0);
+    for (const id of ["one", "two"])
+      expect(trial.remote.file("topic", `parcels/${id}/registration.yaml`)).toMatch(/by: octocat[\s\S]*web-02/);
+    const directory = clone(trial.remote);
+    gitIn(directory, "switch", "--quiet", "topic");
+    const ports = { ...openFleetRepository(directory), signatures: parcelVerifier };
+    expect((await runValidate(ports, { base: null })).text(PLAIN)).toBe("valid\n");
+    expect(trial.api.world.dispatches).toMatchObject([{ ref: "topic" }]);
+  },
+);
+
+it("a gate blocks every parcel of the comment, and an override is recorded with its author", async () => {
+  const { trial, number, isUnchanged } = await proposing({ ...parcel("fine"), ...MISSING_FILE });
+  const blocked = await trial.comment(number, "/rollcall register", SIGNING);
+  expect([blocked.reply, isUnchanged()]).toEqual([expect.stringContaining("--allow-missing-files"), true]);
+  const words =
+    '/rollcall register local --allow-missing-files --reason "ada has it on every node"';
+  expect((await trial.comment(number, words, SIGNING)).exitCode).toBe(0);
+  expect(trial.remote.file("topic", "parcels/local/registration.yaml")).toMatch(/ada has it on every node.*octocat/s);
+  expect(trial.remote.file("topic", "parcels/fine/registration.yaml")).toBeUndefined();
+});
+
+it.each([
+  ["a fork", "", { headRepo: "mallory/fleet" }, SIGNING, "fork"],
+  ["another base", "", { baseBranch: "release" }, SIGNING, "not into the default branch"],
+  ["a commit that was planned after the comment", "", {}, { ...SIGNING, atMs: 0 }, "not-seen"],
+  ["a missing signing key", "", {}, {}, "--comment-signing"],
+  ["a key that is not listed", "", {}, { parcelKey: newKeyPair().private }, "signature"],
+  ["a parcel that the pull request lacks", "other", {}, SIGNING, "it adds one"],
+  ["an override without a reason", "--allow-nonportable", {}, SIGNING, "write /rollcall register"],
+])("/rollcall register refuses %s and pushes nothing", async (_what, words, pull, options, expected) => {
+  const { trial, number, isUnchanged } = await proposing(parcel("one"), "derived", pull);
+  const { exitCode, reply } = await trial.comment(number, `/rollcall register ${words}`, options);
+  expect([exitCode > 0, reply, isUnchanged()]).toEqual([true, expect.stringContaining(expected), true]);
+});
