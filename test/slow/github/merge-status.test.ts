@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { readPlanMark } from "../../../src/render/plan/plan-mark.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
-import { failsOn, fleetFile, MINUTE, noticesOf, roleFile, stagedTrial, statusOf } from "./staged-trial.ts";
+import { failsOn, fleetFile, MINUTE, noticesOf, PARCEL, roleFile, stagedTrial, statusOf } from "./staged-trial.ts";
 
 closeServers();
 
@@ -102,6 +102,19 @@ describe("a merged pull request", () => {
     ]);
   });
 
+  it("withdraws the parcel that it registered when it is reverted", async () => {
+    const trial = await stagedTrial({ signatures: "off" });
+    const number = trial.mergeFiles({
+      ...fleetFile(3, { signatures: "off" }),
+      ...PARCEL,
+      ...roleFile("web", 2, "two"),
+    });
+    const { branch, reply } = await trial.comment(number, '/rollcall revert --reason "wrong path"');
+    expect(reply).toContain("What it has already changed stays");
+    expect(trial.remote.git("diff", "--name-only", `main...${branch}`)).toBe("host-roles/web.yaml\nroster/fleet.yaml");
+    expect(trial.remote.git("show", `${branch}:roster/fleet.yaml`)).toMatch(/withdrawn:.*fix.*wrong path/s);
+  });
+
   it("says that the run refused it, and why", async () => {
     const trial = await stagedTrial();
     const number = trial.mergeFiles({ ...fleetFile(3), "host-roles/web.yaml": "role: web\nnonsense: 1\n" });
@@ -132,6 +145,20 @@ describe("a commit without a pull request", () => {
 });
 
 describe("/rollcall down and up", () => {
+  it("say which permission is missing if the job may not push", async () => {
+    const trial = await stagedTrial();
+    trial.remote.hook("pre-receive", "echo 'Write access to repository not granted.' >&2; exit 1");
+    const { exitCode, reply } = await trial.comment(
+      trial.api.world.issue("octocat").number,
+      '/rollcall down stg-01 --reason "psu"',
+    );
+    expect([exitCode, reply]).toEqual([
+      1,
+      expect.stringMatching(/could not be pushed.*contents: write.*workflows --write/s),
+    ]);
+    expect(reply).not.toContain("observed");
+  });
+
   it("push a branch that changes only the node and the generation, and nothing for a wrong argument", async () => {
     const trial = await stagedTrial();
     const { number } = trial.api.world.issue("octocat");

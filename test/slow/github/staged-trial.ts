@@ -58,3 +58,20 @@ export function editFile(trial: MergeTrial, node: string, text: string): void {
   const files = trial.nodes.get(node)?.files;
   files?.put("/etc/site", { ...files.get("/etc/site"), content: textContent(text) });
 }
+
+export const PARCEL = {
+  "parcels/fix/parcel.yaml": JSON.stringify({
+    id: "fix",
+    title: "Fix",
+    targets: ["all"],
+    apply: "touch /srv/fixed",
+    verify: "test -e /srv/fixed",
+    rollback: "rm /srv/fixed",
+  }),
+  "parcels/fix/registration.yaml": JSON.stringify({
+    generation: "3",
+    by: "octocat",
+    at: "2026-11-30",
+    targets: ["stg-01", "web-01"],
+  }),
+};

@@ -7,6 +7,7 @@ import {
   fleetFile,
   MINUTE,
   noticesOf,
+  PARCEL,
   roleFile,
   STAGES,
   stagedTrial,
@@ -21,22 +22,6 @@ const SECRET = { secrets: { env: ["PW"] } };
 const SECRET_ROLE = {
   "host-roles/web.yaml":
     'role: web\nversion: 2\ndescription: Test.\nresources:\n  - { type: env, path: /etc/web.env, vars: { PW: { secret_ref: "env:PW" } } }\n',
-};
-const PARCEL = {
-  "parcels/fix/parcel.yaml": JSON.stringify({
-    id: "fix",
-    title: "Fix",
-    targets: ["all"],
-    apply: "touch /srv/fixed",
-    verify: "test -e /srv/fixed",
-    rollback: "rm /srv/fixed",
-  }),
-  "parcels/fix/registration.yaml": JSON.stringify({
-    generation: "3",
-    by: "octocat",
-    at: "2026-11-30",
-    targets: ["stg-01", "web-01"],
-  }),
 };
 
 interface State {

@@ -31,10 +31,15 @@ export function readCommentArguments(
       return { problem: `${quoteInMessage(text)} cannot be used here` };
     flags.push(flag);
     if (flag !== "reason") continue;
-    reason = inline ?? words[++index]?.text ?? "";
+    reason = inline ?? optionValue(words[++index]);
     if (reason.trim() === "") return { problem: "--reason has no text" };
   }
   return { operands, flags, reason };
+}
+
+/** Another option is never taken as a value, because it would then have no effect. */
+function optionValue(word: Token | undefined): string {
+  return word === undefined || (!word.quoted && OPTION.test(word.text)) ? "" : word.text;
 }
 
 /** Escapes and truncates user input for use in an error message. */

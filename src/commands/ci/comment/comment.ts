@@ -1,4 +1,5 @@
 import { renderCommandTable } from "../../../render/github/comment-answer.ts";
+import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { acceptPlan } from "./accept-comment.ts";
 import { bumpPullRequest } from "./bump.ts";
@@ -12,7 +13,7 @@ import {
   textCommandResult,
 } from "./comment-event.ts";
 import { type CommentOutcome, needsPullRequestOutcome, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
-import type { CommandOfKind, ValidCommand } from "./comment-syntax.ts";
+import { COMMENT_SYNTAX, type CommandOfKind, type ValidCommand } from "./comment-syntax.ts";
 import { forwardToReconcile, startReconcile } from "./dispatch-comment.ts";
 import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
@@ -76,10 +77,19 @@ async function runCommand(
   if (command.kind === "unclear")
     return refusedOutcome({ code: "unclear", message: command.message, hint: command.hint });
   try {
-    return await (HANDLERS[command.kind] as Handler<ValidCommand>)(ports, event, command, request);
+    const outcome = await (HANDLERS[command.kind] as Handler<ValidCommand>)(ports, event, command, request);
+    return outcome.result.exitCode === EXIT.ok
+      ? outcome
+      : { ...outcome, after: [...outcome.after, usageNote(command)] };
   } catch (error) {
     return printedOutcome("The command failed:", resultFromError(error));
   }
+}
+
+/** Only the fleet can tell that a well-formed name is wrong, so every refusal shows the command's form. */
+function usageNote(command: ValidCommand): string {
+  const verb = command.kind === "signal" ? command.say : command.kind === "run" ? command.verb : command.kind;
+  return `<sub>Usage: ${markdownCode(`/rollcall ${COMMENT_SYNTAX[verb].usage}`)}</sub>`;
 }
 
 /** Restricts a handler to comments on pull requests. */

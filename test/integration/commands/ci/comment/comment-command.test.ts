@@ -49,6 +49,11 @@ describe("parsing a /rollcall comment", () => {
   it.each([
     ["/rollcall puase role:edge", "did you mean pause?"],
     ["/rollcall skip parcel:fix", "write /rollcall skip [UNIT…] NODE…"],
+    ["/rollcall resume --reason --accept-already-true", "write /rollcall resume"],
+    ["/rollcall keep web-01", "write /rollcall keep NODE ITEM"],
+    ["/rollcall keep file:/etc/motd web-01", "write /rollcall keep NODE ITEM"],
+    ["/rollcall revert role:a role:b", "write /rollcall revert"],
+    ['/rollcall up web-01 --reason "back"', "write /rollcall up NODE"],
     ["/rollcall apply role:a role:b", "write /rollcall apply [UNIT] [NODE…]"],
     ["/rollcall promote\nrole:edge", "on the first line"],
     ['/rollcall promote\n--reason "now"', "on the first line"],

@@ -156,6 +156,7 @@ describe("ci comment", () => {
     ["apply a", { instead: "apply a" }],
     ["check role:edge", { instead: "check role:edge" }],
     ["audit a", { instead: "audit a" }],
+    ['keep a "file:/srv/my file"', { instead: 'keep a "file:/srv/my file"' }],
   ])("forwards /rollcall %s to the reconcile workflow, with the comment to reply to", async (words, inputs) => {
     const { say, world, answers, pull, comment } = await scene(`/rollcall ${words}`);
     expect((await say()).exitCode).toBe(0);
@@ -210,6 +211,8 @@ describe("ci comment", () => {
     ["/rollcall resume role:edge", "it is failed, so resume changes nothing"],
     ["/rollcall rollback role:edge", "/rollcall revert role:edge"],
     ["/rollcall force role:edge", "needs --reason"],
+    ["/rollcall pause role:edge a", "`/rollcall pause [UNIT…]`"],
+    ["/rollcall pause", "pause needs a unit"],
     ["/rollcall puase role:edge", "did you mean pause?"],
   ])("replies to the invalid command %j with a hint, and records nothing", async (body, text) => {
     const { say, answers, reactions, signals } = await scene(body);
@@ -271,6 +274,20 @@ describe("ci comment", () => {
     expect(result.exitCode).toBe(1);
     expect(result.text(PLAIN).trim().split("\n").at(-1)).toMatch(/run this job again|the result is printed above/);
     expect(signals()).toHaveLength(said);
+  });
+
+  it("says how to update an older workflow that does not accept a forwarded command", async () => {
+    const { say, github, answers } = await scene("/rollcall keep a file:/etc/motd");
+    const message = 'Unexpected inputs provided: ["instead"]';
+    github.fault({ on: "actions/create-workflow-dispatch", times: 9, kind: "answer", status: 422, message });
+    expect((await say()).exitCode).toBe(1);
+    expect(answers()).toEqual([expect.stringMatching(/Nothing was done.*Unexpected inputs.*workflows --write/s)]);
+  });
+
+  it("says that the lines below a command were not read", async () => {
+    const { say, answers } = await scene("/rollcall retry role:edge\nthanks, and a too");
+    await say();
+    expect(answers()).toEqual([expect.stringContaining("Only the first line")]);
   });
 
   it("records the signal even if reconcile cannot be dispatched, and reports that", async () => {
