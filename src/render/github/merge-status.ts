@@ -36,7 +36,7 @@ export interface StatusMark {
 
 const START = /^<!-- rollcall:status (open|final) notified=([0-9a-f,]*) -->$/m;
 const END = "<!-- rollcall:status-end -->";
-export const ACTION_COMMENT_MARKER = "<!-- rollcall:action -->";
+const ACTION_COMMENT_MARKER = "<!-- rollcall:action -->";
 
 /** These limits keep the status to a small part of a comment. The run's summary has the rest. */
 const MAX_ROWS = 30;
