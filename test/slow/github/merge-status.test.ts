@@ -42,6 +42,9 @@ describe("a merged pull request", () => {
     const second = trial.mergeFiles({ ...fleetFile(4), ...roleFile("web", 3, "three") });
     await trial.reconcile();
     expect(statusOf(trial, first)).toContain(`\`role:web\` was changed again by #${second}`);
+    await trial.reconcile({ isScheduled: true });
+    for (const text of [statusOf(trial, second), ...noticesOf(trial, second)])
+      expect(text).toContain(`Promoting this also releases what #${first} changed`);
     for (const body of ["/rollcall promote", "/rollcall promote role:web", "/rollcall promote role:app role:web"]) {
       const { exitCode, reply } = await trial.comment(first, body);
       expect([exitCode, reply]).toEqual([2, expect.stringContaining(`last changed by #${second}`)]);
@@ -100,6 +103,15 @@ describe("a merged pull request", () => {
     expect([...execFileSync("git", ["-C", trial.remote.path, "show", `${branch}:host-roles/web/files/logo`])]).toEqual([
       ...old,
     ]);
+  });
+
+  it("is not promoted in part while one of its roles has failed in staging", async () => {
+    const trial = await stagedTrial();
+    const number = trial.mergeFiles(BOTH);
+    await trial.reconcile({ faults: [{ ...failsOn("stg-01"), on: { kind: "change", nth: 0 } }] });
+    expect(statusOf(trial, number)).toMatch(/1 of 1 ✓ \| 0 of 1 \| waiting for the next stage/);
+    expect((await trial.comment(number, "/rollcall promote")).reply).toContain("nothing was recorded");
+    expect(trial.events("promoted")).toEqual([]);
   });
 
   it("withdraws the parcel that it registered when it is reverted", async () => {

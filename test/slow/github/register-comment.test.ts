@@ -52,8 +52,7 @@ it("a gate blocks every parcel of the comment, and an override is recorded with 
   const { trial, number, isUnchanged } = await proposing({ ...parcel("fine"), ...MISSING_FILE });
   const blocked = await trial.comment(number, "/rollcall register", SIGNING);
   expect([blocked.reply, isUnchanged()]).toEqual([expect.stringContaining("--allow-missing-files"), true]);
-  const words =
-    '/rollcall register local --allow-missing-files --reason "ada has it on every node"';
+  const words = '/rollcall register local --allow-missing-files --reason "ada has it on every node"';
   expect((await trial.comment(number, words, SIGNING)).exitCode).toBe(0);
   expect(trial.remote.file("topic", "parcels/local/registration.yaml")).toMatch(/ada has it on every node.*octocat/s);
   expect(trial.remote.file("topic", "parcels/fine/registration.yaml")).toBeUndefined();

@@ -57,6 +57,8 @@ const EDIT_EVERY = 30_000;
 /** A merge run also checks the merges just before it, which an earlier run may have refused, or a local one finished. */
 const RECENT_COMMITS = 3;
 
+const MAX_PREDECESSORS = 20;
+
 /** Maintains the status at the top of the plan comments of merged pull requests. Failures never reach the caller. */
 export class MergeStatuses {
   readonly #ports: MergeStatusPorts;
@@ -120,6 +122,7 @@ export class MergeStatuses {
         rows,
         replaced: merge.replaced,
         wasInvalid: merge.wasInvalid,
+        follows: this.#predecessorsOf(merge),
         refusal: null,
         run: this.#ports.page,
       };
@@ -154,6 +157,16 @@ export class MergeStatuses {
     });
   }
 
+  /** Returns the pull requests whose units a merge took over. They become final now, so its own status remembers them. */
+  #predecessorsOf(merge: FollowedMerge): readonly number[] {
+    const stored = ({ comment }: FollowedMerge): readonly number[] =>
+      readPlanCommentParts(comment?.body ?? "").mark?.follows ?? [];
+    const replaced = [...this.#followed.values()].flatMap((other) =>
+      other?.replaced.some(({ pullRequest }) => pullRequest === merge.number) ? [...stored(other), other.number] : [],
+    );
+    return [...new Set([...stored(merge), ...replaced])].sort((a, b) => a - b).slice(-MAX_PREDECESSORS);
+  }
+
   async #write(
     merge: FollowedMerge,
     view: MergeStatusView,
@@ -170,7 +183,11 @@ export class MergeStatuses {
       if (isKnown || (await reporter.report(`the comment on #${number}`, (forge) => forge.createComment(number, text))))
         notified = needs.map(({ key }) => key);
     }
-    const body = withMergeStatus(comment?.body ?? null, redact(renderMergeStatus(view)), { isFinal, notified });
+    const body = withMergeStatus(comment?.body ?? null, redact(renderMergeStatus(view)), {
+      isFinal,
+      notified,
+      follows: view.follows ?? before.mark?.follows ?? [],
+    });
     if (comment !== null && withoutRunLink(body) === withoutRunLink(comment.body)) return;
     const written = await reporter.report(`the status on #${number}`, (forge) =>
       comment === null ? forge.createComment(number, body) : forge.updateComment(comment.id, body),
