@@ -6,7 +6,7 @@ import { runProcess } from "../../fleet/run-process.ts";
 
 const PACKAGES = ["act=0.2.87", "nodejs=24"];
 const TOOLS = join(homedir(), ".cache/rollcall-tools/act-0.2.87-node-24");
-const LONG = { timeoutMs: 900_000 };
+const LONG = { timeoutMs: 1_500_000 };
 
 async function installAct(): Promise<boolean> {
   const isInstalled = () => ["act", "node"].every((name) => existsSync(join(TOOLS, "bin", name)));
@@ -27,9 +27,18 @@ async function installAct(): Promise<boolean> {
   return isInstalled();
 }
 
-it("under act, the generated workflows take a fleet from GitHub setup through five merged pull requests", {
-  timeout: 1_800_000,
-}, async ({ skip }) => {
+it.for([
+  {
+    what: "take a fleet with written counters through five merged pull requests",
+    file: "scenario.ts",
+    last: "cancelledRun",
+  },
+  {
+    what: "let a team edit, revert, keep and register without a clone or a number",
+    file: "team-scenario.ts",
+    last: "parcelFromBrowser",
+  },
+])("under act, the generated workflows $what", { timeout: 1_800_000 }, async ({ file, last }, { skip }) => {
   skip(process.platform !== "linux" || process.getuid?.() !== 0, "real nodes need root on Linux");
   skip(!(await installAct()), "act could not be installed from conda-forge");
   expect(await runProcess("test/fleet/fleet.sh", ["image"], LONG)).toMatchObject({ code: 0 });
@@ -40,10 +49,10 @@ it("under act, the generated workflows take a fleet from GitHub setup through fi
     process.execPath,
     "--import",
     resolve("test/support/loader/register.mjs"),
-    "test/slow/github/scenario.ts",
+    `test/slow/github/${file}`,
   ];
   const env = { ...process.env, PATH: `${TOOLS}/bin:${process.env.PATH}` };
   const { code, stdout, stderr } = await runProcess("unshare", [...isolated, ...scenario], { ...LONG, env });
   expect(code, stdout + stderr).toBe(0);
-  expect(stdout).toContain("passed: cancelledRun");
+  expect(stdout).toContain(`passed: ${last}`);
 });

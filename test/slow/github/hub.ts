@@ -9,6 +9,7 @@ import type { Fleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
 import { gitIn as anonymousGit } from "../../support/git-remote/git-in.ts";
 import { serve } from "../../support/git-remote/http-remote.ts";
+import { type Files, pushedCommits } from "../../support/git-remote/pushed-commits.ts";
 import { type SshGitServer, sshGitServer } from "../../support/git-remote/ssh-server.ts";
 import { type GitHubServer, startGitHub } from "../../support/github/server.ts";
 import { type Pull, World } from "../../support/github/world.ts";
@@ -84,6 +85,7 @@ export class Hub {
     event: string,
     payload: object = {},
     ref = `refs/heads/${BRANCH}`,
+    actor = "octocat",
   ): Promise<Played> {
     const id = this.world.id();
     const directory = join(this.#directory, `run-${id}`);
@@ -121,7 +123,7 @@ export class Hub {
       `--directory=${directory}`,
       `--workflows=${file}`,
       "--eventpath=event.json",
-      "--actor=octocat",
+      `--actor=${actor}`,
       "--platform=ubuntu-24.04=-self-hosted",
       "--action-offline-mode",
       "--no-skip-checkout",
@@ -155,12 +157,22 @@ export class Hub {
     return directory;
   }
 
-  open(branch: string): number {
+  open(branch: string, author = "octocat"): number {
     const headSha = this.git("rev-parse", branch);
     const files = this.git("diff", "--name-only", `${BRANCH}...${branch}`)
       .split("\n")
       .map((filename) => ({ filename }));
-    const { number } = this.world.pull("octocat", { headSha, headBranch: branch, baseBranch: BRANCH, files });
+    const { number } = this.world.pull(author, { headSha, headBranch: branch, baseBranch: BRANCH, files });
+    this.synchronize(number);
+    return number;
+  }
+
+  /** Updates a pull request and its test merge after a push to its branch or to main. */
+  synchronize(number: number): void {
+    const pull = this.#pull(number);
+    const branch = pull.headBranch;
+    const headSha = this.git("rev-parse", branch);
+    Object.assign(pull, { headSha });
     const tree = this.git("merge-tree", "--write-tree", BRANCH, branch);
     this.git("update-ref", `refs/pull/${number}/head`, headSha);
     this.git(
@@ -168,18 +180,44 @@ export class Hub {
       `refs/pull/${number}/merge`,
       this.git("commit-tree", "-p", BRANCH, "-p", branch, "-m", "test merge", tree),
     );
-    return number;
+  }
+
+  /** Commits files as the web editor does. A branch that does not exist yet starts from the default branch. */
+  commit(branch: string, files: Files): void {
+    const parents = [this.git("branch", "--list", branch) === "" ? BRANCH : branch].map((name) =>
+      this.git("rev-parse", name),
+    );
+    pushedCommits(this.remote, [{ ref: `refs/heads/${branch}`, message: "Update files", parents, files }]);
+  }
+
+  /** Opens the pull request that the Revert button opens. */
+  revert(number: number): number {
+    const [clone, branch] = [join(this.#directory, `revert-${number}`), `revert-${number}`];
+    this.git("clone", "--quiet", this.remote, clone);
+    gitIn(clone, "revert", "--no-edit", "--mainline=1", this.#pull(number).commits[0] ?? "");
+    gitIn(clone, "push", "--quiet", "origin", `HEAD:refs/heads/${branch}`);
+    return this.open(branch);
+  }
+
+  /** Runs the workflow that a job has started last. */
+  playDispatch(): Promise<Played> {
+    const { workflow, inputs } = this.world.dispatches.pop() ?? assert.fail("no workflow was started");
+    const job = workflow.replace(".yml", "");
+    return this.play(workflow, job, "workflow_dispatch", { inputs }, `refs/heads/${BRANCH}`, "github-actions[bot]");
   }
 
   check(number: number): Promise<Played> {
     const side = (ref: string) => ({ ref, sha: this.git("rev-parse", ref), repo: { full_name: "acme/fleet" } });
-    const pull_request = { number, state: "open", head: side(this.#pull(number).headBranch), base: side(BRANCH) };
+    const login = this.world.issues.get(number)?.author ?? "";
+    const user = { login, type: login.endsWith("[bot]") ? "Bot" : "User" };
+    const pull_request = { number, state: "open", user, head: side(this.#pull(number).headBranch), base: side(BRANCH) };
     return this.play(
       "pull-request.yml",
       "plan",
       "pull_request",
       { action: "opened", number, pull_request },
       `refs/pull/${number}/merge`,
+      login,
     );
   }
 
@@ -189,7 +227,7 @@ export class Hub {
     const comment = { id, body, user, created_at: new Date().toISOString() };
     return this.play("comment.yml", "command", "issue_comment", {
       action: "created",
-      issue: { number, pull_request: {} },
+      issue: { number, ...(this.world.issues.get(number)?.pull && { pull_request: {} }) },
       sender: user,
       comment,
     });
@@ -211,8 +249,12 @@ export class Hub {
     Object.assign(this.world.issues.get(number) ?? {}, { state: "closed", pull: { ...pull, merged: true, commits } });
   }
 
+  comments(number: number): readonly string[] {
+    return [...this.world.comments.values()].flatMap(({ issue, body }) => (issue === number ? body : []));
+  }
+
   planComment(number: number): string {
-    return [...this.world.comments.values()].find(({ issue }) => issue === number)?.body ?? "";
+    return this.comments(number)[0] ?? "";
   }
 
   #pull(number: number): Pull {
