@@ -166,6 +166,8 @@ describe("the GitHub issue of ci audit", () => {
       unreachable: [],
       verdicts: [],
       units: [],
+      repairHints: [],
+      unchecked: [],
       damaged: [],
       outcomes: [],
       reports: [],
