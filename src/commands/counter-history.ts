@@ -21,6 +21,9 @@ const CACHE_INTERVAL = 200;
 /** The number of commits to read at once, after a first page that usually reaches a cached tally. */
 const PAGE_SIZE = 12_000;
 
+/** The number of newest commits whose tallies stay in memory, because plans and reports also read earlier commits. */
+const RECENT_COMMITS = 100;
+
 /** Derives the counters of a fleet with `counters: derived` from its first-parent history. */
 export class CounterHistory {
   readonly #repository: Repository;
@@ -79,6 +82,7 @@ export class CounterHistory {
         tally = startTally(commit.parent === null ? undefined : await this.#repository.at(commit.parent));
       if (tally === null) continue;
       countChanges(tally, commit.files);
+      if (commits.length - index <= RECENT_COMMITS) this.#tallies.set(commit.id, copyTally(tally));
       // Commands rarely ask for old commits, so fewer of their tallies are kept.
       const interval = commits.length - index > 5 * CACHE_INTERVAL ? 10 * CACHE_INTERVAL : CACHE_INTERVAL;
       if ((index + 1) % interval === 0) await this.#log.cache.write(commit.id, serializeTally(tally));
