@@ -38,7 +38,7 @@ const NOTHING = { mode: 0, uid: 0, gid: 0, size: 0n, mtimeNs: 0n, ctimeNs: 0n };
 const bytes = (path: string): Buffer => Buffer.from(path, "latin1");
 const display = (path: string): string => bytes(path).toString("utf8");
 
-export async function snapshot(node: FleetNode): Promise<Snapshot> {
+export async function snapshot(node: FleetNode, ignored?: RegExp): Promise<Snapshot> {
   const { upper, image } = node.disk;
   const entries = new Map<string, SnapshotEntry>();
   const walk = async (directory: string): Promise<void> => {
@@ -46,7 +46,7 @@ export async function snapshot(node: FleetNode): Promise<Snapshot> {
     await Promise.all(
       names.map(async (name) => {
         const path = `${directory}/${name}`;
-        if (LEFT_OUT.has(path)) return;
+        if (LEFT_OUT.has(path) || ignored?.test(path)) return;
         const state = await fileState(upper, path);
         if (state === undefined) return; // It was deleted after the directory was read.
         const before = await imageState(image, path);

@@ -43,9 +43,17 @@ export const checkEditsOfManagedFiles: ValidationRule = (draft) => {
       if (resourceType(declared.spec.type).editsPath !== true) return [];
       const path = declaredPath(declared);
       const owner = everyResource(draft)
-        .filter((other) => declaredPath(other) === path && ownsContent(other))
+        .filter((other) => (declaredPath(other) === path && ownsContent(other)) || generatesFile(other, path))
         .find((other) => shareNode(other, declared, nodesOf));
       if (owner === undefined) return [];
+      if (generatesFile(owner, path))
+        return diagnosticAtEntry(entry, ["resources", index, "path"], {
+          code: "conflicting-resources",
+          severity: "warning",
+          isErrorIfNew: true,
+          message: `${owner.spec.id} of the role ${owner.role} decides the whole content of ${path}`,
+          hint: `Make the change in ${owner.spec.id}, or in another file.`,
+        });
       return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "conflicting-resources",
         message: `the role ${owner.role} declares the whole content of ${path}`,
@@ -54,6 +62,14 @@ export const checkEditsOfManagedFiles: ValidationRule = (draft) => {
     }),
   );
 };
+
+/** Returns whether a resource other than a `file`, such as a download or a cron job, owns the file at this path. */
+function generatesFile(resource: DeclaredResource, path: string | null): boolean {
+  const { spec } = resource;
+  if (resourceProvides(spec, "file") || resourceProvides(spec, "directory") || !isDeclaredPresent(resource))
+    return false;
+  return resourceType(spec.type).claims(spec).includes(`path:${path}`);
+}
 
 /** Reports two edits of one file that undo each other, because the node would never converge. */
 export const checkConflictingEdits: ValidationRule = (draft) => {

@@ -74,6 +74,7 @@ rc_my_check_out() {
   rc_my_enter "$1" || return 1
   rc_my_saved=${rc_attempt:+$rc_attempt/$2} rc_my_checkout=$1 rc_my_journal=$2 rc_my_secret_files=$6
   if [ ! -e .git ]; then
+    [ -z "$rc_my_saved" ] || find . -xdev -type d -printf '%P\n' >"$rc_my_saved.directories"
     echo new >"${rc_my_saved:-/dev/null}"
     rc_my_as_owner env GIT_DEFAULT_HASH="$([ ${#4} = 64 ] && echo sha256 || echo sha1)" git init -q . || return 1
   fi
@@ -114,13 +115,21 @@ rc_my_switch_back() {
     { [ "$rc_my_stash" = - ] || rc_my_git stash apply -q "$rc_my_stash"; }
 }
 
+# LIST: removes the tracked files, and their directories if these are empty and not in the list.
+rc_my_remove_tracked() {
+  rc_my_git ls-files -z | rc_my_as_owner xargs -0 -r rm -df -- || return 1
+  rc_my_git ls-tree -rdz --name-only HEAD 2>/dev/null | grep -zvxFf "$1" | sort -rz |
+    rc_my_as_owner xargs -0 -r rmdir -- 2>/dev/null
+  return 0
+}
+
 # PATH JOURNAL KEPT: restores the checkout to the state that the journal recorded.
 rc_my_restore_checkout() {
   [ -e "$rc_attempt/$2" ] && [ -e "$1/.git" ] || return 0
   read -r rc_my_was rc_my_head rc_my_stash rc_my_origin <"$rc_attempt/$2"
   rc_my_enter "$1" || return 1
   if [ "$rc_my_was" = new ]; then
-    rc_my_sparing "$3" HEAD rc_my_git rm -qrf --ignore-unmatch . && rm -rf .git
+    rc_my_sparing "$3" HEAD rc_my_remove_tracked "$rc_attempt/$2.directories" && rm -rf .git
   else
     [ -z "$rc_my_origin" ] || rc_my_git config remote.origin.url "$rc_my_origin"
     rc_my_sparing "$3" "$rc_my_head" rc_my_switch_back && rc_my_restore_secret_edits "$2"
