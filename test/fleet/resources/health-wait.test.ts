@@ -110,6 +110,9 @@ describe("the health wait of a started service", () => {
       "fails",
       roleOf("fails", ["Type=notify", "ExecStart=/bin/sh -c 'echo no licence; exit 3'"]),
     );
-    expect(answer).toMatchObject({ outcome: "failed", message: "systemd_unit:fails.service: unit-failed: no licence | systemd: exit-code, exited 3/NOTIMPLEMENTED" });
+    expect(answer).toMatchObject({
+      outcome: "failed",
+      message: "systemd_unit:fails.service: unit-failed: no licence | systemd: exit-code, exited 3/NOTIMPLEMENTED",
+    });
   });
 });

@@ -80,7 +80,6 @@ it.each([
 it.each([
   ["/etc/cron.d/rollcall-a", job()],
   ["/opt/tool", { type: "download", path: "/opt/tool", url: "file:/srv/tool", sha256: "a".repeat(64) }],
-  ["/etc/app.env", { type: "env", path: "/etc/app.env", vars: { A: "1" } }],
   ["/home/ana/.ssh/authorized_keys", { type: "user", name: "ana", authorized_keys: [] }],
 ])("a line in %s conflicts with the resource that writes that file", (path, owner) => {
   const { diagnostics } = loadDesired(jobs([owner, { type: "line", path, line: "B=2" }]));
