@@ -1,7 +1,7 @@
-import { refuseNewAmbiguousValues } from "../desired/ambiguous-value-fence.ts";
 import type { DesiredState } from "../desired/desired-state.ts";
 import { changedPaths, generationOf, STALE_GENERATION } from "../desired/generation-fence.ts";
 import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
+import { refuseNewWarnings } from "../desired/refuse-new-warnings.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
@@ -94,7 +94,7 @@ async function readDerivedEnds(
 /**
  * Checks that no role version or registered parcel has changed since the last reconciled commit, however main got there
  * (decision 037). The result is merged with `found`, the diagnostics against another base, except for parcels that were
- * restored. A new use of an ambiguous value is an error too.
+ * restored. Warnings that are tolerated only where they were merged before become errors if they are new.
  */
 export async function checkImmutableContent(
   repository: Pick<Repository, "at">,
@@ -113,5 +113,5 @@ export async function checkImmutableContent(
     code === "parcel-immutable" && last.read(file)?.sha256 === files.read(file)?.sha256;
   const isReported = ({ code, file }: Diagnostic) => found.some((one) => one.code === code && one.file === file);
   const all = [...found.filter((one) => !isRestored(one)), ...fence.filter((one) => !isReported(one))];
-  return refuseNewAmbiguousValues(last, state, all);
+  return refuseNewWarnings(last, state, all);
 }

@@ -24,3 +24,13 @@ rc_fail() {
   [ "$rc_code" = step-timeout ] || { rc_code=$1 rc_detail=${2-}; }
   return 1
 }
+
+# BYTES: prints the end of its input. A line or word that is cut is left out, because a part of a secret is not redacted.
+rc_tail() {
+  tail -c "$(($1 + 1))" | awk -v most="$1" '
+    { lines[NR] = $0; size += length($0) + 1 }
+    END {
+      if (size > most && NR == 1) sub(/^[^ ]*/, "...", lines[1])
+      for (at = size > most && NR > 1 ? 2 : 1; at <= NR; at++) print lines[at]
+    }'
+}

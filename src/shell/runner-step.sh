@@ -34,5 +34,5 @@ rc_step() {
   fi
   [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $rc_role"
   rc_record "end $rc_index failed $rc_status $rc_code"
-  if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else tail -c "$rc_words_kept" "$rc_log"; fi | rc_words
+  if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else rc_tail "$rc_words_kept" <"$rc_log"; fi | rc_words
 }

@@ -196,6 +196,16 @@ rc_fail() {
   return 1
 }
 
+# BYTES: prints the end of its input. A line or word that is cut is left out, because a part of a secret is not redacted.
+rc_tail() {
+  tail -c "$(($1 + 1))" | awk -v most="$1" '
+    { lines[NR] = $0; size += length($0) + 1 }
+    END {
+      if (size > most && NR == 1) sub(/^[^ ]*/, "...", lines[1])
+      for (at = size > most && NR > 1 ? 2 : 1; at <= NR; at++) print lines[at]
+    }'
+}
+
 rc_record() { printf '%s\n' "$1" >>"$rc_outcome"; printf '%s\n' "$1"; }
 rc_words() { trap : PIPE; while IFS= read -r rc_line || [ -n "$rc_line" ]; do rc_record "log $rc_line"; done; }
 rc_no_health_data=no-health-data
@@ -237,7 +247,7 @@ rc_step() {
   fi
   [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $rc_role"
   rc_record "end $rc_index failed $rc_status $rc_code"
-  if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else tail -c "$rc_words_kept" "$rc_log"; fi | rc_words
+  if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else rc_tail "$rc_words_kept" <"$rc_log"; fi | rc_words
 }
 
 # Empties the previous run's log. A killed run could not do so itself, and a step may have printed a secret there.

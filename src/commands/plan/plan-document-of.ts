@@ -1,8 +1,8 @@
-import { refuseNewAmbiguousValues } from "../../desired/ambiguous-value-fence.ts";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
+import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
 import type { EarlierCommits } from "../../engine/deployed/deployed-fleet.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { indexDesiredState, withoutMachineData } from "../../engine/predict/known-state.ts";
@@ -91,9 +91,7 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
       : await validateAgainstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
   const behind = request.base === null ? checkBehindMain(repositoryStatus) : [];
   const own =
-    baseFiles === undefined
-      ? judged.diagnostics
-      : refuseNewAmbiguousValues(baseFiles, judged.state, judged.diagnostics);
+    baseFiles === undefined ? judged.diagnostics : refuseNewWarnings(baseFiles, judged.state, judged.diagnostics);
   const diagnostics = sortDiagnostics([...behind, ...own, ...against]);
   const head = {
     commit: repositoryStatus.dirty.length === 0 ? repositoryStatus.head : null,

@@ -1,7 +1,7 @@
-import { refuseNewAmbiguousValues } from "../../desired/ambiguous-value-fence.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { STALE_GENERATION } from "../../desired/generation-fence.ts";
 import { validateDraft } from "../../desired/load-desired.ts";
+import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -34,7 +34,7 @@ export async function runValidate(
   const stage = unmergedBase === undefined ? "merged" : "proposed";
   const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures, stage);
   const behind = base === null ? checkBehindMain(await readStatus()) : [];
-  const own = refuseNewAmbiguousValues(baseFiles, state, diagnostics);
+  const own = refuseNewWarnings(baseFiles, state, diagnostics);
   return validationResult(generation, sortDiagnostics([...behind, ...own, ...against]));
 }
 

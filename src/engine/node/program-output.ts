@@ -47,8 +47,9 @@ export function whyFileWithheld(work: NodeWork, text: string): string | null {
 
 /** Filters the program output among a node's facts, before reports, evidence and messages are made from them. */
 export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts {
-  const { lacksSecret, earlierSecrets, node } = work;
-  if (!lacksSecret && !earlierSecrets?.known.length && !earlierSecrets?.unknown.has(node.name)) return facts;
+  const { lacksSecret, confidential, earlierSecrets, node } = work;
+  const hasEarlier = Boolean(earlierSecrets?.known.length) || earlierSecrets?.unknown.has(node.name) === true;
+  if (!lacksSecret && !confidential && !hasEarlier) return facts;
   const checks = new Map(facts.checks);
   for (const { spec } of work.everyRole.flatMap(({ resources }) => resources)) {
     const check = isHealthCheck(spec) || resourceType(spec.type).reportsOutput ? checks.get(spec.id) : undefined;

@@ -36,7 +36,7 @@ rc_my_journal() { timeout 20 journalctl -q --no-pager -o cat -n 12 "--since=-$((
 rc_my_unit_log() {
   timeout 10 journalctl --sync 2>/dev/null
   rc_clock
-  { rc_my_journal "_SYSTEMD_UNIT=$1" + "_SYSTEMD_USER_UNIT=$1" || rc_my_journal -p notice -u "$1"; } | tail -c "$rc_words_kept"
+  { rc_my_journal "_SYSTEMD_UNIT=$1" + "_SYSTEMD_USER_UNIT=$1" || rc_my_journal -p notice -u "$1"; } | rc_tail "$rc_words_kept"
   rc_my_journal "UNIT=$1" + "USER_UNIT=$1" | rc_unit_result
 }
 

@@ -226,3 +226,22 @@ done`)
     expect(await reconcile(null, [checkout(second), command])).toMatch(/^0/);
   });
 });
+
+it.each([
+  [
+    "the end of a command's output",
+    { resources: [{ type: "command", run: "cat /etc/cut; printf '%01975d\\n' 0; exit 1", creates: "/nowhere" }] },
+  ],
+  [
+    "the start of a health check's output",
+    { resources: [], health: ["printf '%0380d\\n' 0; cat /etc/cut; test -e /nowhere"] },
+  ],
+])("a secret that is cut in two at the limit for %s is not shown in part", async (_title, { resources, ...keys }) => {
+  environment.T = "zq-first-half-and-zq-second-half";
+  const result = await reconcile("env:T", [config("/etc/cut"), ...resources], {
+    rollout: { health_timeout: "100ms" },
+    ...keys,
+  });
+  expect(result).toMatch(/^1 .*0{100}/);
+  expect(result).not.toContain("-half");
+});

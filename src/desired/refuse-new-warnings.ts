@@ -9,7 +9,7 @@ import { loadDesired } from "./load-desired.ts";
  * Turns the warnings about ambiguous values, and those marked `isErrorIfNew`, into errors unless `base` has them too.
  * Those may be on nodes already, and upgrading rollcall must not stop such a fleet.
  */
-export function refuseNewAmbiguousValues(
+export function refuseNewWarnings(
   base: DesiredFiles,
   state: Pick<DesiredState, "ambiguousUses"> | null,
   diagnostics: readonly Diagnostic[],
