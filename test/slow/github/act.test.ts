@@ -28,17 +28,9 @@ async function installAct(): Promise<boolean> {
 }
 
 it.for([
-  {
-    what: "take a fleet with written counters through five merged pull requests",
-    file: "scenario.ts",
-    last: "cancelledRun",
-  },
-  {
-    what: "let a team edit, revert, keep and register without a clone or a number",
-    file: "team-scenario.ts",
-    last: "parcelFromBrowser",
-  },
-])("under act, the generated workflows $what", { timeout: 1_800_000 }, async ({ file, last }, { skip }) => {
+  ["take a fleet with written counters through five merged pull requests", "scenario.ts", "cancelledRun"],
+  ["let a team edit, revert, keep and register without a clone or a number", "team-scenario.ts", "parcelFromBrowser"],
+])("under act, the generated workflows %s", { timeout: 1_800_000 }, async ([, file, last], { skip }) => {
   skip(process.platform !== "linux" || process.getuid?.() !== 0, "real nodes need root on Linux");
   skip(!(await installAct()), "act could not be installed from conda-forge");
   expect(await runProcess("test/fleet/fleet.sh", ["image"], LONG)).toMatchObject({ code: 0 });
