@@ -9,13 +9,15 @@ import { quoteWords } from "../../shell/text.ts";
 import { defineProbe, setSimulatedValue } from "../../simulation/assumptions.ts";
 import { removeDirectory, writeFile } from "../../simulation/files/file-operations.ts";
 import asOwner from "../paths/as-owner.sh";
+import guardedFiles from "../paths/guarded-files.sh";
 import type { OwnedPath } from "../paths/path-comparison.ts";
+import trees from "../paths/trees.sh";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { exportProxy } from "../proxy-key.ts";
 import script from "./download.sh";
 import probeScript from "./unpacked.sh";
 
-const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, script];
+const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, trees, guardedFiles, script];
 
 interface Remote {
   readonly url: string;
@@ -89,10 +91,11 @@ export const stageArchive = defineOperation<
 });
 
 export const unpackArchive = defineOperation<
-  Unpacking & SharedArchivePaths & { readonly version: string; readonly created: boolean }
+  Unpacking &
+    SharedArchivePaths & { readonly version: string; readonly created: boolean; readonly guarded: readonly string[] }
 >("unpack-archive", {
   shell: (input) => `${findShared(input)}
-rc_my_unpack ${quoteWords(input.path, input.key, input.kept.join("\n"), input.created ? "yes" : "")}`,
+rc_my_unpack ${quoteWords(input.path, input.key, input.kept.join("\n"), input.created ? "yes" : "", input.guarded.join("\n"))}`,
   functions,
   simulate: (node, input) => setSimulatedValue(node, unpackedKey(input), input.version),
   inverse: (input, facts) => [restoration(input, facts)],

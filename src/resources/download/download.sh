@@ -196,6 +196,14 @@ rc_my_check_access() {
     "$(stat -c %U .) owns $rc_my_root but cannot change $rc_my_root${rc_my_bad#.}; declare the directory above with that owner and recurse: true"
 }
 
+# Prints attribute records for the owner's paths on stdin that have another group than the working directory, because the
+# owner's tar cannot restore that group.
+rc_my_other_groups() {
+  # shellcheck disable=SC2016
+  base=$(pwd -P | sed 's/\\/\\\\/g; s/%/%%/g') xargs -0 -r sh -c '
+    find "$@" -maxdepth 0 ! -type l -uid "$(stat -c %u .)" ! -gid "$(stat -c %g .)" ! -perm /6000 -printf ":%G %m $base/%p\0"' sh
+}
+
 # KEY [NEW_RECORD]: saves everything that is about to be removed or overwritten.
 rc_my_save_unpacked() {
   rc_my_saved=$rc_attempt/download-$1
@@ -203,6 +211,7 @@ rc_my_save_unpacked() {
   mkdir -p -- "$rc_my_saved" || return 1
   [ ! -d "$rc_my_record" ] || cp -a -- "$rc_my_record" "$rc_my_saved/old" || return 1
   [ -z "$2" ] || cp -a -- "$2" "$rc_my_saved/new" || return 1
+  [ -O . ] || rc_my_existing "$rc_my_saved"/*/files "$rc_my_saved"/*/directories | rc_my_other_groups >"$rc_my_saved/groups"
   rc_my_existing "$rc_my_saved"/*/files "$rc_my_saved"/*/directories |
     rc_my_as_owner tar -c --no-recursion --null -T - -f - >"$rc_my_saved/partial" &&
     sync "$rc_my_saved/partial" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar"
@@ -232,10 +241,10 @@ rc_my_save_replaced() {
   rc_my_save_foreign unknown "$1" <"$rc_my_work/added"
 }
 
-# PATH KEY KEPT CREATED: replaces the previous archive's files in PATH with the staged archive.
+# PATH KEY KEPT CREATED GUARDED: replaces the previous archive's files in PATH with the staged archive.
 rc_my_unpack() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
-  rc_my_enter "$1" && rc_my_check_targets "$1" || return 1
+  rc_my_enter "$1" && rc_my_check_targets "$1" && rc_my_refuse_guarded "$1" "$5" <"$rc_my_work/files" || return 1
   rc_my_check_access "$1" "$rc_my_work/directories" "$rc_my_work/files" "$rc_my_record/files" || return 1
   rc_my_save_replaced "$1" && rc_my_note_made && rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
   [ -z "$4" ] || : >"$rc_my_work/record/created"
@@ -268,6 +277,7 @@ rc_my_restore_unpacked() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3 rc_my_spared='' rc_my_saved=$rc_attempt/download-$2
   [ -e "$rc_my_saved/files.tar" ] && [ -d "$1" ] || return 0
   rc_my_enter "$1" && rc_my_clear "$rc_my_saved/new" && rc_my_as_owner tar -xp -f - <"$rc_my_saved/files.tar" || return 1
+  [ ! -s "$rc_my_saved/groups" ] || rc_my_apply_records <"$rc_my_saved/groups" || return 1
   cd / && rm -rf -- "$rc_my_record" || return 1
   [ ! -d "$rc_my_saved/old" ] || cp -a -- "$rc_my_saved/old" "$rc_my_record"
 }

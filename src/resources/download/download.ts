@@ -16,6 +16,7 @@ import {
   DIRECTORY_CONTENT_PARAMS,
   describeDeclaredAttributes,
   directoryObstacle,
+  guardedFiles,
   keptFiles,
   modifiedFiles,
   prepareDirectory,
@@ -240,6 +241,6 @@ function operations(spec: DownloadSpec, finding: ResourceFinding, facts: NodeFac
   return [
     stageArchive({ ...remote, strip: spec.strip_components ?? 0, exclude: spec.exclude ?? [], version }),
     ...prepareDirectory(spec, created, facts),
-    unpackArchive({ ...place, version, created }),
+    unpackArchive({ ...place, version, created, guarded: guardedFiles(finding) }),
   ];
 }

@@ -68,7 +68,7 @@ rc_my_save_edits() {
     rc_fail write-failed "no copy of the changed files in $1 could be saved in $rc_state/saved, so none was overwritten"
 }
 
-# PATH JOURNAL REPO COMMIT KEPT SECRET_FILES: fetches and checks out the commit, creating the repository if needed.
+# PATH JOURNAL REPO COMMIT KEPT SECRET_FILES GUARDED: fetches and checks out the commit, creating the repository if needed.
 rc_my_check_out() {
   command -v git >/dev/null || rc_fail command-failed "the node has no git; declare that package above" || return 1
   rc_my_enter "$1" || return 1
@@ -81,6 +81,9 @@ rc_my_check_out() {
   rc_my_fetch_commit "$3" "$4" || return 1
   rc_my_commit=$(rc_my_git rev-parse "$4^{commit}")
   [ "$rc_my_commit" = "$4" ] || rc_fail fetch-failed "$4 is a tag; declare its commit, $rc_my_commit" || return 1
+  [ -z "$7" ] || rc_my_refuse_guarded "$1" "$7" <<RC_TRACKED || return 1
+$(rc_my_git ls-files -z | tr '\0\n' '\n?' | sed 's|^|./|')
+RC_TRACKED
   rc_my_save_edits "$1" "$5" || return 1
   rc_my_sparing "$5" "$4" rc_my_switch "$3" "$4" && rc_my_label_checkout
 }

@@ -21,6 +21,7 @@ import {
   DIRECTORY_CONTENT_PARAMS,
   describeDeclaredAttributes,
   directoryObstacle,
+  guardedFiles,
   keptFiles,
   modifiedFiles,
   ownsFile,
@@ -28,6 +29,7 @@ import {
   resourcesBelow,
   withKeptFiles,
 } from "../paths/filled-directory.ts";
+import guardScript from "../paths/guarded-files.sh";
 import { differingDeclaredAttributes } from "../paths/path-comparison.ts";
 import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } from "../paths/path-docs.ts";
 import { pathOwnerHooks } from "../paths/path-owner.ts";
@@ -111,7 +113,7 @@ function unquoted(name: string): string {
   return name.startsWith('"') ? name.slice(1, -1).replace(/\\(["\\])/g, "$1") : name;
 }
 
-const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, secretEdits, lineEndings, script];
+const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, guardScript, secretEdits, lineEndings, script];
 const journalOf = (path: string): string => `git-${sha256Hex(path).slice(0, 16)}`;
 
 const checkOut = defineOperation<{
@@ -120,10 +122,11 @@ const checkOut = defineOperation<{
   readonly commit: string;
   readonly kept: readonly string[];
   readonly secretFiles: readonly string[];
+  readonly guarded: readonly string[];
   readonly proxy: string | undefined;
 }>("check-out", {
-  shell: ({ path, repo, commit, kept, secretFiles, proxy }) =>
-    `${exportProxy(proxy)}rc_my_check_out ${quoteWords(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"))}`,
+  shell: ({ path, repo, commit, kept, secretFiles, guarded, proxy }) =>
+    `${exportProxy(proxy)}rc_my_check_out ${quoteWords(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"), guarded.join("\n"))}`,
   functions,
   simulate: (node, { path, commit }) => setSimulatedValue(node, `git ${path}`, commit),
   inverse: ({ path, kept }, facts) => [
@@ -214,7 +217,15 @@ export const git: ResourceType<GitSpec> = {
     const isCheckout = checkoutOf(spec, facts).commit !== undefined;
     return singleAction(verb, [
       ...prepareDirectory(spec, isCheckout, facts),
-      checkOut({ path, repo, commit, kept: keptFiles(finding), secretFiles, proxy: spec.proxy }),
+      checkOut({
+        path,
+        repo,
+        commit,
+        kept: keptFiles(finding),
+        secretFiles,
+        guarded: guardedFiles(finding),
+        proxy: spec.proxy,
+      }),
     ]);
   },
   describe: (spec, { verb }) =>

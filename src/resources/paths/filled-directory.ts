@@ -104,7 +104,26 @@ export function withKeptFiles(
       const isNew = facts.paths.has(path) && !pathExistsOnNode(path, facts) && !("target" in one.spec);
       return isNew ? [] : `.${path.slice(directory.length)}`;
     });
-  return kept.length === 0 ? finding : { ...finding, params: { ...finding.params, kept } };
+  const guarded = finding.verb === "write" ? editedByOtherRoles(directory, facts, context) : [];
+  const stated = Object.entries({ kept, guarded }).filter(([, paths]) => paths.length > 0);
+  return { ...finding, params: { ...finding.params, ...Object.fromEntries(stated) } };
+}
+
+/**
+ * Returns the existing files that another role edits or gives attributes. Only the changed role is applied, so nothing
+ * would repeat those edits after the files were replaced.
+ */
+function editedByOtherRoles(directory: string, facts: NodeFacts, context: CompareContext): readonly string[] {
+  const role = context.siblings[0]?.role;
+  const paths = resourcesBelow(directory, context)
+    .filter((one) => one.role !== role && isDeclaredPresent(one) && !ownsFile(one))
+    .flatMap((one) => declaredPath(one) ?? [])
+    .filter((path) => !facts.paths.has(path) || facts.paths.get(path)?.found?.type === "file");
+  return [...new Set(paths)].map((path) => `.${path.slice(directory.length)}`);
+}
+
+export function guardedFiles({ params }: ResourceFinding): readonly string[] {
+  return (params.guarded as readonly string[] | undefined) ?? [];
 }
 
 export function keptFiles({ params }: ResourceFinding): readonly string[] {
@@ -114,6 +133,7 @@ export function keptFiles({ params }: ResourceFinding): readonly string[] {
 export const DIRECTORY_CONTENT_PARAMS = {
   modified: "some of the files that changed",
   kept: "the files that other resources declare, which are left alone",
+  guarded: "the files that another role edits; the change fails rather than replace one",
 } as const;
 
 export function resourcesBelow(directory: string, { everyResource = [] }: CompareContext): readonly DeclaredResource[] {

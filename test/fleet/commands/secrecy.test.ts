@@ -64,6 +64,28 @@ async function startService(reference, path, keys = {}) {
   await host.sh(`cp -p ${path} ${path}.loaded`);
 }
 
+it.each([
+  [
+    "the end of a command's output",
+    { resources: [{ type: "command", run: "cat /etc/cut; printf '%01975d\\n' 0; exit 1", creates: "/nowhere" }] },
+  ],
+  [
+    "the start of a health check's output",
+    { resources: [], health: ["printf '%0380d\\n' 0; cat /etc/cut; test -e /nowhere"] },
+  ],
+])("a secret that is cut in two at the limit for %s is not shown in part", async (_title, { resources, ...keys }) => {
+  environment.T = "zq-first-half-and-zq-second-half";
+  await reconcile("env:T", [config("/etc/cut")]);
+  const result = await reconcile("env:T", [config("/etc/cut"), ...resources], {
+    rollout: { health_timeout: "100ms" },
+    ...keys,
+  });
+  expect(result).toMatch(/^1 .*0{100}/);
+  expect(result).not.toContain("-half");
+  await host.sh("rm /etc/cut /var/lib/rollcall/secrets-*");
+  environment.T = "zq-env-1";
+});
+
 describe("previous values of a rotated or removed secret", () => {
   it("a failed rotation of an age secret shows the output with both values masked", async () => {
     setSecret("db", "zq-age-1");
@@ -83,7 +105,8 @@ describe("previous values of a rotated or removed secret", () => {
   it("node output is withheld during the rotation of an env secret and after that rotation fails", async () => {
     await startService("env:T", "/srv/env");
     environment.T = "zq-env-2";
-    for (const command of ["check --diff --json", "audit"]) expect(await rollcall(...command.split(" "))).toMatch(/^1/);
+    expect(await rollcall("check", "--diff", "--json")).toMatch(/^1/);
+    expect(await rollcall("audit")).toMatch(/^0 .*1 waiting for rollout/);
     const withheld = /^1 .*output withheld, because the node may still hold an earlier value of env:T/;
     expect(await rollcall("reconcile")).toMatch(withheld);
     expect(await rollcall("audit", "--json")).toContain("unhealthy");
@@ -225,23 +248,4 @@ done`)
     const command = { type: "command", run: "true", creates: "/srv", env: { PW: { secret_ref: "age:part" } } };
     expect(await reconcile(null, [checkout(second), command])).toMatch(/^0/);
   });
-});
-
-it.each([
-  [
-    "the end of a command's output",
-    { resources: [{ type: "command", run: "cat /etc/cut; printf '%01975d\\n' 0; exit 1", creates: "/nowhere" }] },
-  ],
-  [
-    "the start of a health check's output",
-    { resources: [], health: ["printf '%0380d\\n' 0; cat /etc/cut; test -e /nowhere"] },
-  ],
-])("a secret that is cut in two at the limit for %s is not shown in part", async (_title, { resources, ...keys }) => {
-  environment.T = "zq-first-half-and-zq-second-half";
-  const result = await reconcile("env:T", [config("/etc/cut"), ...resources], {
-    rollout: { health_timeout: "100ms" },
-    ...keys,
-  });
-  expect(result).toMatch(/^1 .*0{100}/);
-  expect(result).not.toContain("-half");
 });
