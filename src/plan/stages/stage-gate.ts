@@ -1,4 +1,4 @@
-import type { DesiredState, Stage } from "../../desired/desired-state.ts";
+import type { DesiredState, Node, Stage } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { abbreviateList } from "../../kit/text.ts";
@@ -10,6 +10,7 @@ import type { Unit } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import type { NextRoundInput } from "../fleet/next-round.ts";
 import type { BoardCell } from "../status/cell.ts";
+import { downStatus } from "../status/down-verdict.ts";
 import { unhealthyRoles } from "./availability.ts";
 
 export interface StageContext {
@@ -17,6 +18,8 @@ export interface StageContext {
   /** The index of each node's stage. Empty for a fleet without stages. */
   readonly stageOf: ReadonlyMap<string, number>;
   readonly observedState: ObservedState;
+  /** The nodes that are marked down. Empty for a fleet without stages. */
+  readonly down: ReadonlySet<string>;
   /**
    * The time by which a soak must have ended. A run passes its start time, because that is when it rechecks the earlier
    * stages.
@@ -29,10 +32,13 @@ export function stageContext(
   observedState: ObservedState,
   soakedBy: Date,
 ): StageContext {
+  const isDown = ({ name, down }: Node): boolean =>
+    downStatus(down, observedState.heartbeats.get(name), soakedBy).standing === "down";
   return {
     stages,
     stageOf: new Map(stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, stages, roles)])),
     observedState,
+    down: new Set(stages.length === 0 ? [] : nodes.filter(isDown).map(({ name }) => name)),
     soakedBy,
   };
 }
@@ -60,8 +66,10 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
   if (promotion?.overrides)
     return { state: "open", detail: `promoted early by ${promotion.actor}`, version, witnesses: [] };
   const earlier = changedEarlier(input, context);
-  // A node that has drifted is read again too, because it may have recovered.
-  const witnesses = earlier.filter(({ isDone, problem }) => isDone || problem === DRIFTED).map(({ node }) => node);
+  // A node that has drifted is read again too, because it may have recovered. Runs skip a node that is marked down.
+  const witnesses = earlier
+    .filter(({ node, isDone, problem }) => (isDone || problem === DRIFTED) && !context.down.has(node))
+    .map(({ node }) => node);
   const gate = { version, witnesses };
   const missing = earlier.filter(({ node, isDone, problem }) => problem !== null && (isDone || !coming.has(node)));
   if (missing[0] !== undefined)
@@ -97,10 +105,8 @@ interface EarlierNode {
  * Returns this change's targets in earlier stages: those that still lack it, or received it after the waiting nodes
  * last changed.
  */
-function changedEarlier(
-  { unit, cells, index, waiting }: GateInput,
-  { stages, stageOf: indexes, observedState }: StageContext,
-): readonly EarlierNode[] {
+function changedEarlier({ unit, cells, index, waiting }: GateInput, context: StageContext): readonly EarlierNode[] {
+  const { stages, stageOf: indexes, observedState } = context;
   const targets = new Map(unit.targets.map((target, position) => [target.node, { ...target, cell: cells[position] }]));
   // Only a check of the node shows whether a secret from outside the repository has changed there.
   const lastApplied = (node: string): number =>
@@ -119,12 +125,13 @@ function changedEarlier(
         : cell.state !== "not-for-me" && (marker?.proved?.digest !== digest || changedAt >= since);
     if (!isTarget) return [];
     const isDone = cell === undefined || cell.state === "applied";
-    return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, observedState) : problemOf(cell) };
+    return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, context) : problemOf(cell) };
   });
 }
 
 /** Every role counts, because a change can break a service of another role, and a parcel has no health checks of its own. */
-function nodeProblem(node: string, observedState: ObservedState): string | null {
+function nodeProblem(node: string, { observedState, down }: StageContext): string | null {
+  if (down.has(node)) return "down";
   if ((observedState.heartbeats.get(node)?.failing_since ?? null) !== null) return "unreachable";
   const [role] = unhealthyRoles(observedState, node);
   return role === undefined ? null : `${unitOfOwner(role)} is unhealthy`;
