@@ -1,9 +1,11 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
 import type { Marker, Proof } from "../../model/observed/marker.ts";
 import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { adoptsAllDrift } from "../keep/adopted-drift.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -34,9 +36,12 @@ export interface DeployedVersion extends VerifiedVersion {
   readonly condition: "intact" | "drifted" | "missing" | "interrupted" | "failed" | "partial";
   /** The recorded differences from this version. */
   readonly drift: readonly RecordedItem[];
+  /** Whether the waiting version declares exactly those differences, as it does after `keep`. */
+  readonly isAdopted: boolean;
 }
 
 export interface DeployedContext extends ProofContext {
+  readonly state: DesiredState;
   readonly seen: ReadonlyMap<string, NodeObservedSummary>;
   readonly stageOf: ReadonlyMap<string, number>;
   readonly withdrawn: readonly { readonly parcel: string }[];
@@ -104,7 +109,8 @@ function ownVersionOf(marker: Marker, facts: TargetFacts): DeployedVersion | nul
   );
   const isRepair = (one: Marker): boolean => one === marker && one.digest === version.proof.digest;
   const condition = unfinishedCondition(isRepair, facts) ?? (drift.length > 0 ? "drifted" : "intact");
-  return { ...version, node: node.name, isInstall: false, condition, drift };
+  const isAdopted = condition === "drifted" && adoptsAllDrift(facts.context.state, node, drift);
+  return { ...version, node: node.name, isInstall: false, condition, drift, isAdopted };
 }
 
 /** Returns the stage's version if the machine is new, or if installing that version on it has not finished. */
@@ -121,7 +127,7 @@ function stageInstallOf(
   if (version === null || !(isNewMachine || wasInstallBegun(version, facts))) return null;
   const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
   const condition = unfinishedCondition(isRepair, facts) ?? "missing";
-  return { ...version, node: facts.target.node, isInstall: true, condition, drift: [] };
+  return { ...version, node: facts.target.node, isInstall: true, condition, drift: [], isAdopted: false };
 }
 
 /** Returns whether the node's unfinished marker belongs to an attempt at this version, according to its log. */

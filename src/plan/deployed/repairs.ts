@@ -33,7 +33,8 @@ export function dueRepairs(deployed: readonly DeployedVersion[], rules: RepairRu
     const isSelected = unit.repeats || [unit.id, version.unit].some((id) => options.units?.has(id));
     if (condition === "failed") return isExplicit && (isSelected || isInstall);
     if (!isRepairable(version) || !isSelected) return false;
-    return isExplicit || (isUnasked && options.heal && !needsExplicitApply(drift));
+    // Healing an adopted edit would restart its service twice, only to arrive at the same content.
+    return isExplicit || (isUnasked && options.heal && !needsExplicitApply(drift) && !version.isAdopted);
   };
   return deployed.filter((version) => {
     const { node, condition, proof } = version;
@@ -95,7 +96,8 @@ export function repairAdvice({
   repairs,
 }: Pick<UnitPlan, "unit" | "next" | "held" | "deployed" | "repairs">): RepairAdvice | null {
   const coming = new Set(next.kind === "start" ? next.waves.flat() : []);
-  const differing = deployed.filter((one) => !coming.has(one.node) && describeCondition(one) !== "");
+  // A repair would undo an edit that the waiting version keeps.
+  const differing = deployed.filter((one) => !coming.has(one.node) && !one.isAdopted && describeCondition(one) !== "");
   const [first, ...others] = differing;
   if (first === undefined) return null;
   const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;

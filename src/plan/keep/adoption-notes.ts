@@ -4,8 +4,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
-import { findResource } from "./kept-writes.ts";
-import { adoptsManualChange, renderedFor } from "./manual-change.ts";
+import { isAdoptedBy } from "./adopted-drift.ts";
 
 /** Says which manual changes a unit's new version declares exactly, because the plan has no item for them. */
 export function adoptionNotes(
@@ -20,11 +19,7 @@ export function adoptionNotes(
     const marker = states.get(node.name)?.markers.find((one) => one.unit === unit);
     // A difference from any other version than the applied one is no manual change.
     if (items.length === 0 || marker?.result !== "converged" || marker.digest !== report?.digests[unit]) continue;
-    for (const item of items) {
-      const resource = findResource(state, node.name, item);
-      if (resource !== undefined && adoptsManualChange(renderedFor(node, resource), item))
-        addToGroup(adopted, itemName(item), node.name);
-    }
+    for (const item of items) if (isAdoptedBy(state, node, item)) addToGroup(adopted, itemName(item), node.name);
   }
   return [...adopted].map(
     ([name, nodes]) => `adopts the manual change of ${name} on ${abbreviateList(nodes)}, where it changes nothing`,
