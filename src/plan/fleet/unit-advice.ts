@@ -20,7 +20,9 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
   const steps = hint === "" ? [] : hint.split(", or ");
   if (next.kind === "waiting") {
     const advice = next.stage === undefined ? waitingAdvice(plan, next.on) : stageAdvice(unit.id, next.stage);
-    return { ...advice, steps: [...new Set([...steps, ...advice.steps])] };
+    // The repair of a waiting node does not move the rollout, so it comes last unless it has failed.
+    const all = standing === "failed" ? [...steps, ...advice.steps] : [...advice.steps, ...steps];
+    return { ...advice, steps: [...new Set(all)] };
   }
   if (standing === "silent") return { steps: [...new Set([...steps, ...markDown(plan.cells)])], needsPerson: null };
   const isStopped = (next.kind === "stopped" && held === null && !rollout?.rolledBack) || standing === "failed";
@@ -28,22 +30,12 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
   return { steps, needsPerson: isStopped || standing === "unsupported" ? [standing, ...failures].join(" ") : null };
 }
 
-function stageAdvice(unit: string, { name, state, version, awaitsApproval, blockers = [] }: UnitStage): UnitAdvice {
+function stageAdvice(unit: string, { name, state, version, awaitsApproval }: UnitStage): UnitAdvice {
   const promote = `rollcall rollout promote ${unit}`;
-  const override = `${promote} --reason "…"`;
-  // Marking a node down does not open the stage, so it is no step here.
-  if (state === "blocked")
-    return { steps: [...blockers.slice(0, 1).flatMap(unblock), override], needsPerson: `blocked ${name}` };
+  if (state === "blocked") return { steps: [], needsPerson: `blocked ${name}` };
   return awaitsApproval
     ? { steps: [promote], needsPerson: `approval ${name} ${version}` }
-    : { steps: [override], needsPerson: null };
-}
-
-/** A stage that waits for a node opens once a run finds that node in order. */
-function unblock({ node, problem }: NonNullable<UnitStage["blockers"]>[number]): readonly string[] {
-  if (problem === "down") return [`rollcall node up ${node}`];
-  if (problem === "changed on the node") return [`rollcall apply ${node}`];
-  return problem === "only claimed" ? [] : [`repair ${node}, then rollcall reconcile`];
+    : { steps: [`${promote} --reason "…"`], needsPerson: null };
 }
 
 function waitingAdvice({ unit, cells }: UnitPlan, on: readonly string[]): UnitAdvice {

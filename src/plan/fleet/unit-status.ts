@@ -4,7 +4,7 @@ import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
-import { repairAdvice } from "../deployed/repairs.ts";
+import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { missingSecretsText } from "../status/missing-secrets.ts";
 import type { FleetPlan, NextUnitAction, UnitPlan, UnitStage } from "./fleet-plan.ts";
@@ -15,7 +15,7 @@ export interface UnitStatus {
   readonly standing: UnitStatusCode;
   /** One line with the reason and the affected nodes, or an empty string. */
   readonly detail: string;
-  /** The next command, or two alternatives joined by ", or ". Empty if no command is needed or would help. */
+  /** The next command, or alternatives joined by ", or ". Empty if no command is needed or would help. */
   readonly hint: string;
 }
 
@@ -43,9 +43,22 @@ export function unitStatus(
   return {
     standing: repair.hasFailed && plan.next.kind !== "stopped" ? "failed" : status.standing,
     detail: [status.detail, repair.detail].filter(Boolean).join("; "),
-    // What stopped a rollout matters to more nodes than one repair does.
-    hint: plan.next.kind === "stopped" ? status.hint : repair.hint || status.hint,
+    hint: hintWithRepair(plan.next, status.hint, repair),
   };
+}
+
+/** What stops a rollout or closes a stage matters to more nodes than one repair does, unless that repair has failed. */
+function hintWithRepair(next: NextUnitAction, own: string, { hint, hasFailed }: RepairAdvice): string {
+  if (next.kind === "stopped") return own;
+  return next.kind === "waiting" && !hasFailed ? [...new Set([own, hint])].filter(Boolean).join(", or ") : hint || own;
+}
+
+/** Moves the failed units to the front, because their way out matters more than an approval or a repair. */
+export function failuresFirst<Status extends Pick<UnitStatus, "standing">>(
+  units: readonly Status[],
+): readonly Status[] {
+  const hasFailed = ({ standing }: Status): boolean => standing === "failed";
+  return [...units.filter(hasFailed), ...units.filter((unit) => !hasFailed(unit))];
 }
 
 /** Returns the status of the newest version alone. */
@@ -66,12 +79,20 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
   }
 }
 
-function stageStatus(unit: string, { name, state, detail }: UnitStage): UnitStatus {
-  return {
-    standing: state === "blocked" ? "waiting" : "staged",
-    detail: `${name} ${detail}`,
-    hint: state === "approval" ? `rollcall rollout promote ${unit}` : "",
-  };
+function stageStatus(unit: string, { name, state, detail, blockers = [] }: UnitStage): UnitStatus {
+  const promote = `rollcall rollout promote ${unit}`;
+  if (state !== "blocked")
+    return { standing: "staged", detail: `${name} ${detail}`, hint: state === "approval" ? promote : "" };
+  // Marking a node down does not open the stage, so it is no step here.
+  const steps = [...blockers.slice(0, 1).flatMap(unblock), `${promote} --reason "…"`];
+  return { standing: "waiting", detail: `${name} ${detail}`, hint: steps.join(", or ") };
+}
+
+/** A stage that waits for a node opens once a run finds that node in order. */
+function unblock({ node, problem }: NonNullable<UnitStage["blockers"]>[number]): readonly string[] {
+  if (problem === "down") return [`rollcall node up ${node}`];
+  if (problem === "changed on the node") return [`rollcall apply ${node}`];
+  return problem === "only claimed" ? [] : [`repair ${node}, then rollcall reconcile`];
 }
 
 /** Returns whether runs have nothing more to do for a unit in its current status. */

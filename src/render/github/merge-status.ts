@@ -1,5 +1,5 @@
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
-import { isSettledStatus } from "../../plan/fleet/unit-status.ts";
+import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
@@ -188,7 +188,7 @@ function problemLines(rows: readonly MergeStatusRow[]): readonly string[] {
 
 /** On the pull request itself, `promote` and `revert` need no unit, so one comment serves all of them. */
 function nextLines(rows: readonly MergeStatusRow[]): readonly string[] {
-  const lines = rows.flatMap(({ steps, standing }) => {
+  const lines = failuresFirst(rows).flatMap(({ steps, standing }) => {
     const forMerge = steps.map((step) =>
       withCommentCommands(step).replace(/^(\/rollcall promote|\/rollcall revert(?! parcel:)) \S+/, "$1"),
     );

@@ -2,6 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { failuresFirst } from "../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../plan/rollout/summarize-rollout.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
@@ -241,6 +242,6 @@ function nextLine({ units, stopped, toMain, left }: ReconcileView, paint: Paint)
   if (stopped?.reason === "unrecorded") return told(stopped.hint);
   if (stopped !== null) return told("rollcall reconcile");
   if (toMain !== null) return told(toMain);
-  const first = units.find(({ hint }) => hint !== "");
+  const first = failuresFirst(units).find(({ hint }) => hint !== "");
   return first === undefined ? [] : told(first.hint);
 }

@@ -8,12 +8,15 @@ import type { Runs } from "./world/runs.ts";
 import type { World } from "./world/world.ts";
 
 /**
- * Returns the commands that the board suggests, in order. Read-only commands are omitted because they make no progress.
+ * Returns the commands that the board suggests, in order. Read-only commands are omitted because they make no progress,
+ * and the override of a stage because the laws assume its gate.
  */
 export function adviceOf({ units }: Board): string[] {
   const hints = units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
   const commands = hints.flatMap((hint) => hint.split(", or ")).filter((hint) => hint.startsWith("rollcall "));
-  return [...new Set(commands)].filter((command) => !/^rollcall (check|audit) /.test(command));
+  return [...new Set(commands)].filter(
+    (command) => !/^rollcall (check |audit |rollout promote .* --reason)/.test(command),
+  );
 }
 
 /** Every suggested command must change the status when it is run. Returns a line for each one that does not. */

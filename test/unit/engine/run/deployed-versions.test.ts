@@ -104,6 +104,23 @@ describe("while a change of a role waits for approval", () => {
     ]);
   });
 
+  it("the board suggests the approval before the repair of a node", async () => {
+    const staged = await waiting({ drift: {} });
+    staged.edit("p1", "/etc/b");
+    await staged.desk.audit();
+    expect(flat((await staged.desk.board()).text)).toContain("rollcall rollout promote role:web, or rollcall apply p1");
+  });
+
+  it.each(["true", "false"])("an edit that the change adopts is left alone with heal: %s", async (heal) => {
+    const staged = new Staged({ drift: { heal } });
+    await staged.release(staged.role(files("one")));
+    staged.edit("p1", "/etc/a", "kept");
+    await staged.desk.audit();
+    const { text } = await staged.stage(staged.role(files("kept")));
+    expect([staged.text("p1", "/etc/a"), staged.text("p2", "/etc/a")]).toEqual(["kept", "one"]);
+    expect(text).not.toContain("rollcall apply");
+  });
+
   it("drift is found, planned and repaired with the released content, and the approval is still needed", async () => {
     const staged = await waiting();
     for (const path of ["/etc/a", "/etc/b"]) staged.edit("p1", path);

@@ -84,6 +84,31 @@ it("a staged rollout continues to production after the soak, but only if staging
   expect(await run(state)).toBe("p1 p2");
 });
 
+it("a staging node that is marked down during the soak keeps production closed, and the status names both ways out", async () => {
+  const { run, status } = await settled();
+  expect(await run(fleet("two", { soak: "30m" }))).toBe("s");
+  const down = { reason: "disk", by: "octocat", since: "2026-12-01T11:00:00Z" };
+  const state = fleet("two", { soak: "30m", staging: { down } });
+  expect([await run(state, 90), status(state)]).toEqual([
+    "",
+    {
+      standing: "waiting",
+      detail: "production waits for staging: s (down)",
+      hint: 'rollcall node up s, or rollcall rollout promote role:web --reason "…"',
+    },
+  ]);
+  expect(await run(fleet("two", { soak: "30m" }))).toBe("p1 p2");
+});
+
+it("a stage that waits for an unreachable node suggests the repair and the override", async () => {
+  const { run, status } = await settled();
+  const state = fleet("two");
+  await run(state, 1, { faults: [{ node: "s", fault: "unreachable" }] });
+  expect(status(state).hint).toBe(
+    'repair s, then rollcall reconcile, or rollcall rollout promote role:web --reason "…"',
+  );
+});
+
 it("a staged rollout holds production while another role is unhealthy in staging", async () => {
   const { world, run, status } = await settled();
   const state = fleet("one", { soak: "30m", roles: { host: { resources: [file("/etc/limits", "low")] } } });

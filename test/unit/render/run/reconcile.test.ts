@@ -205,3 +205,11 @@ next: rollcall rollout retry role:edge
     expect(text({ stopped }).trimEnd().split("\n").at(-1)).toBe(last);
   });
 });
+
+it("the last line suggests the way out of a failure, although an earlier unit waits for approval", () => {
+  const units = [
+    unit("role:app", { standing: "staged", hint: "rollcall rollout promote role:app" }),
+    unit("role:web", { standing: "failed", hint: "rollcall revert role:web" }),
+  ];
+  expect(text({ units }).trimEnd().split("\n").at(-1)).toBe("next: rollcall revert role:web");
+});
