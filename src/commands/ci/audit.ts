@@ -12,9 +12,11 @@ import {
 import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
 import { reportProblemJson } from "../json/ci.ts";
+import { findKeepOffers } from "../keep/keep-offers.ts";
+import { waitingChangeFinder } from "../keep/waiting-change.ts";
 import { type AuditPorts, type FinishedAudit, runAudit } from "../nodes/audit.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
-import { readBoard } from "../plan/read-board.ts";
+import { type RecordedFleet, readBoard } from "../plan/read-board.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { GitHubReporter, reportProblemLines } from "./github-reporter.ts";
@@ -46,10 +48,16 @@ async function reportAudit(
   const { run, clock } = ports;
   const { view, answer, ofMain, run: context } = audited;
   const redact = context.secrets.redactAnswer;
-  const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode };
   // Artifacts are written first, so that the findings survive a failure to report them on GitHub.
   await run.document("audit.json", redactSecretsDeep(answer.document, redact));
-  await saveBoardPage(ports, context);
+  const read = await readBoard(ports);
+  const fleet = "exitCode" in read ? null : read;
+  if (fleet !== null) await saveBoardPage(ports, fleet, context);
+  const keepOffers =
+    fleet === null
+      ? new Map()
+      : await findKeepOffers(view.corrective, waitingChangeFinder(ports.repository, fleet.state, fleet.observedState));
+  const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode, keepOffers };
   await run.summary(redact(auditIssue(view, frame, SUMMARY_LIMIT / 4)));
   const alert = needsAuditIssue(view);
   const reported = ofMain && (await syncAuditIssue());
@@ -84,10 +92,8 @@ async function reportAudit(
 }
 
 /** Saves the board as an HTML artifact of the workflow run. */
-async function saveBoardPage(ports: CiAuditPorts, { secrets }: RunContext): Promise<void> {
-  const read = await readBoard(ports);
-  if ("exitCode" in read) return;
-  const view = pageView(read.state, read.observedState, read.board, ports.clock.now());
+async function saveBoardPage(ports: CiAuditPorts, fleet: RecordedFleet, { secrets }: RunContext): Promise<void> {
+  const view = pageView(fleet.state, fleet.observedState, fleet.board, ports.clock.now());
   await ports.run.document("board.html", renderBoardPage(redactSecretsDeep(view, secrets.redactAnswer)));
 }
 

@@ -21,7 +21,7 @@ import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
 import { editCommandResult, runEdit } from "../roster/edit-result.ts";
-import { findWaitingChange } from "./waiting-change.ts";
+import { waitingChangeFinder } from "./waiting-change.ts";
 
 export type KeepPorts = NodePorts & Pick<Ports, "store">;
 
@@ -82,16 +82,12 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
   const { item } = entry;
   const change = parseUnit(unitOfItem(item))?.kind === "role" ? manualChangeOf(item) : null;
   if (change === null) return refuseKeep(item, unsupported(entry));
+  const stored = await ports.store(fleet.state.fleet.observedBranch).read();
+  const observedState = readObservedState(stored.observed, stored.live);
+  const waiting = await waitingChangeFinder(ports.repository, fleet.state, observedState)(item.host, item);
+  if (waiting !== null) return refuseKeep(item, { code: "keep-waiting", why: waiting });
   const notAdmitted = (await target.admit?.(item, change)) ?? null;
   if (notAdmitted !== null) return refused(notAdmitted, EXIT.refused);
-  const stored = await ports.store(fleet.state.fleet.observedBranch).read();
-  const waiting = await findWaitingChange(
-    ports.repository,
-    fleet.state,
-    readObservedState(stored.observed, stored.live),
-    item,
-  );
-  if (waiting !== null) return refuseKeep(item, { code: "keep-waiting", why: waiting });
   return editFor(fleet, observed, entry, change);
 }
 
@@ -129,7 +125,7 @@ async function editFor(
   const lines = diff
     .trimEnd()
     .split("\n")
-    .map((line) => `| ${escapeUnprintable(line)}\n`);
+    .map((line) => `| ${line.split("\t").map(escapeUnprintable).join("\t")}\n`);
   return {
     ...result,
     document: { ...(result.document as object), diff },

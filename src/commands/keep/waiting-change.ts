@@ -1,43 +1,56 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { cached } from "../../kit/cached.ts";
-import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { unitOfItem } from "../../observed/recorded-items.ts";
+import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { declarationKey, findResource } from "../../plan/keep/kept-writes.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { assignmentsOf } from "../../units/index.ts";
 
+/** Returns why an item of a node has a change that has not reached all its nodes, or null if it has none. */
+export type WaitingChangeFinder = (node: string, item: Item) => Promise<string | null>;
+
+type Item = Pick<RecordedItem, "role" | "resource">;
+
 /**
- * Returns why an item has a change that has not reached all its nodes, or null if it has none. Keeping it then would
- * undo that change, or release it together with the edit. A change to the role's other resources does not count.
+ * Keeping an item with a waiting change would undo that change, or release it together with the edit. A change to the
+ * role's other resources does not count. The finder caches, because an audit asks about the same item for many nodes.
  */
-export async function findWaitingChange(
+export function waitingChangeFinder(
   repository: Pick<Repository, "at">,
   state: DesiredState,
   { states }: ObservedState,
-  item: DriftItem,
-): Promise<string | null> {
-  const unit = unitOfItem(item);
-  const markerOf = (node: string) => states.get(node)?.markers.find((marker) => marker.unit === unit);
-  const own = markerOf(item.host);
-  if (!own?.proved) return `${unit} has never been applied to ${item.host}`;
-  if (own.result === "begun" || own.result === "released")
-    return `the last change of ${unit} on ${item.host} did not finish`;
+): WaitingChangeFinder {
   const loaded = new Map<string, Promise<DesiredState | null>>();
-  for (const node of state.nodes) {
-    const proof = markerOf(node.name)?.proved;
-    const digest = assignmentsOf(node, state).find((one) => one.unit === unit)?.digest;
-    const declared = findResource(state, node.name, item);
-    const isAway = node.name !== item.host && (node.down !== null || node.inactive !== undefined);
-    if (!proof || declared === undefined || proof.digest === digest || isAway) continue;
-    const { commit } = proof;
-    const applied = commit === null ? null : await cached(loaded, commit, () => stateAt(repository, commit));
-    const before = applied === null ? undefined : findResource(applied, node.name, item);
-    if (before === undefined || declarationKey(before) !== declarationKey(declared))
-      return `a change of it has not been applied to ${node.name} yet`;
+  const waiting = new Map<string, Promise<readonly Node[]>>();
+  const markerOf = (node: string, item: Item) =>
+    states.get(node)?.markers.find(({ unit }) => unit === unitOfItem(item));
+
+  async function findWaitingNodes(item: Item): Promise<readonly Node[]> {
+    const nodes: Node[] = [];
+    for (const node of state.nodes) {
+      const proof = markerOf(node.name, item)?.proved;
+      const digest = assignmentsOf(node, state).find(({ unit }) => unit === unitOfItem(item))?.digest;
+      const declared = findResource(state, node.name, item);
+      if (!proof || declared === undefined || proof.digest === digest) continue;
+      const { commit } = proof;
+      const applied = commit === null ? null : await cached(loaded, commit, () => stateAt(repository, commit));
+      const before = applied === null ? undefined : findResource(applied, node.name, item);
+      if (before === undefined || declarationKey(before) !== declarationKey(declared)) nodes.push(node);
+    }
+    return nodes;
   }
-  return null;
+
+  return async (host, item) => {
+    const unit = unitOfItem(item);
+    const own = markerOf(host, item);
+    if (!own?.proved) return `${unit} has never been applied to ${host}`;
+    if (own.result === "begun" || own.result === "released")
+      return `the last change of ${unit} on ${host} did not finish`;
+    const nodes = await cached(waiting, `${unit} ${item.resource.id}`, () => findWaitingNodes(item));
+    const first = nodes.find(({ name, down, inactive }) => name === host || (down === null && inactive === undefined));
+    return first === undefined ? null : `a change of it has not been applied to ${first.name} yet`;
+  };
 }
 
 async function stateAt(repository: Pick<Repository, "at">, commit: string): Promise<DesiredState | null> {

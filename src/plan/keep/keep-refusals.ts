@@ -1,5 +1,7 @@
 import type { PathFact } from "../../model/node/node-facts.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
+import { asReportedFields } from "../../simulation/from-report.ts";
 import { trustSubjectOf } from "../trust/trust-paths.ts";
 import type { ManualChange } from "./manual-change.ts";
 
@@ -9,7 +11,10 @@ export interface KeepRefusal {
   readonly why: string;
 }
 
-type Found = NonNullable<PathFact["found"]>;
+/** The change that an audit offers to keep, or why `keep` would refuse it. */
+export type KeepOffer = { readonly change: ManualChange } | { readonly why: string };
+
+type Found = Omit<NonNullable<PathFact["found"]>, "sha256" | "target" | "empty">;
 
 export interface KeptFile {
   readonly path: string;
@@ -43,6 +48,26 @@ export function refuseFile(file: KeptFile): KeepRefusal | null {
   if (change.has("content") && found.size > MAX_TEXT_BYTES)
     return { code: "keep-unsupported", why: `it is larger than ${MAX_TEXT_BYTES / 1024} KiB` };
   return null;
+}
+
+/** Judges a file by its drift item, which has neither its size nor its directories. Returns null for other resources. */
+export function refuseRecordedFile(
+  item: Pick<RecordedItem, "declared" | "observed">,
+  change: ManualChange,
+): KeepRefusal | null {
+  const declared = asReportedFields(item.declared);
+  if (typeof declared.path !== "string") return null;
+  const { mode, owner, group, acl } = asReportedFields(item.observed);
+  const found: Found = {
+    type: "file",
+    mode: String(mode),
+    owner: String(owner),
+    group: String(group),
+    size: 0,
+    ...(Array.isArray(acl) ? { acl: acl.map(String) } : {}),
+  };
+  const declaredMode = String(declared.mode ?? mode);
+  return refuseFile({ path: declared.path, found, declaredMode, change, directories: new Map() });
 }
 
 function whyWritable({ found, change, directories }: KeptFile): string | null {

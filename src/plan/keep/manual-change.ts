@@ -6,7 +6,6 @@ import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
-import { trustSubjectOf } from "../trust/trust-paths.ts";
 
 /** Each differing property with its value on the node. Content is given by its SHA-256. */
 export type ManualChange = ReadonlyMap<KeptProperty, string>;
@@ -27,19 +26,6 @@ export function manualChangeOf({ resource, observed, action_to_apply: { params }
 /** Describes a manual change exactly, so that a later check can tell whether the node still has it. */
 export function describeManualChange(change: ManualChange): string {
   return [...change].map(([property, value]) => `${property === "content" ? "sha256" : property} ${value}`).join(", ");
-}
-
-/**
- * Returns the change if an audit may offer to keep it. This judges by the drift item alone, and `keep` checks more. The
- * item of a file with secrets has no hash, so it is never offered.
- */
-export function offeredManualChange(item: Item): ManualChange | null {
-  const change = manualChangeOf(item);
-  const { path } = asReportedFields(item.declared);
-  if (typeof path !== "string") return change;
-  const { mode } = asReportedFields(item.observed);
-  const isPublic = (Number.parseInt(String(mode), 8) & (change?.has("content") ? 0o004 : 0o044)) !== 0;
-  return isPublic && trustSubjectOf(path) === null ? change : null;
 }
 
 /** Returns true if a resource, already rendered for its node, declares exactly what a drift item found there. */

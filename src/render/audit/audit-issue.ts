@@ -1,8 +1,8 @@
 import { abbreviateList, plural } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
-import { parseUnit } from "../../model/unit.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
-import { describeManualChange, type ManualChange, offeredManualChange } from "../../plan/keep/manual-change.ts";
+import type { KeepOffer } from "../../plan/keep/keep-refusals.ts";
+import { describeManualChange, type ManualChange } from "../../plan/keep/manual-change.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { nodeWarnings } from "../../plan/status/node-warnings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
@@ -24,6 +24,8 @@ export interface AuditIssueContext {
   readonly at: Date;
   /** The exit code of the audit. */
   readonly exitCode: number;
+  /** What `keep` can do about each manual change. */
+  readonly keepOffers: ReadonlyMap<NodeFinding, KeepOffer>;
 }
 
 interface Detail {
@@ -90,7 +92,7 @@ export function closedAuditIssueBody(view: AuditView, { run, at }: AuditIssueCon
   return [AUDIT_ISSUE_MARKER, words, ""].join("\n");
 }
 
-function withDetail(view: AuditView, { run, at }: AuditIssueContext, detail: Detail): string {
+function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext, detail: Detail): string {
   const {
     corrective,
     intentional,
@@ -118,9 +120,11 @@ function withDetail(view: AuditView, { run, at }: AuditIssueContext, detail: Det
       ? ["", `> [!WARNING]\n> Not recorded: **${recorded.code}** ${text(recorded.message)}. ${text(recorded.hint)}`]
       : []),
     ...section("Changed on the node. Undo: comment `/rollcall apply NODE` here", corrective, detail, (one) => {
-      const change = parseUnit(one.unit)?.kind === "role" ? offeredManualChange(one.item) : null;
-      const offer = change === null ? "" : keepOfferLine(one.node, one.item, change);
-      return offer === "" || offer.length > detail.characters + 200 ? finding(one) : `${finding(one)}\n${offer}`;
+      const offer = keepOffers.get(one);
+      if (offer === undefined) return finding(one);
+      const line =
+        "why" in offer ? `  - Cannot be kept: ${text(offer.why)}` : keepOfferLine(one.node, one.item, offer.change);
+      return line.length > detail.characters + 200 ? finding(one) : `${finding(one)}\n${line}`;
     }),
     ...section(
       hadObservedState

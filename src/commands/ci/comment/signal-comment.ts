@@ -70,8 +70,13 @@ export async function recordSignals(
     ...(refusals.size === 0 ? [] : [`It does not apply to ${[...refusals.keys()].map(markdownCode).join(", ")} now.`]),
     ...(startsRun ? [await dispatchWorkflow(ports, event.forge, RECONCILE_WORKFLOW)] : []),
   ];
-  return { ...printedOutcome(recordedHeadline([say, ...accepted], results), joinResults(results)), after };
+  const outcome = printedOutcome(recordedHeadline([say, ...accepted], results), joinResults(results));
+  // The reply itself says that a run was started, or how to start one.
+  const output = startsRun ? (outcome.output?.replace(RECONCILE_ADVICE, "") ?? null) : outcome.output;
+  return { ...outcome, output, after };
 }
+
+const RECONCILE_ADVICE = /^next: rollcall reconcile\n/gm;
 
 type SendSignal = (ports: RolloutPorts, unit: string) => Promise<CommandResult>;
 

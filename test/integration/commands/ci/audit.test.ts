@@ -180,7 +180,7 @@ describe("the GitHub issue of ci audit", () => {
       compared: 1,
       toMain: null,
     } as unknown as Parameters<typeof auditIssue>[0];
-    const body = auditIssue(view, { run: null, at: new Date(0), exitCode: 1 }, 65_536);
+    const body = auditIssue(view, { run: null, at: new Date(0), exitCode: 1, keepOffers: new Map() }, 65_536);
     expect(body.length).toBeLessThanOrEqual(65_536);
     expect(body).toMatch(/Changed on the node.*\(20000\)/);
     expect(body).toMatch(/and \d+ more, see the run's artifact/);
