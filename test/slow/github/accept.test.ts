@@ -43,12 +43,15 @@ async function refusedMerges(needsApproval = true) {
 it("a refused run posts the combined plan, which runs after a colleague accepts it", async () => {
   const { trial, accept, runAccepted, plans } = await refusedMerges();
   expect(plans()).toEqual([expect.stringMatching(/\/rollcall accept[\s\S]*\+two/)]);
+  expect(plans()[0]).not.toContain("web-01 has never answered");
+  expect(plans()[0]).toMatch(/web-01.*last answered/);
   const atMs = trial.nowMs;
   // A scheduled run repeats the refusal before the comment is handled.
   trial.nowMs += 60_000;
   await trial.reconcile();
   expect((await accept("hubot", { atMs })).exitCode).toBe(0);
   expect([(await runAccepted("hubot")).result.exitCode, trial.site("web-02")]).toEqual([0, "two\n"]);
+  expect(plans()).toEqual([expect.stringContaining('The run was accepted: "hubot accepted the plan"')]);
   expect(JSON.stringify(trial.events("escape"))).toContain("hubot accepted the plan");
   expect((await accept("hubot")).reply).toContain("nothing-to-accept");
 });

@@ -4,7 +4,7 @@ import { readObservedState } from "../../../observed/read-observed-state.ts";
 import { fingerprintPlan } from "../../../plan/document/plan-fingerprint.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
-import { currentPlan } from "../../../plan/fleet/unit-status.ts";
+import { currentPlan, failuresFirst, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { CommitState } from "../../../ports/forge.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
@@ -16,6 +16,7 @@ import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
 import type { CheckedMerge, MergeApproval, MergeHooks } from "../../rollout/reconcile-options.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
+import { recomputePlan } from "../plan/recomputed-plan.ts";
 import { withReviewLimit } from "../plan/review-limit.ts";
 import type { FleetOnMain, MergeStatuses } from "../status/merge-statuses.ts";
 import { type Acceptance, findSelfApproval } from "./acceptance.ts";
@@ -73,7 +74,8 @@ export class MergeReport implements MergeHooks {
 
   /** Everything that a person can do about the units that are not finished. */
   get steps(): readonly string[] {
-    return [...new Set(this.#plans().flatMap((plan) => unitAdvice(plan).steps))];
+    const units = this.#plans().map((plan) => ({ standing: unitStatus(plan).standing, steps: unitAdvice(plan).steps }));
+    return [...new Set(failuresFirst(units).flatMap(({ steps }) => steps))];
   }
 
   get merge(): CheckedMerge | null {
@@ -146,11 +148,15 @@ export class MergeReport implements MergeHooks {
   }
 
   /** Returns the refused plan, unless it is too large to be shown in full. */
-  #offer(): OfferedPlan | undefined {
+  async #offer(): Promise<OfferedPlan | undefined> {
     const [merge, check] = [this.#merge, this.#check];
     if (merge === null || !check?.fresh || withReviewLimit(check.fresh) !== check.fresh) return undefined;
     const fingerprint = fingerprintPlan(check.fresh, check.escalations);
-    return { commit: merge.commit, fingerprint, at: this.#ports.clock.now().toISOString(), document: check.fresh };
+    // Without the live branch, every node would appear never to have answered, and manual changes would be missing.
+    const commits = { merge: merge.commit, base: null, observed: merge.observedState.commit };
+    const shown = await recomputePlan(this.#ports.reviews, commits, this.#live);
+    const document = "gone" in shown || withReviewLimit(shown) !== shown ? check.fresh : shown;
+    return { commit: merge.commit, fingerprint, at: this.#ports.clock.now().toISOString(), document };
   }
 
   ended(result: ReconcileResult): void {
@@ -176,7 +182,8 @@ export class MergeReport implements MergeHooks {
     else if (refusal.code !== "locked") {
       const { escalations, notes, pullRequests } = this.#check ?? { escalations: [], notes: [], pullRequests: [] };
       const isEscalation = refusal.code === ESCALATION;
-      const view = { ...refusal, escalations, notes, run: run.url, offer: isEscalation ? this.#offer() : undefined };
+      const offer = isEscalation ? await this.#offer() : undefined;
+      const view = { ...refusal, escalations, notes, run: run.url, offer };
       await notifications.refusal(view, isEscalation ? pullRequests : []);
       const main = this.#merge ?? (await this.#ports.reviews.repository.main());
       if (main !== null)
@@ -195,7 +202,8 @@ export class MergeReport implements MergeHooks {
     const [merge, result] = [this.#merge, this.#result];
     if (merge === null || result === null) return;
     const accepted = (this.#check?.escalations.length ?? 0) > 0 ? this.#accept : null;
-    const words = accepted === null ? "The merge was applied." : `Applied; accepted: "${accepted}".`;
+    // A run that is no longer refused can still fail, or stop at a stage.
+    const words = accepted === null ? "The run is no longer refused." : `The run was accepted: "${accepted}".`;
     await notifications.resolved(words, this.#check?.pullRequests ?? []);
     await this.#reportRollouts(merge, true);
     await notifications.incidents(result);

@@ -1,5 +1,6 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
+import type { ObservedFiles } from "../../../ports/observed-store.ts";
 import type { RemoteCommits } from "../../../ports/remote-commits.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
@@ -19,12 +20,13 @@ export interface PlanCommits {
 }
 
 /**
- * Recomputes a plan from commits alone, ignoring the live branch, which has no history. If that is impossible, `gone`
- * gives the reason.
+ * Recomputes a plan from commits alone. The live branch has no history, so only a plan that is shown, and never
+ * compared, may be given its files. If the plan cannot be made, `gone` gives the reason.
  */
 export async function recomputePlan(
   ports: RecomputePorts,
   { base, merge, observed }: PlanCommits,
+  live: ObservedFiles = NO_FILES,
 ): Promise<PlanDocument | { readonly gone: string }> {
   for (const commit of [base, merge]) {
     if (commit === null || (await ports.history.commit(commit)) !== undefined) continue;
@@ -34,7 +36,7 @@ export async function recomputePlan(
   if (record === undefined)
     return { gone: `the observed state ${observed?.slice(0, 7)} no longer exists, or is not signed` };
   const { repository, history, simulator, clock } = ports;
-  const store = () => ({ read: async () => ({ observed: record, live: NO_FILES }) });
+  const store = () => ({ read: async () => ({ observed: record, live }) });
   const answer = await planDocumentOf(
     {
       repository: repositoryAtCommit(repository, merge),
