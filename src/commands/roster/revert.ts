@@ -317,7 +317,7 @@ function conflicted(conflicts: readonly RevertConflict[]): Refused {
   return {
     code: "revert-conflict",
     message: conflicts.map(({ path, why }) => `${path}: ${why}`).join("; "),
-    hint: "nothing was written; change these files by hand and run rollcall generation bump",
+    hint: "nothing was written; revert the later changes first, or edit these files yourself",
     exitCode: EXIT.failed,
   };
 }

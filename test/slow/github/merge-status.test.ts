@@ -127,6 +127,14 @@ describe("a merged pull request", () => {
     expect(trial.remote.git("show", `${branch}:roster/fleet.yaml`)).toMatch(/withdrawn:.*fix.*wrong path/s);
   });
 
+  it("is reverted by the name of its commit, and the prepared change names the commit's ID", async () => {
+    const trial = await stagedTrial();
+    const number = trial.mergeFiles({ ...fleetFile(3), ...roleFile("web", 2, "two") });
+    const { branch } = await trial.comment(number, "/rollcall revert HEAD");
+    const id = trial.remote.git("rev-parse", "main").slice(0, 12);
+    expect(trial.remote.git("log", "-1", "--format=%s", branch).trim()).toBe(`Revert ${id}`);
+  });
+
   it("says that the run refused it, and why", async () => {
     const trial = await stagedTrial();
     const number = trial.mergeFiles({ ...fleetFile(3), "host-roles/web.yaml": "role: web\nnonsense: 1\n" });

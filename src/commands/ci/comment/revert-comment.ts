@@ -53,8 +53,10 @@ export async function prepareRevert(
     return prepareChange(ports, main, change(what, `Withdraw ${what}`, [what], []), (editor) =>
       runParcelWithdraw(editor, { id: unit.name, generation: null, ...withdrawal }),
     );
+  // A name such as HEAD would mean another commit by the time someone reads the pull request.
+  const name = unit === undefined ? ((await ports.history.commit(what))?.id.slice(0, 12) ?? what) : what;
   const notes = unit === undefined ? [] : [`Returns ${markdownCode(what)} to its last completed version.`];
-  return prepareChange(ports, main, change(what, `Revert ${what}`, [], notes), (editor) =>
+  return prepareChange(ports, main, change(name, `Revert ${name}`, [], notes), (editor) =>
     runRevert({ ...onMain, editor }, { what, generation: null }),
   );
 }

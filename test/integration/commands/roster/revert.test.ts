@@ -69,7 +69,7 @@ describe("revert COMMIT", () => {
     fleet.commit({ "roster/fleet.yaml": fleetText(3), "host-roles/web.yaml": roleText(3, "three") });
     const result = await revert(fleet, older, 3);
     expect(result).toMatchObject({ exitCode: 1, document: { error: { code: "revert-conflict" } } });
-    expect(result.text(PLAIN)).toContain("host-roles/web.yaml: the same lines");
+    expect(result.text(PLAIN)).toMatch(/host-roles\/web.yaml: the same lines.*revert the later changes first/s);
     expect(fleet.git("status", "--porcelain")).toBe("");
   });
 
