@@ -235,7 +235,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
     next,
     proved,
     asked,
-    unread: [...unread],
+    unread: [...unread].filter((node) => context.facts.get(node)?.down !== true),
     after: requiringOf(unit, all, context),
     stages,
     uncompared: unit.targets

@@ -66,10 +66,8 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
   if (promotion?.overrides)
     return { state: "open", detail: `promoted early by ${promotion.actor}`, version, witnesses: [] };
   const earlier = changedEarlier(input, context);
-  // A node that has drifted is read again too, because it may have recovered. Runs skip a node that is marked down.
-  const witnesses = earlier
-    .filter(({ node, isDone, problem }) => (isDone || problem === DRIFTED) && !context.down.has(node))
-    .map(({ node }) => node);
+  // A node that has drifted is read again too, because it may have recovered.
+  const witnesses = earlier.filter(({ isDone, problem }) => isDone || problem === DRIFTED).map(({ node }) => node);
   const gate = { version, witnesses };
   const missing = earlier.filter(({ node, isDone, problem }) => problem !== null && (isDone || !coming.has(node)));
   if (missing[0] !== undefined)

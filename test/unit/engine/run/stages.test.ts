@@ -228,3 +228,18 @@ it("validation rejects a stage that matches no node", () => {
     "the stage staging has no node",
   );
 });
+
+it("a run does not read a node that is marked down to compare its secrets", async () => {
+  const world = new World(["p1", "s"], { "env:PW": "first-value" });
+  const withSecret = (more = {}) =>
+    desiredFleet({
+      fleet: { secrets: { env: ["PW"] } },
+      nodes: { p1: { roles: ["web"] }, s: { roles: ["web"], address: "192.0.2.3", ...more } },
+      roles: { web: { resources: [{ type: "env", path: "/etc/pw", vars: { PW: { secret_ref: "env:PW" } } }] } },
+    });
+  await world.reconcile(withSecret());
+  world.nowMs += 120 * MINUTE;
+  const unread = (state) => currentPlan(state, world.observedState, world.clock.now()).units[0].unread;
+  const down = { reason: "disk", by: "octocat", since: "2026-12-01T11:00:00Z" };
+  expect([unread(withSecret()), unread(withSecret({ down }))]).toEqual([["p1", "s"], ["p1"]]);
+});
