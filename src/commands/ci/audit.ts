@@ -13,7 +13,6 @@ import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
 import { reportProblemJson } from "../json/ci.ts";
 import { findKeepOffers } from "../keep/keep-offers.ts";
-import { waitingChangeFinder } from "../keep/waiting-change.ts";
 import { type AuditPorts, type FinishedAudit, runAudit } from "../nodes/audit.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { type RecordedFleet, readBoard } from "../plan/read-board.ts";
@@ -53,10 +52,7 @@ async function reportAudit(
   const read = await readBoard(ports);
   const fleet = "exitCode" in read ? null : read;
   if (fleet !== null) await saveBoardPage(ports, fleet, context);
-  const keepOffers =
-    fleet === null
-      ? new Map()
-      : await findKeepOffers(view.corrective, waitingChangeFinder(ports.repository, fleet.state, fleet.observedState));
+  const keepOffers = fleet === null ? new Map() : await findKeepOffers(ports.repository, fleet, view.corrective);
   const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode, keepOffers };
   await run.summary(redact(auditIssue(view, frame, SUMMARY_LIMIT / 4)));
   const alert = needsAuditIssue(view);

@@ -1,24 +1,36 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { parseUnit } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { isAdoptedBy } from "../../plan/keep/adopted-drift.ts";
 import { type KeepOffer, refuseRecordedFile } from "../../plan/keep/keep-refusals.ts";
 import { manualChangeOf } from "../../plan/keep/manual-change.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
-import type { WaitingChangeFinder } from "./waiting-change.ts";
+import type { Repository } from "../../ports/repository.ts";
+import { waitingChangeFinder } from "./waiting-change.ts";
 
 /**
  * Decides which findings an audit offers to keep, with every check of `keep` that needs no further visit. The item of a
  * file with secrets has no hash, so it is never offered.
  */
 export async function findKeepOffers(
+  repository: Pick<Repository, "at">,
+  { state, observedState }: { readonly state: DesiredState; readonly observedState: ObservedState },
   findings: readonly NodeFinding[],
-  findWaitingChange: WaitingChangeFinder,
 ): Promise<ReadonlyMap<NodeFinding, KeepOffer>> {
+  const findWaitingChange = waitingChangeFinder(repository, state, observedState);
+  const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const offers = new Map<NodeFinding, KeepOffer>();
   for (const finding of findings) {
-    const { node, unit, item } = finding;
+    const { unit, item } = finding;
+    const node = nodes.get(finding.node);
     const change = parseUnit(unit)?.kind === "role" ? manualChangeOf(item) : null;
-    if (change === null) continue;
-    const why = refuseRecordedFile(item, change)?.why ?? (await findWaitingChange(node, item));
-    offers.set(finding, why === null ? { change } : { why });
+    if (node === undefined || change === null) continue;
+    if (isAdoptedBy(state, node, item)) {
+      offers.set(finding, { kind: "adopted" });
+      continue;
+    }
+    const why = refuseRecordedFile(item, change)?.why ?? (await findWaitingChange(node.name, item));
+    offers.set(finding, why === null ? { kind: "offered", change } : { kind: "refused", why });
   }
   return offers;
 }

@@ -8,7 +8,7 @@ import type { Repository } from "../../ports/repository.ts";
 import { assignmentsOf } from "../../units/index.ts";
 
 /** Returns why an item of a node has a change that has not reached all its nodes, or null if it has none. */
-export type WaitingChangeFinder = (node: string, item: Item) => Promise<string | null>;
+type WaitingChangeFinder = (node: string, item: Item) => Promise<string | null>;
 
 type Item = Pick<RecordedItem, "role" | "resource">;
 

@@ -11,8 +11,11 @@ export interface KeepRefusal {
   readonly why: string;
 }
 
-/** The change that an audit offers to keep, or why `keep` would refuse it. */
-export type KeepOffer = { readonly change: ManualChange } | { readonly why: string };
+/** What an audit says about keeping a manual change. `adopted` means that a waiting change already declares it. */
+export type KeepOffer =
+  | { readonly kind: "offered"; readonly change: ManualChange }
+  | { readonly kind: "refused"; readonly why: string }
+  | { readonly kind: "adopted" };
 
 type Found = Omit<NonNullable<PathFact["found"]>, "sha256" | "target" | "empty">;
 

@@ -122,8 +122,7 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
     ...section("Changed on the node. Undo: comment `/rollcall apply NODE` here", corrective, detail, (one) => {
       const offer = keepOffers.get(one);
       if (offer === undefined) return finding(one);
-      const line =
-        "why" in offer ? `  - Cannot be kept: ${text(offer.why)}` : keepOfferLine(one.node, one.item, offer.change);
+      const line = keepLine(one, offer);
       return line.length > detail.characters + 200 ? finding(one) : `${finding(one)}\n${line}`;
     }),
     ...section(
@@ -184,6 +183,13 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
     "<sub>Updated by each audit, closed by the first one that finds everything in order.</sub>",
     "",
   ].join("\n");
+
+  function keepLine({ node, item }: NodeFinding, offer: KeepOffer): string {
+    if (offer.kind === "offered") return keepOfferLine(node, item, offer.change);
+    return offer.kind === "adopted"
+      ? "  - Already kept: a merged change declares this edit, and waits for its rollout"
+      : `  - Cannot be kept: ${text(offer.why)}`;
+  }
 
   function finding({ node, unit, item }: NodeFinding): string {
     const { action_to_apply: action, discovered_at: since } = item;

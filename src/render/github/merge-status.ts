@@ -3,6 +3,7 @@ import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts"
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
+import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { markdownAdvice, withCommentCommands } from "./comment-advice.ts";
 import { failureLine, type MergeRow } from "./merge-summary.ts";
@@ -83,10 +84,11 @@ export function withMergeStatus(
 
 export function renderMergeStatus(view: MergeStatusView): string {
   const { rows, replaced, refusal, run } = view;
+  // A revert resumes the rollout of an earlier version, so its overrides can be older than this pull request.
   const overrides = rows.flatMap(({ unit, escapes }) =>
     escapes.map(
-      ({ gate, reason, by }) =>
-        `- **OVERRIDE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(truncateText(reason, 200))}" (${markdownText(by)})`,
+      ({ gate, reason, by, at }) =>
+        `- **OVERRIDE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(truncateText(reason, 200))}" (${markdownText(by)}, ${markdownText(formatTimestamp(at))})`,
     ),
   );
   const later = replaced

@@ -2,6 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
+import type { GateOverride } from "../../units/contract.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
@@ -21,7 +22,7 @@ export interface MergeRow {
   readonly hint: string;
   /** Everything that a person can do, which includes `hint`. */
   readonly steps: readonly string[];
-  readonly escapes: readonly { readonly gate: string; readonly reason: string; readonly by: string }[];
+  readonly escapes: readonly GateOverride[];
 }
 
 /** The data for the job summary of a running or finished merge run. */

@@ -31,7 +31,9 @@ describe.each(["written", "derived"])("/rollcall keep with %s counters", (counte
     const pull = trial.mergeBranch(branch);
     await trial.reconcile();
     expect(statusOf(trial, pull)).not.toContain("/rollcall apply");
+    expect((await trial.audit()).body).toContain("Already kept");
     const promoted = await trial.follow(pull, '/rollcall promote --reason "it runs there already"');
+    expect(statusOf(trial, pull)).toMatch(/"it runs there already" \(octocat, [-\d]+ [:\d]+ UTC\)/);
     expect(promoted.reply).toContain("was started");
     expect(promoted.reply).not.toContain("/rollcall reconcile");
     expect(trial.site("stg-01")).toBe("edited again\n");
