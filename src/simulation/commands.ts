@@ -23,7 +23,7 @@ export function runCommand(node: MemoryNode, { run, creates }: OperationOf<"run-
 }
 
 export function simulateCommand(node: MemoryNode, run: string, creates: string | null): OperationResult {
-  const { exitCode, output } = node.commands.get(run) ?? { exitCode: 0, output: "" };
+  const { exitCode, output } = node.resultOf(run);
   if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
   if (creates !== null && node.assumedDirectories.has(creates)) putDirectories(node, creates);
   else if (creates !== null) putFile(node, creates, "");

@@ -1,3 +1,4 @@
+import type { FileContent } from "../model/file-content.ts";
 import type {
   NodeAuthority,
   NodeFence,
@@ -64,6 +65,12 @@ export class MemoryNode {
   rejectedLines = 0;
   /** The simulated results of commands. A command that is not listed succeeds. */
   readonly commands = new Map<string, SimulatedCommandResult>();
+  /** Simulates the commands that `commands` does not list, for results that depend on the node's state. */
+  program: ((node: MemoryNode, run: string) => SimulatedCommandResult | undefined) | null = null;
+  /** The checksums of the contents that rollcall has written to each path. */
+  readonly written = new Map<string, readonly string[]>();
+  /** The copies of overwritten manual edits, keyed by the path that a real node would give them. */
+  readonly savedCopies = new Map<string, FileContent>();
   /** The keys of the checks that currently pass. */
   readonly passing = new Set<string>();
   /** The output of each check, by key. A check that is not listed prints nothing. */
@@ -105,7 +112,8 @@ export class MemoryNode {
   /** Removes all of rollcall's own state from the node. */
   forgetController(): void {
     Object.assign(this, { fence: null, authority: null, lastRun: null, owned: [], owner: null, rejectedLines: 0 });
-    for (const record of [this.pending, this.undone, this.undo, this.payloads]) record.clear();
+    for (const record of [this.pending, this.undone, this.undo, this.payloads, this.written, this.savedCopies])
+      record.clear();
   }
 
   /** The services that crash after they start, keyed by `unitKey`. */
@@ -132,6 +140,11 @@ export class MemoryNode {
   lastEndMs = 0;
   /** The run that holds the node's lock, or null if there is none. */
   atWork: OrphanedRun | null = null;
+
+  /** Runs a command and returns its simulated result. */
+  resultOf(run: string): SimulatedCommandResult {
+    return this.commands.get(run) ?? this.program?.(this, run) ?? { exitCode: 0, output: "" };
+  }
 
   /** Creates a node with a copy of the given file tree. */
   constructor(files: FileTree) {

@@ -61,7 +61,7 @@ export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts
 }
 
 function healthFact(node: MemoryNode, { run }: StepText): CheckFact {
-  const { exitCode, output } = node.commands.get(run) ?? { exitCode: 0, output: "" };
+  const { exitCode, output } = node.resultOf(run);
   return { kind: "ran", exit: exitCode, output };
 }
 

@@ -2,9 +2,11 @@ import { NO_HEALTH_DATA, type NodeFence, type StepResult } from "../../model/nod
 import type { ChangeRequest, NodeOperation, Step } from "../../model/node/node-operation.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
+import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import { isOperationNotNeeded, simulateOperation } from "../../shell/operations/index.ts";
 import type { MemoryNode, OperationResult, OrphanedRun } from "../../simulation/memory-node.ts";
 import type { FaultBoundary, OrphanedRunFate } from "./faults.ts";
+import { saveOverwritten } from "./saved-copies.ts";
 import { noteCommand, prepareUndo, rollBack } from "./undo.ts";
 
 export interface RunHooks {
@@ -33,6 +35,7 @@ export class NodeRun {
   readonly #node: MemoryNode;
   readonly #request: ChangeRequest;
   #hooks: RunHooks;
+  #saved: readonly SavedCopy[] = [];
   readonly #moments: Generator<FaultBoundary, void>;
 
   constructor(node: MemoryNode, request: ChangeRequest, hooks: RunHooks) {
@@ -73,6 +76,7 @@ export class NodeRun {
   *#perform(): Generator<FaultBoundary, void> {
     const { epoch } = this.#request.fence;
     const { runId } = this.#request;
+    this.#saved = saveOverwritten(this.#node, this.#request);
     this.#record(epoch, runId, false);
     prepareUndo(this.#node, this.#request, this.steps);
     this.#own(this.#request.owned?.before);
@@ -138,7 +142,13 @@ export class NodeRun {
   }
 
   #record(epoch: number, runId: string, ended: boolean): void {
-    this.#node.lastRun = { runId, epoch, ended, steps: this.steps };
+    this.#node.lastRun = {
+      runId,
+      epoch,
+      ended,
+      steps: this.steps,
+      ...(this.#saved.length > 0 && { saved: this.#saved }),
+    };
   }
 }
 

@@ -60,6 +60,8 @@ export interface HealthExpectation {
   readonly passed: ReadonlySet<string>;
   /** Unchanged checks of the changed role that were already failing. Their failure does not cause a rollback. */
   readonly tolerated: ReadonlySet<string>;
+  /** Checks that an earlier role of the same change has broken. They must pass after this one, but not after its rollback. */
+  readonly required?: ReadonlySet<string>;
 }
 
 /** Returns false for a disabled or retired node, which no command contacts. */

@@ -33,11 +33,11 @@ export interface AnnouncedWave {
  */
 export async function announceWave(plan: StartingPlan, context: RolloutRun): Promise<AnnouncedWave | null> {
   const { run, visited, recorder, stopCheck } = context;
-  const { unit, next, rollout } = plan;
+  const { unit, rollout } = plan;
   const id = rolloutId(unit.id, unit.digest);
   const nodes = nextWaveNodes(plan);
   for (const node of nodes) visited.add(visitKey(unit.id, node));
-  const number = knownWave(next, rollout) ?? formWaves(plan, context);
+  const number = announceRound(plan, context);
   const isStarted = (): boolean =>
     recorder.observedState.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
   if (unit.startsByHand && rollout === null && !isStarted()) {
@@ -51,6 +51,11 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   if (of === undefined) throw new Error(`${id} was never created`);
   run.progress.event({ kind: "wave", unit: id, wave: number, of, nodes });
   return { number, nodes };
+}
+
+/** Logs the planned waves unless the log already has them, and returns the number of the next one. */
+export function announceRound(plan: StartingPlan, context: RolloutRun): number {
+  return knownWave(plan.next, plan.rollout) ?? formWaves(plan, context);
 }
 
 /** Returns the nodes of a unit's next wave that this run selected. */

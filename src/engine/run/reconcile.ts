@@ -4,6 +4,7 @@ import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
+import { companionsOf } from "../../plan/fleet/companions.ts";
 import type { FleetPlan, NextUnitAction, PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { finishedParcels, planFleet, visitKey } from "../../plan/fleet/planner.ts";
 import { type ReconciledUnit, summarizeUnitAfterRun, unfinishedNodes } from "../../plan/fleet/unit-after.ts";
@@ -23,6 +24,7 @@ import type { FinishedVisit, RolloutRun } from "./rollout-run.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { type RunStopReason, StopCheck } from "./stop-check.ts";
 import { endSupersededRollouts, endUndeclaredRollouts } from "./superseded.ts";
+import { WaveCompanions } from "./wave-companions.ts";
 
 export interface ReconcileRequest {
   readonly state: DesiredState;
@@ -319,8 +321,23 @@ class Reconciliation {
   ): Promise<"ended" | "unreachable" | "handed-out"> {
     const { shards } = this.#request;
     const [first] = plans;
-    if (shards === undefined || first === undefined || !shouldShardWave(first, shards.size, context.state))
-      return (await runWaves(plans, context)) ? "ended" : "unreachable";
+    if (first === undefined) return "ended";
+    const units = this.#unlimitedPlan().units;
+    const companions = companionsOf(units.find(({ unit }) => unit.id === first.unit.id) ?? first, units, {
+      state: context.state,
+      observedState: context.recorder.observedState,
+    });
+    // The jobs of a sharded wave apply one unit, so they cannot bring a related role along.
+    const isSharded =
+      shards !== undefined &&
+      !companions.some(({ isRelated }) => isRelated) &&
+      shouldShardWave(first, shards.size, context.state);
+    if (!isSharded) {
+      const due = new Set(units.flatMap(({ unit, next }) => (next.kind === "start" ? unit.id : [])));
+      const own = new WaveCompanions(first.unit.id, companions, due, context);
+      const withCompanions = companions.length === 0 ? context : { ...context, applyCompanion: own.apply.bind(own) };
+      return (await runWaves(plans, withCompanions)) ? "ended" : "unreachable";
+    }
     const wave = await startShardedWave(first, shards.size, context);
     if (wave === null) return "ended";
     shards.take(wave);
@@ -384,6 +401,15 @@ class Reconciliation {
         }),
       };
     return this.#cachedPlan.plan;
+  }
+
+  /** Plans as if all nodes were selected, since a role that follows another one waits for the nodes that are not. */
+  #unlimitedPlan(): FleetPlan {
+    const { state, recorder, missingSecrets, options } = this.#request;
+    if (options?.nodes === undefined) return this.#plan();
+    const { nodes: _nodes, ...everywhere } = options;
+    const wanted = { ...everywhere, missingSecrets, visited: this.#visited, startedAt: this.#startedAt };
+    return planFleet(state, recorder.observedState, this.#run.clock.now(), wanted);
   }
 
   /** Computes the status of each unit on all of its nodes, even if the run was limited to some of them. */

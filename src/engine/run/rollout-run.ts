@@ -4,6 +4,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { RunContext } from "../node/run-context.ts";
+import type { CompanionRequest, CompanionResult } from "../visit/companion-visit.ts";
 import type { AppliedVisit, Visits } from "../visit/visits.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import type { StopCheck } from "./stop-check.ts";
@@ -22,6 +23,8 @@ export interface RolloutRun {
   readonly run: RunContext;
   /** Returns whether a drained node stays out of service after this unit, because the run has more to install on it. */
   readonly staysDrained?: (node: string, unit: string) => boolean;
+  /** Applies another due role to a node on which the wave's change has broken a health check. */
+  readonly applyCompanion?: (node: string, request: CompanionRequest) => Promise<CompanionResult | null>;
   /** The gate overrides, keyed by unit. */
   readonly overrides: ReadonlyMap<string, PreRolloutOverride>;
   /** The pull requests that were merged since the previous run. */

@@ -87,6 +87,7 @@ export class RunRecorder {
   #known: WorkingState;
   #flushedAt: Date;
   #revision = 0;
+  #flushing: Promise<void> | null = null;
 
   private constructor(store: ObservedStore, context: RecorderContext, observed: ObservedFiles, live: ObservedFiles) {
     this.#store = store;
@@ -217,7 +218,19 @@ export class RunRecorder {
   }
 
   /** Commits all pending changes, if any, with `message` as the subject, and loads what others have written. */
-  async flush(message: string): Promise<WriteResult> {
+  flush(message: string): Promise<WriteResult> {
+    // Visits to several nodes may flush at the same time, and each flush takes the changes that it has pushed.
+    const flushed = this.#flushing?.then(() => this.#flush(message)) ?? this.#flush(message);
+    const settled = flushed
+      .catch(() => {})
+      .then(() => {
+        if (this.#flushing === settled) this.#flushing = null;
+      });
+    this.#flushing = settled;
+    return flushed;
+  }
+
+  async #flush(message: string): Promise<WriteResult> {
     let taken = { changes: 0, found: 0 };
     const answer = await this.#store.record(
       (files) => {

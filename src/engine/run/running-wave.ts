@@ -166,32 +166,82 @@ export class RunningWave {
   }
 
   async visit(target: RolloutTarget): Promise<void> {
-    const attempt = this.attemptOn(target);
-    const { visits, run, onNode, drains } = this.#context;
+    const { visits, run, onNode, drains, applyCompanion, staysDrained, recorder } = this.#context;
     const { node } = target;
-    const { marker } = attempt;
-    const failure =
-      drains && marker?.drained && this.#earlierMarkers.has(node)
-        ? await drainNode(node, marker.drained, drains)
-        : null;
-    if (marker !== undefined && failure !== null) {
-      const outcome = { node, outcome: "failed", message: failure.message } as const;
-      run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
-      this.#recordResult(node, {
-        outcome,
-        marker: failure.isUndone ? null : { ...marker, result: "differs" },
-        newReport: null,
-        drift: [],
-      });
-      return;
-    }
+    let isDrained = recorder.markerOn(node, this.unit.id)?.drained !== undefined;
+    const attempt: ApplyAttemptContext = {
+      ...this.attemptOn(target),
+      applyCompanion:
+        applyCompanion &&
+        ((request) => {
+          // A companion may drain the node too, and leaves it to this visit to put it back.
+          isDrained = true;
+          return applyCompanion(node, request);
+        }),
+    };
+    const failure = await this.#drain(node, attempt);
+    if (failure !== null) return this.#recordResult(node, failure);
     this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
-    const isRestored = marker?.drained !== undefined && this.#context.staysDrained?.(node, this.unit.id) !== true;
+    const isRestored = isDrained && staysDrained?.(node, this.unit.id) !== true;
     const message = drains && isRestored ? await restoreDrainedNode(node, drains) : null;
     if (message === null) return;
     // The wave stops, because every further node would stay out of service too.
     this.isHeld = true;
     onNode({ unit: this.unit.id, outcome: { node, outcome: "failed", message }, reports: [] });
+  }
+
+  /** Takes the node out of service if its marker asks for that. Returns the failed result if that is not possible. */
+  async #drain(node: string, { marker }: ApplyAttemptContext): Promise<VisitResult | null> {
+    const { drains, run } = this.#context;
+    if (!drains || !marker?.drained || !this.#earlierMarkers.has(node)) return null;
+    const failure = await drainNode(node, marker.drained, drains);
+    if (failure === null) return null;
+    const outcome = { node, outcome: "failed", message: failure.message } as const;
+    run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
+    return { outcome, marker: failure.isUndone ? null : { ...marker, result: "differs" }, newReport: null, drift: [] };
+  }
+
+  /**
+   * Applies the unit to one node in the middle of another role's visit, whose `requiredChecks` it has to cure. Returns
+   * null if nothing was tried.
+   */
+  async runAsCompanion(target: RolloutTarget, requiredChecks: ReadonlySet<string>): Promise<VisitResult | null> {
+    const { visits, run, recorder, applyCompanion } = this.#context;
+    const { node } = target;
+    if (!visits.hasSteps(this.unit, target) && recorder.markerOn(node, this.unit.id)?.result !== "begun") return null;
+    this.#markBegun([target], () => visits.latestCheck(node, run).machineId);
+    const attempt: ApplyAttemptContext = {
+      ...this.attemptOn(target),
+      requiredChecks,
+      applyCompanion: applyCompanion && ((request) => applyCompanion(node, request)),
+    };
+    if (!(await this.record("continues"))) {
+      this.close([target]);
+      return null;
+    }
+    const done = (await this.#drain(node, attempt)) ?? (await visits.apply(this.unit, target, attempt, run));
+    // Checks that failed before this role was applied say nothing against it, so only the first role counts as failed.
+    const isBlameless = done.outcome.outcome === "rolled-back" && done.isHealthFailure === true;
+    if (isBlameless) this.#recordRolledBackCompanion(node, done);
+    else this.#recordResult(node, done);
+    this.close([]);
+    return done;
+  }
+
+  #recordRolledBackCompanion(node: string, { marker, newReport, saved = [] }: VisitResult): void {
+    const { recorder, run } = this.#context;
+    const earlier = this.#earlierMarkers.get(node);
+    // An interrupted attempt has been rolled back as well, so the node has its last verified version again.
+    const restored =
+      earlier?.result === "begun" && earlier.proved
+        ? { ...earlier, result: "converged" as const, digest: earlier.proved.digest }
+        : earlier;
+    if (restored !== undefined)
+      recorder.mark(node, { ...restored, ...(marker?.drained && { drained: marker.drained }) });
+    if (newReport !== null) recorder.report(node, newReport);
+    const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
+    if (copies.length > 0) this.#append(savedCopiesEvent(node, copies));
+    this.#append({ event: "node-postponed", node });
   }
 
   /** Pushes progress if the interval has passed, and holds each of `waves` that an operator has stopped meanwhile. */
@@ -228,7 +278,7 @@ export class RunningWave {
       this.#earlierMarkers.has(target.node) &&
       done.marker?.result === "converged"
     )
-      this.#canaries.push({ target, attempt, rollback: done.rollback ?? null });
+      this.#canaries.push({ target, attempt, rollback: done.rollback ?? null, withheld: done.withheld });
   }
 
   /**

@@ -56,6 +56,8 @@ export interface ConvergeResult {
   readonly ran?: readonly string[];
   /** The ids of the commands without `undo` that ran, and so prevent the rollback. */
   readonly irreversible?: readonly string[];
+  /** Why a failure of this change is not rolled back, if something other than a command prevents that. */
+  readonly withheld?: string | undefined;
   /** The steps and their results. It is missing if the node did not answer. */
   readonly done?: Pick<AppliedStepResults, "steps" | "results" | "recorded">;
 }

@@ -42,7 +42,12 @@ export async function resumeInterruptedChange(
   if (notes === undefined || acted || after === null || !isJudged) return ended;
   const { work } = after;
   const own = healthCheckIds(work.roles).filter((id) => !work.health?.tolerated.has(id));
-  const waited = await applySteps(after, [], run, waitForHealth(work, [...own, ...(work.health?.passed ?? [])]));
+  const waited = await applySteps(
+    after,
+    [],
+    run,
+    waitForHealth(work, [...own, ...(work.health?.passed ?? []), ...(work.health?.required ?? [])]),
+  );
   if (waited.kind === "failure")
     return { ...ended, outcome: { ...outcome, outcome: "unknown", message: waited.message }, after: null };
   const { id: unit, onFailure } = policy.unit;

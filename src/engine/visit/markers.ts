@@ -15,6 +15,7 @@ import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
+import type { ApplyCompanion } from "./companion-visit.ts";
 
 /** The context of one attempt to apply a unit to a node. */
 export interface ApplyAttemptContext {
@@ -28,6 +29,10 @@ export interface ApplyAttemptContext {
   readonly othersFollow: boolean;
   /** Whether the node is a canary, which is watched twice as long. */
   readonly isCanary: boolean;
+  /** Applies another due role of the node if this change breaks a health check. */
+  readonly applyCompanion?: ApplyCompanion | undefined;
+  /** The checks that must pass afterwards, if this visit is such a companion. */
+  readonly requiredChecks?: ReadonlySet<string>;
 }
 
 export interface VisitResult {
@@ -38,6 +43,10 @@ export interface VisitResult {
   readonly newReport: NewReport | null;
   /** The rollback that is still stored on the node, if any. */
   readonly rollback?: UnitRollback | null;
+  /** Why that rollback is missing or must not be used, if the visit changed the node. */
+  readonly withheld?: string | undefined;
+  /** Whether the steps succeeded, and only health checks made the visit fail. */
+  readonly isHealthFailure?: boolean;
   /** Whether one of the unit's health checks fails, so that the node does not count as a successful canary. */
   readonly isUnhealthy?: boolean;
   /** The backup copies that the node made of overwritten files. */

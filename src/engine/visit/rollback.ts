@@ -17,6 +17,8 @@ type Undoable = Pick<Unit, "id" | "recovery">;
 /** The time allowed for a rollback to run, in addition to `confirm_wait`. */
 const ROLLBACK_TIME_MS = 120_000;
 
+const ROLLBACK_DELETED = "its rollback held secrets or access settings, and was deleted after the success";
+
 const WITHOUT_SYSTEMD =
   "it has no systemd: until this change was confirmed, a power loss could have locked rollcall out";
 
@@ -45,7 +47,9 @@ export async function confirmOrRollBack(
   if (outcome.outcome !== "converged") {
     if (rollback?.onFailure === true && outcome.outcome !== "health-unknown")
       return runRollback(ended, after, unit, run);
-    const stays = { ...ended, outcome: withMessage(outcome, describeKeptChange(ended, onFailure, run)) };
+    const why =
+      outcome.outcome === "health-unknown" && rollback?.onFailure ? { withheld: "its health is unknown" } : {};
+    const stays = { ...ended, outcome: withMessage(outcome, describeKeptChange({ ...ended, ...why }, onFailure, run)) };
     // Keep the failed change, provided that an operator can still log in to fix it.
     return isArmed ? confirmChange(stays, after, unit, run) : stays;
   }
@@ -54,7 +58,7 @@ export async function confirmOrRollBack(
   // Delete the rollback immediately, because its backups contain old secrets and it is incomplete without them.
   if (rollback === null || !after.work.confidential) return ended;
   await forgetRollbacks(after.work.target, [id], run);
-  return { ...ended, rollbacks: [] };
+  return { ...ended, rollbacks: [], withheld: ROLLBACK_DELETED };
 }
 
 /** Deletes rollback data that is no longer needed from a node. If this fails, the unit's next visit deletes it. */
@@ -76,7 +80,7 @@ async function confirmChange(
   if (answer.kind === "confirmed") {
     const isCovered = !isArmed || after.facts.identity.has.has("systemd");
     const outcome = isCovered ? ended.outcome : withMessage(ended.outcome, WITHOUT_SYSTEMD);
-    return { ...ended, outcome, rollbacks: forget ? [] : ended.rollbacks };
+    return forget ? { ...ended, outcome, rollbacks: [], withheld: ROLLBACK_DELETED } : { ...ended, outcome };
   }
   if (answer.kind === "late") {
     const outcome = withMessage(ended.outcome, "the change was made and not confirmed in time");
@@ -96,14 +100,18 @@ async function confirmChange(
 export async function rollBackAfterLateFailure(
   outcome: NodeOutcome,
   after: ObservedNode,
-  { unit, rollback }: { readonly unit: Undoable; readonly rollback: UnitRollback | null },
+  {
+    unit,
+    rollback,
+    withheld,
+  }: { readonly unit: Undoable; readonly rollback: UnitRollback | null; readonly withheld?: string | undefined },
   run: RunContext,
 ): Promise<Pick<ConvergeResult, "outcome" | "after">> {
   const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
   if (rollback?.onFailure === true) return runRollback(ended, after, unit, run);
   const attempts = storedAttempts(after.facts, unit.id);
   const ran = rollback?.commands?.filter((id) => attempts.some((notes) => hasRunCommand(notes, id)));
-  return { outcome: withMessage(outcome, whyNotRolledBack(ran) ?? ""), after };
+  return { outcome: withMessage(outcome, whyNotRolledBack(ran, withheld) ?? ""), after };
 }
 
 async function runRollback(
@@ -204,16 +212,16 @@ export function withFailedReversal(ended: ConvergeResult): ConvergeResult {
 
 /** Says why a failed change stays, or how to roll it back by hand. */
 function describeKeptChange(
-  { rollbacks: [rollback], irreversible }: ConvergeResult,
+  { rollbacks: [rollback], irreversible, withheld }: ConvergeResult,
   onFailure: Unit["onFailure"],
   run: RunContext,
 ): string {
   const hint = rollback !== undefined && onFailure === "print" ? manualRollbackHint(rollback, run) : "";
-  return whyNotRolledBack(irreversible) ?? hint;
+  return whyNotRolledBack(irreversible, withheld) ?? hint;
 }
 
-function whyNotRolledBack(commands: readonly string[] = []): string | null {
-  if (commands.length === 0) return null;
+function whyNotRolledBack(commands: readonly string[] = [], withheld?: string): string | null {
+  if (commands.length === 0) return withheld === undefined ? null : `not rolled back, because ${withheld}`;
   const names = abbreviateList(commands.map((id) => `\`${id}\``));
   return `not rolled back, because ${names} ran and ${commands.length === 1 ? "has" : "have"} no undo`;
 }

@@ -40,7 +40,9 @@ export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact:
   for (const role of work.everyRole) {
     const isChanged = work.roles.some(({ name }) => name === role.name);
     const mustPass = (id: string): boolean =>
-      isChanged ? work.health?.tolerated.has(id) !== true : work.health?.passed.has(id) === true;
+      isChanged
+        ? work.health?.tolerated.has(id) !== true
+        : work.health?.passed.has(id) === true || work.health?.required?.has(id) === true;
     const id = healthCheckIds([role]).find((one) => mustPass(one) && !healthCheckPasses(one, facts));
     if (id === undefined) continue;
     const result = facts.checks.get(id);

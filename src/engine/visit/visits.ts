@@ -7,7 +7,7 @@ import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
-import { planRollback } from "../../plan/drift/rollback.ts";
+import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { STORED_ATTEMPTS, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -29,6 +29,7 @@ import {
 } from "../node/observe-node.ts";
 import { LoginTracker } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { type CompanionResult, companionRequest, withCompanionResult, withRequiredChecks } from "./companion-visit.ts";
 import { applySteps, type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { decideRollback } from "./decide-rollback.ts";
 import { outcomeWithoutSteps, outputFilter } from "./determine-node-outcome.ts";
@@ -74,6 +75,7 @@ export interface AppliedVisit {
   readonly attempt: ApplyAttemptContext;
   /** The rollback script that is still on the node, or null if there is none. */
   readonly rollback: UnitRollback | null;
+  readonly withheld?: string | undefined;
 }
 
 /** A visit whose node has answered the first check. */
@@ -92,7 +94,7 @@ export interface CommandFailure {
   readonly wasSent: boolean;
 }
 
-type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">>;
+type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">> & Pick<VisitResult, "isHealthFailure">;
 
 /**
  * Performs all of a run's reads and changes on nodes. A check always reads the whole node, so it serves every unit. A
@@ -196,11 +198,12 @@ export class Visits {
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
     const { earlier } = attempt;
     const { digest } = target;
-    const before = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), {
+    const expected = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), {
       unit,
       digest,
       earlier,
     });
+    const before = withRequiredChecks(expected, attempt.requiredChecks);
     const visit = { unit, target, attempt, before, check, run };
     return rolledBackByNode(visit) ?? this.#finishVisit(visit, await this.#change(visit));
   }
@@ -211,7 +214,11 @@ export class Visits {
     const wholeBefore = this.#checks.get(target.node)?.observation;
     const rotatesSecret = before.entries.some(({ item }) => isSecretChange(item));
     const policy = { unit, digest: target.digest, earlier, rotatesSecret, health: before.work.health };
-    const applied = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
+    let withheld: string | undefined;
+    const applied = await convergeNode(before, run, (steps, facts) => {
+      if (steps.length > 0) withheld ??= whyWithheld(steps, facts, policy) ?? undefined;
+      return [planRollback(steps, facts, policy)];
+    });
     const wasUnfinished = earlier?.digest === target.digest && earlier.result !== "converged";
     const resumed = await resumeInterruptedChange(before, applied, policy, run);
     const rebooted = await rebootIfNeeded(resumed, unit, wasUnfinished, run);
@@ -219,17 +226,46 @@ export class Visits {
     const judged = unit.repeats
       ? rebooted
       : withUnitConflicts(rebooted, wholeBefore, (after) => this.#forAllUnits(after), redact);
-    const ended = await confirmOrRollBack(before, decideRollback(judged, policy), unit, othersFollow, run);
+    const decided = await this.#withCompanion(decideRollback({ ...judged, withheld }, policy), attempt, run);
+    const isHealthFailure = companionRequest(decided, run) !== null;
+    const ended = await confirmOrRollBack(before, decided, unit, othersFollow, run);
     const settled = visitKind(unit, target, false)?.undoes ? withFailedReversal(ended) : ended;
     // If the answer to the steps was lost, a later observation still lists the copies.
     const laterCopies =
       settled.after === null || !applied.acted ? [] : savedCopiesOfRun(settled.after.facts, run.runId);
-    return { ...settled, saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)] };
+    return {
+      ...settled,
+      isHealthFailure,
+      saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)],
+    };
+  }
+
+  /** Lets another due role of the node cure the health checks that a change has broken, and judges the change again. */
+  async #withCompanion(
+    ended: ConvergeResult,
+    { applyCompanion }: ApplyAttemptContext,
+    run: RunContext,
+  ): Promise<ConvergeResult> {
+    const request = companionRequest(ended, run);
+    if (applyCompanion === undefined || request === null || ended.after === null) return ended;
+    const { work } = ended.after;
+    this.#storeCheck(work.node.name, this.#forAllUnits(ended.after), run);
+    const applying: Promise<CompanionResult | null> = applyCompanion(request);
+    const result = await applying;
+    if (result === null) return ended;
+    await this.check([work.node.name], run);
+    const now = this.#observed(work.node.name, new Set());
+    return withCompanionResult(
+      ended,
+      result,
+      now && compareWithFacts(work, now.facts, now.startedAt, now.finishedAt),
+      run,
+    );
   }
 
   /** Keeps the final observation as the node's latest check, and turns the outcome into a marker and reports. */
   #finishVisit(visit: StartedVisit, changed: ChangedNode): VisitResult {
-    const { outcome, after, rollbacks, isUnreachable, saved } = changed;
+    const { outcome, after, rollbacks, isUnreachable, saved, withheld, isHealthFailure = false } = changed;
     const { unit, target, attempt, before, check, run } = visit;
     const isOpen = OUTCOMES[outcome.outcome].open;
     this.#checks.delete(target.node);
@@ -254,6 +290,8 @@ export class Visits {
       marker: isOpen ? null : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }),
       newReport: buildNodeReport(last.observed, run.secrets),
       rollback,
+      withheld,
+      isHealthFailure,
       saved,
       drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
       isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.spec)),
@@ -308,20 +346,22 @@ export class Visits {
       applied.map(({ target }) => target.node),
       run,
     );
-    const read = applied.map(async ({ target, attempt, rollback }, index): Promise<readonly VisitResult[]> => {
-      const found = this.#observedFor(unit, target.node);
-      if (checks[index]?.outcome !== null || found === null) return [];
-      const now = outcomeWithoutSteps(found, run);
-      if (now.outcome === "converged") return [];
-      const died = { ...now, message: `it was applied, and failed soon after: ${now.message}` };
-      const { outcome, after } = await rollBackAfterLateFailure(died, found, { unit, rollback }, run);
-      const last = after ?? found;
-      const marker = finishedVisitMarker({ unit, target, attempt, grade: "transition", after: last, outcome, run });
-      const whole = this.#forAllUnits(last);
-      this.#storeCheck(target.node, whole, run);
-      const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
-      return [{ outcome, marker, newReport: buildNodeReport(whole.observed, run.secrets), drift }];
-    });
+    const read = applied.map(
+      async ({ target, attempt, rollback, withheld }, index): Promise<readonly VisitResult[]> => {
+        const found = this.#observedFor(unit, target.node);
+        if (checks[index]?.outcome !== null || found === null) return [];
+        const now = outcomeWithoutSteps(found, run);
+        if (now.outcome === "converged") return [];
+        const died = { ...now, message: `it was applied, and failed soon after: ${now.message}` };
+        const { outcome, after } = await rollBackAfterLateFailure(died, found, { unit, rollback, withheld }, run);
+        const last = after ?? found;
+        const marker = finishedVisitMarker({ unit, target, attempt, grade: "transition", after: last, outcome, run });
+        const whole = this.#forAllUnits(last);
+        this.#storeCheck(target.node, whole, run);
+        const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
+        return [{ outcome, marker, newReport: buildNodeReport(whole.observed, run.secrets), drift }];
+      },
+    );
     return (await Promise.all(read)).flat();
   }
 

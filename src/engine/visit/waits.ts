@@ -14,7 +14,7 @@ type Wait = Pick<ChangeRequest, "healthWait">;
 export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }: EarlierPasses): Wait {
   if (pass.deferred.length > 0) return {};
   const roles = affectedRoles(work).filter(({ name }) => steps.some(({ role }) => role === name));
-  const own = healthCheckIds(roles);
+  const own = [...new Set([...healthCheckIds(roles), ...(work.health?.required ?? [])])];
   const passed = [...(work.health?.passed ?? [])];
   const checks = {
     onSuccess: [...own, ...passed],

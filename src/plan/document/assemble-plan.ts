@@ -14,6 +14,7 @@ import type { TrustChange } from "../../model/document/trust-change.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
+import { companionsOf } from "../fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { Availability } from "../stages/availability.ts";
 import { downStatus } from "../status/down-verdict.ts";
@@ -144,9 +145,12 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
   const due = new Set(starting.map(({ unit }) => unit.id));
   const markerOn = (node: string, id: string) =>
     source.observedState.states.get(node)?.markers.find(({ unit }) => unit === id);
+  const position = ({ unit }: UnitPlan): number => starting.findIndex((one) => one.unit.id === unit.id);
   const context: UnitContext = {
     order: plans.map(({ unit }) => unit.id),
     before,
+    companionsOf: (plan) =>
+      companionsOf(plan, source.plan.units, source).filter((one) => position(one.plan) > position(plan)),
     shared: new Map(starting.map((plan) => [plan.unit.id, sharedVisitKey(plan, due, markerOn)])),
     state: source.state,
     baseState: source.baseState,

@@ -1,4 +1,5 @@
 import type { PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
+import { RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { NextUnitAction } from "../fleet/fleet-plan.ts";
 
@@ -23,10 +24,17 @@ export function describeFailurePolicy(
 }
 
 function describeOutcome(unit: FailurePolicy, next: NextUnitAction, items: readonly PlannedItem[]): string {
-  const lasting = whyNoRollback(unit, next, items);
+  const command = items.find(({ irreversible }) => irreversible === RUNS_COMMAND);
+  const lasting = whyNoRollback(
+    unit,
+    next,
+    items.filter(({ irreversible }) => irreversible !== RUNS_COMMAND),
+  );
   if (lasting !== null) return `the node stays as it is, because ${lasting}`;
   if (unit.onFailure === "print") return "the node stays as it is, and the rollback steps are printed";
-  return "the node is rolled back";
+  if (command === undefined) return "the node is rolled back";
+  const others = new Set(items.flatMap((item) => (item.irreversible === RUNS_COMMAND ? item.resource : []))).size > 1;
+  return `the node is rolled back unless ${command.resource}${others ? " or another command" : ""} has run, because it has no undo`;
 }
 
 /** Returns why a change cannot be rolled back, or null if all of it can. */

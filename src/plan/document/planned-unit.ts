@@ -12,6 +12,7 @@ import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
 import { describeVersion, type VerifiedVersion } from "../deployed/deployed-version.ts";
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
+import type { Companion } from "../fleet/companions.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { rolloutHoursOf } from "../fleet/next-round.ts";
@@ -46,6 +47,8 @@ export interface UnitContext {
   readonly nodeDurations: ReadonlyMap<string, number>;
   /** The interval between scheduled runs in milliseconds, or null if unknown. */
   readonly scheduleMs: number | null;
+  /** Returns the later roles that are applied together with a unit where it breaks a health check. */
+  readonly companionsOf: (plan: UnitPlan) => readonly Companion[];
   /** The unit ids in run order. */
   readonly order: readonly string[];
   /** For each node, the units that the run applies earlier. */
@@ -111,6 +114,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
         : [
             `the state of ${abbreviateList(rechecked)} is unknown: every resource is checked, and corrected if it differs`,
           ]),
+      ...context.companionsOf(plan).map(companionNote),
       ...plan.stages.map(stageNote),
       ...unit.notes,
       ...recheckNotes(groups),
@@ -136,6 +140,10 @@ function repairNote(version: VerifiedVersion, { nodes, items }: PlannedGroup): s
 }
 
 const MAX_REPAIRED = 10;
+
+function companionNote({ plan, nodes }: Companion): string {
+  return `if this breaks a health check on ${abbreviateList([...nodes].sort())}, ${plan.unit.id} is applied there at once, and both are judged and rolled back together`;
+}
 
 function stageNote({ name, nodes, detail }: UnitStage): string {
   return nodes.length === 0

@@ -80,16 +80,27 @@ export interface UndoPolicy {
  */
 const DEAD_RUN_MS = 5000;
 
+/** Returns why these steps are not rolled back whichever commands run, or null if they are. */
+export function whyWithheld(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): string | null {
+  return obstacleOf(undoOf(steps, facts), steps, policy);
+}
+
+/** A rollback must restore neither repaired drift nor a resource that is no longer declared. */
+function obstacleOf({ lasting: [lasting] }: RollbackPlan, steps: readonly Step[], policy: UndoPolicy): string | null {
+  const { earlier, digest, rotatesSecret } = policy;
+  if (earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true)
+    return "it repairs what was changed on the node";
+  if (lasting !== undefined) return `\`${lasting.resource}\` ${lasting.why}`;
+  const removal = steps.find(({ role }) => role.startsWith(RELEASED_ROLE_PREFIX));
+  return removal === undefined ? null : `it removes \`${removal.resource}\`, which is no longer declared`;
+}
+
 /** Plans the rollback of a visit, or returns null if it cannot be rolled back. */
-export function planRollback(
-  steps: readonly Step[],
-  facts: NodeFacts,
-  { unit, digest, earlier, rotatesSecret, health }: UndoPolicy,
-): UnitRollback | null {
-  const { operations, keep, lasting, commands } = undoOf(steps, facts);
-  // A rollback must restore neither repaired drift nor a resource that is no longer declared.
-  const isHeal = earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true;
-  const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(RELEASED_ROLE_PREFIX));
+export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): UnitRollback | null {
+  const { unit, digest, earlier, health } = policy;
+  const plan = undoOf(steps, facts);
+  const { operations, keep, commands } = plan;
+  const isWhole = obstacleOf(plan, steps, policy) === null;
   const isGuarded = steps.some(({ confirm }) => confirm === true);
   const change = changeNote(digest, earlier);
   const isUnfinished = earlier?.result === "begun" || earlier?.result === "differs";

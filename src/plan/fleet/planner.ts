@@ -30,6 +30,7 @@ import {
 import { type NodeReachability, nodeReachability } from "../status/reachability.ts";
 import { boardCellsOf, proofStatusesOf, type StatusContext, summarizeObservedNodes } from "../status/status.ts";
 import { BlockedUnits, type BlockersByNode, delayRemovals, unitsRequiring } from "./blocked-units.ts";
+import { findHeldRotations, type HeldRotations } from "./companions.ts";
 import { type DueOptions, type DueTarget, dueTarget, excludedTarget, verifiedDigests } from "./due-targets.ts";
 import type { FleetPlan, NextUnitAction, PlanOptions, UnitPlan } from "./fleet-plan.ts";
 import { nextOpeningTime } from "./next-round.ts";
@@ -64,7 +65,7 @@ export function planFleet(
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const current = currentRollouts(units, rollouts, nodes);
   const staging = stageContext(state, observedState, options.startedAt ?? now);
-  const context: Context = {
+  const context: FleetContext = {
     state,
     observedState,
     now,
@@ -80,10 +81,8 @@ export function planFleet(
     units: new Map(units.map((unit) => [unit.id, unit])),
     ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now),
     damaged: damagedLogs(observedState, state.fleet.observedBranch),
-    blocked: new BlockedUnits(),
+    heldRotations: new Map(),
     required: new Set(units.flatMap(({ requires }) => requires)),
-    unfinished: new Map(),
-    order: new RoleOrder(staging.stageOf),
     staging,
     availability: new Availability(state, observedState),
     repairsByItself:
@@ -92,8 +91,15 @@ export function planFleet(
       observedState.reconciled?.generation !== state.fleet.generation,
     missingSecrets: options.missingSecrets ?? new Set(observedState.reconciled?.missing_secrets),
   };
-  const planned = units.map((unit) => planUnit(unit, context));
-  const plans = delayRemovals(planned, observedState, (unit, on) => planUnit(unit, context, on)).map(narrowed);
+  const first = planUnits(units, context);
+  const heldRotations = findHeldRotations(first, context);
+  const planned =
+    heldRotations.blockers.size === 0 ? first : planUnits(units, { ...context, heldRotations: heldRotations.blockers });
+  const plans = planned
+    // A stopped role may follow the one that now waits for it, and must still say what stopped it.
+    .map((plan, index) => (first[index]?.next.kind === "stopped" ? first[index] : plan))
+    .map((plan) => ({ ...plan, unread: [...plan.unread, ...(heldRotations.unread.get(plan.unit.id) ?? [])] }))
+    .map(narrowed);
   const wanted = options.units;
   return {
     generation: state.fleet.generation,
@@ -101,6 +107,16 @@ export function planFleet(
     units: wanted === undefined ? plans : plans.flatMap((plan) => selectedPart(plan, wanted)),
   };
 }
+
+/** Plans the units in run order. Each tells the later ones where it is missing. */
+function planUnits(units: readonly Unit[], fleet: FleetContext): readonly UnitPlan[] {
+  const order = new RoleOrder(fleet.staging.stageOf);
+  const context: Context = { ...fleet, order, blocked: new BlockedUnits(), unfinished: new Map() };
+  const planned = units.map((unit) => planUnit(unit, context));
+  return delayRemovals(planned, fleet.observedState, (unit, on) => planUnit(unit, context, on));
+}
+
+type FleetContext = Omit<Context, "order" | "blocked" | "unfinished">;
 
 /** Selecting an earlier upgrade selects its repairs, but not the newer upgrade that waits. */
 function selectedPart(plan: UnitPlan, wanted: ReadonlySet<string>): readonly UnitPlan[] {
@@ -125,6 +141,7 @@ interface Context
   readonly current: ReadonlyMap<string, Rollout>;
   /** The damage to rollout logs, keyed by unit. */
   readonly damaged: ReadonlyMap<string, LogDamage>;
+  readonly heldRotations: HeldRotations["blockers"];
   readonly blocked: BlockedUnits;
   readonly order: RoleOrder;
   readonly staging: StageContext;
@@ -152,18 +169,29 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
   const all = dueOf(unit, { cells, proofs }, { rollout, open }, context);
 
   const waiting = new Map(
-    (missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size === 0 ? [] : all).flatMap(
-      ({ candidate }) => {
-        const { node, action, unavailable } = candidate;
-        // An unavailable node waits only for its own recovery, not for other units.
-        if (unavailable) return [];
-        const on =
-          action === "release"
-            ? (earlier.get(node) ?? [])
-            : [...missing, ...context.order.blockers(unit, node), ...blocked.before(node, unit.requires)];
-        return on.length === 0 ? [] : [[node, on] as const];
-      },
-    ),
+    (missing.length +
+      (unit.policy.after?.length ?? 0) +
+      unit.requires.length +
+      earlier.size +
+      context.heldRotations.size ===
+    0
+      ? []
+      : all
+    ).flatMap(({ candidate }) => {
+      const { node, action, unavailable } = candidate;
+      // An unavailable node waits only for its own recovery, not for other units.
+      if (unavailable) return [];
+      const on =
+        action === "release"
+          ? (earlier.get(node) ?? [])
+          : [
+              ...missing,
+              ...context.order.blockers(unit, node),
+              ...blocked.before(node, unit.requires),
+              ...(context.heldRotations.get(unit.id)?.get(node) ?? []),
+            ];
+      return on.length === 0 ? [] : [[node, on] as const];
+    }),
   );
   const due = waiting.size === 0 ? all : all.filter(({ candidate }) => !waiting.has(candidate.node));
   const proved = provedOn(unit, { cells, proofs });
