@@ -104,10 +104,13 @@ function commandsFor(
 async function runCommand(
   { role, host, node }: Command,
   direction: "out" | "in",
-  { visits, run }: DrainContext,
+  { visits, run, recorder }: DrainContext,
 ): Promise<CommandFailure | null> {
   const text = `export NODE=${quote(node.name)} NODE_ADDRESS=${quote(node.address)}\n${role.drain?.[direction]}`;
   const failure = await visits.runOn(host, `drain ${direction} ${node.name}`, text, run);
+  // Nothing else may contact a load balancer in this run, and the board has to know whether it answers.
+  const wasFailing = !recorder.mayAnswer([host]);
+  if (failure === null ? wasFailing : !failure.wasSent) recorder.recordCheck(visits.latestCheck(host, run));
   if (failure === null) return null;
   const message = `drain.${direction} of ${unitOfOwner(role.name)} failed on ${host}: ${failure.message}`;
   return { ...failure, message };

@@ -17,6 +17,7 @@ import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempt
 import { companionsOf } from "../fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { Availability } from "../stages/availability.ts";
+import { recordedDrainRoles } from "../stages/drain-record.ts";
 import { downStatus } from "../status/down-verdict.ts";
 import { unreachabilityOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
@@ -58,7 +59,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     observed: { commit: observedState.commit, at: latestObservationTime(observedState) },
     live: source.asked !== null,
     blocks: [...source.blocks],
-    warnings: [...source.warnings, ...loginWarnings(source)],
+    warnings: [...source.warnings, ...loginWarnings(source), ...drainWarnings(source)],
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source)),
     counts: countsOf(units, state),
@@ -84,6 +85,19 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
     file: null,
     line: null,
   }));
+}
+
+/** Announces the `drain.in` commands that a run owes to nodes which an earlier run left out of service. */
+function drainWarnings({ observedState, state }: PlanSource): readonly PlanFinding[] {
+  return state.nodes.flatMap(({ name }) =>
+    recordedDrainRoles(observedState.states.get(name)?.markers ?? []).map((role) => ({
+      code: "drained",
+      message: `${name} is out of service; the run puts it back with drain.in of role:${role} once it is healthy`,
+      hint: "rollcall board shows why it was taken out.",
+      file: null,
+      line: null,
+    })),
+  );
 }
 
 /** Returns the nodes that are in observed state or the base revision but no longer in the roster. */

@@ -4,6 +4,7 @@ import { isStateDamaged } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { recordedDrainHosts, recordedDrainRoles } from "../stages/drain-record.ts";
+import { auditCommand } from "./authority.ts";
 import type { BoardCell } from "./cell.ts";
 import { downStatus } from "./down-verdict.ts";
 import type { DriftIgnoreMatcher } from "./ignored-drift.ts";
@@ -57,7 +58,12 @@ function orDrained(cell: BoardCell, { observedState, nodes }: StatusContext): Bo
     down.length === 0 ? "it is healthy" : `it is healthy and ${down.join(", ")} is no longer marked down`;
   const detail = `out of service since a change of ${marker.unit}; a run puts it back once ${condition}`;
   if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
-  return { node, unit, state: "pending", reason: "drained", since: marker.at, detail, hint: "rollcall reconcile" };
+  // A run can put the node back only through a load balancer that answers.
+  const hosts = recordedDrainHosts([marker], ownerOf(unit));
+  const silent = hosts.find((host) => !down.includes(host) && isFailingIn(observedState)(host));
+  const isBlocked = down.length > 0 && down.length === hosts.length;
+  const hint = silent !== undefined ? auditCommand(silent) : isBlocked ? "" : "rollcall reconcile";
+  return { node, unit, state: "pending", reason: "drained", since: marker.at, detail, hint };
 }
 
 const NO_PROOF = { kind: "none" } as const;

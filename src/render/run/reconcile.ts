@@ -92,12 +92,21 @@ function releasedLines({ units, outcomes }: ReconcileView, paint: Paint): readon
     outcomes.filter(({ unit }) => !known.has(unit)),
     ({ unit }) => unit,
   );
-  return [...gone].flatMap(([unit, own]) =>
-    wrapAndIndent(
+  return [...gone].flatMap(([unit, own]) => [
+    ...wrapAndIndent(
       `released: ${unit} from ${formatNodeNames([...new Set(own.map(({ node }) => node))].sort())}`,
       "",
       paint.dim,
     ),
+    ...remarkLines(own, paint),
+  ]);
+}
+
+/** Renders what successful visits had to say, such as where they saved a manual edit. */
+function remarkLines(outcomes: ReconcileView["outcomes"], paint: Paint): readonly string[] {
+  const remarked = outcomes.filter(({ outcome, message }) => OUTCOMES[outcome].good && message !== "");
+  return [...groupBy(remarked, ({ message }) => message)].flatMap(([words, nodes]) =>
+    wrapAndIndent(`${formatNodeNames(nodes.map(({ node }) => node).sort())}: ${words}`, "    ", paint.yellow),
   );
 }
 
@@ -126,7 +135,6 @@ function unitLines(
 ): readonly string[] {
   const own = outcomes.filter((one) => one.unit === unit.unit);
   const failed = own.filter(({ outcome }) => !OUTCOMES[outcome].good);
-  const remarked = own.filter(({ outcome, message }) => outcome === "converged" && message !== "");
   const alike = [...groupBy(failed, outcomeWords)];
   const shown = alike.slice(0, MAX_FAILED);
   const more = alike.length - shown.length;
@@ -138,9 +146,7 @@ function unitLines(
       wrapAndIndent(`${formatNodeNames(nodes.map(({ node }) => node).sort())} ${words}`, "    ", paint.red),
     ),
     ...(more > 0 ? [paint.red(`    and ${more} more`)] : []),
-    ...[...groupBy(remarked, ({ message }) => message)].flatMap(([words, nodes]) =>
-      wrapAndIndent(`${formatNodeNames(nodes.map(({ node }) => node).sort())}: ${words}`, "    ", paint.yellow),
-    ),
+    ...remarkLines(own, paint),
     ...statusLines(isPrinted ? { ...unit, detail: "" } : unit, printed, paint),
   ];
 }

@@ -1,5 +1,6 @@
 // npm run test:mutations [-- PATTERN]
 // Breaks each rule of the rollout model in a copy of the repository and runs only the tests that name its row.
+// Then brings back each fault of faults.yaml, and runs the generated search or the unit test that must find it.
 // A mutation is caught when one of those tests passes without it and fails with it.
 // Review the test named in each result: a timeout on a busy machine can look like a catch.
 import { spawnSync } from "node:child_process";
@@ -11,11 +12,21 @@ import { type NamedRow, namedRows } from "../named-rows.ts";
 import { type MutationResult, saveResult } from "./results.ts";
 
 interface Mutation {
-  readonly rows: readonly string[];
   readonly file: string;
   readonly find: string;
   readonly replace: string;
 }
+
+interface RuleMutation extends Mutation {
+  readonly rows: readonly string[];
+}
+
+type Fault = Mutation & { readonly name: string } & (
+    | { readonly search: string }
+    | { readonly test: string; readonly title: string }
+  );
+
+type Test = Pick<NamedRow, "file" | "title">;
 
 interface TestResult {
   readonly fullName: string;
@@ -38,7 +49,7 @@ const copy = mkdtempSync(join(tmpdir(), "rollcall-mutations-"));
 const named = namedRows().filter(({ file }) => !NEEDS_NODES.test(file));
 const baselines = new Map<string, readonly TestResult[]>();
 
-function runTests({ file, title }: NamedRow): readonly TestResult[] {
+function runTests({ file, title }: Test): readonly TestResult[] {
   const runner = Object.entries(CASE_RUNNERS).find(([directory]) => file.startsWith(directory))?.[1] ?? file;
   // Vitest shortens the names of data cases.
   const pattern = (runner === file ? title : title.slice(0, 34)).replace(/%\w|\$\w+|[^\w ]/g, ".*");
@@ -52,20 +63,20 @@ function runTests({ file, title }: NamedRow): readonly TestResult[] {
   return files.flatMap(({ assertionResults }) => assertionResults);
 }
 
-function passesUnmutated(test: NamedRow, name: string): boolean {
+function passesUnmutated(test: Test, name: string): boolean {
   const key = `${test.file} ${test.title}`;
   const results = baselines.get(key) ?? runTests(test);
   baselines.set(key, results);
   return results.some(({ fullName, status }) => fullName === name && status === "passed");
 }
 
-function check(id: string, { file, find, replace }: Mutation): MutationResult {
+function check(tests: readonly Test[], { file, find, replace }: Mutation): MutationResult {
   const path = join(copy, file);
   const original = readFileSync(path, "utf8");
   const parts = original.split(find);
   if (parts.length !== 2) return { outcome: "not run", detail: `the text is not in ${file} exactly once` };
   let passed = 0;
-  for (const test of named.filter((one) => one.id === id)) {
+  for (const test of tests) {
     writeFileSync(path, parts.join(replace));
     const results = runTests(test);
     writeFileSync(path, original);
@@ -78,22 +89,40 @@ function check(id: string, { file, find, replace }: Mutation): MutationResult {
   return { outcome: "survived", detail: `tests that still pass: ${passed}` };
 }
 
+function testOf(fault: Fault): Test {
+  return "search" in fault
+    ? { file: "test/invariants/laws/laws.test.ts", title: `no sequence breaks an invariant: '${fault.search}'` }
+    : { file: fault.test, title: fault.title };
+}
+
+function report(id: string, result: MutationResult): void {
+  saveResult(id, result);
+  process.stdout.write(`${id}: ${result.outcome}: ${result.detail}\n`);
+  if (result.outcome !== "caught") process.exitCode = 1;
+}
+
 try {
   for (const name of readdirSync(".")) {
     if (name === "node_modules") symlinkSync(resolve(name), join(copy, name));
     else if (name !== ".git") cpSync(name, join(copy, name), { recursive: true });
   }
   const wanted = new RegExp(process.argv[2] ?? "");
-  const mutations: Mutation[] = parse(readFileSync("test/conformance/mutations/rollout-model.yaml", "utf8"));
+  const mutations: RuleMutation[] = parse(readFileSync("test/conformance/mutations/rollout-model.yaml", "utf8"));
   for (const mutation of mutations) {
     for (const row of mutation.rows.filter((one) => wanted.test(one))) {
       const id = `rollout-model/${row}`;
-      const result = check(id, mutation);
-      saveResult(id, result);
-      process.stdout.write(`${row}: ${result.outcome}: ${result.detail}\n`);
-      if (result.outcome !== "caught") process.exitCode = 1;
+      report(
+        id,
+        check(
+          named.filter((one) => one.id === id),
+          mutation,
+        ),
+      );
     }
   }
+  const faults: Fault[] = parse(readFileSync("test/conformance/mutations/faults.yaml", "utf8"));
+  for (const fault of faults)
+    if (wanted.test(`faults/${fault.name}`)) report(`faults/${fault.name}`, check([testOf(fault)], fault));
 } finally {
   rmSync(copy, { recursive: true });
 }

@@ -72,8 +72,8 @@ export async function follow(world: World, command: string): Promise<void> {
   else throw new Error(`nobody knows how to play: ${command}`);
 }
 
-function isSignal(word: string): word is "retry" | "resume" | "start" {
-  return ["retry", "resume", "start"].includes(word);
+function isSignal(word: string): word is "retry" | "resume" | "start" | "promote" {
+  return ["retry", "resume", "start", "promote"].includes(word);
 }
 
 /** Merges what `rollcall revert role:x` would prepare: the last version that completed before this one. */

@@ -9,11 +9,13 @@ export interface Day {
   readonly seed: number;
   /** The number of operations in the sequence. */
   readonly length: number;
+  /** The kinds of operations that would make this fleet invalid. */
+  readonly without?: readonly string[];
 }
 
 /** Runs one seeded random sequence of operations, and shrinks each finding to the operations that it needs. */
-export async function randomDay({ fleet, seed, length }: Day, judge: Judge): Promise<readonly Finding[]> {
-  const operations = operationsOf(fleet);
+export async function randomDay({ fleet, seed, length, without = [] }: Day, judge: Judge): Promise<readonly Finding[]> {
+  const operations = operationsOf(fleet).filter(({ kind }) => !without.includes(kind));
   const random = randomNumbers(seed);
   const world = await settled(fleet);
   const path: string[] = [];
@@ -27,7 +29,7 @@ export async function randomDay({ fleet, seed, length }: Day, judge: Judge): Pro
 }
 
 function isBroken(world: World): boolean {
-  return world.harm.breaches.length > 0 || lies(world).length > 0;
+  return world.harm.breaches.length > 0 || world.breaches.length > 0 || lies(world).length > 0;
 }
 
 /** Picks `reconcile` about half of the time. Otherwise, every kind of operation is equally likely. */

@@ -12,7 +12,11 @@ export interface SentSteps {
  * commit and state did not show, as certain or as conditional. Returns a line for each violation.
  */
 export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): string[] {
-  return sent.flatMap(({ node, steps }) => {
+  return sent.flatMap(({ node: host, steps }) => {
+    // A plan lists the commands of a load balancer with the node that it drains.
+    const node = /^drain (?:in|out) (\S+)$/.exec(steps[0]?.role ?? "")?.[1] ?? host;
+    const isPutBack = plan.warnings.some(({ code, message }) => code === "drained" && message.startsWith(`${node} `));
+    if (isPutBack && steps[0]?.role.startsWith("drain in")) return [];
     const items = plan.units
       .flatMap(({ groups, repairs = [] }) => [...groups, ...repairs.flatMap((repair) => repair.groups)])
       .flatMap((group) => (group.nodes.includes(node) ? group.items : []));

@@ -23,9 +23,12 @@ if (play !== undefined) {
     const found = new Set<string>();
     let days = 0;
     for (let seed = Date.now() % 2 ** 31; Date.now() < end; seed++)
-      for (const { fleet, length, kind } of DAYS) {
+      for (const { fleet, length, kind, without } of DAYS) {
         days += 1;
-        for (const finding of await randomDay({ fleet: fleetOf(fleet, kind), seed, length: length * 2 }, new Judge())) {
+        for (const finding of await randomDay(
+          { fleet: fleetOf(fleet, kind), seed, length: length * 2, without },
+          new Judge(),
+        )) {
           if (!found.has(kindOf(finding))) process.stdout.write(`${fleet}, seed ${seed}\n${findingText(finding)}\n`);
           found.add(kindOf(finding));
         }
@@ -46,7 +49,10 @@ if (play !== undefined) {
     it.each(DAYS)("break no invariant on the simulated fleet $fleet", async ({ fleet, length, seeds, ...more }) => {
       const judge = new Judge();
       for (let seed = 1; seed <= seeds; seed++) {
-        const findings = await randomDay({ fleet: fleetOf(fleet, more.kind), seed, length }, judge);
+        const findings = await randomDay(
+          { fleet: fleetOf(fleet, more.kind), seed, length, without: more.without },
+          judge,
+        );
         expect(findings.map(findingText), `seed ${seed}`).toEqual([]);
       }
     });

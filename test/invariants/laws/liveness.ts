@@ -1,6 +1,7 @@
 import { boardExitCode } from "../../../src/plan/fleet/board.ts";
 import { adviceOf, follow } from "./advice.ts";
 import { BY_HAND, leftovers, oldSecrets } from "./honesty.ts";
+import { setSecret } from "./operations.ts";
 import { keyOf } from "./state-key.ts";
 import { effectOf } from "./world/declared.ts";
 import { editNode, editRole } from "./world/merges.ts";
@@ -85,6 +86,7 @@ function mend(world: World): void {
     for (const role of Object.keys(world.declared.roles))
       if (effectOf(world.text(node, role) ?? "-") === "cuts") world.write(node, role, BY_HAND);
   world.off = new Set();
+  if (world.declared.nodes.lb?.down) editNode(world, "lb", { down: null });
   const ids = [...world.nodes].map(([name, { files }]) => [name, files.get("/etc/machine-id")] as const);
   for (const [index, [name, id]] of ids.entries())
     if (ids.slice(0, index).some(([, other]) => JSON.stringify(other) === JSON.stringify(id))) world.reinstall(name);
@@ -94,6 +96,7 @@ function mend(world: World): void {
     machine.delayMs = 0;
   });
   world.secret = { ...world.secret, isGiven: true };
+  if (world.secret.value.startsWith("wrong")) setSecret(world, "token");
   for (const [name, role] of Object.entries(world.declared.roles))
     if (role !== null && effectOf(role.text) !== "good") editRole(world, name, "good");
   for (const [name, { declines, claims }] of Object.entries(world.declared.nodes)) {

@@ -45,7 +45,14 @@ export type Kind =
   /** Nodes on which rollback fails, and nodes that receive a confirmation only after they have rolled back. */
   | "undo"
   /** Runs that are killed. */
-  | "killed";
+  | "killed"
+  /** Runs that lose the answer of a node. */
+  | "lost"
+  /** Versions that fail their health check, and a mistyped secret. */
+  | "health"
+  /** A load balancer that is switched off or marked down. */
+  | "balancers"
+  | "promotions";
 
 const HOUR_MS = 3_600_000;
 
@@ -59,11 +66,13 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     of("days", "a month passes", (world) => pass(world, 31)),
     ...(fleet.options.includes("secret") ? secretOperations() : []),
     ...roles.flatMap(roleOperations),
-    ...nodes.flatMap((node) => nodeOperations(node, roles)),
+    ...nodes.flatMap((node) => nodeOperations(node, node === "lb" ? [] : roles)),
     ...addressOperations(nodes),
     ...deathsOf(nodes).map((death) =>
       of("killed", `reconcile killed ${wordsOf(death)}`, async (world) => (await world.reconcile(death)) === null),
     ),
+    ...(fleet.options.includes("healthy") ? healthOperations(fleet) : []),
+    ...(fleet.options.includes("gated") ? roles.map(promotion) : []),
   ];
 }
 
@@ -76,16 +85,45 @@ function pass(world: World, days: number): boolean {
   return true;
 }
 
+/** Operations that only fleets with health checks have, so that the random sequences of other fleets stay the same. */
+function healthOperations({ roles, nodes, options }: Declared): Operation[] {
+  return [
+    ...Object.keys(roles).flatMap((role) => [
+      of("health", `sick ${role}`, (world) => editRole(world, role, "sick")),
+      of("health", `sick ${role} with a needless command`, (world) => editRole(world, role, "skips")),
+    ]),
+    ...(options.includes("secret") ? [of("secrets", "mistype the secret", (world) => setSecret(world, "wrong"))] : []),
+    ...lostAnswersOf(Object.keys(nodes)).map((death) =>
+      of("lost", `reconcile cut off ${wordsOf(death)}${death.staysOff ? ", for good" : ""}`, async (world) => {
+        await world.reconcile(death);
+        return world.told.changes.some(({ node, nth }) => node === death.node && nth === death.nth);
+      }),
+    ),
+  ];
+}
+
+function promotion(role: string): Operation {
+  return of("promotions", `promote ${role}`, async (world) => (await world.signal("promote", role)).exitCode === 0);
+}
+
+/** Gives the secret a new value, which for an `age:` secret is a merge. */
+export function setSecret(world: World, word: "token" | "wrong"): boolean {
+  const value = `${word}-${++world.count}`;
+  const roles = Object.keys(world.declared.roles);
+  world.secret = { ...world.secret, value };
+  if (world.declared.encrypted !== undefined) {
+    world.merge({ encrypted: value });
+    for (const role of roles) world.harm.decided(role);
+    return true;
+  }
+  const keys = roles.flatMap((role) => [...world.nodes.keys()].map((node) => `${node} ${role}`));
+  world.changed = new Set([...world.changed, ...keys]);
+  return true;
+}
+
 function secretOperations(): Operation[] {
   return [
-    of("secrets", "rotate the secret", (world) => {
-      const keys = Object.keys(world.declared.roles).flatMap((role) =>
-        [...world.nodes.keys()].map((node) => `${node} ${role}`),
-      );
-      world.secret = { ...world.secret, value: `token-${++world.count}` };
-      world.changed = new Set([...world.changed, ...keys]);
-      return true;
-    }),
+    of("secrets", "rotate the secret", (world) => setSecret(world, "token")),
     of("secrets", "lose or give the secret", (world) => {
       world.secret = { ...world.secret, isGiven: !world.secret.isGiven };
       return true;
@@ -112,7 +150,7 @@ function roleOperations(role: string): Operation[] {
 function nodeOperations(node: string, roles: readonly string[]): Operation[] {
   const isJoined = (world: World) => world.declared.nodes[node]?.joined === true;
   return [
-    of("power", `off or on ${node}`, (world) => {
+    of(node === "lb" ? "balancers" : "power", `off or on ${node}`, (world) => {
       world.off = new Set(world.off.has(node) ? [...world.off].filter((one) => one !== node) : [...world.off, node]);
       return true;
     }),
@@ -122,7 +160,7 @@ function nodeOperations(node: string, roles: readonly string[]): Operation[] {
       return cutting.length > 0;
     }),
     of("roster", `leave or join ${node}`, (world) => editNode(world, node, { joined: !isJoined(world) })),
-    of("words", `down or up ${node}`, (world) => {
+    of(node === "lb" ? "balancers" : "words", `down or up ${node}`, (world) => {
       const isUp = world.declared.nodes[node]?.down === null;
       return editNode(world, node, { down: isUp ? new Date(world.nowMs).toISOString() : null });
     }),
@@ -190,6 +228,18 @@ function deathsOf(nodes: readonly string[]): Death[] {
     ...[0, 1, 2, 3, 4, 5, 6, 8].flatMap((nth) => sides.map((at) => ({ store: "record" as const, nth, at }))),
     ...sides.map((at) => ({ store: "publish" as const, nth: 0, at })),
   ];
+}
+
+function lostAnswersOf(nodes: readonly string[]): Extract<Death, { node: string }>[] {
+  return nodes.flatMap((node) =>
+    [0, 1].flatMap((nth) =>
+      [
+        { at: "begin", staysOff: true } as const,
+        { at: "end", staysOff: true } as const,
+        { at: "end", staysOff: false } as const,
+      ].map((moment) => ({ node, nth, orphan: "dies", isCut: true, ...moment }) as const),
+    ),
+  );
 }
 
 function wordsOf(death: Death): string {

@@ -5,14 +5,23 @@ import { idleAdvice } from "./advice.ts";
 import { lies } from "./honesty.ts";
 import { Liveness } from "./liveness.ts";
 import { type Kind, type Operation, operationsOf } from "./operations.ts";
+import { hiddenDrains } from "./restoration.ts";
 import { keyOf } from "./state-key.ts";
+import { hiddenByWaiting } from "./waiting.ts";
 import type { Declared } from "./world/declared.ts";
 import { Runs } from "./world/runs.ts";
 import { World } from "./world/world.ts";
 
 /** A violated invariant, and the operations that lead to it. */
 export interface Finding {
-  readonly law: "containment" | "honesty" | "liveness" | "foresight" | "advice" | "the end";
+  readonly law:
+    | "containment"
+    | "honesty"
+    | "liveness"
+    | "foresight"
+    | World["breaches"][number]["law"]
+    | "advice"
+    | "the end";
   readonly what: string;
   readonly path: readonly string[];
   readonly told: readonly string[];
@@ -22,6 +31,8 @@ export interface Search {
   readonly fleet: Declared;
   readonly kinds: readonly Kind[];
   readonly depth: number;
+  /** The operations that every sequence starts with. They do not count towards the depth. */
+  readonly start?: readonly string[];
 }
 
 export interface Searched {
@@ -37,15 +48,16 @@ interface Place {
 }
 
 /** Tries every sequence of these operations up to a depth, and visits each state once. */
-export async function searched({ fleet, kinds, depth }: Search): Promise<Searched> {
+export async function searched({ fleet, kinds, depth, start = [] }: Search): Promise<Searched> {
   const operations = operationsOf(fleet).filter(({ kind }) => kinds.includes(kind));
   const runs = new Runs();
   const judge = new Judge(runs);
   const begin = await settled(fleet);
+  for (const name of start) await operationNamed(operationsOf(fleet), name).run(begin);
   const key = keyOf(begin);
   const seen = new Set([key]);
   const found = new Map<string, Finding>();
-  let layer: readonly Place[] = [{ world: begin, key, path: [] }];
+  let layer: readonly Place[] = [{ world: begin, key, path: start }];
   for (let level = 0; level < depth; level++) {
     const next: Place[] = [];
     for (const place of layer) {
@@ -82,6 +94,10 @@ async function* newPlaces(
 export async function settled(fleet: Declared): Promise<World> {
   const world = new World(fleet);
   await world.reconcile();
+  for (const role of fleet.options.includes("gated") ? Object.keys(fleet.roles) : []) {
+    await world.signal("promote", role);
+    await world.reconcile();
+  }
   return world;
 }
 
@@ -99,10 +115,18 @@ export class Judge {
     const of = (law: Finding["law"], whats: readonly string[], told: readonly string[] = []) =>
       whats.map((what) => ({ law, what, path, told }));
     expectPages(world);
-    const broken = [...of("containment", world.harm.breaches), ...of("honesty", lies(world))];
+    const isGated = world.declared.options.includes("gated");
+    const broken = [
+      ...of("containment", world.harm.breaches),
+      ...of("honesty", [...lies(world), ...(isGated ? await hiddenByWaiting(world) : [])]),
+      ...of("restoration", hiddenDrains(world)),
+      // The next scheduled run is judged too, because it is the one that has to finish a rollback.
+      ...(await this.#runs.after(world, key)).breaches.flatMap(({ law, what }) => of(law, [what])),
+    ];
     if (broken.length > 0) return broken;
     const { by, left, told } = await this.#liveness.endingOf(world);
-    const needsWord = path.some((name) => BY_WORD.test(name));
+    // A drain that fails stops the rollout, even if only the load balancer was unreachable.
+    const needsWord = isGated || world.declared.options.includes("balanced") || path.some((name) => BY_WORD.test(name));
     const stuck =
       by === "stuck" ? ["no printed line leads on"] : by === "advised" && !needsWord ? ["it takes a person"] : [];
     return [
@@ -124,14 +148,14 @@ function expectPages({ board, observedState, state }: World): void {
  * After these operations (an operator's signal, a manual change or an unconfirmed change), convergence may need an
  * operator.
  */
-const BY_WORD = /^(pause|cancel|tamper|fill|the service|slow down)/;
+const BY_WORD = /^(pause|cancel|tamper|fill|the service|slow down|mistype)/;
 
 /** Normalizes a finding, so that the same fault on another node counts as a duplicate. */
 export function kindOf({ law, what, told }: Finding): string {
   return [law, what, ...(law === "liveness" ? told.slice(0, 1) : [])]
     .join(": ")
     .replace(/\b[nd]\d+\b/g, "NODE")
-    .replace(/\b(good|fails|cuts|picky|dies|token)-\d+|\b[0-9a-f]{12,}|\d{4}-\d\d-\d\d\S*/g, "…");
+    .replace(/\b(good|fails|cuts|picky|dies|sick|skips|token|wrong)-\d+|\b[0-9a-f]{12,}|\d{4}-\d\d-\d\d\S*/g, "…");
 }
 
 export function findingText({ law, what, path, told }: Finding): string {

@@ -26,6 +26,17 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("drains and killed runs", "n1 n2 d1 | a | staged drained", "runs versions killed", 3, 50),
   search("secrets", "n1 n2 | a | secret", "runs versions secrets", 4, 100),
   search("claims and declines", "n1 n2 d1 | a", "runs versions words", 3, 200),
+  search("health checks in interrupted runs", "n1 | a | healthy", "runs health killed lost", 3, 20),
+  search("manual edits", "n1 | a | healthy heal remove", "runs versions hands applies roles", 3, 20),
+  after("edit a", search("lost load balancers", "n1 lb | a | healthy balanced", "runs lost balancers", 3, 20)),
+  search("mistyped env secrets", "n1 | a | healthy secret", "runs secrets hands", 3, 20),
+  search("mistyped age secrets", "n1 | a | healthy secret age", "runs secrets health", 3, 20),
+  search("file secrets in interrupted runs", "n1 | a | healthy secret file", "runs secrets killed", 3, 20),
+  search("two roles that share a secret", "n1 | a b | healthy secret paired", "runs secrets killed", 2, 20),
+  after(
+    "edit a",
+    search("drift during a wait", "n1 d1 | a | staged gated heal", "runs versions hands promotions", 3, 20),
+  ),
 ];
 
 function search(
@@ -39,12 +50,23 @@ function search(
   return { name, fleet: fleetOf(fleet, unitKind), kinds: kinds.split(" ") as Search["kinds"], depth, states };
 }
 
+function after(start: string, rest: NamedSearch): NamedSearch {
+  return { ...rest, start: start.split(", ") };
+}
+
 /** Random sequences that go beyond that depth. Seeds start at 1. */
 export const DAYS: readonly Days[] = [
   { fleet: "n1 n2 n3 d1 | a b", length: 14, seeds: 40 },
   { fleet: "n1 n2 d1 | a b | secret remove", length: 12, seeds: 40 },
   { fleet: "n1 n2 n3 d1 | a | concurrent heal", length: 12, seeds: 40 },
   { fleet: "n1 n2 d1 | a b", kind: AGENT, length: 12, seeds: 10 },
+  {
+    fleet: "n1 d1 lb | a | healthy secret age staged gated heal balanced",
+    without: ["roster", "addresses", "unmerged"],
+    length: 10,
+    seeds: 20,
+  },
+  { fleet: "n1 n2 d1 | a b | healthy secret paired", without: ["roles"], length: 10, seeds: 20 },
 ];
 
 interface Days {
@@ -52,5 +74,6 @@ interface Days {
   /** The kind of unit, which defaults to roles. */
   readonly kind?: Kind;
   readonly length: number;
+  readonly without?: readonly string[];
   readonly seeds: number;
 }

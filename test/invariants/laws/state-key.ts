@@ -24,19 +24,26 @@ export function keyOf(world: World): string {
       declared.roles[role] === null ? Object.values(lastWithRole(world, role).nodes).map((node) => node.roles) : 0,
     ),
     Object.values(declared.nodes).map((node) => ({ ...node, down: node.down !== null })),
-    [[...off].sort(), [...changed].sort(), secret, harm],
-    [...nodes.values()].map(({ readOnly }) => readOnly.size),
+    [[...off].sort(), [...changed].sort(), secret, harm, world.restoration, world.breaches, approvedOf(world)],
+    [...nodes.values()].map(({ readOnly, crashing }) => [readOnly.size, crashing.size]),
     [...nodes].map(([name, node]) => [
       roles.map((role) => [world.text(name, role), world.text(name, role, secretPathOf(role))]),
       node.owned.map(({ role, id }) => [role, id]),
       node.files.get("/etc/machine-id"),
-      ...[node.undoFails, node.delayMs],
+      ...[node.undoFails, node.delayMs, [...node.values.keys()].filter((key) => key.startsWith("drained"))],
       [...node.undone].map(([unit, { state }]) => [unit, state]),
     ]),
     ...recordParts(observedState, world),
     world.refs.lock?.holder === undefined,
   ];
   return named(JSON.stringify(parts, (_, value) => (value instanceof Set ? [...value].sort() : value)));
+}
+
+/** Returns which of the current values an operator has promoted, and whether a promotion is in force. */
+function approvedOf(world: World): unknown {
+  if (!world.declared.options.includes("gated")) return null;
+  const values = [...Object.values(world.declared.roles).map((role) => role?.text), world.secret.value];
+  return [values.map((value) => world.approved.has(value)), world.board.units.map(({ standing }) => standing)];
 }
 
 function recordParts(observedState: ObservedState, { refs, state, declared, nowMs }: World): unknown[] {
@@ -92,9 +99,12 @@ function reportsOf({ reports }: ObservedState): unknown[] {
 /** Replaces digests and version numbers with their order of appearance. */
 function named(text: string): string {
   const names = new Map<string, string>();
-  return text.replace(/[0-9a-f]{32,64}|\b[0-9a-f]{12}\b|(?<=(good|fails|cuts|picky|dies|token)-)\d+/g, (word) => {
-    const name = names.get(word) ?? `#${names.size}`;
-    names.set(word, name);
-    return name;
-  });
+  return text.replace(
+    /[0-9a-f]{32,64}|\b[0-9a-f]{12}\b|(?<=(good|fails|cuts|picky|dies|sick|skips|token|wrong)-)\d+/g,
+    (word) => {
+      const name = names.get(word) ?? `#${names.size}`;
+      names.set(word, name);
+      return name;
+    },
+  );
 }

@@ -11,7 +11,7 @@
       exit: 1
       outcomes: d1 not-converged, n1 failed, n2 not-converged
       has: { a: new old old, b: new new new }
-      says: ["a waits: the rollout is failed", "command-failed: *** was refused"]
+      says: ["a waits: the rollout is failed", "command-failed: the login was refused"]
 # rollout-model/4.wave-refused, rollout-model/7.apply-2-wave
 - name: a node whose wave has not come is refused, with who must come first
   fleet: n1 n2 n3 d1 | a
@@ -27,7 +27,7 @@
 - name: it mends the node that was asked for, whether anybody knew of the change or not
   fleet: n1 n2 n3 | a b
   steps:
-    - { do: [tamper a on n1, tamper a on n2, apply n2], exit: 0, has: { a: hand new new, b: new new new }, says: ["n2 converged done write file:/srv/a", "not selected: 2 nodes (n1, n3)"] }
+    - { do: [tamper a on n1, tamper a on n2, apply n2], exit: 0, has: { a: hand new new, b: new new new }, says: ["n2 converged · before overwriting, saved the manual edit of /srv/a", "done write file:/srv/a", "not selected: 2 nodes (n1, n3)"] }
     - { do: apply b alone, exit: 0, has: { a: hand new new, b: new new new } }
     - { do: apply a alone, exit: 0, has: { a: new new new, b: new new new } }
 - name: it leaves alone what a node declines or claims

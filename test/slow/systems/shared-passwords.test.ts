@@ -50,8 +50,9 @@ echo 'host shop all samenet scram-sha-256' >>pg_hba.conf; systemctl restart post
       [path]: repository.read(path).replace("roles: []", `roles: [${name === db.name ? "db" : "app"}]`),
     });
   }
-  const settings = `vars: { db_host: ${host} }\nrollout: { health_wait: 1s }\n`;
+  const settings = "rollout: { health_wait: 1s }\n";
   repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml") + settings });
+  ROLES[APP] = ROLES[APP].replace("db.example.org", host);
   await reconcile(ROLES);
   for (const node of apps) await node.exec(REQUESTS);
 });

@@ -196,3 +196,12 @@ resources: [{ type: file, for_each: "{{ sites }}", path: "/{{ item }}", template
     { numRuns: 150 },
   );
 });
+
+it.each([
+  ["true, true", 1],
+  ["true, false", 0],
+  ["false, true", 0],
+])("a resource with when: [%s] is kept only if every condition holds", (conditions, count) => {
+  const files = fleet(`resources: [{ type: file, path: /etc/a, content: a, when: [${conditions}] }]`);
+  expect([problems(files), resources(files).length]).toEqual([[], count]);
+});

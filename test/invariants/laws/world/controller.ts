@@ -21,6 +21,8 @@ export type Death =
       readonly orphan: OrphanedRunFate;
       /** Whether only the link to the node is cut, while the controller keeps running. */
       readonly isCut?: boolean;
+      /** Whether the node then stays unreachable. */
+      readonly staysOff?: boolean;
     }
   | { readonly store: StoreFault["on"]; readonly nth: number; readonly at: "before" | "after" };
 
@@ -61,6 +63,8 @@ export interface Witness {
   readonly sent: (node: string, role: string) => void;
   /** Called for each read-only contact, even if the node is unreachable. */
   readonly looked: (node: string) => void;
+  /** Called when the answer to a change is lost. Returns whether the node stays unreachable. */
+  readonly lost: (node: string) => boolean;
   /** Called just before the node is changed. */
   readonly before: (node: string) => Promise<void>;
 }
@@ -111,7 +115,7 @@ export class Controller implements Transport {
     }
     for (const { role } of steps) this.#witness.sent(name, nameOf(role));
     const answer = await this.#alive.change(...args).finally(() => this.#atWork--);
-    if (at >= 0 && answer.kind === "failure") this.#up.delete(name);
+    if (answer.kind === "failure" && (this.#witness.lost(name) || at >= 0)) this.#up.delete(name);
     if (answer.kind === "changed") this.#witness.read(name, queries);
     return answer;
   }

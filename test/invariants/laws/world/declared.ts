@@ -9,8 +9,10 @@ import { filled, type Kind, kindNamed, merged } from "./kind.ts";
  * `cuts` makes the machine unreachable for as long as it has the file.
  * `picky` fails on every node except n1 and d1.
  * `dies` starts a service that exits two seconds later.
+ * `sick` fails the role's health check.
+ * `skips` does too, and has a command without `undo` that an earlier step makes unnecessary.
  */
-export type Operation = "good" | "fails" | "cuts" | "picky" | "dies";
+export type Operation = "good" | "fails" | "cuts" | "picky" | "dies" | "sick" | "skips";
 
 export interface RoleRequest {
   readonly version: number;
@@ -48,6 +50,12 @@ const FLEET_OPTIONS = [
   "guarded",
   "staged",
   "drained",
+  "balanced",
+  "gated",
+  "healthy",
+  "paired",
+  "age",
+  "file",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
@@ -57,14 +65,16 @@ export interface Declared {
   readonly kind: Kind;
   readonly generation: number;
   readonly options: readonly FleetOption[];
+  /** The value of the secret, if it is stored in the repository. */
+  readonly encrypted?: string;
   /** A role is null if its manifest was deleted. */
   readonly roles: Readonly<Record<string, RoleRequest | null>>;
   readonly nodes: Readonly<Record<string, NodeRequest>>;
 }
 
 /**
- * Parses `nodes | roles | options`, such as `n1 n2 d1 | a b | remove`. Every node has every role, and names that start
- * with d are desktops.
+ * Parses `nodes | roles | options`, such as `n1 n2 d1 | a b | remove`. Names that start with d are desktops.
+ * Every node has every role, except the load balancer `lb`.
  */
 export function fleetOf(text: string, kind = kindNamed("role")): Declared {
   const [nodes = [], roles = [], options = []] = text
@@ -73,10 +83,10 @@ export function fleetOf(text: string, kind = kindNamed("role")): Declared {
   const unknown = options.find((option) => !isOption(option));
   if (unknown !== undefined) throw new Error(`no option ${unknown}; there are: ${FLEET_OPTIONS.join(", ")}`);
   const wish = (name: string, index: number): NodeRequest => ({
-    class: name.startsWith("d") ? "desktop" : "server",
+    class: name === "lb" ? "balancer" : name.startsWith("d") ? "desktop" : "server",
     address: `192.0.2.${index + 1}`,
     joined: true,
-    roles,
+    roles: name === "lb" ? [] : roles,
     down: null,
     declines: [],
     claims: {},
@@ -84,6 +94,7 @@ export function fleetOf(text: string, kind = kindNamed("role")): Declared {
   return {
     kind,
     generation: 1,
+    ...(options.includes("age") && { encrypted: "token-1" }),
     options: options.filter(isOption),
     roles: Object.fromEntries(roles.map((role, index) => [role, { version: 1, text: `good-${index + 1}` }])),
     nodes: Object.fromEntries(nodes.map((name, index) => [name, wish(name, index)])),
@@ -109,6 +120,13 @@ export const namedPathOf = (role: string): string => `/srv/${role}.node`;
 export const secretPathOf = (role: string): string => `/srv/${role}.env`;
 export const serviceOf = (role: string): string => `${role}.service`;
 export const SECRET = "env:TOKEN";
+/** Matches every value that the secret can have. A `wrong` one fails health checks. */
+export const SECRET_VALUE = /\b(?:token|wrong)-\d+/;
+
+/** Returns the value that the secret has now. */
+export function secretOf({ declared, secret }: { declared: Declared; secret: { value: string } }): string {
+  return declared.encrypted ?? secret.value;
+}
 
 const known = new Map<string, DesiredFiles>();
 const made = new WeakMap<Declared, DesiredFiles>();
@@ -142,12 +160,17 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
         contents[at] = merged(contents[at], filled(content, { NODE }));
       }
   }
+  const approval = options.includes("gated") ? ", approval: manual" : "";
   const stages = options.includes("staged")
-    ? "stages: [{ name: first, match: [class:desktop] }, { name: rest }]\n"
+    ? `stages: [{ name: first, match: [class:desktop] }, { name: rest${approval} }]\n`
     : "";
-  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3 }\nsecrets: { env: [TOKEN] }\n${heal}${stages}`;
+  const secrets = options.includes("file") ? "{ folder: /run/secrets }" : "{ env: [TOKEN] }";
+  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3 }\nsecrets: ${secrets}\n${heal}${stages}`;
+  const encrypted = declared.encrypted && {
+    "roster/secrets/token.age": `age-encryption.org/v1\n${declared.encrypted}\n`,
+  };
   const texts = Object.entries(contents).map(([path, content]) => [path, stringify(content, { schema: "failsafe" })]);
-  return { "roster/fleet.yaml": fleet, ...Object.fromEntries(texts) };
+  return { "roster/fleet.yaml": fleet, ...encrypted, ...Object.fromEntries(texts) };
 }
 
 type Content = ReturnType<typeof filled>;
@@ -158,6 +181,8 @@ const COMMANDS: Readonly<Record<Operation, string | null>> = {
   cuts: null,
   picky: "picky",
   dies: null,
+  sick: null,
+  skips: null,
 };
 
 /** Returns the file fragments that the unit kind defines for this version, in order. */
@@ -168,7 +193,8 @@ function saidOf(
   commands: typeof COMMANDS,
 ): [path: string, content: Content][] {
   const run = commands[effectOf(text)];
-  const words = { NAME: name, TEXT: text, VERSION: String(version), RUN: run ?? "" };
+  const SOURCE = options.includes("age") ? "age:token" : options.includes("file") ? "file:token" : SECRET;
+  const words = { SOURCE, NAME: name, TEXT: text, VERSION: String(version), RUN: run ?? "" };
   const said = ["always", ...options, effectOf(text), ...(run === null ? [] : ["runs"])];
   return said.flatMap((word) => Object.entries(filled(kind.says[word] ?? {}, words) as Record<string, Content>));
 }

@@ -65,7 +65,8 @@ export class Harm {
     const max = options.includes("safe") ? Number.POSITIVE_INFINITY : options.includes("concurrent") ? 2 : 1;
     for (const [node, role] of sent) {
       const text = roles[role]?.text ?? "good-";
-      if (!["fails", "cuts", "dies"].includes(effectOf(text)) || world.text(node, role) !== text) continue;
+      if (!["fails", "cuts", "dies", "sick", "skips"].includes(effectOf(text)) || world.text(node, role) !== text)
+        continue;
       const last = this.#harmed.get(role);
       const { nodes: all, known: spokenOf } = last?.text === text ? last : { nodes: [], known: [] };
       const before = all.filter((one) => one === GONE || isAsked(one, role, world));

@@ -4,6 +4,7 @@ import { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
 import { textOf } from "./controller.ts";
 import { type Declared, saying, serviceOf } from "./declared.ts";
+import { program } from "./programs.ts";
 
 /** Agents need tmux. */
 const TMUX = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [] })];
@@ -12,7 +13,7 @@ const TMUX = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture:
 export function machineOf(name: string, machine: string): MemoryNode {
   const node = debianNode({ name: machine, repository: TMUX, installed: ["tmux"] });
   for (const role of ["a", "b", "c"]) node.crashing.set(serviceOf(role), { afterMs: 2000, says: "" });
-  node.commands.set("false", { exitCode: 1, output: "token-1 was refused" });
+  node.program = program;
   if (name !== "n1" && name !== "d1") node.commands.set("picky", { exitCode: 1, output: "" });
   return node;
 }
@@ -33,5 +34,7 @@ export function copyOf(node: MemoryNode): MemoryNode {
 
 export function writeText(machine: MemoryNode, path: string, text: string): void {
   const before = machine.files.get(path);
+  // Only a copy of this edit counts.
+  machine.savedCopies.clear();
   putFile(machine, path, before?.type === "file" ? saying(text, textOf(before.content)) : text);
 }

@@ -20,14 +20,17 @@ import type { ParseCache } from "../../../../src/observed/read-cache.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../../src/units/index.ts";
-import { givenSecrets } from "../../../support/engine/given-secrets.ts";
+import { type FileTexts, fileTexts, losses } from "../conservation.ts";
+import { forgetRetiredBackends, Restoration } from "../restoration.ts";
+import { leaks } from "../secrecy.ts";
 import type { Told } from "../told.ts";
 import { boardIn } from "./boards.ts";
 import { Controller, type Death, deathAtStore, deathOnNode, refusals, textOf, WatchedStore } from "./controller.ts";
-import { type Declared, effectOf, filesOf, pathOf, SECRET, saidIn, unitOf } from "./declared.ts";
+import { type Declared, effectOf, filesOf, pathOf, saidIn, secretOf, unitOf } from "./declared.ts";
 import { Harm } from "./harm.ts";
 import { copyOf, machineOf, machinesOf, writeText } from "./machines.ts";
 import { checkoutOf, MERGED } from "./repository.ts";
+import { secretsOfRun } from "./secrets.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -49,6 +52,11 @@ export class World {
   /** The runner's secret. `isGiven` says whether runs have access to it. */
   secret = { value: "token-1", isGiven: true };
   harm = new Harm();
+  restoration = new Restoration();
+  /** The violations of the laws that are checked after each command. */
+  breaches: readonly { readonly law: "restoration" | "conservation" | "secrecy"; readonly what: string }[] = [];
+  /** The texts and secret values that an operator has promoted. */
+  approved: ReadonlySet<string> = new Set();
   nowMs = Date.parse("2026-12-01T10:00:00Z");
   /** What the last command did. */
   told: Told | null = null;
@@ -78,6 +86,7 @@ export class World {
     const copy = new World(this.declared, this.nodes);
     const { history, off, changed, secret, nowMs, count } = this;
     Object.assign(copy, { history, off, changed, secret, nowMs, count, harm: this.harm.clone() });
+    Object.assign(copy, { breaches: this.breaches, approved: this.approved, restoration: this.restoration.clone() });
     Object.assign(copy.refs, { observed: this.refs.observed, live: this.refs.live, lock: this.refs.lock });
     for (const id of this.refs.dead) copy.refs.dead.add(id);
     return copy;
@@ -102,6 +111,7 @@ export class World {
   write(node: string, role: string, text: string): void {
     const machine = copyOf(this.#node(node));
     writeText(machine, pathOf(role, this.declared.kind), text);
+    this.restoration.forget(node);
     this.nodes = new Map([...this.nodes, [node, machine]]);
     this.changed = new Set([...this.changed, `${node} ${role}`]);
   }
@@ -120,12 +130,18 @@ export class World {
 
   /** Puts a freshly installed machine at the node's address. */
   reinstall(node: string): void {
+    this.restoration.forget(node);
     this.nodes = new Map([...this.nodes, [node, machineOf(node, `${node}-${++this.count}`)]]);
   }
 
-  reconcile(death: Death | null = null, more: Partial<ReconcileOptions> = {}): Promise<CommandResult | null> {
+  async reconcile(death: Death | null = null, more: Partial<ReconcileOptions> = {}): Promise<CommandResult | null> {
     const options = { ...PLAIN_RUN, holder: "ci", actor: "ci", ...more };
-    return this.#run(death, (ports) => runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options));
+    const isPlain = !this.#isDisturbed(death) && options.budgetMs === null;
+    const result = await this.#run(death, (ports) =>
+      runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options),
+    );
+    if (isPlain && result?.exitCode !== 2) this.#note("restoration", this.restoration.settle(this));
+    return result;
   }
 
   /** Runs any other command. */
@@ -165,13 +181,19 @@ export class World {
     return known.get(role) ?? null;
   }
 
-  async signal(say: OperatorSignal["say"], role: string, nodes: readonly string[] = []): Promise<CommandResult> {
+  async signal(
+    say: OperatorSignal["say"] | "promote",
+    role: string,
+    nodes: readonly string[] = [],
+  ): Promise<CommandResult> {
     this.#tick();
     const store = new MemoryStore(this.refs, this.#clock);
     const ports = { repository: checkoutOf(this.history), store: () => store, clock: this.#clock };
     const word = { unit: unitOf(this.declared, role), say, nodes, reason: null, acceptAlreadyTrue: false, by: "o" };
     const result = await runRolloutSignal(ports, { ...word, runId: `signal-${this.count}` });
     if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
+    if (result.exitCode === 0 && say === "promote")
+      this.approved = new Set([...this.approved, this.declared.roles[role]?.text, secretOf(this)]);
     return result;
   }
 
@@ -194,6 +216,22 @@ export class World {
     return { now: () => new Date(this.nowMs) };
   }
 
+  #isDisturbed(death: Death | null): boolean {
+    return (
+      death !== null || this.#isAtWork || this.isInterrupted || this.refusedFrom !== null || this.meanwhile.size > 0
+    );
+  }
+
+  #note(law: World["breaches"][number]["law"], whats: readonly string[]): void {
+    if (whats.length > 0) this.breaches = [...this.breaches, ...whats.map((what) => ({ law, what }))];
+  }
+
+  #checkCommand(before: FileTexts, isDisturbed: boolean): void {
+    if (this.declared.options.includes("balanced")) forgetRetiredBackends(this);
+    if (this.told.changes.length > 0) this.#note("conservation", losses(this, before, isDisturbed));
+    if (this.declared.options.includes("secret")) this.#note("secrecy", leaks(this));
+  }
+
   #tick(): void {
     if (!this.#isAtWork) this.nowMs += HOUR_MS;
     this.count += 1;
@@ -214,6 +252,8 @@ export class World {
     this.#tick();
     const runId = `run-${this.count}`;
     const isWithin = this.#isAtWork;
+    const texts = fileTexts(this);
+    let isAnswerMissing = this.#isDisturbed(death);
     if (!isWithin && !this.ownsMachines)
       this.nodes = new Map([...this.nodes].map(([name, node]) => [name, copyOf(node)]));
     const up = new Map([...this.nodes].filter(([name]) => !this.off.has(name) && !this.isCutOff(name)));
@@ -222,6 +262,7 @@ export class World {
       // The start of a change must be recorded first, or an interruption could not be detected later.
       if (
         this.nodes.has(moment) &&
+        moment !== "lb" &&
         !isDisturbed &&
         !this.refs.observed.files.get(nodeStatePath(moment))?.includes('"begun"')
       )
@@ -251,11 +292,18 @@ export class World {
       sent: (node, role) => {
         told.changed.add(node);
         sent.push([node, role]);
+        if (isMerged) this.restoration.sent(this, node, role);
+      },
+      lost: (node) => {
+        isAnswerMissing = true;
+        const staysOff = death !== null && "node" in death && death.node === node && death.staysOff === true;
+        if (staysOff) this.off = new Set([...this.off, node]);
+        return staysOff;
       },
       looked: (node) => void told.looks.set(node, (told.looks.get(node) ?? 0) + 1),
       before,
     });
-    const secrets = givenSecrets(this.secret.isGiven ? { [SECRET]: this.secret.value } : {});
+    const secrets = secretsOfRun(this);
     const progress = {
       event: (one: ProgressEvent) => void (one.kind === "wave" && told.waves.push(one)),
       end: () => {},
@@ -293,6 +341,7 @@ export class World {
       };
       // An unmerged apply counts as an operator's decision.
       this.harm.done(sent, this, !isMerged);
+      this.#checkCommand(texts, isAnswerMissing || result === null);
     }
   }
 }

@@ -152,7 +152,8 @@ describe("recording the drift that an audit finds", () => {
       await rival(other);
       await audit(own, { faults: [{ on: "record", fault: "race", writes: other.refs.observed.files }] });
       expect([drift(own), own.refs.observed.files]).toEqual([drift(other), other.refs.observed.files]);
-      expect(drift(own)).toHaveLength(1);
+      // An apply also logs its copy of the edit.
+      expect(drift(own).filter(({ items }) => items.includes("file:/srv/a"))).toHaveLength(1);
     }
   });
 

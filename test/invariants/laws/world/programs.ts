@@ -1,0 +1,47 @@
+import { STATE_DIRECTORY } from "../../../../src/model/node/state-directory.ts";
+import { contentText } from "../../../../src/model/text-content.ts";
+import type { MemoryNode, SimulatedCommandResult } from "../../../../src/simulation/memory-node.ts";
+import { effectOf, pathOf, SECRET_VALUE, secretPathOf } from "./declared.ts";
+
+const DRAIN = /^export NODE='?(\w+)'? .*\n(take out|put back)$/;
+
+/** Simulates the programs whose result depends on the machine: health checks, drain commands and a failing command. */
+export function program(node: MemoryNode, run: string): SimulatedCommandResult | undefined {
+  const [, drained, direction] = DRAIN.exec(run) ?? [];
+  if (direction === "take out") node.values.set(drainKey(drained), "out");
+  if (direction === "put back") node.values.delete(drainKey(drained));
+  const [, role, other = role] = /^pg_isready -d (\w+)(?: -U (\w+))?$/.exec(run) ?? [];
+  if (role !== undefined) return isHealthy(node, role, other) ? undefined : failure(node);
+  return run === "false" ? failure(node) : undefined;
+}
+
+export const drainKey = (node: string): string => `drained ${node}`;
+
+/** A role is healthy if its version and its secret are good, and `other` has the same secret. */
+export function isHealthy(node: MemoryNode, role: string, other = role): boolean {
+  const [own, others] = [role, other].map((one) => secretOn(node, one));
+  const isGood = ["good", "picky", "cuts"].includes(effectOf(textAt(node, pathOf(role))));
+  return isGood && own === others && own?.startsWith("wrong") !== true;
+}
+
+export function secretOn(node: MemoryNode, role: string): string | undefined {
+  return SECRET_VALUE.exec(textAt(node, secretPathOf(role)))?.[0];
+}
+
+/** Like careless real programs, a failing one prints the passwords that it finds, including those in backups. */
+function failure(node: MemoryNode): SimulatedCommandResult {
+  const backups = [...node.undo.values()].flat().flatMap(({ kept }) => [...kept]);
+  const texts = [
+    ...["a", "b"].map((role) => textAt(node, secretPathOf(role))),
+    ...backups.flatMap(([path, entry]) =>
+      entry.type === "file" && !path.startsWith(STATE_DIRECTORY) ? contentText(entry.content) : [],
+    ),
+  ];
+  const passwords = new Set(texts.flatMap((text) => SECRET_VALUE.exec(text) ?? []));
+  return { exitCode: 1, output: `${[...passwords].join(" and ") || "the login"} was refused` };
+}
+
+function textAt(node: MemoryNode, path: string): string {
+  const entry = node.files.get(path);
+  return entry?.type === "file" ? contentText(entry.content) : "";
+}
