@@ -122,10 +122,11 @@ function plansToCompare({ state, observedState, only, reports }: DeployedAuditIn
   const seen = { ...observedState, reports: new Map([...observedState.reports, ...reports]) };
   return currentPlan(state, seen, now).units.map((plan) => {
     const coming = new Set(attemptedWaves(plan).flat());
+    const newest = new Map(plan.unit.targets.map(({ node, digest }) => [node, digest]));
     const isCompared = ({ node, unit, proof, isInstall }: DeployedVersion): boolean => {
       const isSelected = only === null || only.has(ownerOf(unit)) || only.has(ownerOf(plan.unit.id));
       // While only a secret's value waits, the comparison with main is already one with the deployed version.
-      const isSame = !isInstall && plan.unit.targets.some((one) => one.digest === proof.digest && one.node === node);
+      const isSame = !isInstall && newest.get(node) === proof.digest;
       return reports.has(node) && isSelected && !isSame && !(isInstall && coming.has(node));
     };
     return { unit: plan.unit, deployed: plan.deployed.filter(isCompared) };

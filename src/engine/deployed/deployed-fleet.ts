@@ -3,7 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { type DeployedVersion, versionKey } from "../../plan/deployed/deployed-version.ts";
-import { withoutRevokedAccess } from "../../plan/deployed/revoked-resources.ts";
+import { indexResources, withoutRevokedAccess } from "../../plan/deployed/revoked-resources.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
@@ -135,7 +135,7 @@ class AssignmentIndex {
 /** Returns a node's assignments with each waiting unit replaced by its deployed version. */
 function pinnedAssignments(node: Node, loaded: readonly LoadedVersion[], main: DesiredState): readonly Assignment[] {
   const current = assignmentsOf(node, main);
-  const resources = current.flatMap((one) => one.resources);
+  const resources = indexResources(current.flatMap((one) => one.resources));
   const others = current.filter(({ unit }) => !loaded.some(({ waiting }) => waiting === unit));
   const takenClaims = new Set(
     others.flatMap((one) =>

@@ -26,9 +26,10 @@ export async function runRepairWave(
   const [versions = []] = groupBy(repairs, versionKey).values();
   const names = new Set(versions.map(({ node }) => node));
   const fleet = await loadDeployedFleet(context.state, plans, names, commits);
-  const unreadable = versions.filter((version) => fleet.unreadable.includes(version));
+  const due = new Set(versions);
+  const unreadable = fleet.unreadable.filter((version) => due.has(version));
   for (const version of unreadable) context.onNode(skippedVisit(waiting, version));
-  const own = fleet.loaded.find(({ version }) => versions.includes(version));
+  const own = fleet.loaded.find(({ version }) => due.has(version));
   if (own === undefined || unreadable.length > 0) return unreadable.map(({ node }) => node);
 
   const { unit, version, source } = own;

@@ -1,3 +1,4 @@
+import { addToGroup } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
@@ -7,8 +8,8 @@ import { claimsOf } from "../drift/ownership.ts";
 
 /** What main declares for a node, against which the resources of an earlier version are judged. */
 export interface CurrentDeclarations {
-  /** The resources of all the node's units. */
-  readonly resources: readonly DeclaredResource[];
+  /** The resources of all the node's units, from {@link indexResources}. */
+  readonly resources: ReadonlyMap<string, readonly DeclaredResource[]>;
   /** The claims of the other units that the node has at their newest version. */
   readonly takenClaims: ReadonlySet<string>;
   /** The passwords that the earlier commit had in plain variables, and main no longer has. */
@@ -29,9 +30,7 @@ export function withoutRevokedAccess(
   isInstall: boolean,
 ): DeclaredResource {
   const claims = claimsOf(resource);
-  const successors = current.resources.filter(
-    (other) => other.spec.id === resource.spec.id || claimsOf(other).some((claim) => claims.includes(claim)),
-  );
+  const successors = keysOf(resource).flatMap((key) => current.resources.get(key) ?? []);
   if (successors.some((other) => isSameDeclaration(other, resource))) return resource;
   const withheld = { ...resource, isWithheld: true } as const;
   if (claims.some((claim) => current.takenClaims.has(claim)) || hasFormerSecret(resource, successors, current))
@@ -46,6 +45,17 @@ export function withoutRevokedAccess(
   if ((type.grants?.(resource.spec) ?? []).every((grant) => granted.has(grant))) return resource;
   const spec = isInstall ? type.withGrants?.(resource.spec, granted) : undefined;
   return spec === undefined ? withheld : { ...resource, spec };
+}
+
+/** Indexes resources by their ids and their claims, either of which shows that one replaces another. */
+export function indexResources(resources: readonly DeclaredResource[]): CurrentDeclarations["resources"] {
+  const index = new Map<string, DeclaredResource[]>();
+  for (const resource of resources) for (const key of keysOf(resource)) addToGroup(index, key, resource);
+  return index;
+}
+
+function keysOf(resource: DeclaredResource): readonly string[] {
+  return [`id ${resource.spec.id}`, ...claimsOf(resource)];
 }
 
 function isSameDeclaration(one: DeclaredResource, other: DeclaredResource): boolean {

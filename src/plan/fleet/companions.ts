@@ -30,6 +30,7 @@ interface Fleet {
 export function companionsOf(plan: UnitPlan, plans: readonly UnitPlan[], fleet: Fleet): readonly Companion[] {
   if (plan.unit.kind !== "role" || !plans.some(({ unit }) => hasHealthChecks(unit, fleet))) return [];
   const own = new Set(changedNodes(plan, fleet));
+  if (own.size === 0) return [];
   return readyUnitPlans(plans).flatMap((other) => {
     if (other.unit.id === plan.unit.id || other.unit.kind !== "role" || other.unit.reboot !== "never") return [];
     const isRelated = areRelated(plan.unit, other.unit);

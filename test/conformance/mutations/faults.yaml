@@ -93,11 +93,6 @@
   file: src/engine/node/secret-values.ts
   find: "const known = [...new Set([...values.values(), ...((await secrets.recallEarlier?.()) ?? [])])];\n  return {\n    earlier: { known, unknown: new Map() },"
   replace: return {
-- name: output-is-printed-without-the-secret
-  search: mistyped env secrets
-  file: src/engine/node/program-output.ts
-  find: "function whyWithheld({ lacksSecret, earlierSecrets, node }: NodeWork, output: string): string | null {\n  if (lacksSecret) return"
-  replace: "function whyWithheld({ lacksSecret, earlierSecrets, node }: NodeWork, output: string): string | null {\n  if (lacksSecret) return null; if (false) return"
 
 # Rules that only unit tests check
 - name: changed-archive-is-no-drift

@@ -1,4 +1,64 @@
 # Written by `npm run test:mutations`.
+faults/audit-ignores-deployed-version:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
+faults/changed-archive-is-no-drift:
+  detail: a directory that holds another archive is compared with the download
+  outcome: caught
+faults/companion-stays-after-failure:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'two roles that share a secret'"
+  outcome: caught
+faults/copy-is-not-logged:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'manual edits'"
+  outcome: caught
+faults/copy-of-removed-role-is-not-reported:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'manual edits'"
+  outcome: caught
+faults/down-balancer-counts-as-restored:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'lost load balancers'"
+  outcome: caught
+faults/earlier-age-value-is-printed:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'mistyped age secrets'"
+  outcome: caught
+faults/earlier-env-value-is-printed:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'mistyped env secrets'"
+  outcome: caught
+faults/edited-archive-is-no-drift:
+  detail: a directory that holds the declared archive with an edited file is compared with the download
+  outcome: caught
+faults/failed-drain-counts-as-undone:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'lost load balancers'"
+  outcome: caught
+faults/killed-run-keeps-broken-change:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"
+  outcome: caught
+faults/manual-edit-is-not-saved:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'manual edits'"
+  outcome: caught
+faults/no-companion:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'two roles that share a secret'"
+  outcome: caught
+faults/only-first-when-counts:
+  detail: "a resource with when: [true, false] is kept only if every condition holds"
+  outcome: caught
+faults/rebuilt-node-gets-nothing:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
+faults/repair-applies-waiting-version:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
+faults/repair-is-not-planned:
+  detail: "tests that still pass: 1"
+  outcome: survived
+faults/skipped-command-prevents-rollback:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"
+  outcome: caught
+faults/waiting-node-is-not-repaired:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
+faults/wrong-env-secret-stays:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'mistyped env secrets'"
+  outcome: caught
 rollout-model/1.applied:
   detail: the status of a unit on a node is applied only with an uncontradicted marker for this digest and machine
   outcome: caught

@@ -18,7 +18,11 @@ export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): strin
     const isPutBack = plan.warnings.some(({ code, message }) => code === "drained" && message.startsWith(`${node} `));
     if (isPutBack && steps[0]?.role.startsWith("drain in")) return [];
     const items = plan.units
-      .flatMap(({ groups, repairs = [] }) => [...groups, ...repairs.flatMap((repair) => repair.groups)])
+      .flatMap(({ groups, repairs = [], stages = [] }) => {
+        // What a plan shows for a stage that waits for approval is not part of this run.
+        const waits = stages.some(({ state, nodes }) => state === "approval" && nodes.includes(node));
+        return [...(waits ? [] : groups), ...repairs.flatMap((repair) => repair.groups)];
+      })
       .flatMap((group) => (group.nodes.includes(node) ? group.items : []));
     return steps.flatMap(({ role, resource, operations }) => {
       const shown = items.filter(

@@ -109,6 +109,7 @@ const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   stages: "[{ name: first, match: [web-01] }, { name: rest }]",
   vars: null,
   generation: null,
+  counters: null,
   fleet: `{ id: ${"ab".repeat(16)}, home: mallory/fleet }`,
   observed_branch: "elsewhere",
   defaults: "{ user: root }",
