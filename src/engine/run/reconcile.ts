@@ -114,6 +114,8 @@ class Reconciliation {
    */
   readonly #visited = new Set<string>();
   readonly #startedUnits: Set<string>;
+  /** The nodes that stay out of service for a later visit of this run. Its end puts back those that got none. */
+  readonly #leftDrained = new Set<string>();
   readonly #unreachable = new Set<string>();
   /** Whether this run records its commit as reconciled. */
   #marksReconciled = false;
@@ -220,8 +222,12 @@ class Reconciliation {
     for (const { name: node } of state.nodes) {
       const marker = recorder.observedState.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
       if (marker === undefined || only?.has(node) === false || !(await this.#stopCheck.mayContinue())) continue;
-      if (this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptedWaves(plan).flat().includes(node)))
+      if (
+        this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptedWaves(plan).flat().includes(node))
+      ) {
+        this.#leftDrained.add(node);
         continue;
+      }
       const message = await restoreDrainedNode(node, { ...this.#request, run: this.#run });
       if (message !== null)
         this.#visits.push({ unit: marker.unit, outcome: { node, outcome: "failed", message }, reports: [] });
@@ -246,7 +252,6 @@ class Reconciliation {
   /** Runs waves until nothing is due. Returns false if the run has to end while work remains. */
   async #runRollouts(repairs: RepairQueue): Promise<boolean> {
     const { state, commit, actor, visits, recorder, overrides = new Map(), reviews = [] } = this.#request;
-    const leftDrained = new Set<string>();
     const context = {
       state,
       commit,
@@ -262,7 +267,8 @@ class Reconciliation {
       run: this.#run,
       staysDrained: (node: string, unit: string): boolean => {
         const stays = repairs.hasInstall(this.#plan().units, node, unit);
-        if (stays) leftDrained.add(node);
+        if (stays) this.#leftDrained.add(node);
+        else this.#leftDrained.delete(node);
         return stays;
       },
       onNode: (visit: FinishedVisit): void => void this.#visits.push(visit),
@@ -281,7 +287,7 @@ class Reconciliation {
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
       if (end === "unreachable") for (const plan of plans) await this.#skipUnreachableCandidates(plan);
     }
-    await this.#restoreDrained(leftDrained);
+    await this.#restoreDrained(this.#leftDrained);
     return true;
   }
 

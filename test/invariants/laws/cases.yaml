@@ -271,3 +271,8 @@
   do: [reinstall n3, leave or join d1, reconcile, leave or join d1, apply n3]
   says: { a: "d1 never-reported, n3 other-machine", holder: "d1 never-reported, n3 other-machine" }
   ends: alone
+- name: a node that a killed run left drained returns to service although the next change fails at another node
+  fleet: n1 n2 d1 | a | staged drained
+  do: [edit a, reconcile killed after its first effect of change 1 of n1, bad a, reconcile]
+  says: { a: "d1 failed, n1 unfinished, n2 other-digest" }
+  ends: alone
