@@ -48,8 +48,8 @@ faults/repair-applies-waiting-version:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
   outcome: caught
 faults/repair-is-not-planned:
-  detail: "tests that still pass: 1"
-  outcome: survived
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
 faults/skipped-command-prevents-rollback:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"
   outcome: caught

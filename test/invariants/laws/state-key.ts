@@ -15,6 +15,8 @@ import type { World } from "./world/world.ts";
 export function keyOf(world: World): string {
   const { declared, observedState, nodes, off, changed, secret, harm } = world;
   const roles = Object.keys(declared.roles);
+  // Where nodes drain themselves, telling the drains apart would triple the states of the largest search.
+  const isBalanced = declared.options.includes("balanced");
   const parts = [
     // The digest is included because a claim may cover this version or an earlier one.
     Object.entries(declared.roles).map(([name, role]) => [
@@ -30,7 +32,11 @@ export function keyOf(world: World): string {
       roles.map((role) => [world.text(name, role), world.text(name, role, secretPathOf(role))]),
       node.owned.map(({ role, id }) => [role, id]),
       node.files.get("/etc/machine-id"),
-      ...[node.undoFails, node.delayMs, [...node.values.keys()].filter((key) => key.startsWith("drained"))],
+      ...[
+        node.undoFails,
+        node.delayMs,
+        isBalanced && [...node.values.keys()].filter((key) => key.startsWith("drained")),
+      ],
       [...node.undone].map(([unit, { state }]) => [unit, state]),
     ]),
     ...recordParts(observedState, world),
