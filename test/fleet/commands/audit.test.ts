@@ -35,10 +35,10 @@ const withoutLive = (lines: readonly string[]) => lines.filter((line) => !line.i
 const state = () => repository.git("status", "--porcelain") + repository.git("rev-parse", "HEAD");
 
 async function quietly(...words: string[]) {
-  const before = await Promise.all(fleet.nodes.map(snapshot));
+  const before = await Promise.all(fleet.nodes.map((node) => snapshot(node)));
   const [refsBefore, stateBefore] = [refs(), state()];
   const ran = await repository.rollcall(...words);
-  const after = await Promise.all(fleet.nodes.map(snapshot));
+  const after = await Promise.all(fleet.nodes.map((node) => snapshot(node)));
   for (const [index, seen] of before.entries()) expect(compareSnapshots(seen, after[index] ?? new Map())).toEqual([]);
   expect(state()).toBe(stateBefore);
   return { ...ran, refsBefore, refsAfter: refs() };
