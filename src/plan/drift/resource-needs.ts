@@ -68,21 +68,20 @@ export function refuseRemovalIfInUse(
 function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResource, facts: NodeFacts): boolean {
   const { spec } = removed;
   if (kind !== "path") return resourceProvides(spec, kind) && Reflect.get(spec, "name") === name;
-  const path = declaredPath(removed) ?? generatedPath(removed);
-  const inside = path === null ? null : pathInside(path, name);
-  if (path === null || inside === null || resourceType(spec.type).editsPath) return false;
+  const path = declaredPath(removed);
+  if (path === null) return generatedPaths(removed, facts).includes(name) && pointsTo(name, by);
+  const inside = pathInside(path, name);
+  if (inside === null || resourceType(spec.type).editsPath) return false;
   // A file may be removed so that a command or an edit creates it again.
   if (facts.paths.get(path)?.found?.type !== "directory") return inside === "" && pointsTo(name, by);
   // An archive removes only its own files, and spares those that are needed.
   return resourceType(spec.type).sparesNeeded?.(spec) !== true;
 }
 
-/** Returns the file of a resource whose type decides the path, such as a cron job, or null. */
-function generatedPath({ spec }: DeclaredResource): string | null {
-  const claim = resourceType(spec.type)
-    .claims(spec)
-    .findLast((one) => one.startsWith("path:"));
-  return claim === undefined || resourceProvides(spec, "account") ? null : claim.slice("path:".length);
+/** Returns the files of a resource whose type decides their paths, such as a cron job. A removed account leaves its files. */
+function generatedPaths(resource: DeclaredResource, facts: NodeFacts): readonly string[] {
+  if (resourceProvides(resource.spec, "account")) return [];
+  return ownNeeds(resource, facts).flatMap(({ kind, name }) => (kind === "path" ? name : []));
 }
 
 /** Returns whether the path is the target of a link or the shell of an account. */

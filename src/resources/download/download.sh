@@ -196,14 +196,6 @@ rc_my_check_access() {
     "$(stat -c %U .) owns $rc_my_root but cannot change $rc_my_root${rc_my_bad#.}; declare the directory above with that owner and recurse: true"
 }
 
-# Prints attribute records for the owner's paths on stdin that have another group than the working directory, because the
-# owner's tar cannot restore that group.
-rc_my_other_groups() {
-  # shellcheck disable=SC2016
-  base=$(pwd -P | sed 's/\\/\\\\/g; s/%/%%/g') xargs -0 -r sh -c '
-    find "$@" -maxdepth 0 ! -type l -uid "$(stat -c %u .)" ! -gid "$(stat -c %g .)" ! -perm /6000 -printf ":%G %m $base/%p\0"' sh
-}
-
 # KEY [NEW_RECORD]: saves everything that is about to be removed or overwritten.
 rc_my_save_unpacked() {
   rc_my_saved=$rc_attempt/download-$1
@@ -211,7 +203,8 @@ rc_my_save_unpacked() {
   mkdir -p -- "$rc_my_saved" || return 1
   [ ! -d "$rc_my_record" ] || cp -a -- "$rc_my_record" "$rc_my_saved/old" || return 1
   [ -z "$2" ] || cp -a -- "$2" "$rc_my_saved/new" || return 1
-  [ -O . ] || rc_my_existing "$rc_my_saved"/*/files "$rc_my_saved"/*/directories | rc_my_other_groups >"$rc_my_saved/groups"
+  [ -O . ] || rc_my_existing "$rc_my_saved"/*/files "$rc_my_saved"/*/directories |
+    rc_my_unusual_attributes -false >"$rc_my_saved/groups"
   rc_my_existing "$rc_my_saved"/*/files "$rc_my_saved"/*/directories |
     rc_my_as_owner tar -c --no-recursion --null -T - -f - >"$rc_my_saved/partial" &&
     sync "$rc_my_saved/partial" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar"

@@ -94,8 +94,14 @@ rc_my_label_checkout() {
   if [ -z "$rc_my_head" ]; then
     rc_label -R .
   else
-    rc_my_git diff-tree -rtz --name-only --diff-filter=A "$rc_my_head" HEAD | sed -z 's|^|./|' | xargs -0 -r restorecon || :
+    rc_my_git diff-tree -r -t -z --name-only --diff-filter=A "$rc_my_head" HEAD | sed -z 's|^|./|' | xargs -0 -r restorecon || :
   fi
+}
+
+# COMMIT: prints the modes and groups that git would lose by writing files again, since it knows only 644 and 755.
+rc_my_save_attributes() {
+  { rc_my_git diff-tree -r -t -z --name-only HEAD "$1" && rc_my_git diff-index -z --name-only HEAD --; } | sed -z 's|^|./|' |
+    rc_my_unusual_attributes '! -perm 644 ! -perm 755'
 }
 
 # REPO COMMIT: stashes local edits, saves the old state for a rollback, and checks out the commit.
@@ -103,6 +109,7 @@ rc_my_switch() {
   if rc_my_head=$(rc_my_git rev-parse -q --verify HEAD); then
     # Local edits go to the stash, so they are never lost.
     rc_my_git update-index -q --refresh
+    [ -z "$rc_my_saved" ] || rc_my_save_attributes "$2" >"$rc_my_saved.attributes"
     rc_my_save_secret_edits || return 1
     rc_my_stash=$(rc_my_git stash create) || return 1
     rc_my_branch=$(rc_my_git symbolic-ref -q --short HEAD)
@@ -135,6 +142,7 @@ rc_my_restore_checkout() {
     rc_my_sparing "$3" HEAD rc_my_remove_tracked "$rc_attempt/$2.directories" && rm -rf .git
   else
     [ -z "$rc_my_origin" ] || rc_my_git config remote.origin.url "$rc_my_origin"
-    rc_my_sparing "$3" "$rc_my_head" rc_my_switch_back && rc_my_restore_secret_edits "$2"
+    rc_my_sparing "$3" "$rc_my_head" rc_my_switch_back && rc_my_restore_secret_edits "$2" &&
+      { [ ! -s "$rc_attempt/$2.attributes" ] || rc_my_apply_records <"$rc_attempt/$2.attributes"; }
   fi && cd / || return 1
 }

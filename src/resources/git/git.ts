@@ -36,6 +36,7 @@ import { pathOwnerHooks } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { removeTree } from "../paths/tree-operations.ts";
+import trees from "../paths/trees.sh";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { exportProxy, proxySchema } from "../proxy-key.ts";
 import { singleAction } from "../single-action.ts";
@@ -113,7 +114,7 @@ function unquoted(name: string): string {
   return name.startsWith('"') ? name.slice(1, -1).replace(/\\(["\\])/g, "$1") : name;
 }
 
-const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, guardScript, secretEdits, lineEndings, script];
+const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, trees, guardScript, secretEdits, lineEndings, script];
 const journalOf = (path: string): string => `git-${sha256Hex(path).slice(0, 16)}`;
 
 const checkOut = defineOperation<{

@@ -63,3 +63,12 @@ rc_my_set_modes() {
 rc_my_apply_records() {
   sed -z 's|/\./|/|' | timeout "$rc_timeout" xargs -0 -r sh -c "$rc_my_attribute_setter" sh
 }
+
+# FIND_TEST: prints records for the paths on stdin that belong to the working directory's owner, and have another group
+# than it or pass the test. A program that runs as that owner would not restore these attributes.
+rc_my_unusual_attributes() {
+  # shellcheck disable=SC2016
+  test=$1 base=$(pwd -P | sed 's/\\/\\\\/g; s/%/%%/g') xargs -0 -r sh -c '
+    find "$@" -maxdepth 0 ! -type l ! -perm /6000 -uid "$(stat -c %u .)" "(" ! -gid "$(stat -c %g .)" -o $test ")" \
+      -printf ":%G %m $base/%p\0"' sh 2>/dev/null
+}

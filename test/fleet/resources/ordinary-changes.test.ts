@@ -88,6 +88,20 @@ git update-index --add --cacheinfo "100644,$(git hash-object -w --no-filters 'ru
     expect(await host.sh("git -C /opt/whole rev-parse HEAD")).toBe(moved);
   });
 
+  it("a rollback restores the modes and groups of the files that the commit changed", async () => {
+    const [first, second] = [
+      await commit("/srv/modes", "echo 1 >a; git add ."),
+      await commit("/srv/modes", "echo 2 >a; git add ."),
+    ];
+    const checkout = (hash: string) => [
+      { type: "git", repo: "/srv/modes", path: "/opt/modes", commit: hash },
+      { type: "directory", path: "/opt/modes", recurse: "true", group: "adm", file_mode: "0640" },
+    ];
+    await host.applies(checkout(first));
+    await host.fails([...checkout(second), FAILING], "rolled-back");
+    expect(await host.sh("stat -c '%a %G' /opt/modes/a; cat /opt/modes/a")).toBe("640 adm\n1");
+  });
+
   it("the owner reaches the checkout through a supplementary group", async () => {
     const hash = await commit("/srv/shop", "echo 1 >file; git add .");
     await host.sh("groupadd apps; usermod -aG apps deploy; install -d -m 2770 -g apps /srv/apps");
@@ -136,6 +150,8 @@ case $1 in -nv) exit ;; -R) shift; find "$(realpath "$1")" -name .git -prune -o 
     await archive("/opt/new/archive"),
     { type: "git", repo: "/srv/labels", path: "/opt/new/checkout", commit: hash },
   ]);
+  const added = await commit("/srv/labels", "mkdir more; echo 1 >more/added; git add .");
+  await host.applies([{ type: "git", repo: "/srv/labels", path: "/opt/new/checkout", commit: added }]);
   expect(await host.sh("rm /usr/local/sbin/restorecon; grep -v ^/var/lib/rollcall /srv/labelled | sort -u")).toBe(
     await host.sh("find /opt/new -name .git -prune -o -print | sort"),
   );
