@@ -138,8 +138,9 @@ function countsAsDrift(item: RecordedItem, { condition }: DeployedVersion, newes
   // No repair restores a withheld resource, so it may have either version.
   if (hasReason(item, WITHHELD))
     return !lacksSecret(item) && differences.some((one) => itemName(one) === itemName(item));
-  // A change that was left halfway explains every difference, except in what both versions declare alike.
-  if (condition === "partial") return differences.some((one) => differenceKey(one) === differenceKey(item));
+  // A change that was left halfway explains every difference, except in resources that both versions declare alike.
+  if (condition === "partial")
+    return !isHealthCheck(item.resource) && differences.some((one) => differenceKey(one) === differenceKey(item));
   return isDrift(item);
 }
 
