@@ -192,6 +192,8 @@ function comparable(facts: NodeFacts) {
           activeForMs: one.activeForMs !== null,
           restarts: 0,
           invocation: one.invocation !== "",
+          // Only a real systemd adds its own result to a log.
+          said: one.said.filter((line) => !line.startsWith("systemd: ")),
           // Simulated services start and stop instantly and report no timeouts.
           startTimeoutMs: null,
           stopTimeoutMs: null,
