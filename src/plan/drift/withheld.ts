@@ -16,6 +16,8 @@ export function withheldFromRepair(
 ): ResourceFinding | null {
   if (finding === null || isPinned !== true) return finding;
   const absent = secretRefsOf(resource).filter((reference) => resource.secrets?.valueOf(reference) === null);
+  // A resource with only a warning is as declared, so there is nothing to withhold.
+  if (finding.verb === "noop" && finding.severity === "warn" && absent.length === 0) return finding;
   const isRotated = finding.params.new_secret === true || finding.reasons.includes("secret-rotated");
   if (resource.isWithheld !== true && !isRotated && absent.length === 0) return finding;
   return {

@@ -303,6 +303,19 @@ describe("a secret whose new value waits", () => {
     expect(flat((await staged.desk.apply({ nodes: ["p1"] })).text)).toContain("not restored");
     expect(staged.text("p1", "/etc/pw")).toBeNull();
   });
+
+  it("does not turn a warning about its resource into drift", async () => {
+    const staged = new Staged();
+    staged.desk.secrets = new Proxy({}, { get: (_values, reference) => `value of ${String(reference)}` });
+    const line = { type: "line", path: "/etc/pw", match: "^pw=", line: "pw={{ pw }}", create: true };
+    const role = staged.role([line], { syntax: "jinja", vars: { pw: { secret_ref: "age:pw" } } });
+    await staged.release({ ...role, "roster/secrets/pw.age": AGE("first") });
+    await staged.stage({ "roster/secrets/pw.age": AGE("second") });
+    // The edit keeps the content and makes the file readable by others, which is only a warning.
+    staged.edit("p1", "/etc/pw", staged.text("p1", "/etc/pw"));
+    const { exit, document } = await staged.desk.audit();
+    expect([exit, listed(document.corrective)]).toEqual([0, []]);
+  });
 });
 
 const AGE = (text) => `age-encryption.org/v1\n-> X25519 ${text}\n`;
