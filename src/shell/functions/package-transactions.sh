@@ -115,9 +115,20 @@ rc_my_apt_transaction() {
 # Vendor packages add sources of their own, which can contradict a declared one and so break every later use of apt.
 rc_my_checked_apt_transaction() {
   rc_my_sources_before=$(rc_my_sources_digest)
+  rc_my_source_files=$(printf '%s\n' /etc/apt/sources.list.d/*)
   rc_my_apt_transaction "$@" || return 1
   [ "$rc_my_sources_before" != "$(rc_my_sources_digest)" ] && rc_my_sources_broken || return 0
+  rc_my_disable_new_sources
   rc_fail package-failed "a package changed apt's sources, and apt cannot read them any more: $rc_my_said"
+}
+
+# Removing a package may leave the sources that its scripts wrote, so a rollback alone would leave apt broken.
+rc_my_disable_new_sources() {
+  for rc_my_added in /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
+    if [ ! -f "$rc_my_added" ] || printf '%s\n' "$rc_my_source_files" | grep -qxF -- "$rc_my_added"; then continue; fi
+    mv -f -- "$rc_my_added" "$rc_my_added.disabled" || continue
+    rc_my_said="$rc_my_said; renamed to ${rc_my_added##*/}.disabled"
+  done
 }
 
 # Handles a package that no source offers. An earlier package of the transaction may add its source, so those are

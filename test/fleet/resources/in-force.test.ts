@@ -108,14 +108,16 @@ printf '#!/bin/sh\\n%s\\n' "${postinst}" >DEBIAN/postinst; chmod 755 DEBIAN/post
 dpkg-deb -b . /srv/${name}/p.deb; cd /srv/${name}
 { cat /tmp/${name}/DEBIAN/control; echo Filename: ./p.deb; echo Size: $(wc -c <p.deb); echo SHA256: $(sha256sum <p.deb | cut -c-64); } >Packages`);
 
-  it("a package whose own source contradicts the declared one is rolled back, and both files are named", async () => {
+  it("a package whose own source contradicts the declared one is rolled back, and its source is disabled", async () => {
     const own = "/etc/apt/sources.list.d/editor.list";
     await publish("editor", `echo 'deb [signed-by=/etc/editor.gpg] file:/srv/editor ./' >${own}`);
     await host.fails(
       [repository("editor"), { type: "package", name: "editor" }],
-      /rolled-back.*Conflicting values.*editor\.list \/etc\/apt\/sources\.list\.d\/editor\.sources/,
+      /rolled-back.*Conflicting values.*editor\.list \/etc\/apt\/sources\.list\.d\/editor\.sources.*editor\.list\.disabled/,
     );
-    await host.sh(`! dpkg-query -W -f '\${db:Status-Status}' editor | grep -x installed; rm ${own}; apt-get update`);
+    await host.sh(`! dpkg-query -W -f '\${db:Status-Status}' editor | grep -x installed`);
+    expect(await host.sh(`cat ${own}.disabled`)).toContain("signed-by");
+    await host.sh("apt-get update");
   });
 
   it("a package that rewrites the repository's file is named as the cause", async () => {
