@@ -3,8 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { type DeployedVersion, versionKey } from "../../plan/deployed/deployed-version.ts";
-import { indexResources, withoutRevokedAccess } from "../../plan/deployed/revoked-resources.ts";
-import { claimsOf } from "../../plan/drift/ownership.ts";
+import { claimsTakenFrom, indexResources, withoutRevokedAccess } from "../../plan/deployed/revoked-resources.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
@@ -137,13 +136,10 @@ function pinnedAssignments(node: Node, loaded: readonly LoadedVersion[], main: D
   const current = assignmentsOf(node, main);
   const resources = indexResources(current.flatMap((one) => one.resources));
   const others = current.filter(({ unit }) => !loaded.some(({ waiting }) => waiting === unit));
-  const takenClaims = new Set(
-    others.flatMap((one) =>
-      one.registeredAt === null && one.mode === "enforce" ? one.resources.flatMap(claimsOf) : [],
-    ),
-  );
+  const enforced = others.flatMap((one) => (one.registeredAt === null && one.mode === "enforce" ? one.resources : []));
   const pinned = loaded.map(({ assignment, source, version, waiting }) => {
     const formerPasswords = source.exposedSecrets.filter((value) => !main.exposedSecrets.includes(value));
+    const takenClaims = claimsTakenFrom(assignment, enforced);
     const declarations = { resources, takenClaims, formerPasswords };
     const kept = assignment.resources.map((one) => withoutRevokedAccess(one, declarations, version.isInstall));
     return { waiting, assignment: { ...assignment, resources: kept } };

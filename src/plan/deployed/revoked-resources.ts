@@ -4,6 +4,7 @@ import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import type { Assignment } from "../../units/contract.ts";
 import { claimsOf } from "../drift/ownership.ts";
 
 /** What main declares for a node, against which the resources of an earlier version are judged. */
@@ -45,6 +46,19 @@ export function withoutRevokedAccess(
   if ((type.grants?.(resource.spec) ?? []).every((grant) => granted.has(grant))) return resource;
   const spec = isInstall ? type.withGrants?.(resource.spec, granted) : undefined;
   return spec === undefined ? withheld : { ...resource, spec };
+}
+
+/**
+ * Returns the claims that an earlier version must leave to the `enforced` resources of other units. A role that installs
+ * a service takes nothing from its upgrades, although it declares the unit and the first version of the files.
+ */
+export function claimsTakenFrom(
+  { registeredAt }: Assignment,
+  enforced: readonly DeclaredResource[],
+): CurrentDeclarations["takenClaims"] {
+  if (registeredAt === null) return new Set(enforced.flatMap(claimsOf));
+  const maintained = enforced.filter(({ spec }) => !("create_only" in spec && spec.create_only === true));
+  return new Set(maintained.flatMap(claimsOf).filter((claim) => !claim.startsWith("unit:")));
 }
 
 /** Indexes resources by their ids and their claims, either of which shows that one replaces another. */

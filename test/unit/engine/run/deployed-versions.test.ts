@@ -336,10 +336,10 @@ it("a waiting agent is repaired, and installed on a new node, with the declarati
 
 describe("while an upgrade waits for approval", () => {
   const version = (staged, name) => installed(staged.desk.nodes.get(name), ["v1.4.2", "v1.5.0", "v1.5.1"]);
-  async function upgraded() {
+  async function upgraded(resources = []) {
     const staged = new Staged({}, { roles: ["web"], profiles: ["api"] });
     for (const node of staged.desk.nodes.values()) runs(node);
-    const role = staged.role(files("one"), { drain: { out: "take out", in: "put back" } });
+    const role = staged.role(files("one", resources), { drain: { out: "take out", in: "put back" } });
     await staged.release({ ...role, ...upgradeFiles({ generation: 1 }) }, "role:web", "parcel:v1.5.0");
     return staged;
   }
@@ -357,8 +357,12 @@ describe("while an upgrade waits for approval", () => {
     expect([version(staged, "p1"), (await staged.desk.audit()).exit]).toEqual(["v1.5.0", 0]);
   });
 
-  it("a rebuilt node gets the released upgrade before it returns to service", async () => {
-    const staged = await upgraded();
+  it.each([
+    ["nothing of it", []],
+    ["its service", [{ type: "systemd_unit", name: "api.service", state: "started" }]],
+    ["its first program", [file("/usr/local/bin/api", "api v1.4.2", { mode: "0755", create_only: "true" })]],
+  ])("a rebuilt node gets the released upgrade before it serves again, if a role declares %s", async (_what, own) => {
+    const staged = await upgraded(own);
     await staged.stage(NEWER);
     runs(staged.install("p1"));
     staged.desk.sent.length = 0;
