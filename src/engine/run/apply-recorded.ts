@@ -13,7 +13,6 @@ import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
-import { withSavedCopies } from "../visit/reported-copies.ts";
 import { Visits } from "../visit/visits.ts";
 import { type DeferredUnit, deferredUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
 import { type ReconcileResult, reconcile } from "./reconcile.ts";
@@ -168,16 +167,15 @@ function outcomeOf(name: string, { result, before, held, down, state }: ApplySum
   const waits = behind.map(({ unit, why }) => `${unit} waits: ${why}`);
   const own = result.outcomes.filter(({ node }) => node === name);
   const saved = own.flatMap((one) => one.saved ?? []);
-  const repaired = result.repairs.flatMap(({ node, message }) => (node === name ? message : []));
-  if (failed === undefined)
-    return withSavedCopies(
-      {
-        node: name,
-        outcome: waits.length > 0 ? "not-converged" : "converged",
-        message: [...repaired, ...waits].join("; "),
-      },
-      saved,
-    );
+  if (failed === undefined) {
+    // The message of a repair already describes its own copies.
+    const repairs = result.repairs.filter(({ node }) => node === name);
+    const described = new Set(repairs.flatMap((one) => one.saved ?? []));
+    const copies = describeCopies(saved.filter((copy) => !described.has(copy)));
+    const message = [...repairs.map((one) => one.message), ...waits, copies].filter(Boolean).join("; ");
+    const outcome = waits.length > 0 ? "not-converged" : "converged";
+    return { node: name, outcome, message, ...(saved.length === 0 ? {} : { saved }) };
+  }
   // The message of the failed unit already describes its own copies.
   const others = describeCopies(own.flatMap((one) => (one === failed ? [] : (one.saved ?? []))));
   const message = [`${failed.unit}: ${failed.message}`, ...waits, others].filter(Boolean).join("; ");

@@ -104,6 +104,13 @@ describe("while a change of a role waits for approval", () => {
     ]);
   });
 
+  it("apply names the copy of an edit once when it repairs the node", async () => {
+    const staged = await waiting();
+    staged.edit("p1", "/etc/b");
+    const { text } = await staged.desk.apply({ nodes: ["p1"] });
+    expect(flat(text).match(/before overwriting/g)).toHaveLength(1);
+  });
+
   it("the board suggests the approval before the repair of a node", async () => {
     const staged = await waiting({ drift: {} });
     staged.edit("p1", "/etc/b");
