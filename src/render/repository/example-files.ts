@@ -2,6 +2,7 @@
 const EXAMPLES = {
   "roster/fleet.yaml": `version: 2
 fleet: { id: 7c1f0a3b5d7e9f10, home: acme/fleet }
+counters: derived
 generation: 42
 observed_branch: observed
 defaults:

@@ -87,6 +87,11 @@ describe("--json output compatibility", () => {
   useRestoredFleet();
 
   test("every command keeps the exit code, fields and types that 0.2.0 printed", async () => {
+    // The recorded output has an error for n1's tmux server, which restarts in a loop. Between two attempts it briefly
+    // counts as drift instead, so it is held in the wait before its next start.
+    await fleet.nodes[0].exec(`mkdir /run/systemd/system/service.d
+printf '[Service]\\nRestartSec=1h\\n' >/run/systemd/system/service.d/wait.conf; systemctl daemon-reload
+timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q auto-restart; do sleep 0.1; done'`);
     const released = readFileSync(fixturePath(RELEASE, "json-fields.txt"), "utf8").trimEnd().split("\n");
     const current = new Set(await printedJsonFields(fleet));
     expect(released.filter((line) => !current.has(line))).toEqual([]);
