@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { resourceType } from "../../../src/resources/index.ts";
 import { type Shape, uses } from "./shapes.ts";
 
 /** Two shapes that share something. The first is declared first. */
@@ -10,6 +11,8 @@ export interface Meeting {
   readonly inside: string | null;
   /** Whether both restart one service. */
   readonly sharesService: boolean;
+  /** Set if both must be in one role. Otherwise the seed decides. */
+  readonly isOneRole?: true;
 }
 
 /** Returns every way in which two shapes can meet. Two types that can share nothing else share a service. */
@@ -40,7 +43,15 @@ function directMeetings(first: Shape, second: Shape): Meeting[] {
     [first.provides === "account" && uses(second, "ACCOUNT") && !isMovable, "runs as", null],
     [first.provides === "group" && uses(second, "GROUP"), "belongs to", null],
   ] as const;
-  return ways.flatMap(([fits, words, inside]) => (fits ? meeting(first, words, second, inside, false) : []));
+  const meetings = ways.flatMap(([fits, words, inside]) => (fits ? meeting(first, words, second, inside, false) : []));
+  // An edit of another role's file stops the next version, so these two also meet in one role, where it is applied.
+  const edits = resourceType(second.type).editsPath
+    ? meetings.filter(({ inside }) => inside === `/${first.contains}`)
+    : [];
+  return [
+    ...meetings,
+    ...edits.map((one): Meeting => ({ ...one, title: `${one.title}, in one role`, isOneRole: true })),
+  ];
 }
 
 function meeting(first: Shape, words: string, second: Shape, inside: string | null, sharesService: boolean): Meeting {

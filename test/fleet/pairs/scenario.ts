@@ -39,6 +39,7 @@ export class Scenario {
   }
 
   get #hasTwoRoles(): boolean {
+    if (this.meeting.isOneRole) return false;
     return this.chooses("two roles") || (this.meeting.sharesService && this.meeting.first.provides === "service");
   }
 
