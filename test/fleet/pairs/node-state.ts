@@ -6,7 +6,7 @@ export type NodeState = ReadonlyMap<string, string>;
 
 /** The databases and backup files of rollcall, apt, systemd, git and shadow, whose bytes a rollback need not restore. */
 const BOOKKEEPING =
-  /^\/(var|tmp|root|srv\/sources)(\/|$)|\/\.git\/|\/rollcall-undo-|^\/etc\/(\w+-|\.pwd\.lock|ld\.so\.cache)$/;
+  /^\/(var|tmp|root|srv\/sources)(\/|$)|\/\.git\/|\/rollcall-undo-|^\/etc\/(\w+-|sub[ug]id|\.pwd\.lock|ld\.so\.cache)$/;
 
 export async function nodeState(node: FleetNode, look: string): Promise<NodeState> {
   const describe = ({ type, mode, uid, gid, sha256, target }) =>
@@ -14,7 +14,8 @@ export async function nodeState(node: FleetNode, look: string): Promise<NodeStat
   const written = [...(await snapshot(node, BOOKKEEPING))].filter(
     ([, entry]) => entry.image === undefined || describe(entry.image) !== describe(entry),
   );
-  const { stdout } = await node.exec(`exec 2>/dev/null; ${look}`);
+  // useradd sorts the subordinate ids when it adds some, so only their set is compared.
+  const { stdout } = await node.exec(`exec 2>/dev/null; sort /etc/subuid /etc/subgid; ${look}`);
   return new Map([...written.map(([path, entry]) => [path, describe(entry)] as const), ["look", stdout]]);
 }
 
