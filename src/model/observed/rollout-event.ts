@@ -131,6 +131,17 @@ const BODIES = [
   z.strictObject({ event: z.literal("superseded"), by: storedMessage }),
   /** An operator ran `rollout start`, which clears all earlier signals and failures. */
   z.strictObject({ event: z.literal("start-requested"), reason: storedMessage.nullable() }),
+  /** Begins a round of a recurring parcel. Round 0 has no targets, and only marks when the schedule took effect. */
+  z.strictObject({
+    event: z.literal("round-started"),
+    number: count,
+    /** The time at which the round became due, which is part of its digest. */
+    due_at: storedTime,
+    /** The nodes that the parcel's selectors matched. */
+    nodes: z.array(name),
+  }),
+  /** An operator ran `rollout start` after this round, so the next run begins another one. */
+  z.strictObject({ event: z.literal("round-requested"), reason: storedMessage.nullable() }),
   /** The run ended before the rollout finished, and the next run continues it. */
   z.strictObject({ event: z.literal("run-ended"), reason: z.enum(["budget", "interrupted", "lock-lost"]) }),
   z.strictObject({

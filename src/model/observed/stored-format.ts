@@ -6,7 +6,7 @@ import { FORMAT_2 } from "./format-2.ts";
 export const RELEASED_FORMATS = [FORMAT_1, FORMAT_2] as const;
 
 /** The newest stored format that this build reads and writes, in git and on nodes. */
-export const NEWEST_FORMAT = 2;
+export const NEWEST_FORMAT = 3;
 
 /** The `v` field of a stored document. */
 export const formatVersion = z.int().min(1).max(NEWEST_FORMAT);

@@ -159,6 +159,8 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { e
       moveNode(draft, event);
       return;
     case "promoted":
+    case "round-started":
+    case "round-requested":
     case "completed":
     case "run-ended":
       return;

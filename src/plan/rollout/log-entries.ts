@@ -75,6 +75,12 @@ function describeEvent(event: RolloutEvent, left: "released" | "rolled back" | n
       return `superseded by ${event.by}`;
     case "start-requested":
       return `restarted${event.reason === null ? "" : `: ${event.reason}`}`;
+    case "round-started":
+      return event.number === 0
+        ? "the schedule took effect"
+        : `round ${event.number} began, due at ${event.due_at}: ${abbreviateList(event.nodes)}`;
+    case "round-requested":
+      return `another round requested${event.reason === null ? "" : `: ${event.reason}`}`;
     case "signal": {
       const nodes = event.nodes.length === 0 ? "" : ` ${abbreviateList(event.nodes)}`;
       return `${event.signal}${nodes}${event.reason === null ? "" : `: ${event.reason}`}`;

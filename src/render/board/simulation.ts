@@ -47,6 +47,10 @@ function line(event: RolloutEvent): string {
   switch (event.event) {
     case "created":
       return `waves: ${event.waves.map(formatNames).join(" → ")}`;
+    case "round-started":
+      return event.number === 0 ? "the schedule takes effect" : `round ${event.number} begins`;
+    case "round-requested":
+      return "another round is requested";
     case "promoted":
       return `promoted to ${event.stage}`;
     case "escape":

@@ -69,7 +69,7 @@ describe("readObservedState", () => {
 
   it.each<[string, string, string, string]>([
     ["no JSON", nodeStatePath("web-01"), "{", "it is not JSON"],
-    ["another version", nodeStatePath("web-01"), JSON.stringify({ ...STATE, v: 3 }), "it is of version 3"],
+    ["another version", nodeStatePath("web-01"), JSON.stringify({ ...STATE, v: 99 }), "it is of version 99"],
     ["a key more", nodeStatePath("web-01"), nodeStateText({ ...STATE, more: 1 } as typeof STATE), "more"],
     ["another node", nodeStatePath("web-02"), nodeStateText(STATE), "it belongs to web-01"],
     ["another folder", "nodes/zz/web-01/state.json", nodeStateText(STATE), "it belongs to web-01"],
@@ -113,7 +113,7 @@ describe("readObservedState", () => {
   it("distinguishes a file from a newer rollcall from a corrupt one", () => {
     const path = nodeStatePath("web-01");
     const newer = JSON.stringify({ ...STATE, v: 99, proofs: [] });
-    const message = "it is of version 99, this rollcall reads up to version 2";
+    const message = "it is of version 99, this rollcall reads up to version 3";
     expect(readObservedState(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
   });
 
@@ -130,7 +130,7 @@ describe("readObservedState", () => {
     const observedState = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text }));
     expect([...observedState.heartbeats.keys()]).toEqual(["web-01"]);
     expect(observedState.damaged.map(({ message }) => message.slice(0, 5))).toEqual(["../x ", "db-02"]);
-    const older = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text.replace('"v":1', '"v":3') }));
+    const older = readObservedState(NONE, observedFiles({ [HEARTBEATS_FILE]: text.replace('"v":1', '"v":99') }));
     expect([older.heartbeats.size, older.damaged.length]).toEqual([0, 1]);
   });
 

@@ -96,7 +96,7 @@ const REFUSED: readonly (readonly [code: string, hint: string, (world: World) =>
   ["not-descending", "", () => lineage({ descends: false })],
   ["shallow-clone", "", () => lineage({ shallow: true, descends: false })],
   ["record-damaged", "git log -p observed -- fleet.json", recorded(FLEET_STATE_FILE, "{")],
-  ["record-newer", "update rollcall", recorded(nodeStatePath("n1"), '{"v":3,"node":"n1"}')],
+  ["record-newer", "update rollcall", recorded(nodeStatePath("n1"), '{"v":99,"node":"n1"}')],
 ];
 
 describe.each([
