@@ -8,6 +8,7 @@ import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { ReportedFields } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
+import type { PathWrite } from "./path-write.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
 
 /** A resource's declaration from a role manifest, with defaults filled in. */
@@ -235,6 +236,11 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   secretRefs?(spec: R): readonly string[];
   /** Returns a query that reads the resource's file without transferring its secrets, or null if it has no secrets. */
   secretText?(resource: DeclaredResource<R>): SecretTextQuery | null;
+  /**
+   * Returns every path whose content or attributes the declaration decides, with what it puts there. Plans find changes
+   * of access through it. The list must have the same length and order before and after {@link bind}.
+   */
+  writes(resource: DeclaredResource<R>): readonly PathWrite[];
   /** Returns one line for each access right that the resource grants. Plans show changes to these in full. */
   grants?(spec: R): readonly string[];
   /** Returns the declaration with only those of its grants that are listed. */

@@ -162,7 +162,11 @@ function byUnit(
     const items = [...own, ...again, ...beside]
       .filter(({ resource }) => !isHealthCheck(resource.spec))
       .map((entry) =>
-        plannedItem(entry, { basis: "live", declaredBefore: true, facts, entries }, contents.get(keyOf(entry)) ?? null),
+        plannedItem(
+          entry,
+          { basis: "live", declaredBefore: true, facts, entries, exposedSecrets: work.exposedSecrets },
+          contents.get(keyOf(entry)) ?? null,
+        ),
       );
     const checks = work.roles
       .filter(({ name }) => name === role)

@@ -187,7 +187,7 @@ function itemsOf(
       const declaredBefore = claimsOf(entry.resource).some((claim) => known.claimed.has(claim));
       const content = contents.get(contentKey(entry.role.name, entry.resource.spec.id)) ?? null;
       return withExample(
-        plannedItem(entry, { basis, declaredBefore, facts, entries }, content),
+        plannedItem(entry, { basis, declaredBefore, facts, entries, exposedSecrets: work.exposedSecrets }, content),
         entry.resource,
         work.node,
       );

@@ -1,10 +1,20 @@
 import * as z from "zod";
 import { name } from "../scalar.ts";
 
-/**
- * The kinds of change to what rollcall trusts or connects to, most serious first. No resource diff would show these
- * changes.
- */
+/** The kinds of file that grant access. `system-trust` covers account files, certificate authorities and the linker. */
+const FILE_TRUST_CODES = [
+  "sudo",
+  "ssh-keys",
+  "sshd",
+  "pam",
+  "polkit",
+  "setuid",
+  "package-source",
+  "system-trust",
+] as const;
+export type FileTrustCode = (typeof FILE_TRUST_CODES)[number];
+
+/** The kinds of change to what rollcall or a node trusts, most serious first. */
 export const TRUST_CODES = [
   /** The host key that identifies a node changes. */
   "host-key",
@@ -24,6 +34,7 @@ export const TRUST_CODES = [
   "fleet-home",
   /** The SSH keys or groups of an account change, which affects access to nodes. */
   "account",
+  ...FILE_TRUST_CODES,
   /** The branch that stores observed state changes. */
   "observed-branch",
   /** A secret is written to a new location. */
@@ -46,10 +57,14 @@ export const trustChange = z.strictObject({
   nodes: z.array(name),
   /** The specific item that changes, such as a key type, a unit or a setting. */
   subject: z.string(),
-  /** The old value, or null if there was none. */
+  /** The old value, or null if there was none. For a file, it has the lines that go, and `to` has those that come. */
   from: z.string().nullable(),
   /** The new value, or null if it was removed. */
   to: z.string().nullable(),
+  /** For a file, the digests of all that is declared for it before and after, by which a merge recognizes the change. */
+  versions: z
+    .array(z.strictObject({ nodes: z.array(name), from: z.string().nullable(), to: z.string().nullable() }))
+    .optional(),
 });
 export type TrustChange = z.output<typeof trustChange>;
 

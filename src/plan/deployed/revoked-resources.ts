@@ -4,8 +4,11 @@ import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { scriptWrites } from "../../resources/script-writes.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { claimsOf } from "../drift/ownership.ts";
+import { setsIdBits } from "../trust/access-files.ts";
+import { trustCodeOf } from "../trust/trust-paths.ts";
 
 /** What main declares for a node, against which the resources of an earlier version are judged. */
 export interface CurrentDeclarations {
@@ -17,11 +20,10 @@ export interface CurrentDeclarations {
   readonly formerPasswords: readonly string[];
 }
 
-const ACCESS_PATH = /sudoers|doas\.(conf|d)|\/\.ssh\/|authorized_(keys|principals)|\/etc\/(passwd|shadow|group)\b/;
 const KEY_TEXT = /\b(ssh-(rsa|dss|ed25519)|ecdsa-sha2-\w+|sk-[\w-]+@openssh\.com) AAAA|-----BEGIN [A-Z ]*KEY/;
 
 /**
- * Marks a resource of an earlier version as withheld if restoring it would bring back a key, account, sudo rule or
+ * Marks a resource of an earlier version as withheld if restoring it would bring back a key, account, trust path or
  * secret value that main has removed or replaced. A new machine still gets an account with the rights that remain,
  * because its other resources may belong to that account.
  */
@@ -36,6 +38,7 @@ export function withoutRevokedAccess(
   const withheld = { ...resource, isWithheld: true } as const;
   if (claims.some((claim) => current.takenClaims.has(claim)) || hasFormerSecret(resource, successors, current))
     return withheld;
+  if (isSetuid(resource) && !successors.some(isSetuid)) return withheld;
   const type = resourceType(resource.spec.type);
   if (type.provides !== "account" && type.provides !== "group")
     return grantsAccess(resource) && !successors.some((other) => hasEveryLine(other, resource)) ? withheld : resource;
@@ -90,9 +93,20 @@ function hasFormerSecret(
 }
 
 function grantsAccess(resource: DeclaredResource): boolean {
-  if (resourceType(resource.spec.type).removal(resource.spec) === null && resource.content === null)
-    return ACCESS_PATH.test(scriptsOf(resource)) || KEY_TEXT.test(scriptsOf(resource));
-  return ACCESS_PATH.test(stableJson(resource.spec)) || KEY_TEXT.test(textOf(resource));
+  const type = resourceType(resource.spec.type);
+  const isRemoval = type.removal(resource.spec) === null && resource.content === null;
+  const writes = isRemoval ? [] : type.writes(resource);
+  const paths = [...writes, ...scriptWrites(scriptsOf(resource))].flatMap(({ path, effect }) =>
+    effect.kind === "link" ? [path, effect.target] : [path],
+  );
+  return (
+    paths.some((path) => trustCodeOf(path) !== null) ||
+    KEY_TEXT.test(isRemoval ? scriptsOf(resource) : textOf(resource))
+  );
+}
+
+function isSetuid(resource: DeclaredResource): boolean {
+  return resourceType(resource.spec.type).writes(resource).some(setsIdBits);
 }
 
 function scriptsOf({ spec }: DeclaredResource): string {

@@ -1,6 +1,7 @@
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
+import { findUnreviewedTrust } from "../trust/unreviewed-trust.ts";
 import { restartKindOf } from "./blast-radius.ts";
 import { isPurging } from "./planned-item.ts";
 import { type PlannedVisit, plannedVisits } from "./planned-visits.ts";
@@ -55,25 +56,19 @@ export function findEscalations(reviewed: PlanDocument, fresh: PlanDocument): re
   return [...trustEscalations(reviewed, fresh), ...found, ...itemEscalations(reviewed, fresh)];
 }
 
-/**
- * Returns unreviewed trust changes. Only new values are compared, because concurrent merges may have been reviewed
- * against different bases.
- */
 function trustEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalation[] {
-  const keyOf = ({ code, subject, to }: TrustChange, node: string) => JSON.stringify([code, subject, to, node]);
-  const keys = (change: TrustChange) =>
-    (change.nodes.length === 0 ? [""] : change.nodes).map((one) => keyOf(change, one));
-  const seen = new Set(reviewed.trust.flatMap(keys));
-  return fresh.trust.flatMap((change): Escalation[] => {
-    const nodes = change.nodes.filter((node) => !seen.has(keyOf(change, node)));
-    if (keys(change).every((key) => seen.has(key))) return [];
-    return [{ code: "trust", unit: "", nodes, subject: change.code, text: trustMovement(change) }];
-  });
+  return findUnreviewedTrust(reviewed.trust, fresh.trust).map((change) => ({
+    code: "trust",
+    unit: "",
+    nodes: change.nodes,
+    subject: change.code,
+    text: trustMovement(change),
+  }));
 }
 
 function trustMovement({ code, subject, from, to }: TrustChange): string {
   const what = [code, subject].filter((part) => part !== "").join(" ");
-  return `${what}: ${from ?? "none"} → ${to ?? "none"}`;
+  return `${what}: ${from ?? "none"} → ${to ?? "none"}`.replaceAll("\n", "; ");
 }
 
 function itemEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalation[] {

@@ -14,6 +14,7 @@ import { ownsFile } from "../../resources/paths/filled-directory.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { mayLockOut, serviceForConfigFile } from "../drift/lockout.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
+import { scriptsWithCronFiles } from "../trust/cron-commands.ts";
 
 /** The state of the node for which an item is planned. */
 export interface PlannedItemContext {
@@ -23,6 +24,8 @@ export interface PlannedItemContext {
   readonly entries: readonly DriftEntry[];
   /** Whether a version already applied to the node declared this resource. */
   readonly declaredBefore: boolean;
+  /** The passwords in plain variables, which no item shows. */
+  readonly exposedSecrets: readonly string[];
 }
 
 /** The actions that run a resource's commands or its validator. */
@@ -47,7 +50,7 @@ export function plannedItem(
     verb: finding.verb,
     params: shownParams(omitSecretRevealingFields(resource, finding.params)),
     ...detailField(resource, finding),
-    runs: RUNNING_VERBS.has(finding.verb) ? [...(resourceType(resource.spec.type).runs?.(resource.spec) ?? [])] : [],
+    runs: RUNNING_VERBS.has(finding.verb) ? scriptsWithCronFiles(resource, context.exposedSecrets) : [],
     severity: finding.severity,
     reasons: [...finding.reasons],
     basis,

@@ -6,6 +6,7 @@ import { compareText } from "../../kit/compare-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { accessFileChanges } from "./access-file-changes.ts";
 import { hostKeyFacts, type NodesByHost, nodesByHost } from "./host-keys.ts";
 import { signerFacts } from "./signers.ts";
 import {
@@ -50,7 +51,10 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
     if (to === null && (at.code === "secret" || (at.node !== null && !staying.has(at.node)))) return [];
     return [{ code: at.code, node: at.node, subject: at.subject, from, to }];
   });
-  return mergeAcrossNodes(changes);
+  const files = accessFileChanges(base?.state ?? null, head.state, renamed).toSorted((a, b) =>
+    compareText(a.subject, b.subject),
+  );
+  return [...mergeAcrossNodes(changes), ...files].sort((a, b) => weight(a) - weight(b));
 }
 
 type Changed = Omit<TrustChange, "nodes"> & { readonly node: string | null };
@@ -128,7 +132,7 @@ function mergeAcrossNodes(changes: readonly Changed[]): TrustChange[] {
       const { node: _node, ...change } = those[0] as Changed;
       return { key, change: { ...change, nodes: those.flatMap(({ node }) => node ?? []).sort() } };
     })
-    .sort((a, b) => weight(a.change) - weight(b.change) || compareText(a.key, b.key))
+    .sort((a, b) => compareText(a.key, b.key))
     .map(({ change }) => change);
 }
 

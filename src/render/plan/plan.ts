@@ -104,9 +104,10 @@ function findingLines(findings: readonly PlanFinding[], colour: (text: string) =
 
 /** Wraps a trust change across lines without ever truncating it. */
 function trustLines(change: TrustChange): string[] {
-  return wrapWords(formatTrustChange(change), PAGE_WIDTH - 4).map((line, index) =>
-    index === 0 ? `  ${line}` : `    ${line}`,
-  );
+  return formatTrustChange(change)
+    .split("\n")
+    .flatMap((line) => wrapWords(line, PAGE_WIDTH - 4))
+    .map((line, index) => (index === 0 ? `  ${line}` : `    ${line}`));
 }
 
 /** Renders the plan's decisions, merging those that are the same for several units. */

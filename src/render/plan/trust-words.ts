@@ -19,6 +19,14 @@ const LABELS: Readonly<Record<TrustCode, string>> = {
   "fleet-home": "Fleet home",
   "observed-branch": "Observed branch",
   account: "Account",
+  sudo: "Sudo rules",
+  "ssh-keys": "SSH keys",
+  sshd: "SSH settings",
+  pam: "PAM",
+  polkit: "Polkit rules",
+  setuid: "Setuid or setgid",
+  "package-source": "Package source",
+  "system-trust": "System trust",
   secret: "Secret",
   claim: "Claimed as applied",
   decline: "Declined",
@@ -32,10 +40,12 @@ function labelOf({ code, from }: TrustChange): string {
   return code === "address" && from === null ? "New node" : LABELS[code];
 }
 
-/** Formats a trust change in full on one line, such as `Login web-01: deploy → root`. */
+/** Formats a trust change in full, such as `Login web-01: deploy → root`. Several lines of a file get a line each. */
 export function formatTrustChange(change: TrustChange): string {
   const { subject, from, to } = change;
   const about = [formatNodeNames(change.nodes, ALL), subject].filter((part) => part !== "").join(" ");
+  const lines = changedLines(change);
+  if (lines !== null) return [`${labelOf(change)} ${about}:`, ...lines].map(escapeUnprintable).join("\n");
   return escapeUnprintable(
     `${labelOf(change)}${about === "" ? "" : ` ${about}`}: ${movement(from, to, (text) => text)}`,
   );
@@ -44,7 +54,20 @@ export function formatTrustChange(change: TrustChange): string {
 function trustLine(change: TrustChange): string {
   const { nodes, subject, from, to } = change;
   const about = [formatNodeNames(nodes, ALL), subject].filter((part) => part !== "").map(markdownCode);
-  return `- **${labelOf(change)}**${about.map((part) => ` ${part}`).join("")}: ${movement(from, to, markdownCode)}`;
+  const head = `- **${labelOf(change)}**${about.map((part) => ` ${part}`).join("")}:`;
+  const lines = changedLines(change);
+  if (lines === null) return `${head} ${movement(from, to, markdownCode)}`;
+  // A code block would scroll sideways, and so hide the end of a long rule.
+  const items = lines.map((line) => `  - ${line.startsWith("+") ? "adds" : "drops"} ${markdownCode(line.slice(2))}`);
+  return [head, ...items].join("\n");
+}
+
+/** Returns the lines of a file that go and come, or null if the change fits on one line. */
+function changedLines({ from, to, versions }: TrustChange): readonly string[] | null {
+  if (versions === undefined || !`${from}${to}`.includes("\n")) return null;
+  const marked = (sign: string, text: string | null): string[] =>
+    text?.split("\n").map((line) => `${sign} ${line}`) ?? [];
+  return [...marked("-", from), ...marked("+", to)];
 }
 
 /** Trust changes list every node, because an abbreviated name would not be reviewed. */
@@ -77,5 +100,5 @@ export function trustSection(trust: readonly TrustChange[]): {
   }
   const left = trust.length - lines.length;
   const rest = left === 0 ? [] : [`- … and **${plural(left, "more change")} that nobody can review here**`];
-  return { lines: ["", "**Trust**", ...lines, ...rest], left };
+  return { lines: ["", "**Trust**", ...lines.flatMap((line) => line.split("\n")), ...rest], left };
 }

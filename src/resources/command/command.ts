@@ -24,6 +24,7 @@ import { inlineSecretProblems } from "../key-problems.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import { scriptWrites } from "../script-writes.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { shellCommandSchema } from "../validate-key.ts";
@@ -108,6 +109,7 @@ export const command: ResourceType<CommandSpec> = {
   claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
   stands: (resource, facts) => hasRun(resource, facts) === true,
   removal: () => "stays",
+  writes: ({ spec }) => scriptWrites([spec.run, spec.undo ?? "", spec.cwd ?? "", spec.creates ?? ""].join("\n")),
   queries: (spec, secrets) => {
     const resource = { role: "", spec, content: null, ...(secrets === undefined ? {} : { secrets }) };
     const check = missingSecrets(resource).length === 0 ? checkOf(resource) : null;

@@ -7,6 +7,7 @@ import { assumeFile } from "../../simulation/assumptions.ts";
 import { commonKeys, environmentName, presenceSchema, withDefaultId } from "../common-keys.ts";
 import type { ResourceProblem, ResourceType } from "../contract.ts";
 import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
+import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
@@ -169,6 +170,7 @@ export const cron: ResourceType<CronSpec> = {
   shownContent: ({ spec }) => fileOf(spec).content,
   runs: ({ run, user, state }) =>
     run === undefined || state === "absent" ? [] : [{ step: "apply", text: run, as: user }],
+  writes: ({ spec }) => [generatedFileWrite(fileOf(spec))],
   queries: (spec) =>
     mergeQueries([pathQueries(fileOf(spec).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
   observe: ({ spec }, facts) => observePath(fileOf(spec).path, facts),

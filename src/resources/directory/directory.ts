@@ -17,6 +17,7 @@ import type {
 } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
+import { pathWrite } from "../path-write.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { attributeFinding, missingParentFinding, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
@@ -109,6 +110,14 @@ export const directory: ResourceType<DirectorySpec> = {
   expand,
   describe,
   readsEarlier: ({ purge }) => purge === true,
+  writes: ({ spec }) => [
+    pathWrite(spec, {
+      kind: "directory",
+      purges: spec.purge === true,
+      recurses: spec.recurse === true,
+      fileMode: spec.file_mode,
+    }),
+  ],
   queries: (spec) => ({
     ...NO_QUERIES,
     probes: spec.state === "absent" ? [] : contentQueries(spec),

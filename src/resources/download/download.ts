@@ -10,6 +10,7 @@ import { commonKeys, presenceSchema, publicUrl, relativePaths, withDefaultId } f
 import type { CompareContext, ResourceFinding, ResourceType } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
+import { pathWrite } from "../path-write.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import { isDeclaredPresent } from "../paths/declared-path.ts";
 import {
@@ -138,6 +139,7 @@ export const download: ResourceType<DownloadSpec> = {
   claims: (spec) => [spec.unpack ? `unpacked:${spec.path} ${spec.id}` : `path:${spec.path}`],
   stands: ({ spec }, facts) => (spec.unpack ? answers(spec, facts).length > 0 : pathExistsOnNode(spec.path, facts)),
   removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
+  writes: ({ spec }) => [pathWrite(spec, { kind: "fetched", source: describeSource(spec), isTree: spec.unpack })],
   queries: (spec) => ({
     ...pathQueries(spec.path, { hash: true }),
     probes: spec.unpack ? [query(spec)] : [],
@@ -158,6 +160,14 @@ export const download: ResourceType<DownloadSpec> = {
     else if (isLeaving) putFileWithUnknownContent(node, spec.path);
   },
 };
+
+function describeSource({ url, sha256: checksum, strip_components: stripped, exclude }: DownloadSpec): string {
+  return [
+    `${url} sha256:${checksum}`,
+    ...(stripped ? [`strip_components ${stripped}`] : []),
+    ...(exclude === undefined ? [] : [`without ${exclude.join(" ")}`]),
+  ].join(", ");
+}
 
 function fileOf({ path, mode: bits = "0644", owner = "root", group = "root" }: DownloadSpec): OwnedPath {
   return { path, mode: bits, owner, group };

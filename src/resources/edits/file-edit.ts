@@ -193,6 +193,7 @@ type Hooks =
   | "shownPath"
   | "shownContent"
   | "editsPath"
+  | "writes"
   | "editedLines"
   | "readsEarlier";
 
@@ -208,6 +209,12 @@ export function fileEditor<R extends EditSpec>(
   return {
     query: "lstat and the content of each file, up to 256 KiB",
     editsPath: true,
+    writes: (resource) => [
+      {
+        path: resource.spec.path,
+        effect: { kind: "lines", lines: insertedLines(edit(resource, [])), notes: describePlacement(resource.spec) },
+      },
+    ],
     editedLines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.spec) }),
     secretText: (resource) => secretText(resource, edit(resource, [])),
     readsEarlier: () => true,
@@ -235,6 +242,18 @@ export function fileEditor<R extends EditSpec>(
     actions: (resource, finding, facts) =>
       singleAction(finding.verb, editOperations(resource, editOf(resource, facts), finding, facts)),
   };
+}
+
+/** Says which existing lines an edit replaces or removes, and where new ones go. */
+function describePlacement(spec: EditSpec & Partial<Record<"line" | "match" | "name", string | undefined>>): string[] {
+  const { state, line, match, name, after, before, occurrence } = spec;
+  const verb = state === "absent" ? "removes" : "replaces";
+  return [
+    ...(state === "absent" && line !== undefined ? [`removes the line ${line}`] : []),
+    ...(state === "absent" && name !== undefined ? [`removes the block ${name}`] : []),
+    ...(match === undefined ? [] : [`${verb} what matches ${match}`]),
+    ...Object.entries({ after, before, occurrence }).flatMap(([key, value]) => (value ? `${key}: ${value}` : [])),
+  ];
 }
 
 function insertedLines(edit: LineEdit): readonly string[] {

@@ -8,6 +8,7 @@ import { textContent } from "../../model/text-content.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { DeclaredResource, ResourceBinding, ResourceType } from "../contract.ts";
+import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import { ownerKeys, type PathSpec, pathOwnerHooks } from "../paths/path-owner.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
@@ -55,6 +56,7 @@ export const env: ResourceType<EnvSpec> = {
     Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
   bind,
   secretText,
+  writes: ({ spec }) => [pathWrite(spec, { kind: "content", content: textContent(declaredText(spec)) })],
   queries: (spec) => ({
     ...NO_QUERIES,
     paths: [
@@ -116,4 +118,11 @@ function bind(resource: DeclaredResource<EnvSpec>, { secrets }: ResourceBinding)
   // Validation has checked the declared values, so only a secret's value can be invalid here.
   if (formatted.kind === "problems") return { ...resource, secrets };
   return { ...resource, secrets, content: textContent(formatted.text) };
+}
+
+/** Returns the variables as a plan shows them, with each secret by its reference. */
+function declaredText({ vars }: EnvSpec): string {
+  return Object.entries(vars)
+    .map(([name, value]) => `${name}=${typeof value === "string" ? value : `<secret ${value.secret_ref}>`}\n`)
+    .join("");
 }

@@ -39,6 +39,7 @@ export const factsType: ResourceType<FactsSpec> = {
   // This type is generated from the facts that templates read, and cannot be declared in a manifest.
   schema: z.custom<FactsSpec>(() => false),
   problems: () => [],
+  writes: () => [],
   claims: () => [],
   stands: () => true,
   removal: () => null,

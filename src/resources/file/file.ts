@@ -17,6 +17,7 @@ import type {
   ResourceProblem,
   ResourceType,
 } from "../contract.ts";
+import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import type { OptionalFileAttributes, OwnedPath } from "../paths/path-comparison.ts";
 import {
@@ -114,6 +115,9 @@ export const file: ResourceType<FileSpec> = {
     if (isAttributesOnly(spec)) assumeFile(node, spec.path, "");
   },
   bind,
+  writes: ({ spec, content }) => [
+    pathWrite(spec, content === null ? { kind: "attributes" } : { kind: "content", content }),
+  ],
   queries: (spec) => ({
     ...NO_QUERIES,
     paths: [

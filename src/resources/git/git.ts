@@ -14,6 +14,7 @@ import { commonKeys, hasNoPassword, presenceSchema, withDefaultId } from "../com
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
+import { pathWrite } from "../path-write.ts";
 import asOwner from "../paths/as-owner.sh";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { TreeChanges } from "../paths/filled-directory.ts";
@@ -198,6 +199,7 @@ export const git: ResourceType<GitSpec> = {
   claims: ({ path }) => [`checkout:${path}`],
   stands: ({ spec }, facts) => checkoutOf(spec, facts).commit !== undefined,
   removal: pathOwnerHooks.removal,
+  writes: ({ spec }) => [pathWrite(spec, { kind: "fetched", source: `${spec.repo} at ${spec.commit}`, isTree: true })],
   queries: (spec) => ({ ...pathQueries(spec.path), probes: [query(spec)] }),
   observe: ({ spec }, facts) => {
     const { commit } = checkoutOf(spec, facts);

@@ -19,6 +19,7 @@ export const health: ResourceType<HealthSpec> = {
   schema: z.custom<HealthSpec>(() => false),
   problems: () => [],
   runs: (spec) => [{ step: "health", text: healthCommand(spec), as: "root" }],
+  writes: () => [],
   claims: () => [],
   stands: () => true,
   removal: () => "stays",

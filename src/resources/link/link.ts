@@ -12,6 +12,7 @@ import { commonKeys, presenceSchema, singleLineSchema, withDefaultId } from "../
 import type { CompareContext, ResourceFinding, ResourceType } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
+import { pathWrite } from "../path-write.ts";
 import { missingParentFinding, nonRegularFileFinding } from "../paths/path-comparison.ts";
 import {
   EXISTS_REASON,
@@ -85,6 +86,7 @@ export const link: ResourceType<LinkSpec> = {
   ...pathOwnerHooks,
   needs: ({ path, target = "" }) => ({ paths: [linkTarget(path, target)] }),
   agrees: (one, other) => haveSameValuesExcept(one, other, "force"),
+  writes: ({ spec }) => [pathWrite(spec, { kind: "link", target: spec.target ?? "" })],
   queries: ({ path }) => pathQueries(path),
   observe: ({ spec }, facts) => observePath(spec.path, facts),
   compare: ({ spec }, facts, context) => rejectUnsafePath(spec.path, facts, context, compare(spec, facts, context)),

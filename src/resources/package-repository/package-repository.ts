@@ -13,6 +13,7 @@ import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem
 import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { exclusiveKeyProblems, requiredWhenPresent } from "../key-problems.ts";
+import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
@@ -199,6 +200,12 @@ export const packageRepository: ResourceType<RepositorySpec> = {
   claims: (spec) => [`repository:${spec.name}`, `path:${definitionPath(spec)}`],
   stands: ({ spec }, facts) => pathExistsOnNode(definitionPath(spec), facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  writes: (resource) =>
+    filesOf(resource).map((file) =>
+      file.content === null && file.path !== definitionPath(resource.spec)
+        ? { path: file.path, effect: { kind: "absent", isCleanup: true } }
+        : generatedFileWrite(file),
+    ),
   queries: (spec) => mergeQueries(Object.values(pathsOf(spec)).map((path) => pathQueries(path, { hash: true }))),
   observe: ({ spec }, facts) => observePath(definitionPath(spec), facts) ?? observePath(pathsOf(spec).apt, facts),
   compare: (resource, facts, context) => refuseDnf5(compare(resource, facts, context), facts),

@@ -91,6 +91,7 @@ export const packageType: ResourceType<PackageSpec> = {
   hasSideEffects: true,
   schema,
   problems,
+  writes: () => [],
   claims: (spec) => [`package:${spec.name}`],
   agrees: (one, other) =>
     [one.version, other.version].includes("present")

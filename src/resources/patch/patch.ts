@@ -35,6 +35,7 @@ export const patch: ResourceType<PatchSpec> = {
   },
   schema: z.custom<PatchSpec>(() => false),
   problems: () => [],
+  writes: () => [],
   claims: () => [],
   stands: () => true,
   removal: () => null,

@@ -9,6 +9,7 @@ import type {
   ResourceType,
   ReviewableScript,
 } from "../contract.ts";
+import { scriptWrites } from "../script-writes.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
 import type { ProcedureSpec } from "./procedure-spec.ts";
@@ -30,6 +31,7 @@ export const procedure: ResourceType<ProcedureSpec> = {
   // rollcall never removes what a parcel created. Only the parcel's own rollback does that.
   stands: () => true,
   removal: () => null,
+  writes: ({ spec }) => scriptWrites([spec.apply, spec.rollback ?? "", ...spec.backup].join("\n"), spec.payload?.files),
   queries: (spec) => {
     if (spec.verify === null) return NO_QUERIES;
     const verification = verificationOf(spec.verify);

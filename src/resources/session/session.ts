@@ -55,6 +55,7 @@ export const session: ResourceType<SessionSpec> = {
   problems: () => [],
   runs: ({ command, user }) => (command === "" ? [] : [{ step: "apply", text: command, as: user }]),
   needs: ({ state, user }) => (state === "started" ? { accounts: [user] } : {}),
+  writes: () => [],
   claims: ({ name }) => [`session:${name}`],
   stands: () => false,
   removal: ({ name, state }) =>

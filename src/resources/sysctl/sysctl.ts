@@ -11,6 +11,7 @@ import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType } 
 import { driftFinding } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { warningFinding } from "../not-in-force.ts";
+import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import {
@@ -152,6 +153,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
   mayLockOut: ({ name }) => name.startsWith("net."),
   stands: ({ spec }, facts) => isStored(spec, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  writes: ({ spec }) => filesOf(spec).map(generatedFileWrite),
   queries: (spec) => ({
     ...mergeQueries(filesOf(spec).map(({ path }) => pathQueries(path, { hash: true }))),
     texts: [SYSCTL_CONF],

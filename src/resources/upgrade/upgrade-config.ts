@@ -19,6 +19,7 @@ export const upgradeConfig: ResourceType<UpgradeConfigSpec> = {
   claims: ({ path }) => [`path:${path}`],
   stands: () => true,
   removal: () => null,
+  writes: ({ spec: { path }, content }) => (content === null ? [] : [{ path, effect: { kind: "content", content } }]),
   queries: ({ path }) => ({ ...NO_QUERIES, paths: [{ path, hash: true, entries: false }] }),
   observe: ({ spec }, facts) => {
     const found = facts.paths.get(spec.path)?.found ?? null;

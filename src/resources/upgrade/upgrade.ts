@@ -2,6 +2,7 @@ import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { replayService } from "../../simulation/from-report.ts";
 import type { Action, ResourceFinding, ResourceType } from "../contract.ts";
+import type { PathWrite } from "../path-write.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { MINUTE, UPGRADE_ACTIONS, type UpgradePhase } from "./actions.ts";
 import { healthQueries, isServiceUnhealthy } from "./current-health.ts";
@@ -29,6 +30,14 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   claims: (spec) => runtimeOf(spec.runtime).claims(spec),
   stands: () => true,
   removal: () => null,
+  writes: ({ spec }) => {
+    const source = spec.artifacts.map(({ url, sha256 }) => `${url} sha256:${sha256}`).join(" or ");
+    const program: PathWrite = { path: spec.program, effect: { kind: "fetched", source, isTree: false } };
+    const configs = spec.configs.map(
+      ({ path, content }): PathWrite => ({ path, effect: { kind: "content", content } }),
+    );
+    return runtimeOf(spec.runtime).claims(spec).includes(`path:${spec.program}`) ? [program, ...configs] : configs;
+  },
   queries: (spec) => {
     const own = runtimeOf(spec.runtime).queries(spec);
     return { ...own, checks: [...own.checks, ...healthQueries(spec)] };

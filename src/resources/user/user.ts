@@ -123,6 +123,11 @@ export const user: ResourceType<UserSpec> = {
     ],
     groups: spec.groups ?? [],
   }),
+  writes: ({ spec }) => {
+    const canLogIn = spec.shell === undefined ? spec.system !== true : !/\/(nologin|false)$/.test(spec.shell);
+    // The account's own keys are listed by `grants`.
+    return canLogIn ? [{ path: defaultHome(spec), effect: { kind: "home", account: spec.name } }] : [];
+  },
   claims: (spec) => [
     `user:${spec.name}`,
     ...(spec.authorized_keys === undefined ? [] : [`path:${defaultKeyFile(spec)}`]),

@@ -269,6 +269,17 @@ describe("access that main has revoked", () => {
     expect([staged.text("p1", "/etc/sudoers.d/ops"), staged.text("p1", "/etc/b")]).toEqual(["by hand", "b"]);
   });
 
+  it.each(["/etc/pam.d", "/etc/polkit-1", "/etc/ssh"])("is not restored by a repair of a file in %s", async (path) => {
+    const staged = new Staged();
+    const declared = (text) => staged.role([{ type: "directory", path }, file(`${path}/a`, text), file("/etc/b", "b")]);
+    await staged.release(declared("old\n"));
+    await staged.stage(declared("new\n"));
+    for (const edited of [`${path}/a`, "/etc/b"]) staged.edit("p1", edited);
+    await staged.desk.audit();
+    await staged.desk.reconcile();
+    expect([staged.text("p1", `${path}/a`), staged.text("p1", "/etc/b")]).toEqual(["by hand", "b"]);
+  });
+
   it("is not given to a rebuilt node, which gets only the keys that both versions have", async () => {
     const staged = await revoked();
     const node = staged.install("p1");
