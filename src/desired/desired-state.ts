@@ -173,6 +173,8 @@ export interface RoleRollout extends Partial<Fleet["rollout"]> {
   readonly after?: readonly string[];
   /** How many of the role's nodes in one stage may be changing, drained or unhealthy at once. */
   readonly maxUnavailable?: number;
+  /** Starts all nodes of a stage at once while none of them has the role. */
+  readonly firstInstall?: "together";
 }
 
 /** A place where a template treats a variable as text, although it is written like a number, a boolean or none. */

@@ -127,7 +127,7 @@ function factsGuard({ name, rendering }: Role): readonly DeclaredResource[] {
 }
 
 function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit {
-  const { after, canary = null, concurrent = false, parallel, hours, failureThreshold } = role.rollout;
+  const { after, firstInstall, canary = null, concurrent = false, parallel, hours, failureThreshold } = role.rollout;
   return {
     id: unitId("role", role.name),
     kind: "role",
@@ -141,6 +141,7 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
     strategy: role.risk === "safe" ? "safe" : "waves",
     policy: {
       ...(after && { after }),
+      ...(firstInstall && { firstInstall }),
       canary,
       concurrent,
       failureThreshold: failureThreshold ?? rollout.failureThreshold,

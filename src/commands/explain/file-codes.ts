@@ -4,6 +4,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "empty-group": "No node is a member of a group. A node must fit every selector of match:, or be listed under nodes:.",
   "group-conflict": "Two groups of a node set a variable or fact differently. Give one a higher priority:.",
   "unknown-group": "No node is in a group of that name. Groups are the files of roster/groups/.",
+  "unsafe-first-install":
+    "A role with first_install: together may reboot or lock out SSH. Move that part to a role that it requires.",
   "invalid-stage": "A stage has no node, no match, or the name of another. Correct stages: in roster/fleet.yaml.",
   "stage-not-ready": "An earlier stage is not applied, or its soak has not ended. Wait, or promote with --reason.",
   "jinja-not-enabled": "A role contains Jinja, which is shipped as text. Add syntax: jinja to have it rendered.",

@@ -9,6 +9,7 @@ import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
 import { checkAliases } from "./aliases.ts";
 import { checkCanaries } from "./canaries.ts";
 import { checkResourceConflicts } from "./conflicts.ts";
+import { checkFirstInstall } from "./first-install.ts";
 import { validateHealthChecks } from "./health-checks.ts";
 import { checkJumpHosts } from "./jumps.ts";
 import { checkKnownHostsSyntax } from "./known-hosts.ts";
@@ -75,6 +76,7 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
   checkPurgedDirectories,
   validateReadOnlyChecks,
   checkNetworkReload,
+  checkFirstInstall,
 ];
 
 export function checkRules(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {

@@ -78,6 +78,12 @@ export const roleRolloutSchema = z
       .describe(
         "How many of its nodes in one stage may be changing, drained or unhealthy at once, whichever role or parcel changes them.",
       ),
+    first_install: z
+      .enum(["waves", "together"])
+      .optional()
+      .describe(
+        "together: all nodes of a stage start at once while none of them has the role, as a new [cluster](clusters.md) needs. Later changes go in waves.",
+      ),
     canary: name.optional().describe("The node that goes first. By default rollcall chooses one."),
     concurrent: boolean
       .optional()
@@ -93,6 +99,7 @@ export const roleRolloutSchema = z
       ...(keys.health_timeout !== undefined && { healthTimeoutMs: keys.health_timeout }),
       ...(keys.after !== undefined && { after: keys.after }),
       ...(keys.max_unavailable !== undefined && { maxUnavailable: keys.max_unavailable }),
+      ...(keys.first_install === "together" && { firstInstall: keys.first_install }),
       ...(keys.canary !== undefined && { canary: keys.canary }),
       ...(keys.concurrent !== undefined && { concurrent: keys.concurrent }),
       ...(keys.on_failure !== undefined && { onFailure: keys.on_failure }),

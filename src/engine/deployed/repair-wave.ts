@@ -1,9 +1,10 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { type DeployedVersion, describeVersion, versionKey } from "../../plan/deployed/deployed-version.ts";
-import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { Availability } from "../../plan/stages/availability.ts";
+import { startTogether } from "../../plan/stages/first-install.ts";
 import { splitWavesByAvailability } from "../../plan/stages/within-budget.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -18,7 +19,7 @@ import { withDeployedSecrets } from "./deployed-secrets.ts";
  * of that version's rollout. Returns the nodes that need no further attempt in this run.
  */
 export async function runRepairWave(
-  { unit: waiting, repairs }: UnitPlan,
+  { unit: waiting, repairs, firstInstalls = [] }: UnitPlan,
   plans: readonly UnitPlan[],
   commits: EarlierCommits,
   context: RolloutRun,
@@ -33,7 +34,7 @@ export async function runRepairWave(
   if (own === undefined || unreadable.length > 0) return unreadable.map(({ node }) => node);
 
   const { unit, version, source } = own;
-  const plan = repairPlan(unit, names, context);
+  const plan = repairPlan(unit, names, firstInstalls, context);
   if (plan === null) return [...names];
   const { run } = context;
   const state = { ...fleet.state, fleet: { ...fleet.state.fleet, generation: source.fleet.generation } };
@@ -61,25 +62,30 @@ export async function runRepairWave(
 }
 
 /** Plans the repair within the limits of `max_unavailable`, or returns null if no node may be changed now. */
-function repairPlan(unit: Unit, names: ReadonlySet<string>, { state, recorder }: RolloutRun): StartingPlan | null {
+function repairPlan(
+  unit: Unit,
+  names: ReadonlySet<string>,
+  firstInstalls: readonly (readonly string[])[],
+  { state, recorder }: RolloutRun,
+): StartingPlan | null {
   const { observedState } = recorder;
   const targets = unit.targets.filter(({ node }) => names.has(node));
   const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? []);
   const { reasons } = strategy("safe").waves({ policy: unit.policy, candidates: [], others: [], proved: [] });
-  const next = splitWavesByAvailability(
-    {
-      kind: "start",
-      round: (rollout?.round ?? 0) + 1,
-      strategy: "safe",
-      waves: [targets.map(({ node }) => node)],
-      reasons: { ...reasons, canary: "none needed, this version was released to these nodes" },
-      targets: targets.map(({ node, action, digest }) => ({ node, action, digest })),
-      leftOut: [],
-      because: "heal",
-    },
-    unit,
-    new Availability(state, observedState),
-  );
+  const planned: NextUnitAction = {
+    kind: "start",
+    round: (rollout?.round ?? 0) + 1,
+    strategy: "safe",
+    waves: [targets.map(({ node }) => node)],
+    reasons: { ...reasons, canary: "none needed, this version was released to these nodes" },
+    targets: targets.map(({ node, action, digest }) => ({ node, action, digest })),
+    leftOut: [],
+    because: "heal",
+  };
+  const availability = new Availability(state, observedState);
+  const next =
+    startTogether(planned, firstInstalls, { unit, availability }) ??
+    splitWavesByAvailability(planned, unit, availability);
   return next.kind === "start" ? { unit, next, rollout, proved: targets, asked: null } : null;
 }
 

@@ -1,5 +1,5 @@
 import { compareNode, type DriftEntry, type NodeComparison, type PendingChanges } from "../../plan/drift/drift.ts";
-import { claimsOf } from "../../plan/drift/ownership.ts";
+import { claimsOf } from "../../resources/claims.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";

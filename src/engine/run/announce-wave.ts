@@ -10,7 +10,7 @@ import type { RolloutRun } from "./rollout-run.ts";
 /** The part of a unit's plan that is needed to run its next wave. */
 export interface WavePlan extends Pick<UnitPlan, "unit" | "proved"> {
   readonly rollout: Pick<Rollout, "acceptsAlreadyTrue" | "forced"> | null;
-  readonly next: Pick<ReadyUnitPlan["next"], "strategy" | "waves" | "targets">;
+  readonly next: Pick<ReadyUnitPlan["next"], "strategy" | "waves" | "targets" | "together">;
   /**
    * The number of processes that share the wave. The others are assumed to fail at the same rate. Absent for a single
    * process.

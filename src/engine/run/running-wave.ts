@@ -6,7 +6,7 @@ import { rolloutId } from "../../model/unit.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { stopsWholeRollout } from "../../plan/fleet/next-round.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
-import { waveConcurrency } from "../../plan/fleet/wave-concurrency.ts";
+import { ALL_AT_ONCE, waveConcurrency } from "../../plan/fleet/wave-concurrency.ts";
 import { countSignals, isOnHold } from "../../plan/rollout/holder.ts";
 import { Availability } from "../../plan/stages/availability.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
@@ -68,11 +68,12 @@ export class RunningWave {
     const begun = new Set<string>();
     if (await this.record("starts")) {
       this.applySignals();
+      const { run, visits } = this.#context;
       await inParallelByGroup(
         reachable,
-        waveConcurrency([this.unit], this.#context.run.parallel, (node) =>
-          this.#context.visits.interrupts([this.unit], node),
-        ),
+        this.#plan.next.together
+          ? ALL_AT_ONCE
+          : waveConcurrency([this.unit], run.parallel, (node) => visits.interrupts([this.unit], node)),
         async (target) => {
           if (this.isHeld || !(await this.#context.stopCheck.mayContinue())) return;
           begun.add(target.node);
@@ -102,6 +103,7 @@ export class RunningWave {
     const checks = await visits.checkForUnit(this.unit, this.#announced.nodes, run);
     const nodeChecks = new Map(checks.map((check) => [check.node, check]));
     const reachable = this.#targets().filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)));
+    if (this.#plan.next.together && reachable.length < checks.length) return [];
     const names = reachable.map(({ node }) => node);
     await visits.uploadPayloads(this.unit, names, run);
     const changing = reachable.filter((target) => visits.hasSteps(this.unit, target));
@@ -153,7 +155,8 @@ export class RunningWave {
       const visited = { unit, target, node, machineId: machineOn(target), at: run.clock.now(), run };
       const before = recorder.markerOn(target.node, unit.id);
       this.#earlierMarkers.set(target.node, before);
-      const marker = begunMarker(before, visited);
+      // What was verified on a replaced machine must not make an interrupted first install look like a later change.
+      const marker = begunMarker(before && this.#plan.next.together ? { ...before, proved: null } : before, visited);
       const drained = [
         ...new Set([
           ...(marker.drained ?? []),

@@ -47,7 +47,8 @@ export function shouldShardWave(
   state: DesiredState,
 ): boolean {
   if (asked !== null || (unit.mustFailFirst && proved.length === 0)) return false;
-  if ((next.waves[0]?.length ?? 0) <= size) return false;
+  // Jobs start at different times, so they cannot start nodes together.
+  if ((next.waves[0]?.length ?? 0) <= size || next.together) return false;
   // Drains are run and recorded by the job that holds the lock.
   if ([...state.roles.values()].some((role) => role.drain !== undefined && mayInterrupt(unit, role, state)))
     return false;

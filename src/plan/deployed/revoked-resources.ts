@@ -1,12 +1,12 @@
 import { addToGroup } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
+import { claimsOf } from "../../resources/claims.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { scriptWrites } from "../../resources/script-writes.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { claimsOf } from "../drift/ownership.ts";
 import { setsIdBits } from "../trust/access-files.ts";
 import { trustCodeOf } from "../trust/trust-paths.ts";
 

@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
-import { mayLockOut } from "../drift/lockout.ts";
+import { mayLockOut } from "../../resources/may-lock-out.ts";
 import { describeRecordedDrift, detailField, irreversibleField, itemKind } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";

@@ -9,10 +9,11 @@ import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { omitSecretRevealingFields } from "../../resources/marked-secrets.ts";
+import { mayLockOut } from "../../resources/may-lock-out.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { ownsFile } from "../../resources/paths/filled-directory.ts";
 import type { DriftEntry } from "../drift/drift.ts";
-import { mayLockOut, serviceForConfigFile } from "../drift/lockout.ts";
+import { serviceForConfigFile } from "../drift/lockout.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
 import { scriptsWithCronFiles } from "../trust/cron-commands.ts";
 

@@ -1,7 +1,7 @@
 import { directoryOf } from "../../kit/paths.ts";
-import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
-import { resourceProvides, resourceType } from "../../resources/index.ts";
-import { canonicalPath } from "../../resources/paths/canonical-path.ts";
+import { claimsOf, normalizeClaim } from "../../resources/claims.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceProvides } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 
@@ -39,29 +39,10 @@ export function declaredClaims(roles: readonly ApplicableUnit[]): DeclaredClaims
   };
 }
 
-/** Returns a resource's normalized claims, which are equal for two resources that manage the same thing. */
-export function claimsOf({ spec }: DeclaredResource): readonly string[] {
-  const claims = known.get(spec) ?? resourceType(spec.type).claims(spec).map(normalizeClaim);
-  known.set(spec, claims);
-  return claims;
-}
-
-const known = new WeakMap<ResourceSpec, readonly string[]>();
-
 function holdsSome(directory: string, claims: ReadonlySet<string>): boolean {
   return [...claims].some((claim) => claim.startsWith(`${directory}/`));
 }
 
 function unitFileOf({ spec }: DeclaredResource): readonly string[] {
   return "unit_file" in spec && typeof spec.unit_file === "string" ? [normalizeClaim(`path:${spec.unit_file}`)] : [];
-}
-
-/**
- * Normalizes a claim across Debian's directory aliases, `creates` paths and package architectures. It errs toward
- * treating two things as one, because a mismatch would remove a declared resource.
- */
-function normalizeClaim(claim: string): string {
-  return claim
-    .replace(/^(?:path|created):(.*)/s, (_claim, path: string) => `path:${canonicalPath(path)}`)
-    .replace(/^(package:[^:]+):.*$/, "$1");
 }

@@ -1,13 +1,13 @@
 import type { DriftAction } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OnRelease, OwnedResource } from "../../model/node/owned-resource.ts";
+import { claimsOf } from "../../resources/claims.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { driftItem } from "./drift-item.ts";
-import { claimsOf } from "./ownership.ts";
 import { isDeclaredUnderOtherName, type OwnedEntry } from "./released.ts";
 import { lazyResourceNeeds, refuseRemovalIfInUse } from "./resource-needs.ts";
 

@@ -67,6 +67,7 @@ export function sharedVisitKey(
   const [wave = []] = next.waves;
   const joins =
     unit.repeats &&
+    next.together !== true &&
     unit.reboot === "never" &&
     ![...unit.requires, ...(unit.policy.after ?? [])].some((id) => due.has(id)) &&
     wave.every((node) => markerOn(node, unit.id) === undefined);

@@ -87,6 +87,8 @@ export interface UnitPlan {
   readonly deployed: readonly DeployedVersion[];
   /** Those of them that the run restores or installs. */
   readonly repairs: readonly DeployedVersion[];
+  /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
+  readonly firstInstalls?: readonly (readonly string[])[];
   /** The rollouts of other versions that this one replaces. */
   readonly supersedes: readonly { readonly id: string; readonly state: RolloutState }[];
 }
@@ -108,6 +110,8 @@ export type NextUnitAction =
       readonly round: number;
       readonly strategy: StrategyName;
       readonly waves: readonly (readonly string[])[];
+      /** Set if all nodes of the first wave must start at the same time, or none of them. */
+      readonly together?: true;
       readonly reasons: WaveReasons;
       readonly targets: Rollout["targets"];
       readonly leftOut: readonly { readonly node: string; readonly reason: SkipReason; readonly detail: string }[];

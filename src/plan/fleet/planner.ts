@@ -13,6 +13,7 @@ import { findPausedOrCancelledRollout } from "../rollout/holder.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { Availability, drainedNodes } from "../stages/availability.ts";
+import { findFirstInstalls, startTogether, withFirstInstallNote } from "../stages/first-install.ts";
 import { planStagedRound } from "../stages/plan-staged-round.ts";
 import type { StageContext } from "../stages/stage-gate.ts";
 import { stageContext } from "../stages/stage-gate.ts";
@@ -200,6 +201,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
     { ...context, stageOf: context.staging.stageOf, withdrawn: context.state.fleet.withdrawn },
   );
   const opens = options.respectsHours === true ? nextOpeningTime(unit, context.now) : null;
+  const firstInstalls = findFirstInstalls({ unit, cells, proofs, due: all }, context);
   const {
     next: alone,
     stages,
@@ -223,7 +225,9 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
     },
     all,
     context.staging,
-    (planned) => splitWavesByAvailability(planned, unit, context.availability),
+    (planned) =>
+      startTogether(planned, firstInstalls, { unit, availability: context.availability, blockers: waiting }) ??
+      splitWavesByAvailability(planned, unit, context.availability),
   );
   const next = applyGroupOrder(unit, afterWaiting(unit, waiting, stoppedBy(damage, alone, rollout)), context);
   const asked = options.nodes === undefined ? null : planSelectedNodes(next, options.nodes, due);
@@ -253,7 +257,8 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
     );
   }
   return {
-    unit,
+    unit: withFirstInstallNote(unit, firstInstalls),
+    ...(firstInstalls.length > 0 && { firstInstalls }),
     cells: withConditions(cells, deployed),
     deployed,
     repairs,

@@ -10,6 +10,13 @@ export function planSelectedNodes(
 ): SelectedNodesPlan {
   if (next.kind !== "start") return { attempt: [], refused: [] };
   const [first = [], ...later] = next.waves;
+  if (next.together && !first.every((node) => nodes.has(node))) {
+    const why = `the first install starts on ${abbreviateList(first)} together`;
+    const selected = next.waves.flatMap((wave, index) =>
+      wave.flatMap((node) => (nodes.has(node) ? { node, wave: index + 1, why } : [])),
+    );
+    return { attempt: [], refused: selected };
+  }
   const unavailableNames = due.flatMap(({ candidate }) =>
     candidate.unavailable && nodes.has(candidate.node) ? [candidate.node] : [],
   );

@@ -29,3 +29,5 @@ export function waveConcurrency(
 }
 
 const UNLIMITED = "";
+
+export const ALL_AT_ONCE: GroupLimits<unknown> = { limit: Infinity, groupOf: () => UNLIMITED, max: () => Infinity };

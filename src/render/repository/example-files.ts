@@ -75,7 +75,7 @@ mode: enforce
 risk: risky
 on_release: keep
 reboot: never
-rollout: { hours: "Mon-Fri 08:00-17:00 Europe/Berlin", parallel: 10, failure_threshold: 0.1, health_wait: 30s, canary: web-01, concurrent: false, on_failure: rollback }
+rollout: { hours: "Mon-Fri 08:00-17:00 Europe/Berlin", parallel: 10, failure_threshold: 0.1, health_wait: 30s, first_install: waves, canary: web-01, concurrent: false, on_failure: rollback }
 syntax: jinja
 vars: { port: 8080 }
 health:

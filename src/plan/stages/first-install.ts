@@ -1,0 +1,102 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { DueTarget } from "../fleet/due-targets.ts";
+import type { NextUnitAction } from "../fleet/fleet-plan.ts";
+import type { BoardCell } from "../status/cell.ts";
+import type { ProofStatus } from "../status/proof-status.ts";
+import type { NodeReachability } from "../status/reachability.ts";
+import type { Availability } from "./availability.ts";
+import type { StageContext } from "./stage-gate.ts";
+
+/** The nodes of each stage that start together. */
+type FirstInstalls = readonly (readonly string[])[];
+
+interface UnitState {
+  readonly unit: Unit;
+  /** The board cell and the verification status of each target, in target order. */
+  readonly cells: readonly BoardCell[];
+  readonly proofs: readonly ProofStatus[];
+  readonly due: readonly DueTarget[];
+}
+
+interface FleetState {
+  readonly staging: Pick<StageContext, "stageOf">;
+  readonly facts: ReadonlyMap<string, NodeReachability>;
+}
+
+/** Returns the due nodes of each stage in which no node has the unit yet. Nodes that are marked down join later. */
+export function findFirstInstalls({ unit, cells, proofs, due }: UnitState, fleet: FleetState): FirstInstalls {
+  if (unit.policy.firstInstall === undefined) return [];
+  const stageOf = (node: string): string => String(fleet.staging.stageOf.get(node) ?? 0);
+  const running = new Set(
+    unit.targets.flatMap(({ node }, index) => (hasUnit(cells[index], proofs[index]) ? stageOf(node) : [])),
+  );
+  const members = due
+    .flatMap(({ candidate }) => (candidate.action === "converge" ? candidate.node : []))
+    .filter((node) => !running.has(stageOf(node)) && fleet.facts.get(node)?.down !== true);
+  return [...groupBy(members, stageOf).values()];
+}
+
+/** An attempt that failed or was interrupted does not count, and neither does a machine that has been replaced. */
+function hasUnit(cell: BoardCell | undefined, proof: ProofStatus | undefined): boolean {
+  if (cell?.state === "claimed") return true;
+  return proof !== undefined && "marker" in proof && proof.kind !== "other-machine" && proof.marker.proved !== null;
+}
+
+interface TogetherContext {
+  readonly unit: Unit;
+  readonly availability: Availability;
+  /** What each node waits for, such as a required role or a secret. */
+  readonly blockers?: ReadonlyMap<string, readonly string[]>;
+}
+
+/**
+ * Merges the waves of one stage into a single one if it is a first install, and otherwise returns null. Some members
+ * alone may never reach a quorum, so none starts until all can.
+ */
+export function startTogether(
+  next: NextUnitAction,
+  firstInstalls: FirstInstalls,
+  { unit, availability, blockers }: TogetherContext,
+): NextUnitAction | null {
+  if (next.kind !== "start") return null;
+  const members = firstInstalls.find((nodes) => nodes.includes(next.waves[0]?.[0] ?? ""));
+  if (members === undefined) return null;
+  const ready = new Set(next.waves.flat());
+  const missing = members.filter((node) => !ready.has(node));
+  if (missing.length > 0) {
+    const on = missing.flatMap(
+      (node) => blockers?.get(node) ?? `${node}, because the first install starts on all nodes together`,
+    );
+    return { kind: "waiting", on: [...new Set(on)], nodes: members };
+  }
+  const interrupted = members
+    .flatMap((node) => availability.disturbed(unit, node).map(({ name }) => unitOfOwner(name)))
+    .find((id) => id !== unit.id);
+  if (interrupted !== undefined) {
+    const detail = `first_install: together would interrupt ${interrupted} on all nodes at once, although it has drain or max_unavailable; move what restarts its services to another role`;
+    return { kind: "stopped", state: "paused", detail, hint: "" };
+  }
+  const later = next.waves.map((wave) => wave.filter((node) => !members.includes(node)));
+  return {
+    ...next,
+    together: true,
+    strategy: "all_at_once",
+    waves: [members, ...later.filter((wave) => wave.length > 0)],
+    reasons: {
+      canary: "none, the first install starts on all nodes together",
+      second_canary: { missing: false, why: "" },
+      warnings: [],
+    },
+  };
+}
+
+/** Adds a note for reviewers, which also covers the stages that open later. */
+export function withFirstInstallNote(unit: Unit, firstInstalls: FirstInstalls): Unit {
+  if (firstInstalls.length === 0) return unit;
+  const groups = firstInstalls.map((nodes) => abbreviateList(nodes)).join("; and for ");
+  const note = `first_install: together, so there is no canary and no limit for ${groups}. Later changes go in waves`;
+  return { ...unit, notes: [...unit.notes, note] };
+}
