@@ -32,8 +32,10 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
   const targetsOf = new Map(
     PARCEL_KIND.units(state).map(({ id, targets }) => [id, new Set(targets.map(({ node }) => node))]),
   );
-  const isAsked = ({ id, digest, registration, change }: Parcel): boolean => {
+  const isAsked = ({ id, digest, registration, change, recurrence }: Parcel): boolean => {
     if (unitId("parcel", id) === named) return true;
+    // A signature that was good at the merge must also hold for every later round.
+    if (recurrence !== undefined) return observedState !== null;
     if (change.kind === "group") {
       // A group controls its components, so it must be verified whenever one of them is.
       const components = change.components.map(({ upgrade }) => state.parcels.get(upgrade));

@@ -6,6 +6,7 @@ import { type FleetDraft, readDraft } from "./draft.ts";
 import type { RoleExpansion } from "./expansion/expand-roles.ts";
 import { expandRoles } from "./expansion/expand-roles.ts";
 import { findPlaintextSecrets } from "./exposed-secrets.ts";
+import { withRecurrence } from "./parcels/recurrence.ts";
 import { assembleRole } from "./roles/assemble-role.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { checkRules } from "./rules/index.ts";
@@ -71,7 +72,7 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
     }),
     profiles: new Map(profiles.map(({ stem, value }) => [stem, value])),
     roles: new Map(roles.map(({ stem, value }) => [stem, assembleRole(value, expansion?.variants.get(stem), files)])),
-    parcels: new Map(parcels.map(({ stem, value }) => [stem, value])),
+    parcels: new Map(parcels.map(({ stem, value }) => [stem, withRecurrence(value, draft)])),
   };
 }
 

@@ -21,7 +21,7 @@ export function parseHours(text: string): TimeWindow | undefined {
   const days = words.split(",").flatMap(daysOf);
   const minutes = [Number(fromHour) * 60 + Number(fromMinute), Number(toHour) * 60 + Number(toMinute)] as const;
   const isTime = Number(fromMinute) < 60 && Number(toMinute) < 60 && minutes.every((minute) => minute <= DAY);
-  if (!isTime || days.includes(-1) || !isZone(zone)) return undefined;
+  if (!isTime || days.includes(-1) || !isTimeZone(zone)) return undefined;
   return { text, days: [...new Set(days)], from: minutes[0] % DAY, to: minutes[1], zone };
 }
 
@@ -31,7 +31,7 @@ function daysOf(words: string): readonly number[] {
   return Array.from({ length: ((last - first + 7) % 7) + 1 }, (_, index) => (first + index) % 7);
 }
 
-function isZone(timeZone: string): boolean {
+export function isTimeZone(timeZone: string): boolean {
   try {
     return new Intl.DateTimeFormat("en", { timeZone }) !== null;
   } catch {

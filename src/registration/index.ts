@@ -19,3 +19,6 @@ export const STEP_GATES: readonly RegistrationGate[] = [
   portability,
   rollback,
 ];
+
+/** The gates that depend on the targets. A recurring parcel must pass them again before each round. */
+export const RECURRING_GATES: readonly RegistrationGate[] = [...TARGET_GATES, nodeLocalPath, portability];

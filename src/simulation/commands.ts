@@ -1,3 +1,4 @@
+import type { StepText } from "../model/node/step.ts";
 import { putDirectories, putFile } from "./files/file-operations.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "./memory-node.ts";
 
@@ -6,9 +7,14 @@ export function runStep(node: MemoryNode, { step, check, passes }: OperationOf<"
   const { exitCode, output, isIdle } = node.commands.get(step.run) ?? { exitCode: 0, output: "" };
   if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
   if (isIdle === true) return null;
-  if (passes) node.passing.add(check);
-  else node.passing.delete(check);
+  if (passes) node.passing.add(passedCheckKey(check, step));
+  else node.passing.delete(passedCheckKey(check, step));
   return null;
+}
+
+/** Returns the entry in `node.passing` for a check. What an earlier round did is not assumed to pass in a later one. */
+export function passedCheckKey(check: string, { roundStart }: Pick<StepText, "roundStart">): string {
+  return roundStart === undefined ? check : `${check} ${roundStart}`;
 }
 
 export function simulateValidation(node: MemoryNode, run: string | undefined): OperationResult {

@@ -68,7 +68,8 @@ export function isManualParcel({ change }: Parcel): boolean {
   return change.kind === "command" && proofOf(change).byHand !== null;
 }
 
-function procedureOf({ id, files }: Parcel, steps: ParcelSteps, node: string): ProcedureSpec {
+function procedureOf({ id, files, recurrence }: Parcel, steps: ParcelSteps, node: string): ProcedureSpec {
+  const round = recurrence?.round ?? null;
   return {
     type: "procedure",
     id: `procedure:${id}`,
@@ -82,6 +83,7 @@ function procedureOf({ id, files }: Parcel, steps: ParcelSteps, node: string): P
     rollback: steps.rollback,
     backup: steps.backup,
     payload: payloadOf(files),
+    ...(round !== null && { round_start: Math.floor(Date.parse(round.startedAt) / 1000) }),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
+import type { Recurrence } from "../desired/parcels/parcel.ts";
 import type { TimeWindow } from "../kit/hours.ts";
 import type { OnRelease } from "../model/node/owned-resource.ts";
 import type { RolloutTarget, StrategyName } from "../model/observed/rollout-event.ts";
@@ -83,6 +84,8 @@ export interface Assignment extends ApplicableUnit {
   readonly anonymousDigest?: string;
   /** When the parcel was registered (RFC 3339), or null for roles and agents. */
   readonly registeredAt: string | null;
+  /** Set for a round of a recurring parcel, which is never checked again once it is verified. */
+  readonly isRound?: true;
   /** Whether the unit must not run, in which case none of its commands runs on the node, not even read-only ones. */
   readonly isRefused: boolean;
   /** The variables of an earlier commit for simple templates. By default they are the node's current ones. */
@@ -166,6 +169,8 @@ export interface Unit {
   readonly targets: readonly UnitTarget[];
   /** The units that must be applied on a node before this one. */
   readonly requires: readonly string[];
+  /** Set for a recurring parcel. The unit then stands for the newest round, whose digest and nodes it has. */
+  readonly recurrence?: Recurrence;
   /** The unit's position in an upgrade group, if it belongs to one. */
   readonly group?: UpgradeGroupPosition;
 }

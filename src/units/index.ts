@@ -28,13 +28,14 @@ const READ_FOR_MS = 30 * 24 * 3_600_000;
 
 /**
  * Returns whether an assignment is still checked on a node. Parcels are rechecked for 30 days after `provedAt`, or
- * after their registration if that is null.
+ * after their registration if that is null. A finished round stays finished.
  */
 export function isWithinRecheckPeriod(
-  { registeredAt }: Pick<Assignment, "registeredAt">,
+  { registeredAt, isRound }: Pick<Assignment, "registeredAt" | "isRound">,
   provedAt: string | null,
   now: Date,
 ): boolean {
+  if (isRound) return false;
   return registeredAt === null || now.getTime() - Date.parse(provedAt ?? registeredAt) <= READ_FOR_MS;
 }
 

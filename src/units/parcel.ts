@@ -11,7 +11,7 @@ import { patchSpec, patchUnit } from "./patch-parcel.ts";
 import { unitTarget } from "./unit-target.ts";
 import { upgradeResources, upgradeUnit } from "./upgrade-parcel.ts";
 
-/** The unit kind for parcels, which are changes that happen once. */
+/** The unit kind for parcels, which are changes that happen once, or once in each round. */
 export const PARCEL_KIND: UnitKind = {
   name: "parcel",
   releases: false,
@@ -19,10 +19,14 @@ export const PARCEL_KIND: UnitKind = {
   earlier: null,
   units: (state) => activeParcels(state).flatMap((parcel) => parcelUnit(parcel, state)),
   declarations: (state) =>
-    activeParcels(state).map((parcel) => ({ ...conduct(parcel, null, state), version: null, digest: parcel.digest })),
+    activeParcels(state).map((parcel) => ({
+      ...conduct(parcel, null, state),
+      version: null,
+      digest: digestOf(parcel),
+    })),
   assignments: (node, state) =>
     activeParcels(state)
-      .filter((parcel) => targetsOf(parcel, state).includes(node.name) && !isManualParcel(parcel))
+      .filter((parcel) => assignedNodes(parcel, state).includes(node.name) && !isManualParcel(parcel))
       .map((parcel) => assignment(parcel, node, state)),
 };
 
@@ -105,16 +109,27 @@ function targetsOf(parcel: ActiveParcel, state: DesiredState): readonly string[]
   }
   // A registration lists renamed nodes under their former names.
   const now = currentNamesByAlias(state.nodes);
-  const targets = (one: ActiveParcel) => one.registration.targets.map((name) => now.get(name) ?? name);
+  const targets = (one: ActiveParcel) =>
+    one.recurrence?.targets ?? one.registration.targets.map((name) => now.get(name) ?? name);
   const gone = new Set(all.filter(({ supersedes }) => supersedes.includes(id)).flatMap(targets));
   return targets(parcel).filter((name) => !gone.has(name));
 }
 
+/** Without a round, a recurring parcel is assigned to all its targets, so that `--unit` can select them. */
+function assignedNodes(parcel: ActiveParcel, state: DesiredState): readonly string[] {
+  const targets = targetsOf(parcel, state);
+  const round = parcel.recurrence?.round ?? null;
+  if (round === null) return targets;
+  const started = new Set(round.nodes);
+  return targets.filter((name) => started.has(name));
+}
+
 function parcelUnit(parcel: ActiveParcel, state: DesiredState): Unit[] {
-  const names = new Set(targetsOf(parcel, state));
+  const { start, after, risk, reboot, refusal, registration, group, recurrence } = parcel;
+  const names = new Set(recurrence?.round === null ? [] : assignedNodes(parcel, state));
   const targets = state.nodes.filter(({ name }) => names.has(name));
-  if (targets.length === 0) return [];
-  const { start, after, digest, risk, reboot, refusal, registration, group } = parcel;
+  if (targets.length === 0 && (recurrence === undefined || isReplaced(parcel, state))) return [];
+  const digest = digestOf(parcel);
   return [
     {
       id: idOf(parcel),
@@ -137,8 +152,15 @@ function parcelUnit(parcel: ActiveParcel, state: DesiredState): Unit[] {
       ...(parcel.supersedes.length === 0 ? {} : { supersedes: parcel.supersedes.map((id) => unitId("parcel", id)) }),
       ...(group === undefined ? {} : { group }),
       ...particularsOf(parcel, state),
+      // In many rounds there is nothing to do, which says nothing against `verify`.
+      ...(recurrence && { recurrence: { ...recurrence, targets: targetsOf(parcel, state) }, mustFailFirst: false }),
     },
   ];
+}
+
+function isReplaced(parcel: ActiveParcel, state: DesiredState): boolean {
+  const isSuperseded = activeParcels(state).some(({ supersedes }) => supersedes.includes(parcel.id));
+  return isSuperseded && targetsOf(parcel, state).length === 0;
 }
 
 function particularsOf(parcel: ActiveParcel, state: DesiredState): ParcelKindSettings {
@@ -153,7 +175,8 @@ function resourcesOf(
   state: DesiredState,
 ): readonly Pick<DeclaredResource, "spec">[] {
   const { change } = parcel;
-  if (change.kind === "patch") return [{ spec: patchSpec(parcel, change, node, state) }];
+  if (change.kind === "patch")
+    return [{ spec: patchSpec({ ...parcel, digest: digestOf(parcel) }, change, node, state) }];
   return change.kind === "upgrade"
     ? upgradeResources(parcel, change, node, state)
     : commandParcelResources(parcel, change, node);
@@ -172,10 +195,11 @@ function assignment(parcel: ActiveParcel, node: Node, state: DesiredState): Assi
   return {
     ...conduct(parcel, node, state),
     unit: idOf(parcel),
-    unitDigest: parcel.digest,
-    digest: parcel.digest,
+    unitDigest: digestOf(parcel),
+    digest: digestOf(parcel),
     registeredAt: parcel.registration.at,
-    isRefused: parcel.refusal !== null,
+    ...(parcel.recurrence && { isRound: true }),
+    isRefused: parcel.refusal !== null || parcel.recurrence?.round === null,
     healthWaitMs: state.fleet.rollout.healthWaitMs,
   };
 }
@@ -185,6 +209,11 @@ function conduct(parcel: ActiveParcel, node: Node | null, state: DesiredState): 
   const name = idOf(parcel);
   const declared = resourcesOf(parcel, node, state).map((one) => ({ role: name, content: null, ...one }));
   return { name, mode: "enforce", requires: [], onRelease: "keep", resources: declared };
+}
+
+/** Each round of a recurring parcel is a version of its own. */
+function digestOf({ digest, recurrence }: Parcel): string {
+  return recurrence?.round?.digest ?? digest;
 }
 
 function idOf({ id }: Parcel): UnitId {

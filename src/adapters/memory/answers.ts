@@ -18,6 +18,7 @@ import { probeKey } from "../../model/node/probe.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { accountFile } from "../../simulation/accounts.ts";
 import type { SimulatedProbe } from "../../simulation/assumptions.ts";
+import { passedCheckKey } from "../../simulation/commands.ts";
 import type { LoadedUnit, MemoryNode, UnitRuntime } from "../../simulation/memory-node.ts";
 import { packageFact } from "../../simulation/packages/packages.ts";
 import { findUnit, isReferenced, needsReload, unitFileState } from "../../simulation/units/unit-lookup.ts";
@@ -65,11 +66,12 @@ function healthFact(node: MemoryNode, { run }: StepText): CheckFact {
   return { kind: "ran", exit: exitCode, output };
 }
 
-function checkFact(node: MemoryNode, key: string, { payload }: StepText): CheckFact {
+function checkFact(node: MemoryNode, key: string, step: StepText): CheckFact {
+  const { payload } = step;
   if (payload !== null && !node.payloads.has(payload.digest)) return { kind: "payload-missing" };
   const said = node.saying.get(key) ?? containerReportOf(node, key);
   if (said !== undefined) return { kind: "ran", exit: 0, output: `current\n${said}` };
-  return { kind: "ran", exit: node.passing.has(key) ? 0 : 1, output: "" };
+  return { kind: "ran", exit: node.passing.has(passedCheckKey(key, step)) ? 0 : 1, output: "" };
 }
 
 /** Returns true if the node's list of owned resources was written by a different fleet. */

@@ -5,6 +5,7 @@ import type { RefusedApply } from "../../engine/run/apply-turns.ts";
 import { RunRecorder } from "../../engine/run/run-recorder.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
+import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
@@ -106,7 +107,8 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
     now: clock.now(),
     observedState: recorder.observedState,
   };
-  const state = await withTrustedParcels(fleet.state, { ...trust, named: selection.unit });
+  const trusted = await withTrustedParcels(fleet.state, { ...trust, named: selection.unit });
+  const state = withRecordedRounds(trusted, recorder.observedState);
   const barred = refusedParcel(selection.unit, state);
   if (barred !== null) return refused(barred, EXIT.refused);
   const named = namesOf(selection, fleet);

@@ -13,7 +13,7 @@ import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { applyExitCode } from "./apply-exit.ts";
 import { applyUnderLock } from "./apply-under-lock.ts";
 import { checkSelectedNodes } from "./check-selected-nodes.ts";
-import { runOverNodes, type SelectedFleet } from "./selected-fleet.ts";
+import { refuseRecurringUnit, runOverNodes, type SelectedFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 export interface ApplyOptions extends Selection {
@@ -53,7 +53,7 @@ export async function runApply(
   if (options.diff && !options.dryRun) return refused(DIFF_OF_APPLY, EXIT.usage);
   const ports = { repository, open, signatures: record.signatures };
   return runOverNodes(ports, options, EXIT.refused, async (fleet) => {
-    if (options.dryRun) return dryRun(fleet, options);
+    if (options.dryRun) return refuseRecurringUnit(fleet, options) ?? dryRun(fleet, options);
     const repositoryStatus = await repository.status(fleet.files);
     const objection = refuseUnmergedCheckout(repositoryStatus);
     if (objection !== null && (!allowUnmerged || repositoryStatus.head === null))

@@ -15,7 +15,7 @@ import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { renderBoardAndMetricsFiles } from "../rollout/observed-pages.ts";
 import { refuseUnmergedCheckout } from "./apply.ts";
-import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
+import { type NodePorts, refuseRecurringUnit, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
@@ -30,7 +30,10 @@ export async function runAudit(
   report: (audited: FinishedAudit) => Promise<CommandResult> = async ({ answer }) => answer,
 ): Promise<CommandResult> {
   const { repository, recheck } = ports;
-  return runOverNodes(ports, selection, EXIT.notObserved, async ({ files, works, run, view, state, secrets }) => {
+  return runOverNodes(ports, selection, EXIT.notObserved, async (fleet) => {
+    const recurring = refuseRecurringUnit(fleet, selection);
+    if (recurring !== null) return recurring;
+    const { files, works, run, view, state, secrets } = fleet;
     const repositoryStatus = await repository.status(files);
     const objection = refuseUnmergedCheckout(repositoryStatus);
     const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);

@@ -3,7 +3,7 @@ import { renderCheck } from "../../render/run/fleet-result.ts";
 import { checkJson } from "../json/checks.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { checkSelectedNodes } from "./check-selected-nodes.ts";
-import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
+import { type NodePorts, refuseRecurringUnit, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 export interface CheckOptions extends Selection {
@@ -17,6 +17,8 @@ export interface CheckOptions extends Selection {
  */
 export async function runCheck(ports: NodePorts, options: CheckOptions): Promise<CommandResult> {
   return runOverNodes(ports, options, EXIT.notObserved, async (fleet) => {
+    const recurring = refuseRecurringUnit(fleet, options);
+    if (recurring !== null) return recurring;
     const { view } = fleet;
     const result = await checkSelectedNodes(fleet, options);
     const exitCode = checkExitCode(result.outcomes);

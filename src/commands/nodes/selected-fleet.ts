@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
+import { parseUnit } from "../../model/unit.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetView } from "../../render/run/fleet-result.ts";
 import type { SecretValues } from "../../resources/contract.ts";
@@ -80,4 +81,12 @@ export async function runOverNodes(
 ): Promise<CommandResult> {
   const fleet = await loadSelectedFleet(await ports.repository.workingTree(), ports, selection, unusable);
   return "exitCode" in fleet ? fleet : work(fleet);
+}
+
+/** Refuses to check a recurring parcel, since its steps mean something only within a round. */
+export function refuseRecurringUnit({ state }: SelectedFleet, { unit }: Selection): CommandResult | null {
+  const parsed = parseUnit(unit ?? "");
+  if (parsed?.kind !== "parcel" || state.parcels.get(parsed.name)?.recurrence === undefined) return null;
+  const message = `${unit} runs in rounds, and only a round verifies it`;
+  return refused({ code: "usage", message, hint: `rollcall rollout status ${unit}` }, EXIT.usage);
 }

@@ -1,11 +1,11 @@
 import type { FleetDraft } from "../../desired/draft.ts";
 import { registrationFile } from "../../desired/layout.ts";
+import { gateFacts } from "../../desired/parcels/gate-facts.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { STEP_GATES } from "../../registration/index.ts";
-import { gateFacts } from "./gate-facts.ts";
 import { runRegistrationChecks } from "./registration-checks.ts";
 
 /**

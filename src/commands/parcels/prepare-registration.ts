@@ -9,6 +9,7 @@ import { unknownParcelProblem } from "../../desired/edit/parcel-edits.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { parcelDirectory, parcelManifestPath, registrationFile, signatureFile } from "../../desired/layout.ts";
 import { validateDraft } from "../../desired/load-desired.ts";
+import { gateFacts } from "../../desired/parcels/gate-facts.ts";
 import { type ManifestChanges, registeredManifest, registrationText } from "../../desired/parcels/manifest-text.ts";
 import type { Parcel, Registration } from "../../desired/parcels/parcel.ts";
 import { checkDraftDependencies, checkParcelReferences } from "../../desired/parcels/parcel-names.ts";
@@ -19,7 +20,6 @@ import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnosti
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { StepFacts } from "../../registration/contract.ts";
-import { gateFacts } from "./gate-facts.ts";
 import { runRegistrationChecks } from "./registration-checks.ts";
 
 export interface RegistrationRequest

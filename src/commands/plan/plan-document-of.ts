@@ -21,6 +21,8 @@ import { readObservedState } from "../../observed/read-observed-state.ts";
 import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
+import { withDueRounds } from "../../plan/rounds/due-rounds.ts";
+import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import { type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { History } from "../../ports/history.ts";
@@ -173,14 +175,16 @@ interface PlanInputs {
 
 async function planned(
   { repository, simulator, clock, open }: PlanPorts,
-  { state, observedState: before, commits, base, source }: PlanInputs,
+  { state: declared, observedState: before, commits, base, source }: PlanInputs,
 ): Promise<
   | { readonly document: PlanDocument; readonly input: PlanSources["input"] }
   | { readonly refusal: Refusal; readonly exitCode: number }
 > {
   const now = clock.now();
   const replaced = replacedMachines(source.trust);
-  const observedState = withoutMachineData(withAllSecrets(before), replaced);
+  const started = withDueRounds(declared, before, now);
+  const state = withRecordedRounds(declared, started);
+  const observedState = withoutMachineData(withAllSecrets(started), replaced);
   const plan = planAsRun(state, observedState, now);
   const visits = expectedVisitsByNode(plan);
   const former = formerNames(state.nodes, (name) => observedState.states.has(name));

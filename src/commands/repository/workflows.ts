@@ -89,10 +89,11 @@ export async function runWorkflows(
   };
 }
 
-/** Only a soak or `rollout.hours` leaves work for a certain time. Other fleets need scheduled runs only after an outage. */
+/** Only a soak, `rollout.hours` or a recurring parcel leaves work for a certain time. Other fleets need scheduled runs only after an outage. */
 function neededSchedule(state: DesiredState): ScheduleInterval {
   const hasHours = [state.fleet, ...state.roles.values()].some(({ rollout }) => (rollout.hours ?? null) !== null);
-  return hasHours || state.fleet.stages.some(({ soakMs }) => soakMs > 0) ? HOURLY : "6h";
+  const hasRounds = [...state.parcels.values()].some(({ repeat }) => typeof repeat?.fields === "string");
+  return hasHours || hasRounds || state.fleet.stages.some(({ soakMs }) => soakMs > 0) ? HOURLY : "6h";
 }
 
 /**

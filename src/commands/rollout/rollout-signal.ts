@@ -2,7 +2,7 @@ import type { NewRolloutEvent, Signal } from "../../model/observed/rollout-event
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
-import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
+import { namesToRetry, needsReason, withdrawCommand } from "../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
@@ -11,6 +11,7 @@ import { isContinuousUnit } from "../../units/kinds.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { signalGroup } from "./group.ts";
 import { promoteStage } from "./promote.ts";
+import { asksForNewRound, requestRound } from "./request-round.ts";
 import { noRolloutRefusal } from "./rollout-read.ts";
 import {
   isCurrentRollout,
@@ -28,7 +29,7 @@ import {
 export interface OperatorSignal {
   /** A unit such as `role:edge`, or one of its rollouts, such as `role:edge@0123456789ab`. */
   readonly unit: string;
-  /** The signal to send. `start` restarts a canceled or failed rollout. */
+  /** The signal to send. `start` restarts a canceled or failed rollout, or asks for another round. */
   readonly say: Signal | "start";
   readonly nodes: readonly string[];
   readonly reason: string | null;
@@ -60,6 +61,9 @@ export async function runRolloutSignal(
     return signalGroup(group, operatorSignal.say, (unit) => runRolloutSignal(ports, { ...operatorSignal, unit }));
   const named = parseUnitArgument(operatorSignal.unit, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
+  const plan = view.plans?.find(({ unit }) => unit.id === named.unit);
+  if (say === "start" && plan !== undefined && asksForNewRound(plan))
+    return requestRound(view.store, plan, request, ports.clock.now());
   let verdict: Verdict = { kind: "refused", refusal: noRolloutRefusal(named.unit) };
   let loggedSignal = operatorSignal;
   const record = await view.store.record(
@@ -149,6 +153,10 @@ function verdictOn(
   if (signal.say === "start" && declared?.startsByHand === true) {
     if (rollout === null) return { kind: "start-early", unit, digest: declared.digest };
     if (rollout.hold !== null && rollout.wave === 0 && rollout.round === 1) return { kind: "say", rollout };
+  }
+  if (rollout === null && declared?.recurrence !== undefined && signal.say !== "start") {
+    const message = `${unit} has not run a round yet, so there is nothing to ${signal.say}`;
+    return { kind: "refused", refusal: { code: "no-rollout", message, hint: withdrawCommand(unit) } };
   }
   if (signal.say === "start") return verdictOnStart(rollout, wanted, unit);
   const answer = checkSignal(rollout, {

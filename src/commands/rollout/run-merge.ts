@@ -2,9 +2,11 @@ import type { RunContext } from "../../engine/node/run-context.ts";
 import { missingSecrets } from "../../engine/node/secret-values.ts";
 import { type ReconcileRequest, type ReconcileResult, reconcile } from "../../engine/run/reconcile.ts";
 import { RunRecorder } from "../../engine/run/run-recorder.ts";
+import { startDueRounds } from "../../engine/run/start-rounds.ts";
 import type { WaveShardSet } from "../../engine/shards/sharded-wave.ts";
 import { Visits } from "../../engine/visit/visits.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
+import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import { renderReconcile, type ShardedWaveSummary } from "../../render/run/reconcile.ts";
@@ -76,6 +78,12 @@ export async function runMerge(
   const admitted = await admitMerge(ports, options, { merged, state, observedState, run, repositoryStatus });
   if ("code" in admitted) return refused(admitted, EXIT.refused);
   const { secrets, lineage, approval, remark } = admitted;
+
+  // The job that ends a sharded run only records results.
+  state =
+    ending === undefined
+      ? startDueRounds(state, recorder, run.clock.now())
+      : withRecordedRounds(state, recorder.observedState);
 
   const handedWaves: WaveShardSet[] = [];
   const request: ReconcileRequest = {

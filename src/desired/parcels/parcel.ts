@@ -1,3 +1,4 @@
+import type { Schedule } from "../../kit/schedule.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { Artifact } from "../../model/upgrade-operation.ts";
 import type { BuiltinCheck } from "../../resources/procedure/verify.ts";
@@ -26,10 +27,34 @@ export interface Parcel {
   readonly supersedes: readonly string[];
   /** The hexadecimal SHA-256 of parcel.yaml, which contains the hashes of the parcel's other files. */
   readonly digest: string;
+  /** When the parcel runs again. Absent for a parcel that runs once. */
+  readonly repeat?: Schedule;
+  /** Set for a registered parcel with `repeat`. */
+  readonly recurrence?: Recurrence;
   /** The parcel's registration, or null for a draft, which no run applies. */
   readonly registration: Registration | null;
   /** The reason why runs must not apply the parcel, or null if there is none. */
   readonly refusal: { readonly detail: string; readonly hint: string } | null;
+}
+
+/** What a recurring parcel does in the current fleet. */
+export interface Recurrence {
+  readonly schedule: Schedule;
+  /** The names of the nodes that the selectors match now, which the next round takes. */
+  readonly targets: readonly string[];
+  /** The registration check that these targets fail, or null if they pass all. */
+  readonly obstacle: { readonly detail: string; readonly hint: string } | null;
+  /** The newest round. It is null before the first run, and wherever observed state was not read. */
+  readonly round: Round | null;
+}
+
+/** One rollout of a recurring parcel. */
+export interface Round {
+  /** Rounds count from 1. Round 0 has no nodes, and starts when the schedule takes effect. */
+  readonly number: number;
+  readonly digest: string;
+  readonly startedAt: string;
+  readonly nodes: readonly string[];
 }
 
 /** The shell commands and options of a parcel with `kind: command`. */

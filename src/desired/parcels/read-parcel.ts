@@ -70,6 +70,22 @@ function readManifest(source: YamlSource): ValidationResult<ParcelKeys> {
 function ownProblems(source: YamlSource, keys: ParcelKeys, shipped: readonly PayloadFile[]): readonly Diagnostic[] {
   if (keys.kind === "upgrade") return upgradeProblems(source, keys, shipped);
   if (keys.kind === "group") return groupProblems(source, keys);
+  return [...scheduleProblems(source, keys), ...rollbackProblems(source, keys)];
+}
+
+function scheduleProblems(source: YamlSource, { repeat, start }: RepeatableKeys): readonly Diagnostic[] {
+  if (repeat === undefined || start !== "manual") return [];
+  const problem = {
+    code: "start-of-recurring",
+    message: "a parcel with repeat never starts at its merge, so `start` has no meaning",
+    hint: "Remove `start`. With `repeat: manual`, every round waits for `rollcall rollout start`.",
+  };
+  return [problemAt(source, ["start"], "key", problem)];
+}
+
+type RepeatableKeys = Extract<ParcelKeys, { kind: "command" | "patch" }>;
+
+function rollbackProblems(source: YamlSource, keys: RepeatableKeys): readonly Diagnostic[] {
   if (keys.kind === "patch" || keys.rollback !== undefined) return [];
   const using = { on_failure: keys.on_failure === "rollback", backup: keys.backup.length > 0, confirm: keys.confirm };
   return Object.entries(using).flatMap(([key, isUsed]) =>
@@ -132,6 +148,7 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
     reboot,
     canary: waves.canary ?? null,
     concurrent: waves.concurrent,
+    ...(keys.repeat !== undefined && { repeat: keys.repeat }),
   };
 }
 

@@ -5,6 +5,7 @@ import type { RoleExpansion } from "../expansion/expand-roles.ts";
 import { draftsForResourceRules } from "../expansion/resource-views.ts";
 import { checkPlaintextSecrets } from "../exposed-secrets.ts";
 import { checkDraftParcels } from "../parcels/drafts.ts";
+import { checkRecurringParcels } from "../parcels/recurrence.ts";
 import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
 import { checkAliases } from "./aliases.ts";
 import { checkCanaries } from "./canaries.ts";
@@ -60,6 +61,7 @@ const RULES: readonly ValidationRule[] = [
   checkPlaintextSecrets,
   checkDraftParcels,
   checkRegisteredUpgrades,
+  checkRecurringParcels,
 ];
 
 /** The validation rules for resources. They receive drafts in which Jinja roles are already expanded. */

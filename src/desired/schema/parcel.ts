@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { parseSchedule } from "../../kit/schedule.ts";
 import {
   absolutePath,
   account,
@@ -49,6 +50,19 @@ const shared = {
     ),
 };
 
+const repeat = z
+  .string()
+  .transform((written, context) => {
+    const schedule = parseSchedule(written);
+    if (!("problem" in schedule)) return schedule;
+    context.addIssue({ code: "custom", message: schedule.problem });
+    return z.NEVER;
+  })
+  .optional()
+  .describe(
+    "Runs the parcel in rounds: at the times of a cron expression (`0 4 * * 2 Europe/Berlin`, in UTC without a zone), or with `manual` at each `rollcall rollout start`.",
+  );
+
 /** The schema of the map from file names to hashes that `register` appends to a manifest. */
 const payload = z.record(payloadPath, z.string().regex(/^sha256:[0-9a-f]{64}$/, "must be sha256: and 64 hex digits"));
 
@@ -61,7 +75,7 @@ export const commandSchema = z.strictObject({
     .array(text)
     .min(1, "must name a node or a selector")
     .describe(
-      "Nodes, or selectors: all, class:NAME, role:NAME, group:NAME, profile:NAME, label:KEY=VALUE. `register` resolves and freezes them.",
+      "Nodes, or selectors: all, class:NAME, role:NAME, group:NAME, profile:NAME, label:KEY=VALUE. `register` resolves and freezes them; with `repeat`, each round resolves them.",
     ),
   apply: shellScriptSchema.describe(
     "Makes the change. It runs only where verify fails, as root unless run_as names an account.",
@@ -96,6 +110,7 @@ export const commandSchema = z.strictObject({
       concurrent: boolean.prefault("false").describe("Use two simultaneous canaries, to expose races."),
     })
     .prefault({}),
+  repeat,
   ...shared,
   shell: z.enum(["sh", "bash", "powershell"]).default("sh").describe("The shell that runs the steps."),
   payload: payload.default({}).describe("Every file under payload/ with its hash. `register` writes it."),
@@ -128,6 +143,7 @@ export const patchSchema = z.strictObject({
   timeout: duration.prefault("30m").describe("How long the installation may take on one node."),
   risk: z.enum(["risky", "safe"]).default("risky").describe("safe: all targets in one wave."),
   waves: commandSchema.shape.waves,
+  repeat,
   ...shared,
   payload: payload.default({}).describe("Always empty: a patch ships nothing."),
 });

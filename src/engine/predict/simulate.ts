@@ -9,6 +9,7 @@ import type { SimulatedMachine } from "../../ports/simulator.ts";
 import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
 import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
 import { RunRecorder } from "../run/run-recorder.ts";
+import { startDueRounds } from "../run/start-rounds.ts";
 import { Visits } from "../visit/visits.ts";
 import { nodeSimulationInput } from "./predict.ts";
 import { simulateNode } from "./predict-node.ts";
@@ -82,21 +83,22 @@ async function oneRun(
   machines: ReadonlyMap<string, SimulatedMachine>,
   input: SimulationInput,
 ): Promise<SimulatedRun> {
-  const { state, commit, commits, simulator, faults, now } = input;
+  const { commit, commits, simulator, faults, now } = input;
   const takeOver = runId === "run-1" ? null : "the simulated controller was killed";
   const lock = await store.lock({ holder: "simulation", runId, leaseMs: 600_000, takeOver });
   if (lock.kind === "refused") throw new Error(lock.message);
   const alone = simulatedRun(simulator.transport(machines, faults.faults), now);
-  const run = { ...alone, runId, lock: lock.lock, parallel: state.fleet.rollout.parallel };
+  const run = { ...alone, runId, lock: lock.lock, parallel: input.state.fleet.rollout.parallel };
   const recorder = await RunRecorder.open(store, {
     runId,
     actor: "simulation",
     clock: run.clock,
     secrets: run.secrets,
     lock: lock.lock,
-    nodes: state.nodes,
+    nodes: input.state.nodes,
     isMain: true,
   });
+  const state = startDueRounds(input.state, recorder, now);
   const visits = new Visits({
     state,
     secrets: SIMULATED_SECRETS,

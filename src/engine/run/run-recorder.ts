@@ -3,7 +3,7 @@ import { addressesOf } from "../../desired/node-address.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ReconciledRevision } from "../../model/observed/node-record.ts";
-import { segmentPath } from "../../model/observed/observed-layout.ts";
+import { rolloutDirectory, segmentPath } from "../../model/observed/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
@@ -82,6 +82,8 @@ export class RunRecorder {
   /** Caches parsed files, because each flush rereads observed state and little of it changes. */
   readonly #before: ParseCache = new Map();
   readonly #logs = new Map<string, OwnLog>();
+  /** The directories of the logs that this run deletes. */
+  readonly #deletedLogs: string[] = [];
   #changes: RecordedChange[] = [];
   #found: FoundDrift[] = [];
   #known: WorkingState;
@@ -146,6 +148,13 @@ export class RunRecorder {
     log.events.push(event);
     this.#revision += 1;
     placeEvent(this.#known, id, event);
+  }
+
+  /** Deletes the log of a rollout that has ended. */
+  deleteLog(unit: string, digest: string): void {
+    this.#deletedLogs.push(`${rolloutDirectory(unit, digest)}/`);
+    this.#known.rollouts.delete(rolloutId(unit, digest));
+    this.#revision += 1;
   }
 
   /**
@@ -294,6 +303,8 @@ export class RunRecorder {
     }
     for (const path of pathsOfRemovedNodes(files, this.#context.isMain ? this.#addresses : ALL_NODES))
       writes.set(path, null);
+    for (const directory of this.#deletedLogs)
+      for (const path of files.paths) if (path.startsWith(directory)) writes.set(path, null);
     const { pages } = this.#context;
     const hasChanges = [...writes].some(([path, text]) => (files.read(path) ?? null) !== text);
     // Render the pages only when something else changed, so that their timestamps alone cause no commit.

@@ -39,8 +39,22 @@ const unitSchema = z.strictObject({
   enforced: z.boolean(),
   /** The unit's status code, which is the same in all commands. */
   standing: z.enum(UNIT_STATUS_CODES),
-  /** Whether any node is pending or claimed. */
+  /** Whether any node is pending or claimed, or a round is due. */
   behind: z.boolean(),
+  /** Present for a recurring parcel. All other fields then describe its newest round. */
+  schedule: z
+    .strictObject({
+      repeat: storedMessage,
+      /** The number of the newest round, or null before the first. */
+      round: count.nullable(),
+      started_at: moment.nullable(),
+      /** When the next round is or was due, or null if no time is set. */
+      next_at: moment.nullable(),
+      /** Whether the next round is due and cannot begin. */
+      overdue: z.boolean(),
+      detail: storedMessage,
+    })
+    .optional(),
   /**
    * The number of nodes that should have the unit or must release it. Each is in exactly one of the four state lists.
    */

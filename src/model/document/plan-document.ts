@@ -5,6 +5,7 @@ import { SKIP_REASONS, STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
+import { plannedSchedule } from "./planned-schedule.ts";
 import { printedReasonsSchema } from "./rollout-document.ts";
 import { trustChange } from "./trust-change.ts";
 
@@ -189,6 +190,8 @@ const plannedUnit = z.strictObject({
   /** False if the unit is only observed and never applied. */
   enforced: z.boolean(),
   provable: z.boolean(),
+  /** For a recurring parcel, the number of the round. It runs because of its schedule, and not because of this change. */
+  round: count.optional(),
   next,
   /** The remaining waves of the rollout. Empty if no node will be attempted. */
   waves: z.array(wave),
@@ -297,6 +300,8 @@ export const planDocumentSchema = z.strictObject({
   worst_risk: z.enum(["none", "safe", "risky"]),
   /** The units that need work, in rollout order. */
   units: z.array(plannedUnit),
+  /** The recurring parcels that are new or get further targets. Absent if there are none. */
+  schedules: z.array(plannedSchedule).optional(),
   /** The target nodes of those units, sorted by name. */
   nodes: z.array(nodeFacts),
 });

@@ -8,6 +8,8 @@ export const UNIT_STATUS_CODES = [
   "observed",
   /** Every target declines the unit, which is neither a success nor a failure. */
   "no-targets",
+  /** A recurring parcel waits for its next round to begin. */
+  "scheduled",
   /** The remaining nodes were confirmed by hand and not verified. */
   "claimed",
   /** The next run continues the rollout. */

@@ -13,6 +13,8 @@ export interface StepText {
   readonly node: string;
   /** The files available under `$PAYLOAD`, or null if the parcel ships none. */
   readonly payload: Payload | null;
+  /** The value of `$ROUND_START`, which only the steps of a recurring parcel have. */
+  readonly roundStart?: number;
 }
 
 /** Files that are uploaded to a node before a step runs, into a directory named after their digest. */

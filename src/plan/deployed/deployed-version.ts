@@ -57,6 +57,8 @@ interface UnitState {
 /** Returns the deployed version of each target that still waits for the unit's newest version. */
 export function deployedVersions({ unit, cells, proofs }: UnitState, context: DeployedContext): DeployedVersion[] {
   if (!unit.enforced || context.observedState.states.size === 0) return [];
+  // An earlier round is over, so there is nothing to compare or restore.
+  if (unit.recurrence !== undefined) return [];
   const withdrawn = new Set<string>(context.withdrawn.map(({ parcel }) => unitId("parcel", parcel)));
   const line = new Set([unit.id, ...(unit.kin ?? []), ...(unit.supersedes ?? [])].filter((id) => !withdrawn.has(id)));
   const lastOn = (node: string) => lastVerifiedMarker(context.seen.get(node)?.state?.markers ?? [], line);

@@ -23,6 +23,7 @@ import { unreachabilityOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
+import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
 
 /** The inputs of a plan document. The current time is used for decisions but does not appear in the document. */
@@ -52,6 +53,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const shown = plan.units.filter((unit) => isShown(unit, source.baseState));
   const nodes = nodesOf(shown, source);
   const units = unitsOf(shown, source, nodes);
+  const schedules = plannedSchedules(source);
   return {
     plan_version: 1,
     base: source.base,
@@ -65,6 +67,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     counts: countsOf(units, state),
     worst_risk: worstRisk(units),
     units,
+    ...(schedules.length > 0 && { schedules }),
     nodes,
   };
 }

@@ -25,9 +25,11 @@ export interface Escalation {
  * Returns what a fresh plan would do beyond the reviewed one: new units or nodes, removals, restarts and trust changes.
  * Other differences do not stop a run. A reviewed target counts as approved even if it was pending at review time.
  */
-export function findEscalations(reviewed: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
+export function findEscalations(reviewed: PlanDocument, whole: PlanDocument): readonly Escalation[] {
+  // A round was reviewed with its schedule, in the merge that added the parcel or the target.
+  const fresh = { ...whole, units: whole.units.filter(({ round }) => round === undefined) };
   const known = new Map(reviewed.units.map((unit) => [unit.unit, unit]));
-  const found: Escalation[] = [];
+  const found: Escalation[] = [...scheduleEscalations(reviewed, fresh)];
   for (const planned of fresh.units) {
     const { unit, waves, targets, risk } = planned;
     const before = known.get(unit);
@@ -69,6 +71,18 @@ function trustEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalati
 function trustMovement({ code, subject, from, to }: TrustChange): string {
   const what = [code, subject].filter((part) => part !== "").join(" ");
   return `${what}: ${from ?? "none"} → ${to ?? "none"}`.replaceAll("\n", "; ");
+}
+
+function scheduleEscalations(reviewed: PlanDocument, { schedules = [] }: PlanDocument): readonly Escalation[] {
+  return schedules.flatMap(({ unit, digest, is_new, nodes: added }): Escalation[] => {
+    const seen = (reviewed.schedules ?? []).filter((one) => one.unit === unit && one.digest === digest);
+    if (is_new && seen.length === 0)
+      return [{ code: "unit", unit, nodes: added, subject: "", text: `${unit} was not in the reviewed plan` }];
+    const known = new Set(seen.flatMap(({ nodes }) => nodes));
+    const nodes = added.filter((node) => !known.has(node));
+    const text = `${unit} would run on nodes that were not reviewed`;
+    return nodes.length === 0 ? [] : [{ code: "node", unit, nodes, subject: "", text }];
+  });
 }
 
 function itemEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalation[] {

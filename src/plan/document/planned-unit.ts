@@ -86,6 +86,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     strategy: next.kind === "start" ? next.strategy : (rollout?.strategy ?? unit.strategy),
     enforced: unit.enforced,
     provable: unit.provable,
+    ...(unit.recurrence?.round && { round: unit.recurrence.round.number }),
     next: nextOf(next, plan),
     waves,
     reasons: reasonsOf(plan),

@@ -13,7 +13,13 @@ export function mergeReviewedPlans(documents: readonly PlanDocument[]): PlanDocu
     const known = units.get(unit.unit);
     units.set(unit.unit, known === undefined ? unit : mergeUnits(known, unit));
   }
-  return { ...first, trust: documents.flatMap(({ trust }) => trust), units: [...units.values()] };
+  const schedules = documents.flatMap((document) => document.schedules ?? []);
+  return {
+    ...first,
+    trust: documents.flatMap(({ trust }) => trust),
+    ...(schedules.length > 0 && { schedules }),
+    units: [...units.values()],
+  };
 }
 
 function mergeUnits(newer: PlannedUnit, older: PlannedUnit): PlannedUnit {

@@ -4,6 +4,7 @@ import type { Board, BoardUnit } from "../../model/document/board.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import { currentWarnings } from "../rollout/summarize-rollout.ts";
+import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { describeStoppedRollout } from "../status/rollout-cause.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
@@ -23,7 +24,7 @@ export function boardOf(
     desired,
     at: null,
     observed: { commit: observedState.commit, read_at: lastAnswer(observedState), unsigned: false },
-    units: plan.units.filter(({ unit }) => unit.targets.length > 0).map(unitOf),
+    units: plan.units.filter(({ unit }) => unit.targets.length > 0 || unit.recurrence !== undefined).map(unitOf),
     silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((one) => ({
       ...one,
       behind: [...one.behind],
@@ -39,11 +40,13 @@ export function boardOf(
  */
 export function boardExitCode({ units, silent }: Board): 0 | 1 | 4 {
   const counted = units.filter(countsOnBoard);
-  if (counted.length === 0 || counted.some(({ behind }) => behind)) return 1;
+  const isEmpty = counted.length === 0 && !units.some(({ standing }) => standing === "scheduled");
+  if (isEmpty || counted.some(({ behind }) => behind)) return 1;
   return silent.some(({ reason }) => reason !== "unreachable") ? 4 : 0;
 }
 
-export function countsOnBoard({ standing }: BoardUnit): boolean {
+export function countsOnBoard({ standing, targets, behind }: BoardUnit): boolean {
+  if (standing === "scheduled") return targets > 0 || behind;
   return standing !== "observed" && standing !== "no-targets";
 }
 
@@ -66,7 +69,8 @@ function unitOf(plan: UnitPlan): BoardUnit {
     digest: unit.digest,
     enforced: unit.enforced,
     standing,
-    behind: pending.length > 0 || claimed.length > 0,
+    behind: pending.length > 0 || claimed.length > 0 || plan.nextRound?.isDue === true,
+    ...scheduleOf(plan),
     targets: cells.length,
     applied: applied.map(({ node }) => node),
     claimed: claimed.map(({ node }) => node),
@@ -82,6 +86,23 @@ function unitOf(plan: UnitPlan): BoardUnit {
     warnings: warningsOf(next, rollout),
     escapes: overridesOf(plan),
     ignored: (rollout?.ignored ?? []).map(({ event, why }) => ({ event, why })),
+  };
+}
+
+function scheduleOf(plan: UnitPlan): Pick<BoardUnit, "schedule"> {
+  const { unit, nextRound } = plan;
+  if (unit.recurrence === undefined || nextRound === undefined) return {};
+  const { schedule, round } = unit.recurrence;
+  const current = round === null || round.number === 0 ? null : round;
+  return {
+    schedule: {
+      repeat: schedule.text,
+      round: current?.number ?? null,
+      started_at: current?.startedAt ?? null,
+      next_at: nextRound.at,
+      overdue: nextRound.isDue && !nextRound.starts,
+      detail: describeSchedule(plan),
+    },
   };
 }
 

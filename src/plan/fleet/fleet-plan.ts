@@ -89,8 +89,23 @@ export interface UnitPlan {
   readonly repairs: readonly DeployedVersion[];
   /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
   readonly firstInstalls?: readonly (readonly string[])[];
+  /** Set for a recurring parcel. */
+  readonly nextRound?: NextRound;
   /** The rollouts of other versions that this one replaces. */
   readonly supersedes: readonly { readonly id: string; readonly state: RolloutState }[];
+}
+
+/** When the next round of a recurring parcel begins. */
+export interface NextRound {
+  /** When it is or was due (RFC 3339), or null if it waits for `rollout start` or for the schedule to take effect. */
+  readonly at: string | null;
+  readonly isDue: boolean;
+  /** Whether the current round has nothing left to do on the nodes that can be reached. */
+  readonly isAfterFinishedRound: boolean;
+  /** Why no round may begin, whatever the current one does, or null if there is no such reason. */
+  readonly obstacle: { readonly detail: string; readonly hint: string } | null;
+  /** Whether the next run begins it. */
+  readonly starts: boolean;
 }
 
 /** Returns the gate overrides from a unit's registration and its rollout, which are shown wherever the unit is. */

@@ -12,6 +12,8 @@ import { conflictingUnits } from "../rollout/conflicts.ts";
 import { findPausedOrCancelledRollout } from "../rollout/holder.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
+import { withNextRound } from "../rounds/next-round.ts";
+import { withRecordedRounds } from "../rounds/recorded-rounds.ts";
 import { Availability, drainedNodes } from "../stages/availability.ts";
 import { findFirstInstalls, startTogether, withFirstInstallNote } from "../stages/first-install.ts";
 import { planStagedRound } from "../stages/plan-staged-round.ts";
@@ -55,12 +57,13 @@ export function visitKey(unit: string, node: string): string {
  * events.
  */
 export function planFleet(
-  state: DesiredState,
+  desired: DesiredState,
   known: ObservedState,
   now: Date,
-  options: PlanOptions = { heal: state.fleet.drift.heal },
+  options: PlanOptions = { heal: desired.fleet.drift.heal },
 ): FleetPlan {
-  const observedState = withCurrentNodeNames(known, state.nodes);
+  const observedState = withCurrentNodeNames(known, desired.nodes);
+  const state = withRecordedRounds(desired, observedState);
   const units = unitsOf(state, observedState);
   const rollouts = rolloutsByUnit(observedState);
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
@@ -100,7 +103,7 @@ export function planFleet(
     // A stopped role may follow the one that now waits for it, and must still say what stopped it.
     .map((plan, index) => (first[index]?.next.kind === "stopped" ? first[index] : plan))
     .map((plan) => ({ ...plan, unread: [...plan.unread, ...(heldRotations.unread.get(plan.unit.id) ?? [])] }))
-    .map(narrowed);
+    .map((plan) => narrowed(withNextRound(plan, context)));
   const wanted = options.units;
   return {
     generation: state.fleet.generation,

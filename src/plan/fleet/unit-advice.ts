@@ -24,6 +24,8 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
     const all = standing === "failed" ? [...steps, ...advice.steps] : [...advice.steps, ...steps];
     return { ...advice, steps: [...new Set(all)] };
   }
+  const obstacle = standing === "paused" ? (plan.nextRound?.obstacle ?? null) : null;
+  if (obstacle !== null) return { steps, needsPerson: `round ${obstacle.detail}` };
   if (standing === "silent") return { steps: [...new Set([...steps, ...markDown(plan.cells)])], needsPerson: null };
   const isStopped = (next.kind === "stopped" && held === null && !rollout?.rolledBack) || standing === "failed";
   const failures = [...(rollout?.failures.values() ?? [])].map(({ node, at }) => `${node} ${at}`);

@@ -5,6 +5,7 @@ import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
+import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { missingSecretsText } from "../status/missing-secrets.ts";
 import type { FleetPlan, NextUnitAction, UnitPlan, UnitStage } from "./fleet-plan.ts";
@@ -35,9 +36,9 @@ export function currentPlan(state: DesiredState, observedState: ObservedState, n
 
 /** Returns the status of a unit from a {@link currentPlan}. */
 export function unitStatus(
-  plan: Pick<UnitPlan, "unit" | "cells" | "next" | "held" | "deployed" | "repairs">,
+  plan: Pick<UnitPlan, "unit" | "cells" | "next" | "held" | "deployed" | "repairs" | "nextRound">,
 ): UnitStatus {
-  const status = rolloutStatus(plan);
+  const status = withScheduleStatus(rolloutStatus(plan), plan);
   const repair = repairAdvice(plan);
   if (repair === null) return status;
   return {
@@ -45,6 +46,27 @@ export function unitStatus(
     detail: [status.detail, repair.detail].filter(Boolean).join("; "),
     hint: hintWithRepair(plan.next, status.hint, repair),
   };
+}
+
+/** Adds the schedule to the status of a recurring parcel's current round. Other units keep their status. */
+function withScheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "held" | "nextRound">): UnitStatus {
+  const { unit, held, nextRound } = plan;
+  if (nextRound === undefined) return status;
+  const { isDue, starts, obstacle, isAfterFinishedRound } = nextRound;
+  const schedule = describeSchedule(plan);
+  if (starts) return { standing: "scheduled", detail: schedule, hint: "rollcall reconcile" };
+  if (isDue && obstacle !== null && isAfterFinishedRound)
+    return { standing: "paused", detail: schedule, hint: obstacle.hint };
+  if (held !== null && status.hint === "") {
+    const isPause = held.hold.signal === "pause";
+    const hint = `rollcall rollout ${isPause ? "resume" : "start"} ${unit.id}`;
+    // An operator may hold a parcel between rounds. That stops nothing until a round is due.
+    if (isDue) return { standing: isPause ? "paused" : "canceled", detail: `${held.hold.detail}; ${schedule}`, hint };
+    return { standing: "scheduled", detail: `${held.hold.detail}; ${schedule}`, hint };
+  }
+  const hasRound = (unit.recurrence?.round?.number ?? 0) > 0 && unit.targets.length > 0;
+  if (!hasRound) return { standing: "scheduled", detail: schedule, hint: "" };
+  return isDue ? { ...status, detail: [status.detail, schedule].filter(Boolean).join("; ") } : status;
 }
 
 /** What stops a rollout or closes a stage matters to more nodes than one repair does, unless that repair has failed. */
@@ -104,6 +126,7 @@ const SETTLED: ReadonlySet<UnitStatusCode> = new Set([
   "applied",
   "observed",
   "no-targets",
+  "scheduled",
   "claimed",
   "drift",
   "down",

@@ -25,7 +25,11 @@ export function expiredRollouts(logs: Logs, before: Date): readonly string[] {
   );
   const units = new Set(over.map(({ rollout }) => rollout.unit));
   const kept = new Set([...units].flatMap((unit) => keptOf(unit, aged, logs)));
-  return over.flatMap(({ rollout: { id, unit, digest } }) => (kept.has(`${unit} ${digest}`) ? [] : id)).sort();
+  // Runs delete the logs of old rounds themselves. Without its log, a round would be due again.
+  const isRound = (id: string): boolean => logs.get(id)?.some(({ event }) => event === "round-started") === true;
+  return over
+    .flatMap(({ rollout: { id, unit, digest } }) => (kept.has(`${unit} ${digest}`) || isRound(id) ? [] : id))
+    .sort();
 }
 
 /**

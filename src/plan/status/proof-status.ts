@@ -92,7 +92,7 @@ export function summarizeObservedNode(node: Node, { states, reports, heartbeats 
 }
 
 export function evaluateMarker(
-  { id, repeats, kin = [] }: Pick<Unit, "id" | "repeats" | "kin">,
+  { id, repeats, kin = [], recurrence }: Pick<Unit, "id" | "repeats" | "kin" | "recurrence">,
   digest: string,
   seen: NodeObservedSummary,
   context: ProofContext,
@@ -103,6 +103,8 @@ export function evaluateMarker(
   const { result, proved: proof } = marker;
   if (result !== "converged" || proof === null) return { kind: "unfinished", marker };
   if (marker.digest !== digest) return { kind: "other-digest", marker, proof };
+  // A finished round stays finished, whatever happens to the node afterwards.
+  if (recurrence !== undefined) return { kind: "valid", marker, proof, lastRead: marker.at };
   // A parcel stays applied on a machine that changes its address, but only a read shows whether it is the same machine.
   const hasMoved = marker.address !== addressOf(node);
   if (hasMoved && (repeats || seen.report?.address !== addressOf(node)))

@@ -1,5 +1,6 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -24,8 +25,9 @@ export function withRunsOnOtherMachines(
   if (unit.repeats || unit.reversible || proofs.every(({ kind }) => kind === "valid")) return proofs;
   const addressByName = new Map(rollout?.succeeded);
   const nameByAddress = new Map<string, string>();
+  const isOfThisRound = ({ digest }: Marker): boolean => unit.recurrence === undefined || digest === unit.digest;
   for (const { node, markers, formerly = [] } of observedState.states.values()) {
-    const marker = markers.find((one) => one.unit === unit.id && one.result === "converged");
+    const marker = markers.find((one) => one.unit === unit.id && one.result === "converged" && isOfThisRound(one));
     if (marker === undefined) continue;
     nameByAddress.set(marker.address, node);
     for (const name of [node, ...formerly]) addressByName.set(name, marker.address);

@@ -61,7 +61,7 @@ export function boardBlock(unit: BoardUnit, stableOnly: boolean): BoardBlock {
   ];
   return {
     unit,
-    name: unit.version === null ? unit.unit : `${unit.unit} v${unit.version}`,
+    name: nameOf(unit),
     targets: plural(unit.targets, "target"),
     standing: statusOf(unit),
     rows,
@@ -70,9 +70,15 @@ export function boardBlock(unit: BoardUnit, stableOnly: boolean): BoardBlock {
   };
 }
 
+function nameOf({ unit, version, schedule }: BoardUnit): string {
+  if (typeof schedule?.round === "number") return `${unit} round ${schedule.round}`;
+  return version === null ? unit : `${unit} v${version}`;
+}
+
 /** Returns the board's summary line, such as `2 of 3 units applied.` */
 export function boardSummary({ units, silent }: Board): string {
   const wanted = units.filter(countsOnBoard);
+  if (wanted.length === 0 && units.some(({ standing }) => standing === "scheduled")) return "No round is due.";
   if (wanted.length === 0) return "Nothing to apply: no unit is enforced on any node.";
   const applied = wanted.filter((unit) => !unit.behind).length;
   const away = silent.length === 0 ? "" : ` ${plural(countUnreachable(silent), "node")} without a current answer.`;
@@ -197,7 +203,15 @@ function restLine(groups: readonly NodeGroupMessage[]): BoardLine {
 const TELLING: ReadonlySet<BoardUnit["next"]["kind"]> = new Set(["start", "stopped", "waiting", "out-of-hours"]);
 
 /** Returns the status text for a unit's heading. Details about single nodes are left to the rows. */
-function statusOf({ standing, next, pending }: BoardUnit): string {
+function statusOf(unit: BoardUnit): string {
+  const { standing, next, schedule } = unit;
+  if (schedule === undefined) return rolloutStatusOf(unit);
+  const isBetweenRounds = standing === "scheduled" || (standing === "paused" && !TELLING.has(next.kind));
+  const status = isBetweenRounds ? `${STATUS_LABELS[standing]}: ${next.detail}` : rolloutStatusOf(unit);
+  return status.includes(schedule.detail) ? status : `${status}; ${schedule.detail}`;
+}
+
+function rolloutStatusOf({ standing, next, pending }: BoardUnit): string {
   const failed = pending.filter(({ reason }) => reason === "failed" || reason === "cut-off").map(({ node }) => node);
   if (standing === "failed" && failed.length > 0) return `failed on ${formatNodeNames(failed)}`;
   const why = TELLING.has(next.kind) ? next.detail : "";

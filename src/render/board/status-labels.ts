@@ -6,6 +6,7 @@ export const STATUS_LABELS: Readonly<Record<UnitStatusCode, string>> = {
   applied: "applied",
   observed: "only observed",
   "no-targets": "no targets left",
+  scheduled: "scheduled",
   claimed: "claimed",
   due: "due",
   "out-of-hours": "outside rollout.hours",
@@ -25,5 +26,5 @@ export const STATUS_LABELS: Readonly<Record<UnitStatusCode, string>> = {
 export function statusColour(standing: UnitStatusCode, paint: Paint): Paint["bold"] {
   if (standing === "applied") return paint.green;
   if (standing === "failed") return paint.red;
-  return standing === "observed" || standing === "no-targets" ? paint.dim : paint.yellow;
+  return ["observed", "no-targets", "scheduled"].includes(standing) ? paint.dim : paint.yellow;
 }

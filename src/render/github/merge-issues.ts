@@ -2,6 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
+import type { Rollout } from "../../plan/rollout/rollout.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
@@ -20,11 +21,9 @@ export interface IssueText {
 export interface RolloutIssueView extends MergeRow {
   /** The rollout ID, such as `role:web@0123456789ab`. */
   readonly id: string;
-  readonly round: number;
-  readonly generation: number;
-  readonly commit: string | null;
-  readonly startedBy: string;
-  readonly startedAt: string;
+  readonly title: string;
+  /** How the rollout started, or null if it has not. */
+  readonly start: Pick<Rollout, "generation" | "commit" | "createdBy" | "createdAt"> | null;
   /** The signals that an operator can send, in addition to the command in `hint`. */
   readonly signals: readonly AllowedSignal[];
   /** The node names in each wave. */
@@ -43,13 +42,11 @@ export function readRolloutMark(mark: string): string | undefined {
 
 /** Renders the GitHub issue that tracks a rollout. */
 export function rolloutIssue(view: RolloutIssueView): IssueText {
-  const { unit, id, round, generation, detail } = view;
+  const { id, title, start, detail } = view;
   const mark = `<!-- rollcall:rollout id=${id} -->`;
   const facts = [
     `**${STATUS_LABELS[view.standing]}**`,
-    `generation ${generation} at ${markdownCode(view.commit?.slice(0, 12) ?? "never merged")}`,
-    `round ${round}`,
-    `started by ${markdownText(truncateText(view.startedBy, 100))} ${formatTimestamp(view.startedAt)}`,
+    ...(start === null ? [] : startFacts(start)),
     ...(view.run === null ? [] : [`[newest run](${view.run})`]),
   ];
   const body = [
@@ -76,7 +73,14 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
       ),
     "",
   ].join("\n");
-  return { mark, title: `Rollout of ${unit}, generation ${generation}`, body };
+  return { mark, title, body };
+}
+
+function startFacts({ generation, commit, createdBy, createdAt }: NonNullable<RolloutIssueView["start"]>): string[] {
+  return [
+    `generation ${generation} at ${markdownCode(commit?.slice(0, 12) ?? "never merged")}`,
+    `started by ${markdownText(truncateText(createdBy, 100))} ${formatTimestamp(createdAt)}`,
+  ];
 }
 
 function signalLine({ command, effect }: AllowedSignal): string {

@@ -16,4 +16,6 @@ export interface ProcedureSpec {
   readonly rollback: string | null;
   readonly backup: readonly string[];
   readonly payload: Payload | null;
+  /** When the round of a recurring parcel began, in seconds since 1970. */
+  readonly round_start?: number;
 }

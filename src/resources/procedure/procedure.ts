@@ -67,8 +67,8 @@ function runStep(spec: ProcedureSpec, run: string, passes: boolean) {
   return { do: "run-step", step: stepOf(spec, run), backup: passes ? backup : [], check, passes, ships } as const;
 }
 
-function stepOf({ shell, run_as: runAs, parcel, node, payload }: ProcedureSpec, run: string): StepText {
-  return { run, shell, runAs, parcel, node, payload };
+function stepOf({ shell, run_as: runAs, parcel, node, payload, round_start }: ProcedureSpec, run: string): StepText {
+  return { run, shell, runAs, parcel, node, payload, ...(round_start !== undefined && { roundStart: round_start }) };
 }
 
 /** Returns the result of a parcel's `verify`, or undefined if it was not run on the node. */

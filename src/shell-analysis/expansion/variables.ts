@@ -10,6 +10,7 @@ const ALWAYS_SET: Readonly<Record<string, ShellValue>> = {
   PAYLOAD: path,
   STATE: path,
   NODE: word,
+  ROUND_START: word,
   HOME: path,
   PWD: path,
   SHELL: path,

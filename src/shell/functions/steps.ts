@@ -5,7 +5,7 @@ import { quote } from "../text.ts";
 import script from "./steps.sh";
 
 /**
- * Defines `rc_my_step SECONDS SHELL LOGIN PARCEL NODE DIGEST`, which runs a script in its payload directory. The script
+ * Defines `rc_my_step SECONDS SHELL LOGIN PARCEL NODE DIGEST [ROUND_START]`, which runs a script in its payload directory. The script
  * is read from descriptor 5, because an argument would be visible to every user and to `pgrep -f`.
  */
 export const STEP_FUNCTIONS = `rc_payloads=${PAYLOAD_DIRECTORY}
@@ -18,7 +18,9 @@ export function hereDocumentOnFd5(text: string): string {
 }
 
 /** Returns shell that runs a step. Its exit status is the step's own, or 124 after a timeout. */
-export function renderStepCall({ run, shell, runAs, parcel, node, payload }: StepText, seconds: string): string {
+export function renderStepCall(step: StepText, seconds: string): string {
+  const { run, shell, runAs, parcel, node, payload, roundStart } = step;
   const words = [shell, runAs ?? "root", parcel, node, payload?.digest ?? "none"].map(quote);
+  if (roundStart !== undefined) words.push(String(roundStart));
   return `rc_my_step ${seconds} ${words.join(" ")} ${hereDocumentOnFd5(run)}`;
 }

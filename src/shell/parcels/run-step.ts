@@ -20,7 +20,10 @@ fi`,
   const copy =
     backup.length === 0
       ? []
-      : [backupCopy, `(umask 077; mkdir -p -- ${before}) || { rc_fail write-failed; return 1; }`];
+      : [
+          backupCopy,
+          `(umask 077; ${prepareBackupDirectory(before, step.roundStart)}) || { rc_fail write-failed; return 1; }`,
+        ];
   const ship =
     step.payload !== null && ships ? [`${payloadPresentCondition(step.payload)} || ${shipPayload(step.payload)}`] : [];
   const arrived =
@@ -41,6 +44,14 @@ fi`,
     "return $rc_my_exit",
   ].join("\n");
 };
+
+/** The copies of an earlier round are deleted, because a rollback must restore the files of this one. */
+function prepareBackupDirectory(directory: string, roundStart: number | undefined): string {
+  const create = `mkdir -p -- ${directory}`;
+  if (roundStart === undefined) return create;
+  const stamp = `${directory}.round`;
+  return `[ "$(cat ${stamp} 2>/dev/null)" = ${roundStart} ] || { rm -rf -- ${directory} && ${create} && echo ${roundStart} >${stamp}; }`;
+}
 
 const EXPLAIN_NOEXEC = `if [ "$rc_my_exit" = 126 ] && findmnt -no OPTIONS -T "$PAYLOAD" 2>/dev/null | grep -qw noexec; then
 rc_fail command-failed "$(findmnt -no TARGET -T "$PAYLOAD" | tail -n 1) is mounted noexec; run a script with: "'sh "$PAYLOAD/FILE"'

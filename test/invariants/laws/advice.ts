@@ -9,13 +9,13 @@ import type { World } from "./world/world.ts";
 
 /**
  * Returns the commands that the board suggests, in order. Read-only commands are omitted because they make no progress,
- * and the override of a stage because the laws assume its gate.
+ * and so are the override of a stage and giving a parcel up, because the laws assume that gate and that work.
  */
 export function adviceOf({ units }: Board): string[] {
   const hints = units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
   const commands = hints.flatMap((hint) => hint.split(", or ")).filter((hint) => hint.startsWith("rollcall "));
   return [...new Set(commands)].filter(
-    (command) => !/^rollcall (check |audit |rollout promote .* --reason)/.test(command),
+    (command) => !/^rollcall (check |audit |rollout promote .* --reason|parcel withdraw |rollout skip )/.test(command),
   );
 }
 

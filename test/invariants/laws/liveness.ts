@@ -5,6 +5,7 @@ import { setSecret } from "./operations.ts";
 import { keyOf } from "./state-key.ts";
 import { effectOf } from "./world/declared.ts";
 import { editNode, editRole } from "./world/merges.ts";
+import { NIGHTLY_APPLY } from "./world/recurring-parcel.ts";
 import type { Runs } from "./world/runs.ts";
 import type { World } from "./world/world.ts";
 
@@ -94,6 +95,7 @@ function mend(world: World): void {
     machine.readOnly.clear();
     machine.crashing.delete("app.service");
     machine.delayMs = 0;
+    machine.commands.delete(NIGHTLY_APPLY);
   });
   world.secret = { ...world.secret, isGiven: true };
   if (world.secret.value.startsWith("wrong")) setSecret(world, "token");
@@ -107,9 +109,9 @@ function mend(world: World): void {
   }
 }
 
-/** A fleet without units counts as converged. */
-function isIn({ board }: World): boolean {
-  return board.units.length === 0 || boardExitCode(board) === 0;
+/** A fleet without units or without nodes counts as converged. */
+function isIn({ board, state }: World): boolean {
+  return board.units.length === 0 || state.nodes.length === 0 || boardExitCode(board) === 0;
 }
 
 function linesOf({ board }: World): string[] {

@@ -1,5 +1,6 @@
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { BY_HAND } from "./honesty.ts";
+import { roundOperations } from "./rounds.ts";
 import type { Death } from "./world/controller.ts";
 import type { Declared } from "./world/declared.ts";
 import {
@@ -52,7 +53,10 @@ export type Kind =
   | "health"
   /** A load balancer that is switched off or marked down. */
   | "balancers"
-  | "promotions";
+  | "promotions"
+  /** The clock of a fleet with a recurring parcel, its failures and its signals. */
+  | "clock"
+  | "rounds";
 
 const HOUR_MS = 3_600_000;
 
@@ -72,6 +76,7 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
       of("killed", `reconcile killed ${wordsOf(death)}`, async (world) => (await world.reconcile(death)) === null),
     ),
     ...(fleet.options.includes("healthy") ? healthOperations(fleet) : []),
+    ...(fleet.options.includes("recurring") ? roundOperations(fleet) : []),
     ...(fleet.options.includes("gated") ? roles.map(promotion) : []),
   ];
 }

@@ -6,9 +6,11 @@ import { lies } from "./honesty.ts";
 import { Liveness } from "./liveness.ts";
 import { type Kind, type Operation, operationsOf } from "./operations.ts";
 import { hiddenDrains } from "./restoration.ts";
+import { roundLies } from "./rounds.ts";
 import { keyOf } from "./state-key.ts";
 import { hiddenByWaiting } from "./waiting.ts";
 import type { Declared } from "./world/declared.ts";
+import { BEFORE_CLOCKS_GO_BACK } from "./world/recurring-parcel.ts";
 import { Runs } from "./world/runs.ts";
 import { World } from "./world/world.ts";
 
@@ -93,6 +95,7 @@ async function* newPlaces(
 /** Returns a simulated fleet with everything applied. */
 export async function settled(fleet: Declared): Promise<World> {
   const world = new World(fleet);
+  if (fleet.options.includes("recurring")) world.nowMs = BEFORE_CLOCKS_GO_BACK;
   await world.reconcile();
   for (const role of fleet.options.includes("gated") ? Object.keys(fleet.roles) : []) {
     await world.signal("promote", role);
@@ -117,7 +120,8 @@ export class Judge {
     expectPages(world);
     const isGated = world.declared.options.includes("gated");
     const broken = [
-      ...of("containment", world.harm.breaches),
+      ...of("containment", [...world.harm.breaches, ...world.rounds.breaches]),
+      ...of("honesty", roundLies(world)),
       ...of("honesty", [...lies(world), ...(isGated ? await hiddenByWaiting(world) : [])]),
       ...of("restoration", hiddenDrains(world)),
       // The next scheduled run is judged too, because it is the one that has to finish a rollback.
@@ -148,7 +152,7 @@ function expectPages({ board, observedState, state }: World): void {
  * After these operations (an operator's signal, a manual change or an unconfirmed change), convergence may need an
  * operator.
  */
-const BY_WORD = /^(pause|cancel|tamper|fill|the service|slow down|mistype)/;
+const BY_WORD = /^(pause|cancel|tamper|fill|the service|slow down|mistype|break the round)/;
 
 /** Normalizes a finding, so that the same fault on another node counts as a duplicate. */
 export function kindOf({ law, what, told }: Finding): string {

@@ -33,6 +33,12 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("mistyped age secrets", "n1 | a | healthy secret age", "runs secrets health", 3, 20),
   search("file secrets in interrupted runs", "n1 | a | healthy secret file", "runs secrets killed", 3, 20),
   search("two roles that share a secret", "n1 | a b | healthy secret paired", "runs secrets killed", 2, 20),
+  search("rounds and a moved clock", "n1 n2 | a | recurring", "runs clock rounds", 4, 20),
+  after("a night passes", search("rounds in killed runs", "n1 n2 | a | recurring", "runs killed", 2, 10)),
+  after(
+    "a night passes",
+    search("rounds in a changing fleet", "n1 n2 | a | recurring", "runs clock power roster hands", 2, 20),
+  ),
   after(
     "edit a",
     search("drift during a wait", "n1 d1 | a | staged gated heal", "runs versions hands promotions", 3, 20),
@@ -65,6 +71,13 @@ export const DAYS: readonly Days[] = [
     without: ["roster", "addresses", "unmerged"],
     length: 10,
     seeds: 20,
+  },
+  { fleet: "n1 n2 d1 | a | recurring secret", length: 14, seeds: 15 },
+  {
+    fleet: "n1 d1 | a | recurring staged drained",
+    without: ["roster", "roles", "addresses", "words"],
+    length: 12,
+    seeds: 15,
   },
   { fleet: "n1 n2 d1 | a b | healthy secret paired", without: ["roles"], length: 10, seeds: 20 },
 ];

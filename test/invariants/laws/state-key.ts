@@ -7,6 +7,7 @@ import { FINAL_ROLLOUT_STATES } from "../../../src/plan/rollout/rollout.ts";
 import { downStatus } from "../../../src/plan/status/down-verdict.ts";
 import { unreachabilityOf } from "../../../src/plan/status/reachability.ts";
 import { declarationsOf } from "../../../src/units/index.ts";
+import { roundsKey } from "./rounds.ts";
 import { secretPathOf } from "./world/declared.ts";
 import { earlierVersion, lastWithRole } from "./world/merges.ts";
 import type { World } from "./world/world.ts";
@@ -41,6 +42,7 @@ export function keyOf(world: World): string {
     ]),
     ...recordParts(observedState, world),
     world.refs.lock?.holder === undefined,
+    declared.options.includes("recurring") && roundsKey(world),
   ];
   return named(JSON.stringify(parts, (_, value) => (value instanceof Set ? [...value].sort() : value)));
 }

@@ -81,7 +81,7 @@ export const COMMENT_SYNTAX = {
     flags: ["reason", "accept-already-true"],
   },
   cancel: signal("cancel", "", "start no further wave until `start`; applied changes stay"),
-  start: signal("start", "", "restart a canceled rollout with all nodes that are due"),
+  start: signal("start", "", "restart a canceled rollout, or begin a round of a recurring parcel"),
   retry: signal("retry", "[NODE…]", "retry the failed nodes, or the nodes named"),
   skip: signal("skip", 'NODE… --reason "…"', "parcels only: continue without these nodes; recorded as an override"),
   force: signal("force", '--reason "…"', "parcels only: continue without verification; recorded as an override"),

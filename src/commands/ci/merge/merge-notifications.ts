@@ -3,6 +3,7 @@ import { OUTCOMES } from "../../../model/node/node-outcome.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
+import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
@@ -65,7 +66,7 @@ export class MergeNotifications {
         .get(rollout?.id ?? "")
         ?.some(({ run_id, event }) => run_id === runId && event !== "signal") === true;
     const isUnsettled = (plan: UnitPlan): boolean => !isSettledStatus(unitStatus(plan));
-    const withoutIssue = plans.filter((plan) => !open.has(rolloutId(plan.unit.id, plan.unit.digest)));
+    const withoutIssue = plans.filter((plan) => !isRound(plan) && !open.has(rolloutId(plan.unit.id, plan.unit.digest)));
     await statuses.followUnits(
       fleet,
       withoutIssue.flatMap((plan) => (isTouched(plan) || isUnsettled(plan) ? plan.unit.id : [])),
@@ -73,18 +74,20 @@ export class MergeNotifications {
     await statuses.update(fleet.state, plans, last ? "result" : "progress");
     for (const plan of plans) {
       const id = rolloutId(plan.unit.id, plan.unit.digest);
-      const [mark, number] = [open.get(id), statuses.pullRequestOf(plan.unit.id)];
+      const [mark, number] = [open.get(id), isRound(plan) ? undefined : statuses.pullRequestOf(plan.unit.id)];
       open.delete(id);
       if (number !== undefined) {
         if (mark !== undefined) await this.#close(mark, `The rollout continues on pull request ${number}.`);
         continue;
       }
-      const view = isTouched(plan) || mark !== undefined ? rolloutView(plan, this.#ports.page) : null;
+      // Most rounds pass without anybody's help, and an issue for each of them would be noise.
+      const isNews = isRound(plan) ? unitAdvice(plan).needsPerson !== null : isTouched(plan);
+      const view = isNews || mark !== undefined ? rolloutView(plan, this.#ports.page) : null;
       if (view === null) continue;
       const state = isSettledStatus(view) ? "closed" : "open";
       await this.#keep(rolloutIssue(view), state, `the tracking issue of ${id}`, last);
     }
-    for (const mark of open.values()) await this.#close(mark, "The main branch no longer declares this version.");
+    for (const [id, mark] of open) await this.#close(mark, whyEnded(id, plans));
   }
 
   async commitStatus(commit: string, state: CommitState, description: string): Promise<void> {
@@ -169,6 +172,15 @@ export class MergeNotifications {
     const masked = mark + redact(body.slice(mark.length));
     await issues.keep({ mark, title: redact(title), body: masked, state, what }, last);
   }
+}
+
+function isRound({ unit }: UnitPlan): boolean {
+  return unit.recurrence !== undefined;
+}
+
+function whyEnded(rollout: string, plans: readonly UnitPlan[]): string {
+  const isOldRound = plans.some((plan) => isRound(plan) && rollout.startsWith(`${plan.unit.id}@`));
+  return isOldRound ? "A later round has begun." : "The main branch no longer declares this version.";
 }
 
 const DEPLOYMENT_STATES: Readonly<Record<RolloutState, DeploymentState>> = {

@@ -1,3 +1,4 @@
+import { rolloutId } from "../../../model/unit.ts";
 import { allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
@@ -28,22 +29,25 @@ function wavesOf(rollout: Rollout): Pick<MergeRow, "wave" | "waves" | "failed"> 
   };
 }
 
-/** Returns the content of a unit's tracking issue, or null if its current version has no rollout. */
+/**
+ * Returns the content of a unit's tracking issue, or null if its current version has no rollout. A round has an issue even
+ * then, since no pull request shows it.
+ */
 export function rolloutView(plan: UnitPlan, run: string | null): RolloutIssueView | null {
-  const { rollout } = plan;
-  if (rollout === null) return null;
-  const { id, round, generation, commit, createdBy, createdAt, waves } = rollout;
+  const { unit, rollout } = plan;
+  const round = unit.recurrence?.round ?? null;
+  if (rollout === null && round === null) return null;
   const row = mergeSummaryRow(plan);
   return {
     ...row,
-    id,
-    round,
-    generation,
-    commit,
+    id: rolloutId(unit.id, unit.digest),
+    title:
+      round === null || round.number === 0
+        ? `Rollout of ${unit.id}${rollout === null ? "" : `, generation ${rollout.generation}`}`
+        : `Round ${round.number} of ${unit.id}`,
+    start: rollout,
     run,
-    startedBy: createdBy,
-    startedAt: createdAt,
-    signals: allowedSignals(rollout, row),
-    wavesOf: waves,
+    signals: rollout === null ? [] : allowedSignals(rollout, row),
+    wavesOf: rollout?.waves ?? [],
   };
 }

@@ -114,7 +114,8 @@ export class MergeStatuses {
       const rows = own.map((plan) => statusRow(plan, state));
       const needs = own.flatMap((plan, index) => {
         const { needsPerson } = unitAdvice(plan);
-        return needsPerson === null
+        // A round has an issue of its own.
+        return needsPerson === null || plan.unit.recurrence !== undefined
           ? []
           : [{ key: keyOf(`${plan.unit.id} ${needsPerson}`), rows: rows.slice(index, index + 1) }];
       });

@@ -2,6 +2,7 @@ import { stringify } from "yaml";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { filled, type Kind, kindNamed, merged } from "./kind.ts";
+import { NIGHTLY, RECURRING_FILES } from "./recurring-parcel.ts";
 
 /**
  * What a version of a role does to a machine, taken from the first word of its file.
@@ -56,6 +57,7 @@ const FLEET_OPTIONS = [
   "paired",
   "age",
   "file",
+  "recurring",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
@@ -115,7 +117,8 @@ const SAYS = /^SAYS="?([^"\n]*)"?$/m;
 export const saidIn = (content: string): string => SAYS.exec(content)?.[1] ?? content;
 export const saying = (text: string, before: string): string =>
   SAYS.test(before) ? before.replace(SAYS, `SAYS=${text}`) : text;
-export const unitOf = ({ kind }: Declared, name: string): string => kind.unit.replace("NAME", name);
+export const unitOf = ({ kind }: Declared, name: string): string =>
+  name === NIGHTLY ? `parcel:${NIGHTLY}` : kind.unit.replace("NAME", name);
 export const namedPathOf = (role: string): string => `/srv/${role}.node`;
 export const secretPathOf = (role: string): string => `/srv/${role}.env`;
 export const serviceOf = (role: string): string => `${role}.service`;
@@ -170,7 +173,11 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
     "roster/secrets/token.age": `age-encryption.org/v1\n${declared.encrypted}\n`,
   };
   const texts = Object.entries(contents).map(([path, content]) => [path, stringify(content, { schema: "failsafe" })]);
-  return { "roster/fleet.yaml": fleet, ...encrypted, ...Object.fromEntries(texts) };
+  const parcel = options.includes("recurring") && {
+    ...RECURRING_FILES,
+    "roster/fleet.yaml": `${fleet}signatures: off\n`,
+  };
+  return { "roster/fleet.yaml": fleet, ...parcel, ...encrypted, ...Object.fromEntries(texts) };
 }
 
 type Content = ReturnType<typeof filled>;

@@ -22,6 +22,7 @@ import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../../src/units/index.ts";
 import { type FileTexts, fileTexts, losses } from "../conservation.ts";
 import { forgetRetiredBackends, Restoration } from "../restoration.ts";
+import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal } from "../rounds.ts";
 import { leaks } from "../secrecy.ts";
 import type { Told } from "../told.ts";
 import { boardIn } from "./boards.ts";
@@ -53,6 +54,7 @@ export class World {
   secret = { value: "token-1", isGiven: true };
   harm = new Harm();
   restoration = new Restoration();
+  rounds = NO_ROUNDS;
   /** The violations of the laws that are checked after each command. */
   breaches: readonly { readonly law: "restoration" | "conservation" | "secrecy"; readonly what: string }[] = [];
   /** The texts and secret values that an operator has promoted. */
@@ -86,7 +88,12 @@ export class World {
     const copy = new World(this.declared, this.nodes);
     const { history, off, changed, secret, nowMs, count } = this;
     Object.assign(copy, { history, off, changed, secret, nowMs, count, harm: this.harm.clone() });
-    Object.assign(copy, { breaches: this.breaches, approved: this.approved, restoration: this.restoration.clone() });
+    Object.assign(copy, {
+      rounds: this.rounds,
+      breaches: this.breaches,
+      approved: this.approved,
+      restoration: this.restoration.clone(),
+    });
     Object.assign(copy.refs, { observed: this.refs.observed, live: this.refs.live, lock: this.refs.lock });
     for (const id of this.refs.dead) copy.refs.dead.add(id);
     return copy;
@@ -157,6 +164,7 @@ export class World {
   apply(nodes: readonly string[], death: Death | null = null): Promise<CommandResult | null> {
     const up = nodes.filter((node) => !this.off.has(node) && !this.isCutOff(node));
     this.harm.retried(up, this.board);
+    this.rounds = { ...this.rounds, failedOn: [] };
     const options = { ...WHOLE_FLEET, nodes, dryRun: false, diff: false, allowUnmerged: false, reason: null };
     return this.#run(death, ({ repository, open, store, signatures }) =>
       runApply(repository, open, options, { store, signatures, actor: "o" }),
@@ -192,6 +200,7 @@ export class World {
     const word = { unit: unitOf(this.declared, role), say, nodes, reason: null, acceptAlreadyTrue: false, by: "o" };
     const result = await runRolloutSignal(ports, { ...word, runId: `signal-${this.count}` });
     if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
+    if (result.exitCode === 0) this.rounds = roundsAfterSignal(this.rounds, say, role);
     if (result.exitCode === 0 && say === "promote")
       this.approved = new Set([...this.approved, this.declared.roles[role]?.text, secretOf(this)]);
     return result;
@@ -253,6 +262,7 @@ export class World {
     const runId = `run-${this.count}`;
     const isWithin = this.#isAtWork;
     const texts = fileTexts(this);
+    const finished = finishedRounds(this);
     let isAnswerMissing = this.#isDisturbed(death);
     if (!isWithin && !this.ownsMachines)
       this.nodes = new Map([...this.nodes].map(([name, node]) => [name, copyOf(node)]));
@@ -341,6 +351,7 @@ export class World {
       };
       // An unmerged apply counts as an operator's decision.
       this.harm.done(sent, this, !isMerged);
+      this.rounds = roundsAfterCommand(this, finished);
       this.#checkCommand(texts, isAnswerMissing || result === null);
     }
   }

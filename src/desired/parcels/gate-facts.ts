@@ -1,9 +1,9 @@
-import type { FleetDraft } from "../../desired/draft.ts";
-import type { Parcel, ParcelSteps } from "../../desired/parcels/parcel.ts";
-import { resolveParcelTargets } from "../../desired/parcels/targets.ts";
 import type { GateFacts, ManifestPath, StepFacts } from "../../registration/contract.ts";
 import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { referencesOf } from "../../shell-analysis/step-references.ts";
+import type { FleetDraft } from "../draft.ts";
+import type { Parcel, ParcelSteps } from "./parcel.ts";
+import { resolveParcelTargets } from "./targets.ts";
 
 /** Collects the facts about a parcel that the registration checks need, from the repository's files alone. */
 export function gateFacts(parcel: Parcel, draft: FleetDraft): GateFacts {

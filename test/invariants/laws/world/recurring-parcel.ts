@@ -1,0 +1,25 @@
+export const NIGHTLY = "nightly";
+export const NIGHTLY_APPLY = "pg_dumpall > /var/backups/all.sql";
+
+/** Noon on the day before the night in which Berlin has 02:30 twice. */
+export const BEFORE_CLOCKS_GO_BACK = Date.parse("2026-10-24T10:00:00Z");
+
+const MANIFEST = {
+  id: NIGHTLY,
+  title: "Backup",
+  targets: ["all"],
+  repeat: "30 2 * * * Europe/Berlin",
+  apply: NIGHTLY_APPLY,
+  verify: 'test "$(stat -c %Y /var/backups/all.sql)" -ge "$ROUND_START"',
+  rollback: "rm -f /var/backups/all.sql",
+};
+
+export const RECURRING_FILES = {
+  [`parcels/${NIGHTLY}/parcel.yaml`]: JSON.stringify(MANIFEST),
+  [`parcels/${NIGHTLY}/registration.yaml`]: JSON.stringify({
+    generation: "1",
+    by: "o",
+    at: "2026-10-01",
+    targets: ["n1"],
+  }),
+};
