@@ -13,12 +13,13 @@ import type { PredictionInput } from "../../engine/predict/prediction.ts";
 import { earlierDeclaredState } from "../../engine/predict/renamed-nodes.ts";
 import { selectJointPlans } from "../../engine/run/joint-waves.ts";
 import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
-import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
+import type { PlanCause, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { damageHint } from "../../observed/damage.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts";
+import { planCauses } from "../../plan/document/plan-causes.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { withDueRounds } from "../../plan/rounds/due-rounds.ts";
@@ -129,7 +130,8 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   const trust = trustChanges(base.side, { state, files: headFiles });
   const main = { commit: repositoryStatus.head, files: headFiles };
   const commits = earlierCommits(repository, main, null, ports.clock.now());
-  const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust } });
+  const causes = base.side === null ? [] : planCauses(base.side, { state, files: headFiles });
+  const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust, causes } });
   return "refusal" in answer
     ? answer
     : { document: answer.document, made: { state, input: answer.input, observed, live, repositoryStatus } };
@@ -168,6 +170,7 @@ interface PlanInputs {
     readonly blocks: readonly PlanFinding[];
     readonly warnings: readonly PlanFinding[];
     readonly trust: PlanDocument["trust"];
+    readonly causes: readonly PlanCause[];
     readonly head: PlanDocument["head"];
     readonly scheduleMs: number | null;
   };
@@ -212,6 +215,7 @@ async function planned(
     now,
     base: base.told,
     baseState: base.side?.state ?? null,
+    earlierStates: sources.map((one) => one.state),
     items,
     repairs: await predictRepairs(plan, input, commits),
     asked: live === null ? null : asked,

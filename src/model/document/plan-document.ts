@@ -96,9 +96,12 @@ const contentSchema = z.discriminatedUnion("status", [
 export type PlannedContent = z.output<typeof contentSchema>;
 
 const item = z.strictObject({
-  role: name,
+  /** The name of a role, or the id of any other unit. */
+  role: z.union([name, unitIdSchema]),
   /** The resource's name on the node, such as `file:/etc/motd`. It is never the id that the author chose. */
   resource: z.string().min(1).max(4200),
+  /** The id that the author gave to a command. It can mislead, so it is never shown without the command's text. */
+  id: z.string().optional(),
   type: storedTypeName,
   kind: z.enum(ITEM_KINDS),
   verb: z.enum(DRIFT_ACTIONS),
@@ -223,6 +226,27 @@ const plannedUnit = z.strictObject({
   }),
   /** Notes for reviewers. */
   notes: z.array(storedMessage),
+  /** The parts of the unit's plan that need no review, because any change to the unit has them. */
+  routine: z
+    .strictObject({
+      /** Those of `notes` that only explain how rollcall works. */
+      notes: z.array(storedMessage),
+      /** The validators, health checks and drain commands that `base` already declares for the unit. */
+      commands: z.array(z.string()),
+      /** Whether health checks run after the change. */
+      health: z.boolean(),
+    })
+    .optional(),
+  /** Present if the unit is due without this change, and this change does not touch it. */
+  unrelated: z.literal(true).optional(),
+  /** The closed stage whose nodes would also get an earlier change of the unit. Absent if there is none. */
+  carries: z
+    .strictObject({
+      stage: label,
+      /** `applied` is the commit of the version that the node has, or null if it has none. */
+      nodes: z.array(z.strictObject({ node: name, applied: commitId.nullable() })),
+    })
+    .optional(),
   /**
    * The unit's stages, absent if the fleet has none. `groups` includes the nodes of waiting stages, but `waves` does
    * not.
@@ -234,6 +258,10 @@ const plannedUnit = z.strictObject({
         nodes: z.array(label),
         state: z.enum(["skipped", "open", "blocked", "soaking", "approval"]),
         detail: storedMessage,
+        /** The soak that starts when this plan's earlier stages are applied. Absent if there is none. */
+        soak_ms: count.optional(),
+        /** Present if the stage needs a promotion, now or after the soak. */
+        approval: z.literal(true).optional(),
       }),
     )
     .optional(),
@@ -268,6 +296,19 @@ const nodeFacts = z.strictObject({
   down: z.strictObject({ reason: storedMessage, since: storedMessage, recheck: storedMessage }).nullable(),
 });
 
+/** A value that differs from `base`. */
+const cause = z.strictObject({
+  kind: z.enum(["variable", "secret", "field"]),
+  /** The variable's path, the secret's reference, or the key of a resource such as `version`. */
+  name: z.string(),
+  /** The files that set the variable, or the resources that use the secret or have the key. */
+  places: z.array(z.string()),
+  /** The old and new value, or null where there is none. For a secret, they are revisions. */
+  from: z.string().nullable(),
+  to: z.string().nullable(),
+});
+export type PlanCause = z.output<typeof cause>;
+
 const revision = { commit: commitId.nullable(), generation: z.int().min(1) };
 
 export const planDocumentSchema = z.strictObject({
@@ -295,6 +336,8 @@ export const planDocumentSchema = z.strictObject({
   /** The changes to what rollcall trusts, compared with `base`, most serious first. */
   trust: z.array(trustChange),
   decisions: z.array(decision),
+  /** The variables, secrets and versions that this change sets. Absent if there are none. */
+  causes: z.array(cause).optional(),
   /** The totals of the plan. `units` and `nodes` count those that change, and `of_nodes` counts the whole roster. */
   counts: z.strictObject({ ...counts, units: count, nodes: count, of_nodes: count }),
   worst_risk: z.enum(["none", "safe", "risky"]),

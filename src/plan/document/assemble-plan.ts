@@ -4,6 +4,7 @@ import { addToGroup } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type {
+  PlanCause,
   PlanDocument,
   PlanFinding,
   PlannedItem,
@@ -25,6 +26,7 @@ import { nodeDurations } from "./expected-duration.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
+import { withOrigins } from "./unit-origins.ts";
 
 /** The inputs of a plan document. The current time is used for decisions but does not appear in the document. */
 export interface PlanSource {
@@ -35,6 +37,9 @@ export interface PlanSource {
   readonly base: PlanDocument["base"];
   /** The desired state at the base revision, or null if there is none or it cannot be read. */
   readonly baseState: DesiredState | null;
+  /** The desired states that nodes may have now, including that of the base. */
+  readonly earlierStates?: readonly DesiredState[];
+  readonly causes?: readonly PlanCause[];
   readonly trust: readonly TrustChange[];
   readonly head: PlanDocument["head"];
   /** The changes that the next run will make, keyed by unit and then by node. */
@@ -52,8 +57,9 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const { plan, state, observedState } = source;
   const shown = plan.units.filter((unit) => isShown(unit, source.baseState));
   const nodes = nodesOf(shown, source);
-  const units = unitsOf(shown, source, nodes);
+  const units = withOrigins(unitsOf(shown, source, nodes), source);
   const schedules = plannedSchedules(source);
+  const { causes = [] } = source;
   return {
     plan_version: 1,
     base: source.base,
@@ -64,6 +70,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     warnings: [...source.warnings, ...loginWarnings(source), ...drainWarnings(source)],
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source)),
+    ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),
     counts: countsOf(units, state),
     worst_risk: worstRisk(units),
     units,

@@ -66,10 +66,10 @@ function lastHealthy(
   });
 }
 
-/** Returns whether a planned item may interrupt a running service. */
+/** Returns whether a planned item may interrupt a running service. A service keeps running while it reloads. */
 function isInterrupting(item: PlannedItem): boolean {
   const how = resourceType(item.type).interrupts?.(item) ?? null;
-  return how !== null && (how !== "stop" || item.basis !== "unknown");
+  return how !== null && how !== "reload" && (how !== "stop" || item.basis !== "unknown");
 }
 
 export function restartKindOf(item: PlannedItem): "restart" | "reload" | null {
@@ -77,6 +77,6 @@ export function restartKindOf(item: PlannedItem): "restart" | "reload" | null {
   return how === "stop" ? null : how;
 }
 
-function serviceOf({ resource, type, params }: PlannedItem): string {
+export function serviceOf({ resource, type, params }: PlannedItem): string {
   return typeof params.service === "string" ? params.service : resource.replace(`${type}:`, "");
 }

@@ -34,7 +34,7 @@ function describeOutcome(unit: FailurePolicy, next: NextUnitAction, items: reado
   if (unit.onFailure === "print") return "the node stays as it is, and the rollback steps are printed";
   if (command === undefined) return "the node is rolled back";
   const others = new Set(items.flatMap((item) => (item.irreversible === RUNS_COMMAND ? item.resource : []))).size > 1;
-  return `the node is rolled back unless ${command.resource}${others ? " or another command" : ""} has run, because it has no undo`;
+  return `the node is rolled back unless ${command.id ?? command.resource}${others ? " or another command" : ""} has run, because it has no undo`;
 }
 
 /** Returns why a change cannot be rolled back, or null if all of it can. */
@@ -42,7 +42,7 @@ function whyNoRollback(unit: FailurePolicy, next: NextUnitAction, items: readonl
   if (!unit.repeats && unit.rollback === null) return "it names no rollback";
   if (unit.repeats && next.kind === "start" && next.because === "heal") return "it repairs what was changed there";
   const item = items.find(({ irreversible }) => irreversible !== undefined);
-  return item === undefined ? null : `${item.resource} ${item.irreversible}`;
+  return item === undefined ? null : `${item.id ?? item.resource} ${item.irreversible}`;
 }
 
 export function rollsBackAutomatically(

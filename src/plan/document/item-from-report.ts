@@ -4,7 +4,7 @@ import { resourceName } from "../../model/node/resource-name.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
-import { describeRecordedDrift, detailField, irreversibleField, itemKind } from "./planned-item.ts";
+import { describeRecordedDrift, detailField, idField, irreversibleField, itemKind } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
 
@@ -24,6 +24,7 @@ export function itemFromReport(
   return {
     role,
     resource: resourceName(resource, declared),
+    ...idField(now),
     type: resource.type,
     kind: itemKind(finding, resource.type, false),
     verb: finding.verb,

@@ -87,8 +87,11 @@ function lastHealthy({ unit, blast_radius }: PlannedUnit): PlanDecision[] {
   }));
 }
 
-function secondCanary({ unit, waves, reasons }: PlannedUnit): PlanDecision[] {
+function secondCanary({ unit, waves, reasons, stages, targets }: PlannedUnit): PlanDecision[] {
   if (waves.length === 0 || reasons?.second_canary.missing !== true) return [];
+  // Each stage has its own canaries, so a stage of one class never has a second one, whatever the change is.
+  const first = new Set(stages?.find(({ nodes }) => nodes.length > 0)?.nodes);
+  if (new Set(targets.flatMap((target) => (first.has(target.node) ? target.class : []))).size === 1) return [];
   return [{ code: "second-canary-missing", unit, subject: unit, nodes: [], text: reasons.second_canary.why }];
 }
 

@@ -46,6 +46,7 @@ export function plannedItem(
   return {
     role: role.name,
     resource: resourceName(resource.spec, resource.spec),
+    ...idField(resource),
     type: resource.spec.type,
     kind: basis === "unknown" && (kind === "create" || kind === "change") ? "unknown" : kind,
     verb: finding.verb,
@@ -82,6 +83,12 @@ function unchangedAfter(
   return role.resources
     .slice(role.resources.indexOf(resource) + 1)
     .filter((one) => !differing.has(one) && !isHealthCheck(one.spec));
+}
+
+/** Returns the id of a command if its author chose one. Other resources are best named by what they manage. */
+export function idField({ spec }: DeclaredResource): Pick<PlannedItem, "id"> {
+  const isChosen = resourceType(spec.type).hasSideEffects === true && !spec.id.startsWith(`${spec.type}:`);
+  return isChosen && "run" in spec ? { id: spec.id } : {};
 }
 
 function shownName(resource: DeclaredResource): string {

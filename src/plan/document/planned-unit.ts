@@ -13,7 +13,6 @@ import { declarationOf } from "../../units/index.ts";
 import { describeVersion, type VerifiedVersion } from "../deployed/deployed-version.ts";
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import type { Companion } from "../fleet/companions.ts";
-import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { rolloutHoursOf } from "../fleet/next-round.ts";
 import { adoptionNotes } from "../keep/adoption-notes.ts";
@@ -23,6 +22,7 @@ import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failur
 import { withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
+import { routineChecks } from "./routine-checks.ts";
 
 /** The predicted changes that restore one deployed version, keyed by node. */
 export interface PredictedRepair {
@@ -76,6 +76,12 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       withDrainItems(group, repair.unit, context.availability),
     ),
   }));
+  const routineNotes = [
+    ...context.companionsOf(plan).map(companionNote),
+    ...recheckNotes(groups),
+    ...exampleNotes(groups),
+    ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
+  ];
   return {
     unit: unit.id,
     kind: unit.kind,
@@ -100,9 +106,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       on_failure: describeFailurePolicy(unit, next, groups),
       automatic: rollsBackAutomatically(unit, next, groups),
     },
-    ...(plan.stages.length === 0
-      ? {}
-      : { stages: plan.stages.map(({ name, nodes, state, detail }) => ({ name, nodes: [...nodes], state, detail })) }),
+    ...(plan.stages.length === 0 ? {} : { stages: plannedStages(plan, context.state) }),
     ...(rechecked.length === 0 ? {} : { rechecked }),
     ...(repairs.length > 0 && {
       repairs: repairs.map(({ version, groups }) => ({ unit: version.unit, commit: version.proof.commit, groups })),
@@ -115,14 +119,11 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
         : [
             `the state of ${abbreviateList(rechecked)} is unknown: every resource is checked, and corrected if it differs`,
           ]),
-      ...context.companionsOf(plan).map(companionNote),
-      ...plan.stages.map(stageNote),
       ...unit.notes,
-      ...recheckNotes(groups),
-      ...exampleNotes(groups),
       ...missingRestartWarnings(unit.id, context.state, groups),
-      ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
+      ...routineNotes,
     ],
+    routine: { notes: routineNotes, ...routineChecks(unit.id, groups, context) },
     duration: {
       expected_ms: expectedDuration(plan, groups, context.nodeDurations.get(unit.id), context.state),
       worst_wait_ms: context.scheduleMs,
@@ -146,10 +147,19 @@ function companionNote({ plan, nodes }: Companion): string {
   return `if this breaks a health check on ${abbreviateList([...nodes].sort())}, ${plan.unit.id} is applied there at once, and both are judged and rolled back together`;
 }
 
-function stageNote({ name, nodes, detail }: UnitStage): string {
-  return nodes.length === 0
-    ? `stage ${name} is skipped: ${detail}`
-    : `stage ${name} (${abbreviateList(nodes)}) ${detail || "is part of this run"}`;
+function plannedStages({ stages }: UnitPlan, { fleet }: DesiredState): NonNullable<PlannedUnit["stages"]> {
+  return stages.map(({ name, nodes, state, detail, awaitsApproval }, index) => {
+    const earlier = fleet.stages.filter((_, at) => at < index && stages[at]?.state !== "skipped");
+    const soakMs = Math.max(0, ...earlier.map((stage) => stage.soakMs));
+    return {
+      name,
+      nodes: [...nodes],
+      state,
+      detail,
+      ...(state === "soaking" && soakMs > 0 && { soak_ms: soakMs }),
+      ...(awaitsApproval && { approval: true as const }),
+    };
+  });
 }
 
 function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {

@@ -1,10 +1,12 @@
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
+import type { CarriedChange } from "../plan/overview/other-changes.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
 import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
+import { carriedParagraph } from "./carried-changes.ts";
 import { markdownAdvice, withCommentCommands } from "./comment-advice.ts";
 import { failureLine, type MergeRow } from "./merge-summary.ts";
 
@@ -19,8 +21,8 @@ export interface MergeStatusView {
   readonly rows: readonly MergeStatusRow[];
   /** The units that a later commit changed again. `pullRequest` is null for a direct push. */
   readonly replaced: readonly { readonly unit: string; readonly commit: string; readonly pullRequest: number | null }[];
-  /** The earlier pull requests whose unfinished rollouts this one took over. */
-  readonly follows?: readonly number[];
+  /** The earlier changes that a promotion would release too. */
+  readonly carried?: readonly CarriedChange[];
   /** True if main was invalid after the merge, so that no run applied it on its own. */
   readonly wasInvalid?: boolean;
   /** Why the run refused to apply the merge, or null if it did not. */
@@ -35,10 +37,9 @@ export interface StatusMark {
   readonly isFinal: boolean;
   /** The keys of the situations about which people were notified. */
   readonly notified: readonly string[];
-  readonly follows: readonly number[];
 }
 
-const START = /^<!-- rollcall:status (open|final) notified=([0-9a-f,]*)(?: follows=([0-9,]*))? -->$/m;
+const START = /^<!-- rollcall:status (open|final) notified=([0-9a-f,]*)(?: follows=[0-9,]*)? -->$/m;
 const END = "<!-- rollcall:status-end -->";
 const ACTION_COMMENT_MARKER = "<!-- rollcall:action -->";
 
@@ -58,25 +59,20 @@ export function readPlanCommentParts(body: string): {
   const top = lines[1]?.startsWith("<!-- v=") ? 2 : 1;
   const head = lines.slice(0, top).join("\n");
   // Only this line can start a status, so that a diff in the plan cannot imitate one.
-  const [, state, keys = "", numbers = ""] = START.exec(lines[top] ?? "") ?? [];
+  const [, state, keys = ""] = START.exec(lines[top] ?? "") ?? [];
   const end = lines.indexOf(END, top);
   if (state === undefined || end === -1) return { head, mark: null, status: "", plan: lines.slice(top).join("\n") };
   const mark = {
     isFinal: state === "final",
     notified: keys.split(",").filter(Boolean),
-    follows: numbers.split(",").filter(Boolean).map(Number),
   };
   return { head, mark, status: lines.slice(top + 1, end).join("\n"), plan: lines.slice(end + 1).join("\n") };
 }
 
 /** Puts a status at the top of a plan comment, replacing an earlier one. `body` is null if there is no such comment. */
-export function withMergeStatus(
-  body: string | null,
-  status: string,
-  { isFinal, notified, follows }: StatusMark,
-): string {
+export function withMergeStatus(body: string | null, status: string, { isFinal, notified }: StatusMark): string {
   const { head, plan } = readPlanCommentParts(body ?? PLAN_COMMENT_MARKER);
-  const start = `<!-- rollcall:status ${isFinal ? "final" : "open"} notified=${notified.join(",")} follows=${follows.join(",")} -->`;
+  const start = `<!-- rollcall:status ${isFinal ? "final" : "open"} notified=${notified.join(",")} -->`;
   const whole = [head, start, status, END, plan].join("\n");
   const cut = "\n… the rest of the plan is in the artifact of its run\n";
   return whole.length <= FORGE_BODY_LIMIT ? whole : whole.slice(0, FORGE_BODY_LIMIT - cut.length) + cut;
@@ -99,10 +95,10 @@ export function renderMergeStatus(view: MergeStatusView): string {
     );
   return paragraphs(
     [`### Rollout: ${headline(view)}`],
+    carriedLines(view),
     refusal === null ? [] : refusalLines(refusal),
     rows.length === 0 ? [] : table(rows),
     [...problemLines(rows), ...later, ...overrides.slice(-MAX_PROBLEMS)],
-    carriedLines(view),
     nextLines(rows),
     run === null ? [] : [`<sub>Updated by [this run](${run}).</sub>`],
     ["---"],
@@ -117,23 +113,16 @@ export function renderActionComment(view: MergeStatusView): string {
       ACTION_COMMENT_MARKER,
       `**This merge needs someone with write access: ${headline({ rows, refusal, replaced: [] })}.**`,
     ],
-    refusal === null ? problemLines(rows) : refusalLines(refusal),
     carriedLines(view),
+    refusal === null ? problemLines(rows) : refusalLines(refusal),
     nextLines(rows),
     [`<sub>The current status is at the top of the plan comment.${run === null ? "" : ` [Run](${run})`}</sub>`],
   );
 }
 
 /** Whoever promotes a later merge must know that it contains an earlier one, which nobody may have approved. */
-function carriedLines({ rows, follows = [] }: MergeStatusView): readonly string[] {
-  const isPromotable = rows.some(({ steps }) =>
-    steps.some((step) => withCommentCommands(step).startsWith("/rollcall promote")),
-  );
-  if (follows.length === 0 || !isPromotable) return [];
-  const numbers = follows.map((number) => `#${number}`).join(", ");
-  return [
-    `**Promoting this also releases what ${numbers} changed in the same units**, which had not reached all nodes. To go on without that, revert it first.`,
-  ];
+function carriedLines({ carried = [] }: MergeStatusView): readonly string[] {
+  return carried.length === 0 ? [] : [carriedParagraph(carried)];
 }
 
 function paragraphs(...blocks: readonly (readonly string[])[]): string {

@@ -31,6 +31,6 @@ export function isSameOffer(a: PlanOffer | undefined, b: PlanOffer | undefined):
 /** Renders the whole plan of the refused run in at most `limit` characters. */
 export function renderOfferedPlan({ commit, document }: OfferedPlan, run: string | null, limit: number): string {
   const heading = `---\n\nThis is the combined plan of ${commit.slice(0, 12)}. To let exactly this run, comment \`/rollcall accept\`.\n\n`;
-  const frame = { mark: null, run, files: null, notes: [], previous: { kind: "first" as const } };
+  const frame = { mark: null, run, files: null, notes: [], previous: { kind: "first" }, isMerged: true } as const;
   return heading + planComment(document, frame, limit - heading.length);
 }

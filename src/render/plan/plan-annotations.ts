@@ -2,12 +2,16 @@ import { manifestPathOfUnit } from "../../desired/layout.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { type Annotation, MAX_ANNOTATIONS } from "../../ports/workflow-run.ts";
+import { notableDecisions } from "./overview/dangers.ts";
+import { unitsInScope } from "./overview/plan-overview.ts";
 
 /**
  * Converts a plan's blocks into error annotations, and its decisions and warnings into warning annotations. Any beyond
  * GitHub's limit are counted in the last one.
  */
-export function planAnnotations({ blocks, warnings, decisions }: PlanDocument): readonly Annotation[] {
+export function planAnnotations(document: PlanDocument): readonly Annotation[] {
+  const { blocks, warnings } = document;
+  const decisions = notableDecisions(document, unitsInScope(document));
   const errors = blocks.map((finding) => ofFinding(finding, "error"));
   const notices = [...decisions.map(ofDecision), ...warnings.map((finding) => ofFinding(finding, "warning"))];
   return [...bounded(errors, "error"), ...bounded(notices, "warning")];

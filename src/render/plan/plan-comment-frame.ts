@@ -1,4 +1,5 @@
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
+import type { EarlierChanges } from "./overview/other-changes.ts";
 import type { PlanMark } from "./plan-mark.ts";
 
 /** The context that a plan comment shows in addition to the plan itself. */
@@ -12,6 +13,10 @@ export interface PlanCommentContext {
   /** Notes on how the plan was made, such as that it comes from a fork. */
   readonly notes: readonly string[];
   readonly previous: PreviousPlan;
+  /** The merges that brought the units which this change does not touch, or would release with it. */
+  readonly earlier?: EarlierChanges;
+  /** Set if the change is merged already, and waits for `/rollcall accept`. */
+  readonly isMerged?: true;
 }
 
 /** How the current plan compares with the one that the comment showed before. */
@@ -31,7 +36,7 @@ export type PreviousPlan =
   /** The previous plan cannot be recomputed. */
   | { readonly kind: "gone"; readonly head: string; readonly why: string };
 
-/** A level of detail for the plan comment. {@link STAGES} lists the levels from most to least detailed. */
+/** A level of detail for the plan comment. {@link DETAIL_LEVELS} lists the levels from most to least detailed. */
 export interface DetailLevel {
   /** The maximum number of lines in each diff, or 0 to omit diffs. */
   readonly diffLines: number;
@@ -41,8 +46,6 @@ export interface DetailLevel {
   readonly items: "full" | "counts" | "none";
   /** The maximum number of units that get their own section. */
   readonly sections: number;
-  /** The maximum number of rows in the table of units. */
-  readonly rows: number;
   /** The maximum number of lines in each list, such as decisions, blocks or destructive items. */
   readonly lines: number;
   /** The maximum length of each untrusted text. */
@@ -56,7 +59,6 @@ const ALL: DetailLevel = {
   merged: false,
   items: "full",
   sections: 100_000,
-  rows: 100_000,
   lines: 100_000,
   characters: 4000,
   left: "",
@@ -75,23 +77,21 @@ export const DETAIL_LEVELS: readonly DetailLevel[] = [
   },
   { ...ALL, diffLines: 0, merged: true, left: "no diffs" },
   { ...ALL, diffLines: 0, merged: true, items: "counts", left: "no diffs, items are only counted" },
-  few({ sections: 100_000, rows: 100_000, lines: 100_000, characters: 600 }),
-  ...[60, 20].map((sections) => few({ sections, rows: 400, lines: 200, characters: 400 })),
-  few({ sections: 0, rows: 200, lines: 80, characters: 300 }),
-  few({ sections: 0, rows: 60, lines: 25, characters: 240 }),
-  few({ sections: 0, rows: 15, lines: 8, characters: 200 }),
-  few({ sections: 0, rows: 0, lines: 2, characters: 160 }),
+  few({ sections: 100_000, lines: 100_000, characters: 600 }),
+  ...[60, 20].map((sections) => few({ sections, lines: 200, characters: 400 })),
+  few({ sections: 0, lines: 80, characters: 300 }),
+  few({ sections: 0, lines: 25, characters: 240 }),
+  few({ sections: 0, lines: 8, characters: 200 }),
+  few({ sections: 0, lines: 2, characters: 160 }),
+  few({ sections: 0, lines: 1, characters: 60 }),
+  few({ sections: 0, lines: 0, characters: 60 }),
 ];
 
-function few(some: Pick<DetailLevel, "sections" | "rows" | "lines" | "characters">): DetailLevel {
+function few(some: Pick<DetailLevel, "sections" | "lines" | "characters">): DetailLevel {
   const { sections, lines } = some;
   const units =
-    sections === 0
-      ? ["units are shown only as a table"]
-      : sections < 1000
-        ? [`details only for the first ${sections} units`]
-        : [];
+    sections === 0 ? ["no details of units"] : sections < 1000 ? [`details only for the first ${sections} units`] : [];
   const lists = lines < 1000 ? ["long lists are cut"] : [];
-  const left = ["only destructive and released items are listed", ...units, ...lists].join("; ");
+  const left = ["no diffs or lists of items", ...units, ...lists].join("; ");
   return { ...ALL, diffLines: 0, merged: true, items: "none", ...some, left };
 }

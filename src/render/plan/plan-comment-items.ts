@@ -1,48 +1,37 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
-import type { PlannedContent, PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
+import type { PlannedContent, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import { describeNonTextComparison } from "../text/content-diff.ts";
 import { codeBlock, markdownCode } from "../text/markdown-text.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
+import { includesEarlierChange } from "./overview/causes.ts";
+import { itemLabel } from "./overview/effects.ts";
+import { changeKey } from "./overview/short-diff.ts";
 import type { DetailLevel } from "./plan-comment-frame.ts";
 import {
   codeCell,
   describeFactSource,
-  htmlCode,
   htmlText,
   type NodesByName,
   truncatedMarkdown,
   truncateText,
 } from "./plan-comment-words.ts";
-import { formatItemAction } from "./plan-words.ts";
+import { formatItemAction, itemKindWord } from "./plan-words.ts";
 
-/** Renders a unit's items in collapsible blocks by class. Classes with identical items share a block. */
-export function groupBlocks(
-  groups: readonly PlannedGroup[],
-  nodes: NodesByName,
-  detail: DetailLevel,
-): readonly string[] {
+/** Renders a unit's items in tables by class. Classes with identical items share a block. */
+export function groupBlocks(unit: PlannedUnit, nodes: NodesByName, detail: RenderState): readonly string[] {
+  const { groups } = unit;
   if (detail.items === "none") return [];
   const alike = [...groupBy(groups, (group) => (detail.merged ? keyWithoutContent(group) : group.same)).values()];
   if (detail.items === "counts") {
     return alike.flatMap((those) => [
       "",
-      `- ${headOf(mergedGroups(those), markdownCode, detail)}: ${kindCounts(those[0]?.items ?? [])}`,
+      `- ${headOf(mergedGroups(those), detail)}: ${kindCounts(those[0]?.items ?? [])}`,
     ]);
   }
-  const told = new Set<string>();
-  let room = OPEN_LINES;
-  return alike.flatMap((those) => {
-    const [summary, ...body] = groupBlock(those, nodes, { ...detail, told });
-    const isOpen = body.length <= room;
-    if (isOpen) room -= body.length;
-    return ["", `<details${isOpen ? " open" : ""}>${summary}`, ...body, "", "</details>"];
-  });
+  return alike.flatMap((those) => groupBlock(unit, those, nodes, detail));
 }
-
-/** The number of lines of a unit's items and diffs to show expanded, about one screen. */
-const OPEN_LINES = 60;
 
 /** Returns a key for a group's items that ignores file content. */
 function keyWithoutContent({ items }: PlannedGroup): string {
@@ -53,10 +42,15 @@ function keyWithoutContent({ items }: PlannedGroup): string {
   return JSON.stringify(looks);
 }
 
-/** A level of detail, plus the set of diffs that have already been shown. */
+/** A level of detail, plus the keys of the diffs that have already been shown. */
 type RenderState = DetailLevel & { readonly told: Set<string> };
 
-function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: RenderState): readonly string[] {
+function groupBlock(
+  unit: PlannedUnit,
+  those: readonly PlannedGroup[],
+  nodes: NodesByName,
+  detail: RenderState,
+): readonly string[] {
   const items = those[0]?.items ?? [];
   const names = those.flatMap((group) => group.nodes);
   const variants = new Set(those.map(({ same }) => same)).size;
@@ -74,7 +68,8 @@ function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: 
           `File content differs between nodes (${variants} variants); shown: ${markdownCode(those[0]?.nodes[0] ?? "")}.`,
         ];
   return [
-    `<summary>${headOf(mergedGroups(those), htmlCode, detail)} · ${same}</summary>`,
+    "",
+    `On ${headOf(mergedGroups(those), detail)} · ${same}${includesEarlierChange(unit, names) ? " · **includes the earlier change**" : ""}`,
     "",
     ...[...(shared === undefined ? [] : [`Known: ${truncatedMarkdown(shared, detail)}.`]), ...differing].flatMap(
       (line) => [line, ""],
@@ -94,11 +89,11 @@ function mergedGroups(those: readonly PlannedGroup[]): readonly PlannedGroup[] {
   });
 }
 
-function headOf(those: readonly PlannedGroup[], code: (text: string) => string, { characters }: DetailLevel): string {
+function headOf(those: readonly PlannedGroup[], { characters }: DetailLevel): string {
   return those
     .map(
       (group) =>
-        `${code(truncateText(group.class, characters))} ${code(truncateText(formatNodeNames(group.nodes), Math.max(120, characters)))}`,
+        `${markdownCode(truncateText(group.class, characters))} ${markdownCode(truncateText(formatNodeNames(group.nodes), Math.max(120, characters)))}`,
     )
     .join(" · ");
 }
@@ -118,15 +113,7 @@ function basisWords({ basis }: PlannedItem, names: readonly string[], nodes: Nod
   }
 }
 
-const MARKS: Readonly<Record<PlannedItem["kind"], string>> = {
-  create: "create",
-  change: "change",
-  unknown: "unknown",
-  remove: "**remove**",
-  restart: "restart",
-  keep: "keep",
-  obstacle: "**cannot**",
-};
+const MARKS: Readonly<Record<string, string>> = { remove: "**remove**", obstacle: "**cannot**" };
 
 function itemRow(item: PlannedItem, known: string, detail: DetailLevel): string {
   const why = [
@@ -135,8 +122,9 @@ function itemRow(item: PlannedItem, known: string, detail: DetailLevel): string 
   ]
     .filter((part) => part !== "")
     .join(" · ");
-  const what = codeCell(truncateText(item.resource, detail.characters));
-  return `| ${MARKS[item.kind]} | ${what} | ${verbCell(item, detail)} | ${truncatedMarkdown(why, detail)} |`;
+  const what = codeCell(truncateText(itemLabel(item), detail.characters));
+  const kind = itemKindWord(item);
+  return `| ${MARKS[kind] ?? kind} | ${what} | ${verbCell(item, detail)} | ${truncatedMarkdown(why, detail)} |`;
 }
 
 /** Renders an item's action, such as `write 0644 root:root` or `upgrade 2.6 → 2.7`. */
@@ -160,9 +148,9 @@ function contentBlock({ content, resource }: PlannedItem, detail: RenderState): 
     ];
   }
   if (detail.diffLines === 0) return [];
-  if (detail.told.has(content.diff))
-    return ["", `${markdownCode(truncateText(resource, detail.characters))}: the same diff as above.`];
-  detail.told.add(content.diff);
+  const key = changeKey(resource, content.diff);
+  if (detail.told.has(key)) return [];
+  detail.told.add(key);
   const lines = content.diff.replace(/\n$/, "").split("\n");
   const shown = wholeHunks(lines, detail.diffLines).map((line) =>
     truncateText(line.split("\t").map(escapeUnprintable).join("\t"), 2000),
@@ -187,6 +175,6 @@ function contentWords(content: Exclude<PlannedContent, { status: "text" }>): str
 }
 
 function kindCounts(items: readonly PlannedItem[]): string {
-  const kinds = groupBy(items, ({ kind, type }) => `${kind} ${type}`);
+  const kinds = groupBy(items, (item) => `${itemKindWord(item)} ${item.type}`);
   return [...kinds].map(([words, those]) => `${those.length} × ${htmlText(words)}`).join(", ");
 }

@@ -1,20 +1,16 @@
 import { groupBy } from "../../kit/group-by.ts";
-import { plural } from "../../kit/text.ts";
 import type { PlanDocument, PlannedNode } from "../../model/document/plan-document.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode } from "../text/markdown-text.ts";
+import type { Triggers } from "./overview/course.ts";
+import { code, phrase, phraseMarkdown } from "./overview/phrase.ts";
+import { type PlanOverview, planOverview } from "./overview/plan-overview.ts";
+import { causeSection } from "./plan-comment-causes.ts";
 import { commandSection } from "./plan-comment-commands.ts";
-import {
-  blockLines,
-  decisionLines,
-  destructiveItemLines,
-  pluralizer,
-  truncatedLines,
-  warningLines,
-} from "./plan-comment-decisions.ts";
+import { blockLines, dangerLines, pluralizer, truncatedLines, warningLines } from "./plan-comment-decisions.ts";
 import { DETAIL_LEVELS, type DetailLevel, type PlanCommentContext, type PreviousPlan } from "./plan-comment-frame.ts";
-import { unitSections, unitTable } from "./plan-comment-units.ts";
+import { unitSections } from "./plan-comment-units.ts";
 import {
   htmlCode,
   htmlText,
@@ -25,15 +21,16 @@ import {
   unitName,
 } from "./plan-comment-words.ts";
 import { planMarkLines } from "./plan-mark.ts";
-import { formatCounts, formatGeneration, formatRoundedDuration } from "./plan-words.ts";
+import { formatGeneration, formatTotals } from "./plan-words.ts";
 import { trustSection } from "./trust-words.ts";
 
 /**
  * Renders the plan as a pull request comment of at most `limit` characters, using the most detailed of the {@link
- * STAGES} that fits. The output is deterministic.
+ * DETAIL_LEVELS} that fits. The output is deterministic.
  */
 export function planComment(document: PlanDocument, frame: PlanCommentContext, limit: number): string {
-  const [all, ...less] = DETAIL_LEVELS.map((detail) => () => withDetail(document, frame, detail));
+  const overview = planOverview(document, triggersOf(frame), frame.earlier);
+  const [all, ...less] = DETAIL_LEVELS.map((detail) => () => withDetail(document, overview, frame, detail));
   const whole = all?.() ?? "";
   if (whole.length <= limit) return whole;
   // A binary search is used because each level is shorter than the one before, and rendering a large plan is slow.
@@ -48,65 +45,101 @@ export function planComment(document: PlanDocument, frame: PlanCommentContext, l
   return fitting;
 }
 
-function withDetail(document: PlanDocument, frame: PlanCommentContext, detail: DetailLevel): string {
-  const nodes = nodesByName(document);
+function triggersOf({ isMerged }: PlanCommentContext): Triggers {
+  return {
+    start: isMerged ? phrase`After ${code("/rollcall accept")}` : phrase`On merge`,
+    promote: "/rollcall promote",
+  };
+}
+
+function withDetail(
+  document: PlanDocument,
+  overview: PlanOverview,
+  frame: PlanCommentContext,
+  detail: DetailLevel,
+): string {
+  const causes = causeSection(overview.causes, detail);
+  const trust = trustLines(document, overview, detail);
+  const carried = overview.carried.map((sentence) => phraseMarkdown(sentence, detail)).join(" ");
   return [
     ...(frame.mark === null ? [] : planMarkLines(frame.mark)),
-    `### rollcall · ${headline(document)}`,
+    `### ${headline(overview, detail)}`,
     ...blockLines(document, frame, detail),
-    ...trustSection(document.trust).lines,
-    ...commandSection(document.units).lines,
-    ...decisionLines(document, frame, detail),
-    ...destructiveItemLines(document, detail),
+    ...(carried === "" ? [] : ["", "> [!WARNING]", `> ${carried}`]),
+    ...trust.shown,
+    ...dangerLines(overview.dangers, frame, detail),
+    ...commandSection(overview.commands.filter(({ isRoutine }) => !isRoutine)).lines,
+    ...causes.lines,
+    ...courseLines(overview, detail),
     ...warningLines(document, frame, detail),
-    ...countLines(document, frame, detail),
-    ...unitTable(document, detail),
     ...previousPlanLines(frame.previous, detail),
-    ...unitSections(document.units, nodes, detail),
-    ...(document.units.length === 0 ? [] : factLines(document, detail)),
-    ...footer(document, frame, detail),
+    ...trust.folded,
+    ...detailLines(document, overview, detail, causes.shownDiffs),
+    ...footer(document, overview, frame, detail),
     "",
   ].join("\n");
 }
 
-function headline(document: PlanDocument): string {
-  const { blocks, counts, units, trust } = document;
-  const generation = formatGeneration(document);
-  if (blocks.length > 0 && units.length === 0) return `${generation} · **blocked**`;
-  const nodes = plural(counts.of_nodes, "node");
-  const scope =
-    counts.units > 0
-      ? [`${plural(counts.units, "unit")} on ${counts.nodes} of ${nodes}`]
-      : trust.length === 0
-        ? [`nothing to do on ${nodes}`]
-        : [`no unit changes on ${nodes}`];
-  const trusted = trust.length === 0 ? [] : [`**${plural(trust.length, "trust change")}**`];
-  return [generation, ...(blocks.length > 0 ? ["**blocked**"] : []), ...trusted, ...scope].join(" · ");
+function headline({ headline: { action, alarms, assurances } }: PlanOverview, detail: DetailLevel): string {
+  const dangers = alarms.length === 0 ? [] : [`⚠️ ${alarms.join(", ")}`];
+  const safe = assurances.length === 0 ? [] : [assurances.join(", ")];
+  return [phraseMarkdown(action, detail), ...dangers, ...safe].join(" · ");
 }
 
-function countLines(document: PlanDocument, { run }: PlanCommentContext, detail: DetailLevel): readonly string[] {
-  const { counts, worst_risk, units, blocks, trust } = document;
-  if (units.length === 0) {
-    if (blocks.length > 0) return [];
-    const affects =
-      trust.length === 0 ? "this change affects none of them" : "this change affects only what is trusted";
-    return ["", `All nodes are up to date; ${affects}.`, ...factLines(document, detail)];
-  }
-  const risk = worst_risk === "none" ? [] : [`highest risk: ${worst_risk}`];
-  const full = run === null ? [] : [`[full plan](${run})`];
-  const line = [`**${formatCounts(counts)}**`, ...risk, ...durations(document), ...full].join(" · ");
-  return ["", line];
+/** No level of detail shortens trust changes. Only the addresses and keys behind the line for many new nodes are folded. */
+function trustLines(
+  document: PlanDocument,
+  { trust: { changes, newNodes, identities } }: PlanOverview,
+  detail: DetailLevel,
+): { readonly shown: readonly string[]; readonly folded: readonly string[] } {
+  const whole = trustSection(document.trust);
+  if (whole.left > 0) return { shown: whole.lines, folded: [] };
+  if (newNodes === null) return { shown: trustSection(changes).lines, folded: [] };
+  const [blank = "", title = "**Trust**", ...others] = trustSection(changes).lines;
+  return {
+    shown: [blank, title, ...others, `- ${phraseMarkdown(newNodes, detail)}`],
+    folded: fold("Addresses and host keys of the new nodes", trustSection(identities).lines),
+  };
 }
 
-/** Returns the total expected duration, or nothing if any unit has no estimate. */
-function durations({ units }: PlanDocument): readonly string[] {
-  const attempted = units.filter(({ waves }) => waves.length > 0);
-  const known = attempted.flatMap(({ duration }) => duration.expected_ms ?? []);
+function courseLines({ stages, failure, notices }: PlanOverview, detail: DetailLevel): readonly string[] {
+  const steps = stages.slice(0, Math.max(1, detail.lines)).map(({ when, what }, index) => {
+    const line = `**${phraseMarkdown(when, detail)}:** ${phraseMarkdown(what, detail)}.`;
+    return stages.length === 1 ? line : `${index + 1}. ${line}`;
+  });
+  const sentences = failure.map((sentence) => phraseMarkdown(sentence, detail)).join(" ");
+  const noted = truncatedLines(
+    notices,
+    detail,
+    ({ label, text }) => `- **${label}:** ${phraseMarkdown(text, detail)}`,
+    pluralizer("note"),
+  );
+  return [steps, sentences === "" ? [] : [sentences], noted].flatMap((lines) =>
+    lines.length === 0 ? [] : ["", ...lines],
+  );
+}
 
-  const sum = known.reduce((total, ms) => total + ms, 0);
+function fold(summary: string, lines: readonly string[]): readonly string[] {
+  return ["", `<details><summary>${summary}</summary>`, ...lines, "", "</details>"];
+}
 
-  if (attempted.length === 0) return [];
-  return known.length < attempted.length ? [] : [`about ${formatRoundedDuration(sum)}`];
+function detailLines(
+  document: PlanDocument,
+  { units, commands, waiting }: PlanOverview,
+  detail: DetailLevel,
+  shownDiffs: ReadonlySet<string>,
+): readonly string[] {
+  const others = truncatedLines(waiting, detail, (line) => `- ${phraseMarkdown(line, detail)}`, pluralizer("line"));
+  const apart =
+    others.length === 0 ? [] : fold("Other changes that wait, and are not part of this one", ["", ...others]);
+  if (units.length === 0) return [...(document.blocks.length > 0 ? [] : factLines(document, detail)), ...apart];
+  const routine = detail.items === "full" ? commandSection(commands.filter(({ isRoutine }) => isRoutine)) : null;
+  const lines = [
+    ...unitSections(units, nodesByName(document), detail, shownDiffs),
+    ...(routine?.left === 0 ? routine.lines : []),
+    ...factLines(document, detail),
+  ];
+  return [...fold(`Details: ${formatTotals(document, units)}`, lines), ...apart];
 }
 
 /** Renders the "Based on" line, which groups nodes by when they were last checked. */
@@ -192,21 +225,21 @@ function movedLine({ code, unit, subject, text, nodes }: MovedOn, detail: Detail
 }
 
 function footer(
-  { counts, units }: PlanDocument,
-  { notes, run, mark }: PlanCommentContext,
+  document: PlanDocument,
+  { units }: PlanOverview,
+  { notes, run, mark, isMerged }: PlanCommentContext,
   { left }: DetailLevel,
 ): readonly string[] {
   const where = run === null ? "the plan's document" : `[the artifact \`rollcall-plan\`](${run})`;
   const cutShort = left === "" ? [] : ["", "> [!NOTE]", `> Shortened to fit: ${left}. The full plan is in ${where}.`];
+  const base = mark?.base == null ? "no base" : htmlCode(mark.base.slice(0, 7));
   const first = units.find(({ waves }) => waves.length > 0)?.waves[0]?.nodes[0];
-  const trial =
-    first === undefined ? "" : ` To simulate a failure: ${htmlCode(`rollcall plan --simulate "${first} fails"`)}.`;
-  const merge = counts.units === 0 ? "No node is changed." : `Nothing runs before the merge.${trial}`;
-  const from =
-    mark === null
-      ? []
-      : [
-          `Planned from ${htmlCode(mark.head.slice(0, 7))} on ${mark.base === null ? "no base" : htmlCode(mark.base.slice(0, 7))}.`,
-        ];
-  return [...cutShort, "", `<sub>${[merge, ...from, ...notes.map(htmlText)].join(" ")}</sub>`];
+  const parts = [
+    `rollcall · ${formatGeneration(document)}`,
+    ...(mark === null ? [] : [`planned from ${htmlCode(mark.head.slice(0, 7))} on ${base}`]),
+    ...(run === null || left !== "" ? [] : [`[full plan](${run})`]),
+    ...(first === undefined || isMerged ? [] : [`try ${htmlCode(`rollcall plan --simulate "${first} fails"`)}`]),
+    ...notes.map(htmlText),
+  ];
+  return [...cutShort, "", `<sub>${parts.join(" · ")}</sub>`];
 }

@@ -1,6 +1,8 @@
-import { abbreviateList } from "../../kit/text.ts";
-import type { PlanCounts, PlanDocument, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
+import { affectedNodes } from "../../model/document/affected-nodes.ts";
+import type { PlanDocument, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import { restartKindOf } from "../../plan/document/blast-radius.ts";
+import { effectsOf } from "./overview/effects.ts";
 
 /** The maximum number of node names to list. The rest are only counted. */
 const MAX_NAMES = 12;
@@ -9,31 +11,40 @@ export function formatNames(names: readonly string[]): string {
   return abbreviateList(names, MAX_NAMES, " ");
 }
 
-const COUNTED: Readonly<Record<keyof PlanCounts, string>> = {
+/** Returns an item's kind, but tells a reload from a restart. */
+export function itemKindWord(item: PlannedItem): PlannedItem["kind"] | "reload" {
+  return item.kind === "restart" && restartKindOf(item) === "reload" ? "reload" : item.kind;
+}
+
+const COUNTED: Readonly<Record<ReturnType<typeof itemKindWord>, string>> = {
   create: "to create",
   change: "to change",
   unknown: "unknown",
   remove: "to remove",
   restart: "to restart",
+  reload: "to reload",
   keep: "to keep",
   obstacle: "not possible",
 };
 
-/** Formats the non-zero counts, as in `4 to create · up to 2 to remove`. `unread` comes from {@link countUnverifiedRemovals}. */
-export function formatCounts(counts: PlanCounts, unread = 0): string {
-  const kinds = ["create", "change", "unknown", "remove", "restart", "keep", "obstacle"] as const;
-  const parts = kinds
-    .filter((kind) => counts[kind] > 0)
-    .map((kind) => `${kind === "remove" && unread > 0 ? "up to " : ""}${counts[kind]} ${COUNTED[kind]}`);
-  return parts.length === 0 ? "nothing to change" : parts.join(" · ");
+/** Counts the items on all nodes of all stages, as in `2 units on 4 of 9 nodes · 4 to create · up to 2 to remove`. */
+export function formatTotals({ counts }: PlanDocument, units: readonly PlannedUnit[]): string {
+  const active = units.filter((unit) => affectedNodes(unit).length > 0);
+  const nodes = new Set(active.flatMap(affectedNodes)).size;
+  const effects = units.flatMap((unit) => effectsOf(unit));
+  const parts = Object.entries(COUNTED).flatMap(([kind, words]) => {
+    const those = effects.filter(({ item }) => itemKindWord(item) === kind);
+    const count = those.reduce((sum, effect) => sum + effect.nodes.length, 0);
+    const isUncertain = kind === "remove" && those.some(({ item }) => item.basis === "unknown");
+    return count === 0 ? [] : `${isUncertain ? "up to " : ""}${count} ${words}`;
+  });
+  return [`${plural(active.length, "unit")} on ${nodes} of ${plural(counts.of_nodes, "node")}`, ...parts].join(" · ");
 }
 
-/** Counts the planned removals of resources that are not known to exist on their nodes. */
-export function countUnverifiedRemovals(units: readonly Pick<PlannedUnit, "groups">[]): number {
-  let count = 0;
-  for (const { nodes, items } of units.flatMap(({ groups }) => groups))
-    count += nodes.length * items.filter(({ kind, basis }) => kind === "remove" && basis === "unknown").length;
-  return count;
+/** Returns whether a failed change is rolled back without any condition, which needs no explanation. */
+export function hasPlainRollback({ rollback, groups }: PlannedUnit): boolean {
+  const isSpecial = ({ guarded, irreversible }: PlannedItem): boolean => guarded || irreversible !== undefined;
+  return rollback.automatic === true && !groups.some(({ items }) => items.some(isSpecial));
 }
 
 export function formatGeneration({ base, head, blocks }: Pick<PlanDocument, "base" | "head" | "blocks">): string {
@@ -84,8 +95,10 @@ export function describeSupersededState(state: string): string {
   return state === "running" || state === "pending" ? "not finished" : state;
 }
 
-export function describeSecondCanary(reasons: PlannedUnit["reasons"]): string {
+/** The reason speaks of the first stage as if it were all targets, so it is left out if that has only one wave. */
+export function describeSecondCanary({ reasons, stages, waves }: PlannedUnit): string {
   if (reasons === null || reasons.second_canary.why === "") return "";
+  if (stages !== undefined && waves.length < 2) return "";
   return `${reasons.second_canary.missing ? "none: " : ""}${reasons.second_canary.why}`;
 }
 

@@ -2,7 +2,6 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type {
-  PlanDecision,
   PlanDocument,
   PlanFinding,
   PlannedGroup,
@@ -10,28 +9,33 @@ import type {
   PlannedNode,
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
-import type { TrustChange } from "../../model/document/trust-change.ts";
 import type { Paint } from "../text/colour.ts";
 import { codePointLength } from "../text/columns.ts";
 import { renderContentComparison } from "../text/content-diff.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { clipToWidth, fittedColumns, PAGE_WIDTH, wrapWords } from "../text/wrap.ts";
+import type { Triggers } from "./overview/course.ts";
+import { itemLabel } from "./overview/effects.ts";
+import type { Notice } from "./overview/notices.ts";
+import { joinPhrases, type Phrase, phrase, phraseText } from "./overview/phrase.ts";
+import { type PlanOverview, planOverview } from "./overview/plan-overview.ts";
 import {
-  countUnverifiedRemovals,
   describeNextAction,
   describeReboots,
   describeRestartRisk,
   describeSecondCanary,
   describeSupersededState,
   durationLine,
-  formatCounts,
   formatGeneration,
   formatItemAction,
   formatItemReasons,
   formatNames,
   formatRollback,
+  formatTotals,
   formatUnit,
+  hasPlainRollback,
+  itemKindWord,
 } from "./plan-words.ts";
 import { formatTrustChange } from "./trust-words.ts";
 
@@ -42,31 +46,46 @@ export interface PlanView {
   readonly next?: string | null;
 }
 
-/** Renders a plan for the terminal: blocking problems, then decisions, then each unit. */
+const TRIGGERS: Triggers = { start: phrase`Next run`, promote: "rollcall rollout promote" };
+
+/** Renders a plan for the terminal: its overview, and then each unit. */
 export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView = { diff: false }): string {
-  const { blocks, warnings, trust, decisions, units } = document;
+  const { blocks, warnings } = document;
+  const overview = planOverview(document, TRIGGERS);
+  const { carried, trust, dangers, causes, stages, failure, notices, units, waiting } = overview;
+  const trusted = [
+    ...trust.changes.map(formatTrustChange),
+    ...(trust.newNodes === null ? [] : [phraseText(trust.newNodes)]),
+    ...(view.diff ? trust.identities.map(formatTrustChange) : []),
+  ];
+  const course = [
+    ...stages.map(({ when, what }) => phrase`${when}: ${what}`),
+    ...(failure.length === 0 ? [] : [joinPhrases(failure, " ")]),
+  ];
   return [
-    ...headline(document, paint),
+    ...headline(document, overview, paint),
     ...section("Blocks", findingLines(blocks, paint.red, paint), paint),
+    ...section("Earlier changes", phraseLines(carried), paint),
     ...section("Warnings", findingLines(warnings, paint.yellow, paint), paint),
-    ...section("Trust", trust.flatMap(trustLines), paint),
-    ...section("To decide", decisionLines(decisions, paint), paint),
+    ...section("Trust", trusted.flatMap(wrappedLines), paint),
+    ...section("To decide", labelledLines(dangers, paint.yellow), paint),
+    ...section("Values", phraseLines(causes.values), paint),
+    ...section("Rollout", [...phraseLines(course), ...labelledLines(notices, paint.dim)], paint),
+    ...section("Not part of this change", phraseLines(waiting), paint),
     ...units.flatMap((unit) => ["", ...unitLines(unit, view, paint)]),
-    "",
-    ...ending(document, view, paint),
+    ...section("", ending(document, overview, view, paint), paint),
     "",
   ].join("\n");
 }
 
-function headline(document: PlanDocument, paint: Paint): string[] {
-  const { counts, units, worst_risk } = document;
-  const scope = `${plural(counts.units, "unit")} on ${counts.nodes} of ${plural(counts.of_nodes, "node")}`;
-  const isUnknown = document.blocks.length > 0 && units.length === 0;
-  const what = isUnknown ? ["blocked"] : [scope, formatCounts(counts, countUnverifiedRemovals(units))];
-  const parts = [formatGeneration(document), ...what];
-  const risk = worst_risk === "none" ? [] : [`highest risk: ${worst_risk}`];
-  const facts = factsLine(document).flatMap((line) => wrapWords(escapeUnprintable(line), PAGE_WIDTH));
-  return [...wrapWords([...parts, ...risk].join(" · "), PAGE_WIDTH).map(paint.bold), ...facts.map(paint.dim)];
+function headline(document: PlanDocument, { headline, units }: PlanOverview, paint: Paint): string[] {
+  const flags = [headline.alarms, headline.assurances].flatMap((words) => (words.length === 0 ? [] : words.join(", ")));
+  const totals = units.length === 0 ? [] : [formatTotals(document, units)];
+  const facts = [[formatGeneration(document), ...totals].join(" · "), ...factsLine(document)];
+  return [
+    ...wrapWords([phraseText(headline.action), ...flags].join(" · "), PAGE_WIDTH).map(paint.bold),
+    ...facts.flatMap((line) => wrapWords(escapeUnprintable(line), PAGE_WIDTH)).map(paint.dim),
+  ];
 }
 
 /** Describes what the plan is based on, grouping nodes by when they were last checked. */
@@ -88,7 +107,7 @@ function describeBasis({ basis, observed_at, silent, down }: PlannedNode): strin
 }
 
 function section(title: string, lines: readonly string[], paint: Paint): string[] {
-  return lines.length === 0 ? [] : ["", paint.bold(title), ...lines];
+  return lines.length === 0 ? [] : ["", ...(title === "" ? [] : [paint.bold(title)]), ...lines];
 }
 
 function findingLines(findings: readonly PlanFinding[], colour: (text: string) => string, paint: Paint): string[] {
@@ -102,39 +121,20 @@ function findingLines(findings: readonly PlanFinding[], colour: (text: string) =
   });
 }
 
-/** Wraps a trust change across lines without ever truncating it. */
-function trustLines(change: TrustChange): string[] {
-  return formatTrustChange(change)
+/** Wraps a text across lines without ever truncating it. */
+function wrappedLines(text: string): string[] {
+  return text
     .split("\n")
     .flatMap((line) => wrapWords(line, PAGE_WIDTH - 4))
     .map((line, index) => (index === 0 ? `  ${line}` : `    ${line}`));
 }
 
-/** Renders the plan's decisions, merging those that are the same for several units. */
-function decisionLines(decisions: readonly PlanDecision[], paint: Paint): string[] {
-  const facts = [...groupBy(decisions, (decision) => `${decision.code} ${factOf(decision)}`).values()];
-  const rows = facts.map((those) => {
-    const [first] = those as [PlanDecision, ...PlanDecision[]];
-    const units = [...new Set(those.flatMap(({ unit }) => unit ?? []))];
-    const nodes = [...new Set(those.flatMap((decision) => decision.nodes))].sort();
-    const text = those.length === 1 ? first.text : factOf(first);
-    const told = [
-      text,
-      ...(units.length > 1 ? [formatNames(units)] : []),
-      ...(nodes.length > 0 ? [formatNames(nodes)] : []),
-    ];
-    return [
-      first.code,
-      units.length > 1 ? plural(units.length, "unit") : (units[0] ?? ""),
-      escapeUnprintable(told.join(" · ")),
-    ];
-  });
-  return fittedColumns(rows, "  ").flatMap((lines, index) => painted(lines, rows[index]?.[0] ?? "", paint.yellow));
+function phraseLines(phrases: readonly Phrase[]): string[] {
+  return phrases.map(phraseText).flatMap(wrappedLines);
 }
 
-/** Returns a decision's text without its single node's name, so that similar decisions can be grouped. */
-function factOf({ text, nodes }: PlanDecision): string {
-  return nodes.length === 1 ? text.replace(` ${nodes[0]}`, "") : text;
+function labelledLines(entries: readonly Notice[], colour: (text: string) => string): string[] {
+  return entries.flatMap(({ label, text }) => painted(wrappedLines(`${label}: ${phraseText(text)}`), label, colour));
 }
 
 /** Colours a row's first cell after alignment, because escape codes would distort the column widths. */
@@ -157,11 +157,9 @@ function unitLines(unit: PlannedUnit, view: PlanView, paint: Paint): string[] {
 type Fact = readonly [name: string, text: string];
 
 function unitFacts(unit: PlannedUnit): Fact[] {
-  const { waves, left_out, pending, supersedes, next } = unit;
+  const { waves, supersedes, next } = unit;
   return [
     ...(waves.length > 0 ? waveFacts(unit) : changeFacts(unit)),
-    ...left_out.map(({ node, reason, detail }): Fact => ["skipped", `${node}: ${reason}${inBrackets(detail)}`]),
-    ...pending.map(({ node, reason, detail }): Fact => ["stays pending", `${node}: ${reason}${inBrackets(detail)}`]),
     ...(supersedes.length > 0
       ? [
           [
@@ -179,13 +177,9 @@ function waveFacts(unit: PlannedUnit): Fact[] {
   const facts: readonly Fact[] = [
     ["waves", waves.map((wave) => formatNames(wave.nodes)).join(" → ")],
     ["canary", reasons?.canary ?? ""],
-    ["second canary", describeSecondCanary(reasons)],
+    ["second canary", describeSecondCanary(unit)],
     ["after", after.join(", ")],
     ["blast radius", radiusWords(unit)],
-    ...waves.map(({ restarts }, index): Fact => {
-      const told = restarts.map(({ unit: name, how, nodes }) => `${name} ${how} on ${formatNames(nodes)}`);
-      return [`wave ${index + 1}`, told.join(", ")];
-    }),
     ...changeFacts(unit),
     ["duration", durationLine(duration)],
   ];
@@ -198,22 +192,16 @@ function changeFacts(unit: PlannedUnit): Fact[] {
   const { rollback } = unit;
   return [
     ["rollback", formatRollback(rollback)],
-    ["if it fails", rollback.on_failure],
-    ...unit.notes.map((note): Fact => ["note", note]),
+    ...(hasPlainRollback(unit) ? [] : [["if it fails", rollback.on_failure] satisfies Fact]),
+    ...(unit.routine?.notes ?? []).map((note): Fact => ["note", note]),
   ];
 }
 
-function inBrackets(detail: string): string {
-  return detail === "" ? "" : ` (${detail})`;
-}
-
 function radiusWords(unit: PlannedUnit): string {
-  const { nodes, restarts, last_healthy } = unit.blast_radius;
-  const what = restarts.length === 0 ? describeRestartRisk(unit) : [`restarts or reloads ${restarts.join(", ")}`];
-  const last = last_healthy.map(({ class: name, wave }) => `no healthy ${name} is left in wave ${wave + 1}`);
-  return [`${plural(nodes.length, "node")} before the first gate`, ...what, ...describeReboots(unit), ...last].join(
-    "; ",
-  );
+  const restarts = (unit.waves[0]?.restarts ?? []).map(({ unit: name, how }) => `${name} ${how}s`);
+  const what = restarts.length === 0 ? describeRestartRisk(unit) : [restarts.join(", ")];
+  const reach = `${plural(unit.blast_radius.nodes.length, "node")} before the first gate`;
+  return [reach, ...what, ...describeReboots(unit)].join("; ");
 }
 
 /** Renders node groups with identical items together. An explanation that most items share is printed once. */
@@ -228,9 +216,9 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
       (part) => part !== "",
     );
     return [
-      item.kind,
+      itemKindWord(item),
       formatItemAction(item),
-      escapeUnprintable(item.resource),
+      escapeUnprintable(itemLabel(item)),
       escapeUnprintable([item.detail ?? [], why].flat().join(" · ")),
     ];
   });
@@ -245,7 +233,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   return [
     ...head.map((line) => `  ${line}`),
     ...items.flatMap((item, index) => [
-      ...painted(fitted[index] ?? [], item.kind, kindPaint(item, paint)),
+      ...painted(fitted[index] ?? [], itemKindWord(item), kindPaint(item, paint)),
       ...item.runs.flatMap((run) => runLines(run, paint)),
       ...(view.diff ? contentOf(item, paint) : []),
     ]),
@@ -285,22 +273,22 @@ function kindPaint({ kind }: PlannedItem, paint: Paint): (text: string) => strin
   return kind === "remove" || kind === "obstacle" ? paint.red : paint.yellow;
 }
 
-function ending(document: PlanDocument, { diff, next = null }: PlanView, paint: Paint): string[] {
-  const { blocks, counts, trust, units, live } = document;
+function ending(
+  { blocks, live }: PlanDocument,
+  { units, trust }: PlanOverview,
+  { diff, next = null }: PlanView,
+  paint: Paint,
+): string[] {
   if (blocks.length > 0)
     return [paint.red(`blocked by ${plural(blocks.length, "problem")}: to be fixed before the merge`)];
-  const then = next === null ? [] : [paint.bold(`next: ${escapeUnprintable(next)}`)];
-  if (counts.units === 0) {
-    return [
-      trust.length === 0 ? "nothing to do" : `no unit changes; ${plural(trust.length, "trust change")}, listed above`,
-      ...then,
-    ];
-  }
-  const hidden = !diff && units.some(({ groups }) => groups.some(({ items }) => items.some(({ content }) => content)));
+  const items = units.flatMap(({ groups }) => groups.flatMap((group) => group.items));
+  const isActive = units.some((unit) => affectedNodes(unit).length > 0);
   return [
-    `${formatCounts(counts, countUnverifiedRemovals(units))} · nothing runs before the merge`,
-    ...(hidden ? [paint.dim("show file changes: rollcall plan --diff")] : []),
-    ...(live ? [] : [paint.dim("no node was asked for this plan; to ask them now: rollcall plan --live")]),
-    ...then,
+    ...(!diff && items.some(({ content }) => content) ? [paint.dim("show file changes: rollcall plan --diff")] : []),
+    ...(!diff && trust.newNodes !== null
+      ? [paint.dim("show each new node's address and key: rollcall plan --diff")]
+      : []),
+    ...(isActive && !live ? [paint.dim("no node was asked for this plan; to ask them now: rollcall plan --live")] : []),
+    ...(next === null ? [] : [paint.bold(`next: ${escapeUnprintable(next)}`)]),
   ];
 }

@@ -195,6 +195,16 @@ function outcomeWords({ outcome, message }: ReconcileView["outcomes"][number]): 
   return `${outcome}${message === "" ? "" : `: ${message}`}`;
 }
 
+/** With only these statuses, a run that changes nothing has nothing to do. Unreachable nodes are reported separately. */
+const IDLE: ReadonlySet<UnitStatusCode> = new Set([
+  ...QUIET,
+  "claimed",
+  "silent",
+  "down",
+  "unsupported",
+  "not-qualified",
+]);
+
 function summary({ generation, commit, units, courses, outcomes, silent, left }: ReconcileView): string {
   const asked = new Set(outcomes.map(({ node }) => node));
   const bad = new Set(outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good).map(({ node }) => node));
@@ -202,7 +212,13 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
   const isBlind = courses.length === 0 && silent.length === 0;
   const nothing = `nothing to do${isBlind ? " (rollcall audit finds what was changed by hand)" : ""}`;
   const isDue = left !== null || units.some(({ standing }) => standing === "due");
-  const idle = isDue ? "no node changed here" : nothing;
+  const open = [
+    ...groupBy(
+      units.filter(({ standing }) => !IDLE.has(standing)),
+      ({ standing }) => standing,
+    ),
+  ].map(([standing, those]) => `${plural(those.length, "unit")} ${STATUS_LABELS[standing]}`);
+  const idle = isDue ? "no node changed here" : open.length > 0 ? `no node changed; ${open.join(", ")}` : nothing;
   const done = asked.size === 0 ? idle : `${asked.size - bad.size} of ${plural(asked.size, "node")} converged`;
   const away =
     silent.length === 0 ? "" : `; no answer from ${silent.slice(0, 8).join(", ")}${silent.length > 8 ? ", …" : ""}`;

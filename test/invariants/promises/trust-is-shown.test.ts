@@ -13,8 +13,8 @@ const WEB_01 = SETTLED["roster/nodes/web-01.yaml"] ?? "";
 async function trustOf(change: Files): Promise<string> {
   const { comment, terminal, document } = await reviewed(change);
   expect(document.blocks).toEqual([]);
-  expect(comment).not.toContain("nothing to do");
-  expect(terminal).not.toMatch(/^nothing to do$/m);
+  expect(comment).not.toMatch(/nothing to do/i);
+  expect(terminal).not.toMatch(/^nothing to do/im);
   const [open = ""] = comment.split("<details");
   return open;
 }

@@ -1,9 +1,13 @@
 import { firstClosedStage } from "../../../plan/stages/plan-staged-round.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
+import { carriedReply } from "../../../render/github/carried-changes.ts";
+import type { CarriedChange } from "../../../render/plan/overview/other-changes.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { type CommandResult, EXIT, type Refusal } from "../../result.ts";
 import { type OperatorCommand, runRolloutSignal } from "../../rollout/rollout-signal.ts";
 import { type RolloutPorts, type RolloutView, readRollouts } from "../../rollout/rollout-view.ts";
+import { findCarriedChanges } from "../status/earlier-changes.ts";
+import { MergeHistory } from "../status/merge-history.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { usageHint } from "./comment-command.ts";
 import { type CiCommentPorts, type CommentEvent, textCommandResult } from "./comment-event.ts";
@@ -27,7 +31,8 @@ export async function recordSignals(
   const { main, ports } = await pinMain(given);
   const { say } = asked;
   const runId = `comment-${event.comment}`;
-  const { store, wanted, plans } = await readRollouts(ports);
+  const view = await readRollouts(ports);
+  const { store, wanted, plans } = view;
   const files = await store.read();
   // Skip a comment that was already recorded, because applying `force` twice could open a second gate.
   if (files.observed.paths.some((path) => path.endsWith(`/${runId}.jsonl`))) {
@@ -56,9 +61,11 @@ export async function recordSignals(
   const blocking = [...refusals].flatMap(([unit, result]) =>
     isStrict || (say === "promote" && staysBehind(unit, plans)) ? result : [],
   );
+  const merges = new MergeHistory({ ...ports, forge: event.forge }, main);
+  const carried = say === "promote" ? await carriedBy(merges, view, units, ports.clock.now()) : [];
   if (blocking.length > 0)
     return printedOutcome(
-      `${markdownCode([say, ...units].join(" "))} was refused, and nothing was recorded:`,
+      `${carriedReply(carried, false)}${markdownCode([say, ...units].join(" "))} was refused, and nothing was recorded:`,
       joinResults(blocking),
     );
 
@@ -70,10 +77,23 @@ export async function recordSignals(
     ...(refusals.size === 0 ? [] : [`It does not apply to ${[...refusals.keys()].map(markdownCode).join(", ")} now.`]),
     ...(startsRun ? [await dispatchWorkflow(ports, event.forge, RECONCILE_WORKFLOW)] : []),
   ];
-  const outcome = printedOutcome(recordedHeadline([say, ...accepted], results), joinResults(results));
+  const released = carried.filter(({ unit }) => accepted.some((one) => one.split("@")[0] === unit));
+  const headline = `${carriedReply(released, true)}${recordedHeadline([say, ...accepted], results)}`;
+  const outcome = printedOutcome(headline, joinResults(results));
   // The reply itself says that a run was started, or how to start one.
   const output = startsRun ? (outcome.output?.replace(RECONCILE_ADVICE, "") ?? null) : outcome.output;
   return { ...outcome, output, after };
+}
+
+async function carriedBy(
+  merges: MergeHistory,
+  { state, observedState, plans }: RolloutView,
+  units: readonly string[],
+  now: Date,
+): Promise<readonly CarriedChange[]> {
+  const named = new Set(units.map((unit) => unit.split("@")[0]));
+  const promoted = plans?.filter(({ unit }) => named.has(unit.id)) ?? [];
+  return state === null ? [] : findCarriedChanges(merges, promoted, { state, observedState }, now);
 }
 
 const RECONCILE_ADVICE = /^next: rollcall reconcile\n/gm;

@@ -71,7 +71,7 @@ export class MergeNotifications {
       fleet,
       withoutIssue.flatMap((plan) => (isTouched(plan) || isUnsettled(plan) ? plan.unit.id : [])),
     );
-    await statuses.update(fleet.state, plans, last ? "result" : "progress");
+    await statuses.update(fleet, plans, last ? "result" : "progress");
     for (const plan of plans) {
       const id = rolloutId(plan.unit.id, plan.unit.digest);
       const [mark, number] = [open.get(id), isRound(plan) ? undefined : statuses.pullRequestOf(plan.unit.id)];

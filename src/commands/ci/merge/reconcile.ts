@@ -1,5 +1,6 @@
 import { redactSecretsDeep } from "../../../engine/node/masked.ts";
 import { groupBy } from "../../../kit/group-by.ts";
+import { abbreviateList } from "../../../kit/text.ts";
 import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
@@ -171,7 +172,8 @@ function summarizeOutcome(
     return { standing: others.length === 0 ? "all units applied" : [...parts, ...rest].join("; "), todo };
   }
   if (exitCode === EXIT.notObserved) {
-    const done = others.every(isAway) ? ["applied on all nodes that answered"] : parts;
+    const progress = others.map(({ unit, applied, targets }) => `${unit} is applied on ${applied} of ${targets} nodes`);
+    const done = others.every(isAway) && others.length > 0 ? [abbreviateList(progress)] : parts;
     return { standing: [...done, `no answer from ${silent.join(", ") || "nodes marked down"}`].join("; "), todo };
   }
   const open = units.filter((unit) => !isSettledStatus(unit)).map(({ unit }) => unit);

@@ -21,6 +21,7 @@ import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { withPullRequestConflicts } from "./change-conflicts.ts";
+import { findEarlierMerges } from "./earlier-merges.ts";
 import { failedPosting, type PostCommentResult, postPlan } from "./post-plan.ts";
 import { compareWithPreviousPlan } from "./previous-plan.ts";
 import { type PlanSubject, resolvePlanSubject } from "./pull-request-subject.ts";
@@ -70,7 +71,8 @@ export async function planAndReport(
   if ("refusal" in planned)
     return withErrorAnnotation(run, refused(planned.refusal, planned.exitCode), planned.refusal.message);
   const { document, notes } = await comparedWithOthers(ports, subject, planned.document);
-  const frame = { ...frameOf(ports, subject, document), notes: [...subject.notes, ...notes] };
+  const earlier = await findEarlierMerges(ports, subject, document);
+  const frame = { ...frameOf(ports, subject, document), notes: [...subject.notes, ...notes], earlier };
   const posting = await reportToPullRequest(ports, subject, document, frame);
   if (posting.kind === "failed") run.annotate({ level: "warning", text: `the plan comment: ${posting.problem}` });
   const problems = [

@@ -1,12 +1,14 @@
 import { plural } from "../../../kit/text.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
+import { commandsOf } from "../../../render/plan/overview/commands.ts";
+import { unitsInScope } from "../../../render/plan/overview/plan-overview.ts";
 import { commandSection } from "../../../render/plan/plan-comment-commands.ts";
 import { trustSection } from "../../../render/plan/trust-words.ts";
 
 /** Blocks a plan whose trust changes or commands do not fit in the comment, because they would be merged unseen. */
 export function withReviewLimit(document: PlanDocument): PlanDocument {
   const trust = trustSection(document.trust).left;
-  const commands = commandSection(document.units).left;
+  const commands = commandSection(commandsOf(unitsInScope(document)).filter(({ isRoutine }) => !isRoutine)).left;
   const what = [
     ...(trust === 0 ? [] : [plural(trust, "trust change")]),
     ...(commands === 0 ? [] : [plural(commands, "command")]),

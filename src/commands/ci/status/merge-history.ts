@@ -57,7 +57,7 @@ export class MergeHistory {
   async *commits(head: string = this.#main.commit): AsyncGenerator<FleetCommit> {
     let next: string | null = head;
     for (let count = 0; next !== null && count < MAX_SEARCHED_COMMITS; count++) {
-      const commit = await this.#fleetCommitAt(next);
+      const commit = await this.fleetCommitAt(next);
       if (commit === undefined) return;
       yield commit;
       next = commit.firstParent;
@@ -121,7 +121,8 @@ export class MergeHistory {
     return files === undefined ? null : loadDesired(files).state;
   }
 
-  #fleetCommitAt(head: string): Promise<FleetCommit | undefined> {
+  /** Returns the newest commit at or before `head` that changed the fleet. */
+  fleetCommitAt(head: string): Promise<FleetCommit | undefined> {
     const { history } = this.#ports;
     return cached(this.#commits, head, async () => {
       const id = await history.newestChange(DESIRED_DIRECTORIES, head);
@@ -131,7 +132,7 @@ export class MergeHistory {
 
   /** No run applies an invalid commit, so it counts as its nearest valid ancestor. */
   async #digestsAt(head: string | null): Promise<UnitDigests> {
-    const commit = head === null ? undefined : await this.#fleetCommitAt(head);
+    const commit = head === null ? undefined : await this.fleetCommitAt(head);
     if (commit === undefined) return NO_UNITS;
     return cached(this.#digests, commit.id, async () => {
       const state = await this.stateAt(commit.id);

@@ -15,12 +15,14 @@ import {
   renderMergeStatus,
   withMergeStatus,
 } from "../../../render/github/merge-status.ts";
+import type { CarriedChange } from "../../../render/plan/overview/other-changes.ts";
 import { PLAN_COMMENT_MARKER } from "../../../render/plan/plan-mark.ts";
 import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import { mergeSummaryRow } from "../merge/merge-rows.ts";
+import { findCarriedChanges } from "./earlier-changes.ts";
 import { MergeHistory, type MergeHistoryPorts } from "./merge-history.ts";
 
 export interface MergeStatusPorts extends Omit<MergeHistoryPorts, "forge">, Pick<Ports, "forge" | "clock"> {
@@ -56,8 +58,6 @@ type Moment = "progress" | "command" | "result";
 const EDIT_EVERY = 30_000;
 /** A merge run also checks the merges just before it, which an earlier run may have refused, or a local one finished. */
 const RECENT_COMMITS = 3;
-
-const MAX_PREDECESSORS = 20;
 
 /** Maintains the status at the top of the plan comments of merged pull requests. Failures never reach the caller. */
 export class MergeStatuses {
@@ -105,13 +105,13 @@ export class MergeStatuses {
     return [...this.#followed.values()].find((merge) => merge?.units.includes(unit))?.number;
   }
 
-  async update(state: DesiredState, plans: readonly UnitPlan[], moment: Moment): Promise<void> {
+  async update(fleet: FleetOnMain, plans: readonly UnitPlan[], moment: Moment): Promise<void> {
     for (const merge of this.#followed.values()) {
       const now = this.#ports.clock.now().getTime();
       if (merge === null || (moment === "progress" && now - merge.editedAt < EDIT_EVERY)) continue;
       merge.editedAt = now;
       const own = plans.filter(({ unit }) => merge.units.includes(unit.id));
-      const rows = own.map((plan) => statusRow(plan, state));
+      const rows = own.map((plan) => statusRow(plan, fleet.state));
       const needs = own.flatMap((plan, index) => {
         const { needsPerson } = unitAdvice(plan);
         // A round has an issue of its own.
@@ -123,7 +123,7 @@ export class MergeStatuses {
         rows,
         replaced: merge.replaced,
         wasInvalid: merge.wasInvalid,
-        follows: this.#predecessorsOf(merge),
+        carried: moment === "progress" ? [] : await this.#carriedBy(fleet, own),
         refusal: null,
         run: this.#ports.page,
       };
@@ -158,14 +158,12 @@ export class MergeStatuses {
     });
   }
 
-  /** Returns the pull requests whose units a merge took over. They become final now, so its own status remembers them. */
-  #predecessorsOf(merge: FollowedMerge): readonly number[] {
-    const stored = ({ comment }: FollowedMerge): readonly number[] =>
-      readPlanCommentParts(comment?.body ?? "").mark?.follows ?? [];
-    const replaced = [...this.#followed.values()].flatMap((other) =>
-      other?.replaced.some(({ pullRequest }) => pullRequest === merge.number) ? [...stored(other), other.number] : [],
-    );
-    return [...new Set([...stored(merge), ...replaced])].sort((a, b) => a - b).slice(-MAX_PREDECESSORS);
+  async #carriedBy(fleet: FleetOnMain, plans: readonly UnitPlan[]): Promise<readonly CarriedChange[]> {
+    let carried: readonly CarriedChange[] = [];
+    await this.#search(fleet, async (history) => {
+      carried = await findCarriedChanges(history, plans, fleet, this.#ports.clock.now());
+    });
+    return carried;
   }
 
   async #write(
@@ -187,7 +185,6 @@ export class MergeStatuses {
     const body = withMergeStatus(comment?.body ?? null, redact(renderMergeStatus(view)), {
       isFinal,
       notified,
-      follows: view.follows ?? before.mark?.follows ?? [],
     });
     if (comment !== null && withoutRunLink(body) === withoutRunLink(comment.body)) return;
     const written = await reporter.report(`the status on #${number}`, (forge) =>

@@ -18,7 +18,7 @@ export async function refreshMergeStatuses(ports: RefreshPorts, units: readonly 
     { ...main, state, observedState },
     units.map((unit) => unit.replace(/@.*/, "")),
   );
-  await statuses.update(state, plans, "command");
+  await statuses.update({ ...main, state, observedState }, plans, "command");
   for (const { what, code, message } of reporter.problems())
     ports.run.annotate({ level: "warning", text: `${what}: ${code}: ${message}` });
 }

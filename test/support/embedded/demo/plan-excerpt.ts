@@ -1,13 +1,12 @@
-/** The parts of a plan comment that read well in a terminal: no HTML, tables or footer. */
+/** Returns the unfolded part of a plan comment as text for a terminal. */
 export function planExcerpt(markdown: string): string[] {
-  const parts =
-    markdown.match(/^```diff\n[\s\S]*?^```$|^(?:#{3,4} |\*\*\d|- \*\*(?:If it fails|Restarts|Waves)).*$/gm) ?? [];
-  return parts.flatMap((part) =>
+  const [unfolded = ""] = markdown.split(/^<(?:details|sub)>/m);
+  return (unfolded.match(/^```\w*\n[\s\S]*?^```$|^.+$/gm) ?? []).flatMap((part) =>
     part.startsWith("```")
       ? part
           .split("\n")
           .slice(1, -1)
           .map((line) => `    ${line}`)
-      : [part.replace(/^- \*\*(.*?)\*\*/, "$1:").replace(/^#+ |\*\*|`|\\/g, "")],
+      : [part.replace(/^#+ |\*\*|`|\\/g, "")],
   );
 }

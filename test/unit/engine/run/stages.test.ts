@@ -194,8 +194,9 @@ it("the plan shows the changes for a later stage, and what that stage waits for"
     waves: [{ nodes: ["web-02"] }],
     groups: [{ nodes: ["web-01", "web-02"] }],
   });
-  for (const text of [comment, terminal])
-    for (const part of ["waits for a soak of 30 min in staging", "take out"]) expect(text).toContain(part);
+  expect(comment).toContain("2. **After 30 min and `/rollcall promote`:** production, `web-01`.");
+  expect(terminal).toContain("After 30 min and rollcall rollout promote: production, web-01");
+  for (const text of [comment, terminal]) expect(text).toContain("take out");
 });
 
 const PRODUCTION_ONLY = {
@@ -208,7 +209,7 @@ const PRODUCTION_ONLY = {
 it("the plan counts a change that affects only a stage awaiting approval", async () => {
   const { document, comment, terminal } = await reviewed(PRODUCTION_ONLY);
   expect(document).toMatchObject({ counts: { units: 1, nodes: 1 }, worst_risk: "risky" });
-  for (const text of [comment, terminal]) expect(text).not.toMatch(/nothing to do|no unit changes|No node is changed/);
+  for (const text of [comment, terminal]) expect(text).not.toMatch(/nothing to do|changes no node/i);
   for (const text of [comment, terminal])
     for (const part of ["stage staging is skipped", "the node is rolled back"]) expect(text).toContain(part);
 });

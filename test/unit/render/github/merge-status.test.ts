@@ -9,7 +9,7 @@ import { planMarkLines } from "../../../../src/render/plan/plan-mark.ts";
 
 const ID = "a".repeat(40);
 const HEAD = planMarkLines({ base: ID, head: ID, merge: ID, observed: null, digest: "0".repeat(64) }).join("\n");
-const MARK = { isFinal: false, notified: ["0123abcd"], follows: [7] };
+const MARK = { isFinal: false, notified: ["0123abcd"] };
 
 function failure(message: string, units = 1) {
   const rows = Array.from({ length: units }, (_, index) => ({

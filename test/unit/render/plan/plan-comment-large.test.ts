@@ -11,10 +11,10 @@ describe("the plan comment for a thousand nodes", () => {
     const text = planComment(document, FRAME, FORGE_BODY_LIMIT);
     expect(text).toContain("Shortened to fit");
     expect(text.length).toBeLessThanOrEqual(FORGE_BODY_LIMIT);
-    expect(planSummary(document, FRAME, [])).toContain("**1250 to change · 20 to remove**");
+    expect(planSummary(document, FRAME, [])).toContain("1250 to change · 20 to remove");
     const least = planComment(document, FRAME, 4000);
-    expect(least).toContain("**Removes** `file:/etc/old.conf` from ");
-    expect(least).toContain("**1250 to change · 20 to remove**");
+    expect(least).toContain("**Removes** `file:/etc/old.conf` of role `old` on 20 nodes");
+    expect(least).toContain("1250 to change · 20 to remove");
   });
 });
 

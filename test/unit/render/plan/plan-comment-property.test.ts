@@ -11,6 +11,9 @@ import {
 import { TRUST_CODES } from "../../../../src/model/document/trust-change.ts";
 import { FORGE_BODY_LIMIT } from "../../../../src/model/github/forge.ts";
 import { SUMMARY_LIMIT } from "../../../../src/ports/workflow-run.ts";
+import { notableDecisions } from "../../../../src/render/plan/overview/dangers.ts";
+import { planOverview } from "../../../../src/render/plan/overview/plan-overview.ts";
+import { trustOverview } from "../../../../src/render/plan/overview/new-nodes.ts";
 import { planAnnotations } from "../../../../src/render/plan/plan-annotations.ts";
 import { planComment } from "../../../../src/render/plan/plan-comment.ts";
 import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../../src/render/plan/plan-mark.ts";
@@ -205,9 +208,11 @@ describe("the pull request comment for a random plan", () => {
         expect(body.length).toBeLessThanOrEqual(FORGE_BODY_LIMIT);
         expect(body).toBe(planComment(structuredClone(plan), FRAME, FORGE_BODY_LIMIT));
         expect(readPlanMark(body)).toEqual(FRAME.mark);
-        expect(countedIn(body, "**Trust**")).toBe(plan.trust.length);
-        expect(countedIn(body, "**To decide**")).toBe(plan.decisions.length);
-        expect(countedIn(body, "> **Blocked by ")).toBe(plan.blocks.length);
+        if (trustOverview(plan.trust).newNodes === null) expect(countedIn(body, "**Trust**")).toBe(plan.trust.length);
+        const { dangers, units } = planOverview(plan, { start: [], promote: "" });
+        expect(countedIn(body, "**To decide**")).toBe(dangers.length);
+        expect(dangers.flatMap(({ decisions }) => decisions)).toHaveLength(notableDecisions(plan, units).length);
+        expect(countedIn(body, "> A merge will be refused")).toBe(plan.blocks.length);
         const lines = body.split("\n");
         expect(lines.filter((line) => line.trimStart().startsWith("<!--"))).toEqual(lines.slice(0, 2));
         expect(lines.filter((line) => line === PLAN_COMMENT_MARKER)).toHaveLength(1);
@@ -239,7 +244,7 @@ function countedIn(body: string, title: string): number {
   const lines = body.split("\n");
   const start = lines.findIndex((line) => line.startsWith(title));
   if (start === -1) return 0;
-  const list = lines.slice(start + 1).filter((line) => line !== "");
+  const list = lines.slice(lines[start + 1] === "" ? start + 2 : start + 1);
   const end = list.findIndex((line) => !line.startsWith("- "));
   return list
     .slice(0, end === -1 ? undefined : end)

@@ -19,9 +19,9 @@ it.each([
     { type: "directory", path: "/srv/data", purge: true, state: "absent" },
   ],
   ["**Removes** `package:db` (purge)", { type: "package", name: "db", purge: true, state: "absent" }],
-  ["role `edge` `cron:backup` as root", { type: "cron", name: "backup", schedule: "@daily", run: "dump" }],
-])("the plan comment highlights above its summary table: %s", async (expected, resource) => {
-  const [top] = (await commentWith(resource)).split("| unit |");
+  ["(role `edge`)\n- `cron:backup` as root: `dump`", { type: "cron", name: "backup", schedule: "@daily", run: "dump" }],
+])("the plan comment shows without a fold: %s", async (expected, resource) => {
+  const [top] = (await commentWith(resource)).split("<details>");
   expect(top).toContain(expected);
 });
 

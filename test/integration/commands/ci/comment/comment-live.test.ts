@@ -174,8 +174,8 @@ describe("ci comment --live", () => {
     const fold =
       answers
         .join()
-        .split("<details")
-        .find((part) => part.includes("<code>same</code>")) ?? "";
+        .split("\nOn ")
+        .find((part) => /^[^\n]*`same`/.test(part)) ?? "";
     const rows = fold.split("\n").filter((line) => /^\| \S+ \| `/.test(line));
     expect(rows.map((row) => [row.split("`")[1], row.includes("read now")])).toEqual([
       ["directory:/srv/edge", true],

@@ -19,6 +19,7 @@ import { runCiAudit } from "../../../../../src/commands/ci/audit.ts";
 import { runCiComment } from "../../../../../src/commands/ci/comment/comment.ts";
 import { runRequestedCommand } from "../../../../../src/commands/ci/comment/requested-command.ts";
 import { runCiReconcile } from "../../../../../src/commands/ci/merge/reconcile.ts";
+import { runCiPullRequest } from "../../../../../src/commands/ci/plan/pull-request.ts";
 import type { CommandResult } from "../../../../../src/commands/result.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
 import type { Forge } from "../../../../../src/ports/forge.ts";
@@ -29,6 +30,7 @@ import type { MemoryNode } from "../../../../../src/simulation/memory-node.ts";
 import { copyOf } from "../../../../invariants/laws/world/machines.ts";
 import { givenSecrets } from "../../../../support/engine/given-secrets.ts";
 import { type BareRemote, bareRemote, emptyDirectory } from "../../../../support/git-remote/bare-remote.ts";
+import { gitEach } from "../../../../support/git-remote/git-in.ts";
 import { type Files, pushedCommits } from "../../../../support/git-remote/pushed-commits.ts";
 import { type Trial, trial } from "../../../../support/github/forge-fixture.ts";
 import { WrittenRun } from "../../../../support/github/written-run.ts";
@@ -38,7 +40,7 @@ const MAIN = "refs/heads/main";
 const PERMISSIONS = [
   "issues:write",
   "pull_requests:write",
-  "checks:read",
+  "checks:write",
   "contents:read",
   "metadata:read",
   "actions:write",
@@ -145,6 +147,35 @@ export class MergeTrial {
     const kept = { name: "rollcall plan", commit: head, summary, completedAt: this.nowMs };
     if (by !== null) this.api.world.checks.push({ ...kept, app: by });
     return number;
+  }
+
+  /** Runs the pull request's own job, and returns the plan comment that it writes. */
+  async plan(number: number): Promise<string> {
+    const pull = this.api.world.issues.get(number)?.pull;
+    const { head, merge } = this.pushedTo(number, {});
+    Object.assign(pull, { headSha: head, baseSha: this.head });
+    const directory = this.#clone();
+    gitEach(directory, ["fetch", "--quiet", "origin", merge], ["checkout", "--quiet", "--detach", merge]);
+    this.#recordNow();
+    const repo = { full_name: "acme/fleet" };
+    const ends = { head: { sha: head, ref: "topic", repo }, base: { sha: this.head, ref: "main", repo } };
+    const payload = { action: "synchronize", number, pull_request: { number, state: "open", draft: false, ...ends } };
+    await runCiPullRequest(
+      {
+        event: readWorkflowEvent("pull_request", payload),
+        run: new WrittenRun(),
+        forge: this.api.forge,
+        forgeProblem: "",
+        repository: openFleetRepository(directory).repository,
+        history: gitHistory(directory),
+        ...this.#recordFor(directory),
+        simulator: memorySimulator,
+        clock: this.clock,
+        signatures: parcelVerifier,
+      },
+      { fromRun: false, scheduleMs: null },
+    );
+    return this.comments(number)[0] ?? "";
   }
 
   #recordNow(): string | null {

@@ -26,12 +26,12 @@ describe("ci pull-request", () => {
     expect(answer.exitCode).toBe(0);
     const [body = "", ...more] = trial.comments();
     expect(more).toEqual([]);
-    expect(body).toContain("generation 1 → 2 · 1 unit on 3 of 3 nodes");
+    expect(body).toMatch(/1 unit on 3 of 3 nodes.*generation 1 → 2/s);
     expect(readPlanMark(body)).toMatchObject({ head: change.head, merge: change.merge, observed: null });
     const [kept] = trial.forge.world.checks;
     expect(kept).toMatchObject({ name: "rollcall plan", commit: change.head });
     expect(readPlanMark(kept?.summary ?? "")).toEqual(readPlanMark(body));
-    expect(answer.summary).toContain("generation 1 → 2 · 1 unit on 3 of 3 nodes");
+    expect(answer.summary).toMatch(/1 unit on 3 of 3 nodes.*generation 1 → 2/s);
     expect(answer.summary).not.toContain(PLAN_COMMENT_MARKER);
     expect(planDocumentSchema.parse(answer.run.documents.get("plan.json")).counts.nodes).toBe(3);
     expect(answer.run.documents.get("comment.md")).toBe(body);
@@ -53,7 +53,7 @@ describe("ci pull-request", () => {
       }),
     );
     expect(answer.text.trimEnd().split("\n").at(-1)).toContain("rollcall generation bump --generation 1");
-    expect(trial.comments()[0]).toContain("**Blocked by 1 problem.**");
+    expect(trial.comments()[0]).toContain("### Blocked by 1 problem");
     expect(answer.run.outputs.get("blocked")).toBe("true");
   });
 
@@ -164,7 +164,7 @@ describe("ci pull-request", () => {
     await trial.own(trial.propose(CHANGE));
     const [body = ""] = trial.comments();
     expect(body).toContain(
-      "**Conflict** with pull request 2 (IPv6 for @\u200beveryone #\u200b1): it changes role:edge too; it changes web-01, which this change targets",
+      "**Conflict:** role `edge`: pull request 2 (IPv6 for @\u200beveryone #\u200b1): it changes role:edge too; it changes web-01, which this change targets",
     );
     expect(body).not.toContain("Docs");
   });
@@ -199,7 +199,7 @@ describe("ci pull-request for a fork", () => {
     const change = trial.propose(NO_BUMP, { fork: true });
     const answer = await trial.job(afterRun(change.head, FORK), { checkout: "main", fromRun: true });
     expect(answer.exitCode).toBe(0);
-    expect(trial.comments()[0]).toContain("**Blocked by 1 problem.**");
+    expect(trial.comments()[0]).toContain("### Blocked by 1 problem");
   });
 
   it("the follow-up workflow skips same-repository pull requests and outdated commits", async () => {

@@ -1,0 +1,94 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { cached } from "../../kit/cached.ts";
+import { decodeUtf8 } from "../../kit/text.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
+import type { Proof } from "../../model/observed/marker.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import type { Assignment } from "../../units/contract.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import type { UnitStage } from "../fleet/fleet-plan.ts";
+import { planFleet } from "../fleet/planner.ts";
+import { firstClosedStage } from "./plan-staged-round.ts";
+
+/** A change from one desired state to another. Null stands for a state that declares nothing. */
+export interface StateChange {
+  readonly before: DesiredState | null;
+  readonly after: DesiredState | null;
+}
+
+/**
+ * Returns whether releasing a unit to a node would bring it any part of an earlier change. The declarations are
+ * compared line by line, so that a change that was reverted since does not count.
+ */
+export function carriesChange(unit: string, node: string, release: StateChange, earlier: StateChange): boolean {
+  const [applied, released] = [linesOf(unit, node, release.before), linesOf(unit, node, release.after)];
+  const [before, after] = [linesOf(unit, node, earlier.before), linesOf(unit, node, earlier.after)];
+  return [...before.keys(), ...after.keys()].some((line) => {
+    const direction = (from: LineCounts, to: LineCounts): number => (to.get(line) ?? 0) - (from.get(line) ?? 0);
+    return direction(before, after) * direction(applied, released) > 0;
+  });
+}
+
+/** Returns the stage at which each unit of an earlier desired state would wait now. */
+export function stagesWaitingAt(
+  state: DesiredState,
+  observedState: ObservedState,
+  now: Date,
+): ReadonlyMap<string, UnitStage> {
+  const stages = planFleet(state, observedState, now).units.flatMap(({ unit, stages: all }) => {
+    const stage = firstClosedStage(all);
+    return stage === undefined ? [] : [[unit.id, stage] as const];
+  });
+  return new Map(stages);
+}
+
+/** Returns the proof of the version that a node has, or null if it has none. */
+export function appliedProof({ states }: ObservedState, unit: string, node: string): Proof | null {
+  const marker = states.get(node)?.markers.find((one) => one.unit === unit);
+  return marker?.result === "released" ? null : (marker?.proved ?? null);
+}
+
+const nodesByName = new WeakMap<DesiredState, ReadonlyMap<string, DesiredState["nodes"][number]>>();
+
+function nodeIn(state: DesiredState, name: string): DesiredState["nodes"][number] | undefined {
+  return cached(nodesByName, state, () => new Map(state.nodes.map((node) => [node.name, node]))).get(name);
+}
+
+/** Returns what a desired state requires of a node for one unit, or undefined if it requires nothing. */
+export function assignmentIn(state: DesiredState, unit: string, name: string): Assignment | undefined {
+  const node = nodeIn(state, name);
+  return node === undefined ? undefined : assignmentsOf(node, state).find((one) => one.unit === unit);
+}
+
+type LineCounts = ReadonlyMap<string, number>;
+
+const counted = new WeakMap<Assignment, LineCounts>();
+
+function linesOf(unit: string, node: string, state: DesiredState | null): LineCounts {
+  const assignment = state === null ? undefined : assignmentIn(state, unit, node);
+  if (state === null || assignment === undefined) return new Map();
+  return cached(counted, assignment, () => {
+    const variables = Object.entries(nodeIn(state, node)?.vars ?? {});
+    const counts = new Map<string, number>();
+    for (const resource of assignment.resources)
+      for (const line of declaredLines(resource, variables)) {
+        const key = `${resource.spec.id}\n${line}`;
+        counts.set(key, (counts.get(key) ?? 0) + 1);
+      }
+    return counts;
+  });
+}
+
+/** A simple template is rendered only during a run, so the variables that it reads count as its lines. */
+function declaredLines({ spec, content }: DeclaredResource, variables: readonly [string, unknown][]): string[] {
+  const text = content === null || content.size > MAX_TEXT_BYTES ? undefined : decodeUtf8(content.bytes());
+  const read = variables.filter(([name]) => text?.includes(`vars.${name}`));
+  const keys = Object.entries(spec).filter(([key]) => key !== "content" || content === null);
+  return [
+    ...[...keys, ...read].flatMap(([key, value]) =>
+      (Array.isArray(value) ? value : [value]).map((member) => JSON.stringify([key, member])),
+    ),
+    ...(text?.split("\n") ?? (content === null ? [] : [content.sha256])),
+  ];
+}

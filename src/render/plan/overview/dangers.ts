@@ -1,0 +1,180 @@
+import { affectedNodes } from "../../../model/document/affected-nodes.ts";
+import type {
+  DecisionCode,
+  PlanDecision,
+  PlanDocument,
+  PlannedItem,
+  PlannedUnit,
+} from "../../../model/document/plan-document.ts";
+import { isPurging } from "../../../plan/document/planned-item.ts";
+import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
+import { separateNewNodes } from "./new-nodes.ts";
+import { code, list, nodeNames, type Phrase, phrase } from "./phrase.ts";
+
+/** Something that a reviewer has to weigh before the merge. */
+export interface Danger {
+  readonly label: string;
+  readonly text: Phrase;
+  /** The decisions of the plan document that this line stands for. */
+  readonly decisions: readonly PlanDecision[];
+}
+
+/** Lists the dangers of these units, most serious first. What several resources or units share is said once. */
+export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[]): readonly Danger[] {
+  const effects = units.flatMap((unit) => effectsOf(unit));
+  const decisions = notableDecisions(document, units);
+  const byItem = groupAlike(effects, ({ unit, item }) => [unit.unit, item.resource]);
+  const items = new Map(byItem.map((those) => [`${those[0].unit.unit} ${those[0].item.resource}`, those]));
+  const decided = decisions.map((decision) => {
+    const candidates = items.get(`${decision.unit} ${decision.subject}`) ?? [];
+    const effect = candidates.find(({ item }) => item.kind === "remove" || isPurging(item)) ?? candidates[0];
+    return decisionLine(decision, effect?.item);
+  });
+  const isRemoval = ({ decision }: Line): boolean => decision?.code === "removes";
+  return mergeLines(
+    [
+      ...decided.filter(isRemoval),
+      ...units.flatMap(unitLines),
+      ...effects.flatMap(effectLines),
+      ...decided.filter((line) => !isRemoval(line)),
+    ],
+    new Set(units.flatMap(affectedNodes)),
+  );
+}
+
+/** Leaves out the decisions of other units, and those that any change of the same kind would have. */
+export function notableDecisions(
+  document: PlanDocument, units: readonly PlannedUnit[]): readonly PlanDecision[] {
+  const { decisions, nodes, trust } = document;
+  const facts = new Map(nodes.map((node) => [node.node, node]));
+  const added = new Set(separateNewNodes(trust).added);
+  const byId = new Map(units.map((unit) => [unit.unit, unit]));
+  return decisions.filter((decision) => {
+    if (decision.unit === null) return true;
+    const unit = byId.get(decision.unit);
+    if (unit === undefined) return !document.units.some((other) => other.unit === decision.unit);
+    // Nothing is known about a node that joins the roster, and it has never answered.
+    const isOfNewNodes = decision.nodes.every((node) => added.has(node));
+    if (decision.code === "canary") return !isOfNewNodes;
+    if (decision.code === "unknown-state") return !isOfNewNodes && !isNewUnit(unit) && unit.next.because !== "joined";
+    if (decision.code !== "second-canary-missing") return true;
+    const due = new Set([...affectedNodes(unit), ...unit.pending.map(({ node }) => node)]);
+    return new Set([...due].map((node) => `${facts.get(node)?.class} ${facts.get(node)?.os}`)).size > 1;
+  });
+}
+
+/** Returns whether a unit does something that no rollback undoes. */
+export function isIrreversible({ rollback, groups }: PlannedUnit): boolean {
+  return lacksRollback(rollback) || groups.some(({ items }) => items.some((item) => item.irreversible !== undefined));
+}
+
+function lacksRollback({ tier, how }: PlannedUnit["rollback"]): boolean {
+  return tier === "none" || how.startsWith("none: ");
+}
+
+/** A danger before it is merged with those that differ only in their subject, unit or nodes. */
+interface Line {
+  readonly label: string;
+  readonly subject: Phrase | null;
+  readonly unit: string | null;
+  readonly nodes: readonly string[];
+  readonly why: string;
+  readonly decision?: PlanDecision;
+}
+
+const LABELS: Readonly<Record<DecisionCode, string>> = {
+  removes: "Removes",
+  overwrites: "Overwrites manual changes",
+  "last-healthy": "Last healthy node",
+  "second-canary-missing": "No second canary",
+  "node-leaves": "Node leaves",
+  canary: "Canary",
+  escape: "Override",
+  unprovable: "Not verifiable",
+  "unknown-state": "Current state unknown",
+  obstacle: "Cannot be applied",
+  stopped: "Stopped",
+  "no-node": "No node available",
+};
+
+function decisionLine(decision: PlanDecision, item: PlannedItem | undefined): Line {
+  const { unit, nodes, subject, text } = decision;
+  const line = { label: LABELS[decision.code], subject: null, unit, nodes, why: text, decision };
+  const name = code(item === undefined ? subject : itemLabel(item));
+  switch (decision.code) {
+    case "removes": {
+      if (item !== undefined && isPurging(item))
+        return { ...line, subject: phrase`everything undeclared in ${name}`, why: "" };
+      const extent = item?.detail === undefined ? [] : phrase` (${item.detail})`;
+      return { ...line, subject: phrase`${name}${extent}`, why: item === undefined ? text : whyRemoved(item) };
+    }
+    case "overwrites":
+      return { ...line, subject: name, why: "changed on the node since the last run; the manual change is lost" };
+    case "escape":
+      return { ...line, subject: code(subject) };
+    case "node-leaves":
+      return { ...line, nodes: [] };
+    default:
+      return line;
+  }
+}
+
+function whyRemoved({ basis, why, reasons }: PlannedItem): string {
+  if (reasons.includes("released") || basis === "audit") return why;
+  return basis === "unknown" ? "declared absent, and not known to exist" : "declared absent";
+}
+
+function unitLines({ unit, blast_radius, rollback }: PlannedUnit): readonly Line[] {
+  const line = { subject: null, unit, nodes: [] };
+  return [
+    ...(blast_radius.reboots
+      ? [{ ...line, label: "Reboots", why: "where the system asks for it after the change" }]
+      : []),
+    ...(lacksRollback(rollback) ? [{ ...line, label: "No rollback", why: rollback.how.replace(/^none: /, "") }] : []),
+  ];
+}
+
+function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
+  const { kind, verb, params, irreversible } = item;
+  const line = { subject: code(itemLabel(item)), unit: unit.unit, nodes, why: "" };
+  const lines: Line[] = [];
+  if (kind === "keep") lines.push({ ...line, label: "No longer managed", why: item.why });
+  if (kind !== "remove" && (verb === "stop" || verb === "disable"))
+    lines.push({ ...line, label: verb === "stop" ? "Stops" : "Disables" });
+  if (verb === "upgrade" && params.downgrade === true)
+    lines.push({ ...line, label: "Downgrades", why: `${String(params.from)} → ${String(params.version)}` });
+  if (irreversible !== undefined && kind !== "remove" && !isPurging(item) && !lacksRollback(unit.rollback))
+    lines.push({ ...line, label: "No rollback", why: verb === "run" ? "it has no undo" : `it ${irreversible}` });
+  if (item.guarded)
+    lines.push({
+      ...line,
+      label: "May lock out SSH",
+      why: "what can be undone is rolled back if no new connection succeeds",
+    });
+  return lines;
+}
+
+/** A danger names up to this many resources. The details list all of them. */
+const MAX_SUBJECTS = 30;
+
+function mergeLines(lines: readonly Line[], affected: ReadonlySet<string>): readonly Danger[] {
+  const bySubject = groupAlike(lines, ({ label, subject, why }) => [label, subject, why]).map((those) => ({
+    ...those[0],
+    nodes: nodesOf(those),
+    units: those.flatMap(({ unit }) => unit ?? []),
+    decisions: those.flatMap(({ decision }) => decision ?? []),
+  }));
+  return groupAlike(bySubject, ({ label, why, nodes }) => [label, why, nodes]).map((those) => {
+    const { label, why, nodes } = those[0];
+    const subjects = those.flatMap(({ subject }) => (subject === null ? [] : [subject]));
+    const units = those.flatMap((one) => one.units);
+    const owner = units.length === 0 ? [] : unitNames(units);
+    const what = subjects.length === 0 ? owner : list(subjects, MAX_SUBJECTS);
+    const of = subjects.length === 0 || units.length === 0 ? [] : phrase` of ${owner}`;
+    const isAll = nodes.length > 3 && nodes.length === affected.size && nodes.every((node) => affected.has(node));
+    const on = nodes.length === 0 ? [] : phrase` on ${isAll ? `all ${nodes.length} nodes` : nodeNames(nodes)}`;
+    const place = phrase`${what}${of}${on}`;
+    const text = why === "" ? place : place.length === 0 ? phrase`${why}` : phrase`${place}: ${why}`;
+    return { label, text, decisions: those.flatMap((one) => one.decisions) };
+  });
+}

@@ -1,0 +1,148 @@
+import { plural } from "../../../kit/text.ts";
+import { affectedNodes } from "../../../model/document/affected-nodes.ts";
+import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
+import { isAccessChange } from "../../../model/document/trust-change.ts";
+import { restartKindOf, serviceOf } from "../../../plan/document/blast-radius.ts";
+import { isPurging } from "../../../plan/document/planned-item.ts";
+import { isGuardCommand } from "../../../plan/document/routine-checks.ts";
+import type { Causes } from "./causes.ts";
+import type { PlannedCommand } from "./commands.ts";
+import { isIrreversible } from "./dangers.ts";
+import { distinct, type Effect, effectsOf, groupAlike, isNewUnit, nodesOf, unitNames } from "./effects.ts";
+import { separateNewNodes } from "./new-nodes.ts";
+import { code, joinPhrases, list, type Phrase, phrase } from "./phrase.ts";
+
+export interface Headline {
+  /** What happens, and to how many nodes of all stages. */
+  readonly action: Phrase;
+  /** The dangers in a few words each. */
+  readonly alarms: readonly string[];
+  /** The dangers that the plan rules out. */
+  readonly assurances: readonly string[];
+}
+
+export function headlineOf(
+  { blocks, trust, counts }: PlanDocument,
+  units: readonly PlannedUnit[],
+  commands: readonly PlannedCommand[],
+  causes: Causes,
+): Headline {
+  const nodes = distinct(units.flatMap(affectedNodes));
+  const active = units.filter((unit) => affectedNodes(unit).length > 0);
+  const effects = active.flatMap((unit) => effectsOf(unit));
+  const removed = distinct(
+    effects.flatMap(({ item }) => (item.kind === "remove" || isPurging(item) ? item.resource : [])),
+  );
+  const { added, others } = separateNewNodes(trust);
+  const scripts = commands.filter((one) => !isGuardCommand(one) && one.step === "apply");
+  const newCommands = commands.filter(({ isRoutine }) => !isRoutine).length;
+  const clauses = [
+    ...removalClauses(effects),
+    ...unitClauses(active),
+    ...valueClauses(causes),
+    ...serviceClauses(effects.filter(({ unit, item }) => !isNewUnit(unit) && item.kind !== "remove")),
+  ];
+  const alarms = [
+    blocks.length > 0 && removed.length > 0 && `removes ${plural(removed.length, "resource")}`,
+    active.some(({ blast_radius }) => blast_radius.reboots) && "may reboot",
+    active.some(isIrreversible) && "irreversible",
+    others.some(isAccessChange) && "changes access",
+    others.length > 0 && !others.some(isAccessChange) && plural(others.length, "trust change"),
+    added.length > 0 && `adds ${plural(added.length, "node")}`,
+    scripts.length > 0 && `runs ${plural(scripts.length, "command")}`,
+    scripts.length === 0 && newCommands > 0 && `runs ${plural(newCommands, "new check")}`,
+    units.some(({ carries }) => carries !== undefined) && "releases an earlier change too",
+  ].filter((alarm) => alarm !== false);
+  // A plan cannot know what a command, an upgrade or a patch does.
+  const isKnown = nodes.length > 0 && newCommands === 0 && active.every(({ kind }) => kind !== "parcel");
+  const assurances = [
+    isKnown && removed.length === 0 && "nothing removed",
+    isKnown && trust.length === 0 && "no access changed",
+  ].filter((assurance) => assurance !== false);
+  if (blocks.length > 0)
+    return { action: phrase`Blocked by ${plural(blocks.length, "problem")}`, alarms, assurances: [] };
+  if (nodes.length > 0) return { action: actionOf(clauses, active, nodes.length), alarms, assurances };
+  const isIdle = units.length === 0 && trust.length === 0;
+  return {
+    action: isIdle ? phrase`Nothing to do on ${plural(counts.of_nodes, "node")}` : phrase`Changes no node now`,
+    alarms,
+    assurances,
+  };
+}
+
+interface Clause {
+  readonly verb: string;
+  readonly object: Phrase;
+  readonly nodes: readonly string[];
+}
+
+const MAX_CLAUSES = 3;
+
+function actionOf(all: readonly Clause[], units: readonly PlannedUnit[], count: number): Phrase {
+  const nodes = plural(count, "node");
+  const clauses =
+    all.length > 0 ? all.slice(0, MAX_CLAUSES) : resourceClauses(units.flatMap((unit) => effectsOf(unit)));
+  const [first, ...rest] = clauses;
+  if (first === undefined) return phrase`Checks ${unitNames(units.map(({ unit }) => unit))} on ${nodes}`;
+  if (all.length > MAX_CLAUSES || clauses.some((clause) => clause.nodes.length !== count)) {
+    const parts = clauses.map((clause) => phrase`${clause.verb} ${clause.object} on ${clause.nodes.length}`);
+    return phrase`Changes ${nodes}: ${joinPhrases(parts, ", ")}${all.length > MAX_CLAUSES ? ", and more" : ""}`;
+  }
+  const opening = phrase`${first.verb.charAt(0).toUpperCase()}${first.verb.slice(1)} ${first.object}`;
+  const others = rest.map(({ verb, object }) => phrase`${verb} ${object}`);
+  return phrase`${joinPhrases([opening, ...others], " and ")} on ${nodes}`;
+}
+
+function removalClauses(effects: readonly Effect[]): readonly Clause[] {
+  const those = effects.filter(({ item }) => item.kind === "remove" || isPurging(item));
+  const names = groupAlike(those, ({ item }) => item.resource).map(([{ item }]) =>
+    isPurging(item) ? phrase`files from ${code(item.resource)}` : code(item.resource),
+  );
+  const object = names.length === 1 ? list(names) : phrase`${names.length} resources`;
+  return those.length === 0 ? [] : [{ verb: "removes", object, nodes: nodesOf(those) }];
+}
+
+function valueClauses({ reach }: Causes): readonly Clause[] {
+  return groupAlike(reach, ({ cause }) => cause.kind).map((those) => {
+    const { kind, name } = those[0].cause;
+    const names = distinct(those.map(({ cause }) => cause.name));
+    const object = names.length === 1 ? code(name.replace(/^age:/, "")) : phrase`${plural(names.length, kind)}`;
+    return { verb: kind === "secret" ? "rotates" : "sets", object, nodes: nodesOf(those) };
+  });
+}
+
+function unitClauses(units: readonly PlannedUnit[]): readonly Clause[] {
+  const named = units.filter((unit) => unitVerb(unit) !== null);
+  return groupAlike(named, (unit) => [unitVerb(unit), unit.kind]).map((those) => ({
+    verb: unitVerb(those[0]) ?? "",
+    object:
+      those.length > 2 ? phrase`${plural(those.length, those[0].kind)}` : unitNames(those.map(({ unit }) => unit)),
+    nodes: distinct(those.flatMap(affectedNodes)),
+  }));
+}
+
+/** Returns the verb for a unit that arrives or leaves as a whole, and null for one that changes. */
+function unitVerb(unit: PlannedUnit): string | null {
+  if (unit.kind === "parcel") return isNewUnit(unit) ? "applies" : "rolls back";
+  const affected = new Set(affectedNodes(unit));
+  const targets = unit.targets.filter(({ node }) => affected.has(node));
+  if (targets.length > 0 && targets.every(({ action }) => action === "release")) return "stops managing";
+  return isNewUnit(unit) || unit.next.because === "joined" ? "installs" : null;
+}
+
+function serviceClauses(effects: readonly Effect[]): readonly Clause[] {
+  return ["stop", "restart", "reload"].flatMap((how) => {
+    const those = effects.filter(({ item }) => (item.verb === "stop" ? "stop" : restartKindOf(item)) === how);
+    const names = distinct(those.map(({ item }) => serviceOf(item).replace(/\.service$/, "")));
+    const object = names.length > 2 ? phrase`${names.length} services` : list(names.map(code));
+    return those.length === 0 ? [] : { verb: `${how}s`, object, nodes: nodesOf(those) };
+  });
+}
+
+function resourceClauses(effects: readonly Effect[]): readonly Clause[] {
+  const changing = effects.filter(({ item }) => item.verb !== "noop" && !item.reasons.includes("drained"));
+  const types = distinct(changing.map(({ item }) => item.type));
+  const count = distinct(changing.map(({ item }) => item.resource)).length;
+  const noun = types.length === 1 && /^(file|package|user|group|link)$/.test(types.join()) ? types.join() : "resource";
+  return count === 0 ? [] : [{ verb: "changes", object: phrase`${plural(count, noun)}`, nodes: nodesOf(changing) }];
+}

@@ -1,0 +1,83 @@
+import type { PlannedUnit } from "../../../model/document/plan-document.ts";
+import { describeNextAction } from "../plan-words.ts";
+import { groupAlike, unitNames } from "./effects.ts";
+import { code, list, type Phrase, phrase, pullRequestLink, strong } from "./phrase.ts";
+
+/** A commit of main that changed a unit. `pullRequest` is null for a direct push. */
+export interface EarlierChange {
+  readonly commit: string;
+  readonly pullRequest: number | null;
+}
+
+/** The earlier changes of each unit, newest first. A unit is missing if they are not known. */
+export type EarlierChanges = ReadonlyMap<string, readonly EarlierChange[]>;
+
+/** A unit whose promotion to a stage includes earlier changes. */
+export interface CarriedChange {
+  readonly unit: string;
+  readonly stage: string;
+  readonly changes: readonly EarlierChange[];
+}
+
+function distinctChanges(changes: readonly EarlierChange[]): readonly EarlierChange[] {
+  return groupAlike(changes, ({ commit, pullRequest }) => pullRequest ?? commit).map(([first]) => first);
+}
+
+function nameChanges(changes: readonly EarlierChange[]): Phrase {
+  if (changes.length === 0) return phrase`an earlier change`;
+  return list(
+    distinctChanges(changes).map(({ commit, pullRequest }) =>
+      pullRequest === null ? phrase`commit ${code(commit.slice(0, 12))}` : pullRequestLink(pullRequest),
+    ),
+  );
+}
+
+/** Says which earlier changes a promotion releases too, as in `also releases #1 (role web), which has not reached production`. */
+export function describeCarried(carried: readonly CarriedChange[]): Phrase {
+  const changes = carried.flatMap((one) => one.changes);
+  const stages = list(groupAlike(carried, ({ stage }) => stage).map(([{ stage }]) => phrase`${stage}`));
+  const verb = distinctChanges(changes).length > 1 ? "have" : "has";
+  return phrase`also releases ${nameChanges(changes)} (${unitNames(carried.map(({ unit }) => unit))}), which ${verb} not reached ${stages}`;
+}
+
+/** Says how to revert the earlier changes, so that a later promotion leaves them out. */
+export function describeRevert(carried: readonly CarriedChange[]): Phrase {
+  const steps = distinctChanges(carried.flatMap(({ changes }) => changes)).map(({ commit, pullRequest }) =>
+    pullRequest === null
+      ? code(`/rollcall revert ${commit.slice(0, 12)}`)
+      : phrase`${code("/rollcall revert")} on ${pullRequestLink(pullRequest)}`,
+  );
+  if (steps.length === 0) return phrase`undo it with ${code("rollcall revert COMMIT")} and merge that`;
+  return phrase`comment ${list(steps)} and merge the revert${steps.length > 1 ? "s" : ""}`;
+}
+
+/** Returns the warning that promoting this change releases earlier ones, or nothing if it does not. */
+export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierChanges): readonly Phrase[] {
+  const carried = units.flatMap(({ unit, carries }) =>
+    carries === undefined ? [] : { unit, stage: carries.stage, changes: earlier.get(unit) ?? [] },
+  );
+  if (carried.length === 0) return [];
+  return [
+    phrase`${strong("Promoting this")} ${describeCarried(carried)}.`,
+    phrase`To ship this change alone, ${describeRevert(carried)} before you promote.`,
+  ];
+}
+
+/** Describes units that this change does not touch. Those that are due are applied by the same run. */
+export function unrelatedLines(units: readonly PlannedUnit[], earlier: EarlierChanges): readonly Phrase[] {
+  const facts = units.map((unit) => ({
+    unit: unit.unit,
+    changes: unit.next.because === "heal" ? [] : (earlier.get(unit.unit) ?? []),
+    state:
+      unit.waves.length === 0
+        ? describeNextAction(unit)
+        : unit.next.because === "heal"
+          ? "repairs drift in the same run"
+          : "due anyway, and applied in the same run",
+  }));
+  return groupAlike(facts, ({ changes, state }) => [changes, state]).map((those) => {
+    const { changes, state } = those[0];
+    const from = changes.length === 0 ? [] : phrase`, from ${nameChanges(changes)}`;
+    return phrase`${unitNames(those.map(({ unit }) => unit))}${from}: ${state}`;
+  });
+}

@@ -1,0 +1,75 @@
+import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
+import { type Causes, causesOf } from "./causes.ts";
+import { commandsOf, type PlannedCommand } from "./commands.ts";
+import { failureSentences, type StageLine, stageLines, type Triggers } from "./course.ts";
+import { type Danger, dangersOf } from "./dangers.ts";
+import { type Headline, headlineOf } from "./headline.ts";
+import { type TrustOverview, trustOverview, withoutRotations } from "./new-nodes.ts";
+import { type Notice, noticesOf } from "./notices.ts";
+import { carriedWarning, type EarlierChanges, unrelatedLines } from "./other-changes.ts";
+import type { Phrase } from "./phrase.ts";
+
+/** What a reader needs to know about a plan, in reading order. The comment, the job summary and the terminal print it. */
+export interface PlanOverview {
+  readonly headline: Headline;
+  /** The sentences which warn that a promotion releases earlier changes too. */
+  readonly carried: readonly Phrase[];
+  readonly trust: TrustOverview;
+  readonly dangers: readonly Danger[];
+  readonly commands: readonly PlannedCommand[];
+  readonly causes: Causes;
+  readonly stages: readonly StageLine[];
+  readonly failure: readonly Phrase[];
+  readonly notices: readonly Notice[];
+  /** The units that the overview describes. */
+  readonly units: readonly PlannedUnit[];
+  /** The units of other changes, which only wait and are no part of this one. */
+  readonly waiting: readonly Phrase[];
+}
+
+export function planOverview(
+  document: PlanDocument,
+  triggers: Triggers,
+  earlier: EarlierChanges = new Map(),
+): PlanOverview {
+  const units = unitsInScope(document);
+  const commands = commandsOf(units);
+  const unrelated = hasOwnChange(document) ? units.filter((unit) => unit.unrelated) : [];
+  const causes = causesOf(document.causes ?? [], units);
+  const trust = withoutRotations(document.trust, document.causes ?? []);
+  return {
+    headline: headlineOf({ ...document, trust: [...trust] }, units, commands, causes),
+    carried: carriedWarning(units, earlier),
+    trust: trustOverview(trust),
+    dangers: dangersOf(document, units),
+    commands,
+    causes,
+    stages: document.blocks.length > 0 ? [] : stageLines(units, triggers),
+    failure: document.blocks.length > 0 ? [] : failureSentences(units, commands),
+    notices: [
+      ...unrelatedLines(unrelated, earlier).map((text) => ({ label: "Not from this change", text })),
+      ...noticesOf(units),
+    ],
+    units,
+    waiting: unrelatedLines(
+      document.units.filter((unit) => !units.includes(unit)),
+      earlier,
+    ),
+  };
+}
+
+/**
+ * Leaves out the units of other changes that only wait. One that the next run applies stays in, because this plan
+ * counts as its review.
+ */
+export function unitsInScope(document: PlanDocument): readonly PlannedUnit[] {
+  if (!hasOwnChange(document)) return document.units;
+  return document.units.filter(
+    ({ unrelated, waves, repairs }) => !unrelated || waves.length > 0 || repairs !== undefined,
+  );
+}
+
+/** A plan of main itself proposes no change, and shows everything that is due. */
+function hasOwnChange({ base, units }: PlanDocument): boolean {
+  return base?.source === "asked" || units.some(({ unrelated }) => !unrelated);
+}

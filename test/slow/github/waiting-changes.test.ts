@@ -1,0 +1,93 @@
+import { describe, expect, it } from "vitest";
+import type { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
+import { closeServers } from "../../support/github/forge-fixture.ts";
+import { MINUTE, roleFile, stagedTrial, statusOf } from "./staged-trial.ts";
+
+closeServers();
+
+const site = (engine: string, limit: number) => `engine = ${engine}\n#\n#\n#\nlimit = ${limit}\n`;
+const web = (engine: string, limit: number) => ({
+  "host-roles/web.yaml": `role: web
+version: 1
+description: Test.
+resources:
+  - type: file
+    path: /etc/site
+    content: |
+${site(engine, limit).replace(/^(?=.)/gm, "      ")}`,
+});
+
+/** Returns a fleet whose production runs the stable engine, while the experimental one waits in staging. */
+async function withWaitingChange(): Promise<{ trial: MergeTrial; waiting: number }> {
+  const trial = await stagedTrial({ counters: "derived" });
+  const first = trial.mergeFiles(web("stable", 10));
+  await trial.reconcile();
+  await trial.follow(first, '/rollcall promote --reason "setup"');
+  const waiting = trial.mergeFiles(web("experimental", 10));
+  await trial.reconcile();
+  expect([trial.site("stg-01"), trial.site("web-01")]).toEqual([site("experimental", 10), site("stable", 10)]);
+  return { trial, waiting };
+}
+
+const unfolded = (comment: string) => comment.split("<details>")[0];
+
+describe("while a change waits in staging", () => {
+  it("a pull request on another role shows it only as the other pull request's", async () => {
+    const { trial, waiting } = await withWaitingChange();
+    const comment = await trial.plan(trial.proposed(roleFile("app", 1, "two")));
+    expect(unfolded(comment)).toContain("### Changes 1 file on 2 nodes");
+    expect(unfolded(comment)).not.toMatch(/role `web`|Promoting this/);
+    expect(comment).toContain(`- role \`web\`, from #${waiting}: waits for stage production`);
+    expect(comment).not.toContain("experimental");
+  });
+
+  it("a pull request on the same role warns first, and ships alone after the advised revert", async () => {
+    const { trial, waiting } = await withWaitingChange();
+    const fix = trial.proposed(web("experimental", 20));
+    const comment = unfolded(await trial.plan(fix));
+    expect(comment.split("\n").slice(2, 6)).toEqual([
+      expect.stringMatching(/^### .*releases an earlier change too/),
+      "",
+      "> [!WARNING]",
+      expect.stringContaining(`also releases #${waiting} (role \`web\`), which has not reached production`),
+    ]);
+    expect(comment).toContain(`comment \`/rollcall revert\` on #${waiting} and merge the revert`);
+    expect(comment).toContain("+limit = 20");
+    expect(comment).not.toContain("experimental");
+
+    trial.mergeBranch((await trial.comment(waiting, "/rollcall revert")).branch);
+    await trial.reconcile();
+    // The trial does not merge files, so this is the result of merging the fix after the revert.
+    trial.pushedTo(fix, web("stable", 20));
+    expect(await trial.plan(fix)).not.toContain("also releases");
+    trial.merge(fix);
+    await trial.reconcile();
+    const { reply } = await trial.follow(fix, '/rollcall promote --reason "incident"');
+    expect(reply).not.toContain("also releases");
+    expect(trial.site("web-01")).toBe(site("stable", 20));
+  });
+
+  it("the reply to promote warns first, and its advice keeps the earlier change out of production", async () => {
+    const { trial, waiting } = await withWaitingChange();
+    const fix = trial.mergeFiles(web("experimental", 20));
+    await trial.reconcile();
+    expect(statusOf(trial, fix)).toContain(`**Promoting this also releases #${waiting} (role \`web\`)`);
+    const { reply, exitCode } = await trial.comment(fix, '/rollcall promote --reason "incident"');
+    expect(exitCode).toBe(0);
+    expect(reply.split("\n")[1]).toBe(
+      `**This promotion also releases #${waiting} (role \`web\`), which has not reached production.** ` +
+        "To ship this change alone, stop the rollout now with `/rollcall pause`. " +
+        `Then comment \`/rollcall revert\` on #${waiting} and merge the revert, and promote there.`,
+    );
+
+    await trial.comment(fix, "/rollcall pause");
+    await trial.reconcile();
+    expect(trial.site("web-01")).toBe(site("stable", 10));
+    const revert = trial.mergeBranch((await trial.comment(waiting, "/rollcall revert")).branch);
+    await trial.reconcile();
+    trial.nowMs += 30 * MINUTE;
+    const second = await trial.follow(revert, "/rollcall promote");
+    expect(second.reply).not.toContain(`#${waiting}`);
+    expect(trial.site("web-01")).toBe(site("stable", 20));
+  });
+});
