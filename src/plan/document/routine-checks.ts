@@ -1,13 +1,11 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
+import type { PlannedGroup } from "../../model/document/plan-document.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declarationOf } from "../../units/index.ts";
 
-type Run = PlannedItem["runs"][number];
-
 /** Returns whether a command only guards a change, as a validator, a health check or a drain does. */
-export function isGuardCommand({ step }: Pick<Run, "step">): boolean {
+export function isGuardCommand({ step }: { readonly step: string }): boolean {
   return step === "validate" || step === "health" || step === "drain out" || step === "drain in";
 }
 

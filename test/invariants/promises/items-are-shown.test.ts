@@ -50,7 +50,9 @@ describe("what the plan shows a reviewer", () => {
     const { comment } = await reviewed({
       "roster/nodes/web-01.yaml": `${SETTLED["roster/nodes/web-01.yaml"]}${agents}`,
     });
-    expect(comment.split("<details")[0]).toContain("**Runs on nodes** `web-01` (agent `scribe`)\n- apply as app: `scribe | sh`");
+    expect(comment.split("<details")[0]).toContain(
+      "**Runs on nodes** `web-01` (agent `scribe`)\n- apply as app: `scribe | sh`",
+    );
   });
 
   it("a file's content is not hidden by a token-like line or a restrictive mode", async () => {

@@ -8,7 +8,9 @@ import { trustSection } from "../../../render/plan/trust-words.ts";
 /** Blocks a plan whose trust changes or commands do not fit in the comment, because they would be merged unseen. */
 export function withReviewLimit(document: PlanDocument): PlanDocument {
   const trust = trustSection(document.trust).left;
-  const commands = commandSection(commandsOf(unitsInScope(document)).filter(({ isRoutine }) => !isRoutine)).left;
+  const commands = commandSection(
+    commandsOf(document, unitsInScope(document)).filter(({ isRoutine }) => !isRoutine),
+  ).left;
   const what = [
     ...(trust === 0 ? [] : [plural(trust, "trust change")]),
     ...(commands === 0 ? [] : [plural(commands, "command")]),

@@ -24,7 +24,8 @@ export async function findIncludedChanges(merges: MergeHistory, release: Release
   for (const [applied, nodes] of groupBy(release.nodes, (one) => one.applied))
     for await (const commit of includedCommits(merges, { ...release, nodes }, applied)) commits.add(commit);
   const changes: EarlierChange[] = [];
-  for (const commit of commits) changes.push({ commit, pullRequest: (await merges.pullRequestOf(commit))?.number ?? null });
+  for (const commit of commits)
+    changes.push({ commit, pullRequest: (await merges.pullRequestOf(commit))?.number ?? null });
   return changes;
 }
 

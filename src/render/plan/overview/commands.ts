@@ -1,11 +1,13 @@
-import type { PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
 import { isGuardCommand } from "../../../plan/document/routine-checks.ts";
 import { distinct, effectsOf, groupAlike, itemLabel, nodesOf } from "./effects.ts";
-
-type Run = PlannedItem["runs"][number];
+import { scheduledCommands } from "./schedules.ts";
 
 /** A shell command that a plan runs or installs on nodes. */
-export interface PlannedCommand extends Run {
+export interface PlannedCommand {
+  readonly step: string;
+  readonly text: string;
+  readonly as: string;
   readonly units: readonly string[];
   readonly nodes: readonly string[];
   /** The id of a command, the name of a resource that runs it later, or null if the step says enough. */
@@ -15,7 +17,12 @@ export interface PlannedCommand extends Run {
 }
 
 /** Lists each distinct command once, in plan order. */
-export function commandsOf(units: readonly PlannedUnit[]): readonly PlannedCommand[] {
+export function commandsOf({ schedules = [] }: PlanDocument, units: readonly PlannedUnit[]): readonly PlannedCommand[] {
+  const scheduled = new Set(schedules.map(({ unit }) => unit));
+  return [...schedules.flatMap(scheduledCommands), ...itemCommands(units.filter(({ unit }) => !scheduled.has(unit)))];
+}
+
+function itemCommands(units: readonly PlannedUnit[]): readonly PlannedCommand[] {
   const all = units
     .flatMap((unit) => effectsOf(unit))
     .flatMap(({ unit, item, nodes }) =>

@@ -43,8 +43,7 @@ export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[])
 }
 
 /** Leaves out the decisions of other units, and those that any change of the same kind would have. */
-export function notableDecisions(
-  document: PlanDocument, units: readonly PlannedUnit[]): readonly PlanDecision[] {
+export function notableDecisions(document: PlanDocument, units: readonly PlannedUnit[]): readonly PlanDecision[] {
   const { decisions, nodes, trust } = document;
   const facts = new Map(nodes.map((node) => [node.node, node]));
   const added = new Set(separateNewNodes(trust).added);

@@ -22,7 +22,7 @@ export interface Headline {
 }
 
 export function headlineOf(
-  { blocks, trust, counts }: PlanDocument,
+  { blocks, trust, counts, schedules = [] }: PlanDocument,
   units: readonly PlannedUnit[],
   commands: readonly PlannedCommand[],
   causes: Causes,
@@ -44,7 +44,8 @@ export function headlineOf(
   ];
   const alarms = [
     blocks.length > 0 && removed.length > 0 && `removes ${plural(removed.length, "resource")}`,
-    active.some(({ blast_radius }) => blast_radius.reboots) && "may reboot",
+    [...active.map(({ blast_radius }) => blast_radius), ...schedules].some(({ reboots }) => reboots) && "may reboot",
+    schedules.length > 0 && "recurs without further review",
     active.some(isIrreversible) && "irreversible",
     others.some(isAccessChange) && "changes access",
     others.length > 0 && !others.some(isAccessChange) && plural(others.length, "trust change"),
@@ -54,7 +55,8 @@ export function headlineOf(
     units.some(({ carries }) => carries !== undefined) && "releases an earlier change too",
   ].filter((alarm) => alarm !== false);
   // A plan cannot know what a command, an upgrade or a patch does.
-  const isKnown = nodes.length > 0 && newCommands === 0 && active.every(({ kind }) => kind !== "parcel");
+  const isKnown =
+    nodes.length > 0 && newCommands === 0 && schedules.length === 0 && active.every(({ kind }) => kind !== "parcel");
   const assurances = [
     isKnown && removed.length === 0 && "nothing removed",
     isKnown && trust.length === 0 && "no access changed",
@@ -62,6 +64,10 @@ export function headlineOf(
   if (blocks.length > 0)
     return { action: phrase`Blocked by ${plural(blocks.length, "problem")}`, alarms, assurances: [] };
   if (nodes.length > 0) return { action: actionOf(clauses, active, nodes.length), alarms, assurances };
+  if (schedules.length > 0) {
+    const names = unitNames(schedules.map(({ unit }) => unit));
+    return { action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}`, alarms, assurances };
+  }
   const isIdle = units.length === 0 && trust.length === 0;
   return {
     action: isIdle ? phrase`Nothing to do on ${plural(counts.of_nodes, "node")}` : phrase`Changes no node now`,

@@ -68,16 +68,17 @@ export function unrelatedLines(units: readonly PlannedUnit[], earlier: EarlierCh
   const facts = units.map((unit) => ({
     unit: unit.unit,
     changes: unit.next.because === "heal" ? [] : (earlier.get(unit.unit) ?? []),
-    state:
-      unit.waves.length === 0
-        ? describeNextAction(unit)
-        : unit.next.because === "heal"
-          ? "repairs drift in the same run"
-          : "due anyway, and applied in the same run",
+    state: describeUnrelated(unit),
   }));
   return groupAlike(facts, ({ changes, state }) => [changes, state]).map((those) => {
     const { changes, state } = those[0];
     const from = changes.length === 0 ? [] : phrase`, from ${nameChanges(changes)}`;
     return phrase`${unitNames(those.map(({ unit }) => unit))}${from}: ${state}`;
   });
+}
+
+function describeUnrelated(unit: PlannedUnit): string {
+  if (unit.waves.length === 0) return describeNextAction(unit);
+  if (unit.round !== undefined) return `round ${unit.round} is due`;
+  return unit.next.because === "heal" ? "repairs drift in the same run" : "due anyway, and applied in the same run";
 }

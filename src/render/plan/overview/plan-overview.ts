@@ -8,6 +8,7 @@ import { type TrustOverview, trustOverview, withoutRotations } from "./new-nodes
 import { type Notice, noticesOf } from "./notices.ts";
 import { carriedWarning, type EarlierChanges, unrelatedLines } from "./other-changes.ts";
 import type { Phrase } from "./phrase.ts";
+import { scheduleDanger } from "./schedules.ts";
 
 /** What a reader needs to know about a plan, in reading order. The comment, the job summary and the terminal print it. */
 export interface PlanOverview {
@@ -33,7 +34,7 @@ export function planOverview(
   earlier: EarlierChanges = new Map(),
 ): PlanOverview {
   const units = unitsInScope(document);
-  const commands = commandsOf(units);
+  const commands = commandsOf(document, units);
   const unrelated = hasOwnChange(document) ? units.filter((unit) => unit.unrelated) : [];
   const causes = causesOf(document.causes ?? [], units);
   const trust = withoutRotations(document.trust, document.causes ?? []);
@@ -41,7 +42,7 @@ export function planOverview(
     headline: headlineOf({ ...document, trust: [...trust] }, units, commands, causes),
     carried: carriedWarning(units, earlier),
     trust: trustOverview(trust),
-    dangers: dangersOf(document, units),
+    dangers: [...(document.schedules ?? []).map(scheduleDanger), ...dangersOf(document, units)],
     commands,
     causes,
     stages: document.blocks.length > 0 ? [] : stageLines(units, triggers),
@@ -60,12 +61,13 @@ export function planOverview(
 
 /**
  * Leaves out the units of other changes that only wait. One that the next run applies stays in, because this plan
- * counts as its review.
+ * counts as its review. A round of a recurring parcel was reviewed with its schedule.
  */
 export function unitsInScope(document: PlanDocument): readonly PlannedUnit[] {
   if (!hasOwnChange(document)) return document.units;
   return document.units.filter(
-    ({ unrelated, waves, repairs }) => !unrelated || waves.length > 0 || repairs !== undefined,
+    ({ unrelated, waves, repairs, round }) =>
+      !unrelated || (round === undefined && (waves.length > 0 || repairs !== undefined)),
   );
 }
 

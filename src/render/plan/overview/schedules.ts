@@ -1,0 +1,30 @@
+import type { PlannedSchedule } from "../../../model/document/planned-schedule.ts";
+import { formatTimestamp } from "../../text/format-timestamp.ts";
+import type { PlannedCommand } from "./commands.ts";
+import type { Danger } from "./dangers.ts";
+import { unitNames } from "./effects.ts";
+import { code, joinPhrases, list, nodeNames, phrase } from "./phrase.ts";
+
+/** A recurring parcel is a danger, because this plan is the only review that its rounds get. */
+export function scheduleDanger(schedule: PlannedSchedule): Danger {
+  const { unit, title, repeat, next, is_new, nodes, updates, reboots, payload } = schedule;
+  const [first] = next;
+  const facts = [
+    first === undefined
+      ? phrase`whenever someone starts a round`
+      : phrase`at ${code(repeat)}, next on ${formatTimestamp(first)}`,
+    ...(updates === null ? [] : [phrase`installs ${updates} updates`]),
+    ...(reboots ? [phrase`may reboot`] : []),
+    ...(payload.length === 0 ? [] : [phrase`ships ${list(payload.map(code))}`]),
+  ];
+  const place = nodes.length === 0 ? [] : phrase`${is_new ? "" : " now also"} on ${nodeNames(nodes)}`;
+  return {
+    label: "Recurs without further review",
+    text: phrase`${unitNames([unit])} (${title})${place}: ${joinPhrases(facts, "; ")}`,
+    decisions: [],
+  };
+}
+
+export function scheduledCommands({ unit, nodes, runs }: PlannedSchedule): readonly PlannedCommand[] {
+  return runs.map(({ step, text, as }) => ({ step, text, as, units: [unit], nodes, name: null, isRoutine: false }));
+}
