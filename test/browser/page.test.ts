@@ -1,19 +1,13 @@
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { renderBoardPage as pageOf } from "../../src/render/page/page.ts";
 import { largeView, troubledFleet, viewOf } from "../support/render/page/page-fleet.ts";
+import { launchChromium } from "./launch-chromium.ts";
 
 let browser: Browser;
 beforeAll(async () => {
-  const executablePath = execFileSync("bash", ["test/browser/chromium.sh"], { encoding: "utf8" }).trim();
-  const quiet = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking"];
-  browser = await chromium.launch({
-    executablePath,
-    chromiumSandbox: process.getuid?.() !== 0,
-    args: [...quiet, "--disable-component-update", "--disable-sync"],
-  });
+  browser = await launchChromium();
 });
 afterAll(() => browser.close());
 

@@ -1,11 +1,9 @@
 // `npm run pictures` runs the demo, then this script, which turns a golden plan comment and the demo's board into docs/images/.
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { chromium } from "playwright-core";
+import { launchChromium } from "../../browser/launch-chromium.ts";
 import { COMMENT_WIDTH, commentPage } from "../render/plan/comment-page.ts";
 
-const executablePath = execFileSync("bash", ["test/browser/chromium.sh"], { encoding: "utf8" }).trim();
-const browser = await chromium.launch({ executablePath, chromiumSandbox: process.getuid?.() !== 0 });
+const browser = await launchChromium();
 try {
   const page = await browser.newPage({ viewport: { width: COMMENT_WIDTH, height: 600 }, deviceScaleFactor: 1.5 });
   await page.setContent(commentPage(readFileSync("test/golden/plan-comment/shop-one-line.md", "utf8")));
