@@ -72,7 +72,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
           const { runRequestedCommand } = await import("../commands/ci/comment/requested-command.ts");
           const { actor } = await fleet.caller();
           const asked = { instead: options.instead, answerTo: options.answerTo ?? null, actor };
-          return runRequestedCommand(ports, asked, ports.overNodes);
+          return runRequestedCommand(ports, asked, ports);
         }
         const { runCiReconcile } = await import("../commands/ci/merge/reconcile.ts");
         const { requestAuthorOf } = await import("../commands/ci/comment/requested-command.ts");

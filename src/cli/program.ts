@@ -13,6 +13,7 @@ import { type ActionWrapper, printFailure, printResult } from "./output.ts";
 import { addParcelCommands, addProofCommand } from "./parcel.ts";
 import { addPlanCommands } from "./plan.ts";
 import { addExplain, addGeneratedCommands, addInit, addValidate } from "./repository.ts";
+import { addRestartCommands } from "./restart.ts";
 import { addRolloutCommands } from "./rollout.ts";
 import { addBootstrap } from "./roster/bootstrap.ts";
 import { addRosterCommands } from "./roster.ts";
@@ -87,7 +88,20 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
   ["Setup:", ["init", "import", "node", "bootstrap", "workflows", "github", "doctor", "key", "fleet"]],
   [
     "Changes:",
-    ["validate", "render", "vars", "secret", "plan", "reconcile", "apply", "rollout", "revert", "generation"],
+    [
+      "validate",
+      "render",
+      "vars",
+      "secret",
+      "plan",
+      "reconcile",
+      "apply",
+      "restart",
+      "reboot",
+      "rollout",
+      "revert",
+      "generation",
+    ],
   ],
   ["Inspection:", ["board", "check", "audit", "keep", "ask", "log", "metrics"]],
   ["Parcels (one-time changes):", ["parcel", "register", "proof"]],
@@ -112,6 +126,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addNodeCommands(program, run);
   addPlanCommands(program, run);
   addRolloutCommands(program, run);
+  addRestartCommands(program, run);
   addRosterCommands(program, run);
   addSecretCommands(program, run);
   addBootstrap(program, run);

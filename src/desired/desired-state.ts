@@ -66,7 +66,11 @@ export interface Fleet {
     /** The hours in which a scheduled run may start risky changes, or null if there is no restriction. */
     readonly hours: TimeWindow | null;
   };
-  readonly github?: { readonly deployments?: boolean | undefined; readonly statuses?: boolean | undefined };
+  readonly github?: {
+    readonly deployments?: boolean | undefined;
+    readonly statuses?: boolean | undefined;
+    readonly allow_comments?: readonly ("restart" | "reboot")[] | undefined;
+  };
   readonly drift: {
     readonly alertAfter?: number;
     readonly heal: boolean;

@@ -1,7 +1,7 @@
 import { parseJson } from "../kit/parse-json.ts";
 import { type RolloutEvent, rolloutEventSchema } from "../model/observed/rollout-event.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
-import { unitIdSchema } from "../model/scalar.ts";
+import { loggedUnitIdSchema } from "../model/scalar.ts";
 import { rolloutId } from "../model/unit.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import type { ObservedState } from "./observed-state.ts";
@@ -38,7 +38,7 @@ export function readSegments(
 export function rolloutOfSegment(path: string): string | null {
   const [, kind, name, digest12] = SEGMENT.exec(path) ?? [];
   const unit = `${kind}:${name}`;
-  return digest12 === undefined || !unitIdSchema.safeParse(unit).success ? null : rolloutId(unit, digest12);
+  return digest12 === undefined || !loggedUnitIdSchema.safeParse(unit).success ? null : rolloutId(unit, digest12);
 }
 
 type Fault = Omit<ObservedState["damaged"][number], "path">;

@@ -9,6 +9,7 @@ import {
 } from "../model/observed/node-record.ts";
 import { FLEET_STATE_FILE, nodeReportPath, nodeStatePath, REPAIRS_FILE } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
+import { isRestartUnit } from "../model/restart-unit.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { moveRenamedNodeData, type ObservedState, type RenamedNode } from "./observed-state.ts";
@@ -141,12 +142,15 @@ const REPAIRS_TEXT = "Runs may repair nodes that wait for a change. See docs/sta
 function stateAfter(before: NodeState | undefined, change: Extract<RecordedChange, { kind: "marker" }>): NodeState {
   const { node, marker, machineId = before?.machine_id ?? null } = change;
   const markers = before?.markers ?? [];
+  // A restart changes nothing that is declared, so its marker is needed only while something about it is open.
+  const isOver = isRestartUnit(marker.unit) && marker.result !== "begun" && marker.drained === undefined;
+  const others = markers.filter(({ unit }) => unit !== marker.unit);
   return {
     ...before,
     v: 1,
     node,
     machine_id: machineId,
-    markers: [...markers.filter(({ unit }) => unit !== marker.unit), marker].sort((a, b) => (a.unit < b.unit ? -1 : 1)),
+    markers: (isOver ? others : [...others, marker]).sort((a, b) => (a.unit < b.unit ? -1 : 1)),
   };
 }
 

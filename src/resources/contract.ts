@@ -324,6 +324,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   presupposes?(spec: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
   /** Returns the systemd unit that the resource manages, for types that manage one. */
   unit?(spec: R): UnitName;
+  /** Returns that unit and its validator if the resource keeps it running, and otherwise null. */
+  startedUnit?(spec: R): { readonly unit: UnitName; readonly validate: string | null } | null;
   /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */
   interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
   /** Returns those changed files that configure the service but do not trigger its restart or reload. */

@@ -171,6 +171,8 @@ export interface Unit {
   readonly requires: readonly string[];
   /** Set for a recurring parcel. The unit then stands for the newest round, whose digest and nodes it has. */
   readonly recurrence?: Recurrence;
+  /** Set for the unit that stands for a restart of this role's services, or for a reboot if `role` is null. */
+  readonly restart?: { readonly role: string | null };
   /** The unit's position in an upgrade group, if it belongs to one. */
   readonly group?: UpgradeGroupPosition;
 }

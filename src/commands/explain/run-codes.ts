@@ -3,6 +3,13 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "diff-of-apply": "--diff works with --dry-run only: what is applied is shown by rollcall check --diff.",
   "no-answer": "An operator's command came while no node answered. Try again when they do.",
   superseded: "A newer version of the unit took the rollout's place.",
+  "not-restartable": "The node cannot take part in a restart or reboot; the message says why.",
+  "unfinished-change":
+    "A node has part of a change, which a restart or reboot would put into effect. Finish or revert that change first.",
+  "comment-not-allowed":
+    "restart and reboot work as comments only if github.allow_comments in roster/fleet.yaml lists them.",
+  "request-expired":
+    "The comment that asked for a restart or reboot is too old, or its request has ended. Write a new one.",
   key: "The controller's key cannot be used; the message says why.",
   "keep-nothing": "The node has no such difference. rollcall check NODE lists the items that differ.",
   "keep-secret":

@@ -1,3 +1,4 @@
+import { isRestartUnit } from "../../model/restart-unit.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { logEntries } from "../../plan/rollout/log-entries.ts";
 import { notificationsOf } from "../../plan/rollout/notifications.ts";
@@ -19,7 +20,7 @@ export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Pr
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
   const { state, observedState } = read;
-  const unit = about === null || parseUnit(about) === undefined ? null : about;
+  const unit = about !== null && (parseUnit(about) !== undefined || isRestartUnit(about)) ? about : null;
   const node = unit === null ? about : null;
   const found = logEntries(observedState.rollouts, { unit, names: node === null ? null : namesOf(node, state.nodes) });
   if (found.length === 0 && about !== null && unit === null && !state.nodes.some(({ name }) => name === about)) {

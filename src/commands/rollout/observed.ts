@@ -1,3 +1,4 @@
+import { isRestartUnit } from "../../model/restart-unit.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { readSegments } from "../../observed/read-segments.ts";
 import { pathsOfRemovedNodes } from "../../observed/stored-files.ts";
@@ -55,7 +56,8 @@ function outlived(files: ObservedFiles, nodes: ReadonlySet<string>, before: Date
   const faults: { readonly path: string; readonly message: string }[] = [];
   const logs = readSegments(files, faults);
   const damaged = new Set(faults.map(({ path }) => directoryOf(path)));
-  const rollouts = expiredRollouts(logs, before).filter((id) => !damaged.has(logDirectory(id)));
+  // Each new restart deletes the old logs of its kind.
+  const rollouts = expiredRollouts(logs, before).filter((id) => !isRestartUnit(id) && !damaged.has(logDirectory(id)));
   const directories = new Set(rollouts.map(logDirectory));
   const segments = files.paths.filter((path) => directories.has(directoryOf(path)));
   return { rollouts, paths: [...segments, ...pathsOfRemovedNodes(files, nodes)].sort() };

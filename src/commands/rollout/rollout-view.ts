@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { findClosestName } from "../../desired/schema/nearest.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
+import { isRestartUnit } from "../../model/restart-unit.ts";
 import { unitIdSchema } from "../../model/scalar.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
@@ -61,7 +62,8 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
     observedState,
     plans,
     reconciled: observedState.reconciled,
-    rollouts: foldAll(observedState.rollouts),
+    // Restarts take no signals, and only `log` shows them.
+    rollouts: foldAll(observedState.rollouts).filter(({ unit }) => !isRestartUnit(unit)),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),
     reversible: plans === null ? null : new Set(plans.flatMap(({ unit }) => (unit.reversible ? unit.id : []))),
     units: new Map(plans?.map(({ unit }) => [unit.id, unit])),

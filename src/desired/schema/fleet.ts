@@ -164,9 +164,15 @@ const fleetKeys = z.strictObject({
         .optional()
         .describe("Whether the merge run reports each rollout as a deployment to the environment `fleet`."),
       statuses: boolean.optional().describe("Whether the merge run sets the commit status `rollcall`."),
+      allow_comments: z
+        .array(z.enum(["restart", "reboot"]))
+        .optional()
+        .describe("The [commands](restarts.md#in-comments) that everyone with write access may also run as comments."),
     })
     .optional()
-    .describe("Further reports on GitHub. Run `rollcall workflows --write` after a change, to grant the permissions."),
+    .describe(
+      "Further reports and commands on GitHub. Run `rollcall workflows --write` after a change, to grant the permissions.",
+    ),
   migrated: z
     .strictObject({ generation: positiveInteger, remove_on_release: z.array(name).default([]) })
     .optional()

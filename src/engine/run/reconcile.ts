@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { rolloutId } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import { companionsOf } from "../../plan/fleet/companions.ts";
@@ -15,6 +16,7 @@ import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
 import { RepairQueue } from "../deployed/repair-queue.ts";
 import { runRepairWave } from "../deployed/repair-wave.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { endExpiredRestarts } from "../restart/end-restarts.ts";
 import { shouldShardWave, startShardedWave, type WaveShardSet } from "../shards/sharded-wave.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import type { Visits } from "../visit/visits.ts";
@@ -25,6 +27,8 @@ import type { RunRecorder } from "./run-recorder.ts";
 import { type RunStopReason, StopCheck } from "./stop-check.ts";
 import { endSupersededRollouts, endUndeclaredRollouts } from "./superseded.ts";
 import { WaveCompanions } from "./wave-companions.ts";
+
+export type Planner = (state: DesiredState, observedState: ObservedState, now: Date, options: PlanOptions) => FleetPlan;
 
 export interface ReconcileRequest {
   readonly state: DesiredState;
@@ -43,6 +47,8 @@ export interface ReconcileRequest {
    * fleet.yaml.
    */
   readonly options?: PlanOptions;
+  /** Replaces `planFleet`, for a run whose work is not declared in the repository. */
+  readonly planner?: Planner;
   /** Nodes to check before planning, so that the plan knows what changed on them. */
   readonly checkFirst?: readonly string[];
   /** Secret references without a value in this run. Units that use one of them wait. */
@@ -105,6 +111,7 @@ export async function reconcile(request: ReconcileRequest, run: RunContext): Pro
 class Reconciliation {
   readonly #request: ReconcileRequest;
   readonly #run: RunContext;
+  readonly #planner: Planner;
   readonly #stopCheck: StopCheck;
   readonly #startedAt: Date;
   readonly #visits: FinishedVisit[];
@@ -126,6 +133,7 @@ class Reconciliation {
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
     this.#request = request;
+    this.#planner = request.planner ?? planFleet;
     this.#isNewGeneration = request.recorder.observedState.reconciled?.generation !== request.state.fleet.generation;
     this.#visits = [...done];
     this.#startedUnits = new Set(done.map(({ unit }) => unit));
@@ -158,6 +166,7 @@ class Reconciliation {
       const { units, ownerless } = this.#plan();
       for (const plan of units) endSupersededRollouts(plan, recorder);
       endUndeclaredRollouts(ownerless, recorder);
+      endExpiredRestarts(recorder, this.#startedAt);
     }
     if (recorder.revision === before) return true;
     const note = remark ? ` (${remark})` : "";
@@ -397,7 +406,7 @@ class Reconciliation {
     if (this.#cachedPlan?.key !== key)
       this.#cachedPlan = {
         key,
-        plan: planFleet(state, recorder.observedState, now, {
+        plan: this.#planner(state, recorder.observedState, now, {
           startedAt: this.#startedAt,
           ...options,
           missingSecrets,
@@ -415,7 +424,7 @@ class Reconciliation {
     if (options?.nodes === undefined) return this.#plan();
     const { nodes: _nodes, ...everywhere } = options;
     const wanted = { ...everywhere, missingSecrets, visited: this.#visited, startedAt: this.#startedAt };
-    return planFleet(state, recorder.observedState, this.#run.clock.now(), wanted);
+    return this.#planner(state, recorder.observedState, this.#run.clock.now(), wanted);
   }
 
   /** Computes the status of each unit on all of its nodes, even if the run was limited to some of them. */
@@ -431,7 +440,7 @@ class Reconciliation {
       respectsHours: true,
       startedAt: this.#startedAt,
     };
-    return planFleet(state, recorder.observedState, this.#run.clock.now(), wanted);
+    return this.#planner(state, recorder.observedState, this.#run.clock.now(), wanted);
   }
 
   async #pushObservedState(message: string): Promise<boolean> {

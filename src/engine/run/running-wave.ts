@@ -7,6 +7,7 @@ import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-it
 import { stopsWholeRollout } from "../../plan/fleet/next-round.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
 import { ALL_AT_ONCE, waveConcurrency } from "../../plan/fleet/wave-concurrency.ts";
+import { stopsRestart } from "../../plan/restart/plan-restart.ts";
 import { countSignals, isOnHold } from "../../plan/rollout/holder.ts";
 import { Availability } from "../../plan/stages/availability.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
@@ -36,6 +37,8 @@ export class RunningWave {
   readonly #id: string;
   /** Each node's marker from before this wave replaced it with `begun`. */
   readonly #earlierMarkers = new Map<string, Marker | undefined>();
+  /** The nodes that this wave has taken out of service. A `begun` marker only announces that. */
+  readonly #drainedNodes = new Set<string>();
   readonly #canaries: AppliedVisit[] = [];
   /**
    * Visits that changed nothing. They are recorded at the end of the wave, once it is known whether the verification
@@ -145,7 +148,7 @@ export class RunningWave {
 
   /** Marks the nodes as `begun` before their first step, so that an interrupted run leaves a trace. */
   #markBegun(targets: readonly RolloutTarget[], machineOn: (target: RolloutTarget) => string | null): void {
-    const { recorder, run, state, drains } = this.#context;
+    const { recorder, run, state, drains, visits } = this.#context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
     const availability = drains && new Availability(state, drains.recorder.observedState);
@@ -156,7 +159,8 @@ export class RunningWave {
       const before = recorder.markerOn(target.node, unit.id);
       this.#earlierMarkers.set(target.node, before);
       // What was verified on a replaced machine must not make an interrupted first install look like a later change.
-      const marker = begunMarker(before && this.#plan.next.together ? { ...before, proved: null } : before, visited);
+      const kept = before && this.#plan.next.together ? { ...before, proved: null } : before;
+      const marker = { ...begunMarker(kept, visited), ...visits.noteBeforeVisit(target, before) };
       const drained = [
         ...new Set([
           ...(marker.drained ?? []),
@@ -198,7 +202,10 @@ export class RunningWave {
     const { drains, run } = this.#context;
     if (!drains || !marker?.drained || !this.#earlierMarkers.has(node)) return null;
     const failure = await drainNode(node, marker.drained, drains);
-    if (failure === null) return null;
+    if (failure === null) {
+      this.#drainedNodes.add(node);
+      return null;
+    }
     const outcome = { node, outcome: "failed", message: failure.message } as const;
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     return { outcome, marker: failure.isUndone ? null : { ...marker, result: "differs" }, newReport: null, drift: [] };
@@ -253,6 +260,8 @@ export class RunningWave {
     if (run.clock.now().getTime() - recorder.flushedAt.getTime() < RECORD_EVERY_MS) return;
     if (!(await this.record("continues", others))) return;
     for (const wave of waves) wave.isHeld ||= isOnHold(wave.unit.id, recorder.observedState);
+    // A restart obeys the pauses of other units, which only its planner knows.
+    if (this.unit.restart !== undefined) this.applySignals();
   }
 
   attemptOn({ node }: RolloutTarget): ApplyAttemptContext {
@@ -354,7 +363,9 @@ export class RunningWave {
     const { recorder, run } = this.#context;
     const marker = recorder.markerOn(node, this.unit.id);
     if (marker?.result !== "begun" || marker.run_id !== run.runId) return;
-    recorder.mark(node, this.#earlierMarkers.get(node) ?? { ...marker, result: "released" });
+    const { drained, ...undrained } = marker;
+    const restored = this.#earlierMarkers.get(node) ?? { ...undrained, result: "released" };
+    recorder.mark(node, drained && this.#drainedNodes.has(node) ? { ...restored, drained } : restored);
   }
 
   /**
@@ -374,6 +385,7 @@ export class RunningWave {
     const others = () => [...proved, ...everywhere(byShare ? unit.targets.filter(isRemaining) : this.#succeeded)];
     this.isHeld ||=
       stopsWholeRollout(outcome, unit) ||
+      (unit.restart !== undefined && stopsRestart(outcome)) ||
       (this.#failed.length > 0 && holds(everywhere(this.#failed), others(), unit.policy) === "threshold");
   }
 

@@ -1,4 +1,5 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -24,24 +25,34 @@ export async function rebootIfNeeded(
   const bootId = after?.facts.identity.bootId ?? null;
   if (after === null || bootId === null || reboot === "never" || outcome.outcome !== "converged") return ended;
   if (!after.facts.identity.rebootRequired) return ended;
-  const { work, facts } = after;
+  const booted = await rebootNode(after, bootId, run);
+  if ("outcome" in booted) return { ...ended, outcome: booted, after: booted.outcome === "unknown" ? null : after };
+  const again = await onceHealthy(booted, after.facts, run);
+  return { ...ended, outcome: outcomeWithoutSteps(again, run), after: again };
+}
+
+/** Reboots a node, and reads it once it has booted. Returns the outcome if either fails. */
+export async function rebootNode(
+  current: ObservedNode,
+  bootId: string,
+  run: RunContext,
+): Promise<ObservedNode | NodeOutcome> {
+  const { work, facts } = current;
   const node = work.node.name;
   const step = { role: "reboot", resource: "reboot", needs: [], operations: [{ do: "reboot" }] } as const;
-  const begun = await applySteps(after, [step], run);
-  const failed = begun.kind === "failure" ? begun.message : begun.results.find(({ state }) => state !== "done")?.code;
-  if (failed !== undefined)
-    return { ...ended, outcome: { node, outcome: "failed", message: `the reboot that it needs failed: ${failed}` } };
+  const begun = await applySteps(current, [step], run);
+  if (begun.kind === "failure")
+    return { node, outcome: "unknown", message: `the reboot got no answer: ${begun.message}` };
+  const failed = begun.results.find(({ state }) => state !== "done");
+  if (failed !== undefined) return { node, outcome: "failed", message: `the reboot failed: ${failed.code}` };
   const startedAt = run.clock.now();
   const answer = await run.transport.observe(work.target, roleAndReleasedResourceQueries(work, facts), {
     until: "booted",
     bootId,
   });
-  if (answer.kind === "failure") {
-    const message = `it did not come back after the reboot: ${answer.message}`;
-    return { ...ended, outcome: { node, outcome: "unknown", message }, after: null };
-  }
-  const again = await onceHealthy(compareWithFacts(work, answer.facts, startedAt, run.clock.now()), facts, run);
-  return { ...ended, outcome: outcomeWithoutSteps(again, run), after: again };
+  if (answer.kind === "failure")
+    return { node, outcome: "unknown", message: `it did not come back after the reboot: ${answer.message}` };
+  return compareWithFacts(work, answer.facts, startedAt, run.clock.now());
 }
 
 /** Checks that passed before the reboot get `health_timeout` to pass again. */

@@ -3,6 +3,7 @@ import { inParallel } from "../../kit/in-parallel.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { mergeQueries, NO_QUERIES, unitKey } from "../../model/node/node-query.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -61,7 +62,7 @@ import { withUnitConflicts } from "./unit-conflicts.ts";
 /** How long a check of a node is recent enough to act on, in milliseconds. */
 const FRESH_MS = 60_000;
 
-interface VisitsOptions {
+export interface VisitsOptions {
   readonly state: DesiredState;
   readonly secrets: SecretValues;
   /** Observed state at the start of the run, which tells which machine each node was. */
@@ -186,6 +187,11 @@ export class Visits {
     const observed = this.#observedFor(unit, target.node, visitKind(unit, target, false));
     if (observed === null) return false;
     return observed.entries.length > 0 || observed.release.settled.length > 0 || isTakeover(observed);
+  }
+
+  /** Returns what a `begun` marker must hold, so that a later run can judge the visit. An apply needs nothing. */
+  noteBeforeVisit(_target: RolloutTarget, _earlier: Marker | undefined): Pick<Marker, "instances"> {
+    return {};
   }
 
   /**
@@ -434,6 +440,16 @@ export class Visits {
     });
   }
 
+  /** Returns the latest observation of a node, compared with these roles only. */
+  protected observedWith(name: string, roles: readonly string[]): ObservedNode | null {
+    return this.#observed(name, new Set(roles));
+  }
+
+  /** Keeps an observation as the node's latest check. */
+  protected keepAsCheck(observed: ObservedNode, run: RunContext): void {
+    this.#storeCheck(observed.work.node.name, this.#forAllUnits(observed), run);
+  }
+
   #keepRollback({ id }: Unit, node: string, { outcome, rollback }: Pick<VisitResult, "outcome" | "rollback">): void {
     if (outcome.outcome === "converged" && (rollback ?? null) !== null)
       this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), id]));
@@ -504,7 +520,7 @@ export class Visits {
   }
 }
 
-function notVisited(node: string, check: NodeCheck | undefined): VisitResult {
+export function notVisited(node: string, check: NodeCheck | undefined): VisitResult {
   return { outcome: check?.outcome ?? uncontactedNodeCheck(node).outcome, marker: null, newReport: null, drift: [] };
 }
 

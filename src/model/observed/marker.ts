@@ -2,7 +2,7 @@ import * as z from "zod";
 import { storedTypeName } from "../node/drift-item.ts";
 import { ON_RELEASE } from "../node/owned-resource.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
-import { unitIdSchema } from "../scalar.ts";
+import { loggedUnitIdSchema, unitIdSchema } from "../scalar.ts";
 
 /**
  * How a unit came to be verified: rollcall changed the node (`transition`), or the node was correct before anything
@@ -58,7 +58,7 @@ export type Proof = z.output<typeof proofSchema>;
  * replaces it. The last verified state is kept whatever the result.
  */
 export const markerSchema = z.strictObject({
-  unit: unitIdSchema,
+  unit: loggedUnitIdSchema,
   result: z.enum(MARKER_RESULTS),
   /** The digest that this visit tried to apply. */
   digest,
@@ -79,6 +79,11 @@ export const markerSchema = z.strictObject({
    * Entries are recorded before `drain.out`, and removed after `drain.in`.
    */
   drained: z.array(label).optional(),
+  /**
+   * For a restart or reboot that has begun, the invocation id of each service or the boot id from before it. If the run
+   * is killed, they show what has happened.
+   */
+  instances: z.record(z.string().max(400), z.string().max(200)).optional(),
   /** The number of consecutive distinct changes that failed on this node. */
   failures: count,
   /** The last verified state, or null if the unit was never verified on this node. */

@@ -1,4 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import { isRestartUnit } from "../restart-unit.ts";
 import { parseUnit } from "../unit.ts";
 
 /** The paths of files on the observed branches, always with `/` as the separator. */
@@ -28,9 +29,8 @@ export function liveReportPath(node: string): string {
 
 /** Returns the directory of a rollout's log, which has one file per run, such as `rollouts/role/edge/0123456789ab`. */
 export function rolloutDirectory(unit: string, digest: string): string {
-  const parsed = parseUnit(unit);
-  if (parsed === undefined) throw new Error(`${unit} is not a unit`);
-  return `rollouts/${parsed.kind}/${parsed.name}/${digest.slice(0, 12)}`;
+  if (parseUnit(unit) === undefined && !isRestartUnit(unit)) throw new Error(`${unit} is not a unit`);
+  return `rollouts/${unit.replace(":", "/")}/${digest.slice(0, 12)}`;
 }
 
 export function segmentPath(unit: string, digest: string, runId: string): string {

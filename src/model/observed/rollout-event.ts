@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
-import { name, unitIdSchema } from "../scalar.ts";
+import { loggedUnitIdSchema, name } from "../scalar.ts";
 import { nodeAddress, VERIFICATION_GRADES } from "./marker.ts";
 import { formatVersion } from "./stored-format.ts";
 
@@ -81,7 +81,7 @@ export const nodeResultEventSchema = z.discriminatedUnion("event", [...ENDS, DRI
 const BODIES = [
   z.strictObject({
     event: z.literal("created"),
-    unit: unitIdSchema,
+    unit: loggedUnitIdSchema,
     digest,
     /** The number of times that waves have been formed for this digest. */
     round: z.int().min(1),
@@ -142,6 +142,17 @@ const BODIES = [
   }),
   /** An operator ran `rollout start` after this round, so the next run begins another one. */
   z.strictObject({ event: z.literal("round-requested"), reason: storedMessage.nullable() }),
+  /** An operator asked for a restart or reboot, or to continue an unfinished one. */
+  z.strictObject({
+    event: z.literal("restart-requested"),
+    /** The digest of the rollout, which is not logged otherwise until a wave is formed. */
+    digest,
+    /** The nodes that the operator named. Empty means all nodes of the role. */
+    nodes: z.array(name),
+    reason: storedMessage.nullable(),
+    /** The id of the comment that asked for it, or null on the command line. */
+    comment: label.nullable(),
+  }),
   /** The run ended before the rollout finished, and the next run continues it. */
   z.strictObject({ event: z.literal("run-ended"), reason: z.enum(["budget", "interrupted", "lock-lost"]) }),
   z.strictObject({

@@ -12,6 +12,7 @@ import type {
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
+import { isRestartUnit } from "../../model/restart-unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
@@ -125,7 +126,10 @@ function leavingNodes({ state, baseState, observedState }: PlanSource): readonly
     .sort()
     .map((node) => {
       const markers = observedState.states.get(node)?.markers ?? [];
-      return { node, units: markers.filter(({ result }) => result !== "released").map(({ unit }) => unit) };
+      return {
+        node,
+        units: markers.flatMap(({ unit, result }) => (result === "released" || isRestartUnit(unit) ? [] : unit)),
+      };
     });
 }
 

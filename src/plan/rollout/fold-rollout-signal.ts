@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import { isRestartUnit } from "../../model/restart-unit.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import type { RequestedSignal, Rollout, SignalCheckResult } from "./rollout.ts";
@@ -150,6 +151,8 @@ function nodesHint({ unit }: Rollout): string {
 
 /** Returns the command that unblocks a rollout, or an empty string if it needs none. */
 export function unblockCommand({ unit, hold, state, reason }: Rollout): string {
+  // No signal continues a restart.
+  if (isRestartUnit(unit)) return state === "failed" ? `rollcall log ${unit}` : "";
   if (hold !== null) return `rollcall rollout ${hold.signal === "pause" ? "resume" : "start"} ${unit}`;
   if (reason?.code === "inconclusive") return acceptAlreadyTrueCommand(unit);
   return state === "failed" || reason?.code === "health-unknown" ? `rollcall rollout retry ${unit}` : "";

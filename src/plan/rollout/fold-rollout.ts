@@ -159,6 +159,7 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { e
       moveNode(draft, event);
       return;
     case "promoted":
+    case "restart-requested":
     case "round-started":
     case "round-requested":
     case "completed":

@@ -1,6 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { SAVED_COPIES_MESSAGE_PREFIX } from "../../model/node/saved-copy.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import { restartActionOf } from "../../model/restart-unit.ts";
 import { SECRET_CHANGE_PREFIX } from "../../observed/recorded-items.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 
@@ -40,10 +41,12 @@ export function logEntries(
 function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<string>): LogEntry | null {
   const node = "node" in event ? event.node : null;
   const isLeaving = node === null ? leaving.size > 0 : leaving.has(node);
-  const description = describeEvent(
-    event,
-    isLeaving ? (isContinuousUnit(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
-  );
+  const description =
+    describeRestartEvent(rollout, event) ??
+    describeEvent(
+      event,
+      isLeaving ? (isContinuousUnit(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
+    );
   if (description === null) return null;
   const { at, actor } = event;
   return { at, rollout, actor, node, event: event.event, what: description };
@@ -87,9 +90,28 @@ function describeEvent(event: RolloutEvent, left: "released" | "rolled back" | n
     }
     case "run-ended":
       return `the run ended early (${event.reason}); the next one continues`;
+    case "restart-requested":
     case "wave-started":
     case "node-started":
     case "node-postponed":
+      return null;
+  }
+}
+
+/** Describes the events that mean something else in the log of a restart or reboot, and returns null for all others. */
+function describeRestartEvent(rollout: string, event: RolloutEvent): string | null {
+  const action = restartActionOf(rollout);
+  if (action === null) return null;
+  switch (event.event) {
+    case "restart-requested":
+      return `${action} requested${event.reason === null ? "" : `: ${event.reason}`}`;
+    case "node-succeeded":
+      return `${action}ed`;
+    case "completed":
+      return `${action}ed on all its nodes`;
+    case "superseded":
+      return `ended unfinished: ${event.by}`;
+    default:
       return null;
   }
 }

@@ -150,7 +150,8 @@ export function drainedNodes({ states }: Pick<ObservedState, "states">): Readonl
  * and a role that restarts its services or writes their files.
  */
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
-  if (unit.id === unitOfOwner(role.name) || !unit.repeats || unit.reboot !== "never") return true;
+  const owner = unit.restart?.role ?? ownerOf(unit.id);
+  if (owner === role.name || !unit.repeats || unit.reboot !== "never") return true;
   const services = role.resources.flatMap(({ spec }) => resourceType(spec.type).unit?.(spec).name ?? []);
   const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
   const unitFiles = role.resources
@@ -158,7 +159,7 @@ export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boole
       one.content !== null && isUnitFile(declaredPath(one)) ? new TextDecoder().decode(one.content.bytes()) : [],
     )
     .join("\n");
-  return (declarationsOf(state).get(ownerOf(unit.id))?.resources ?? []).some((resource) => {
+  return (declarationsOf(state).get(owner)?.resources ?? []).some((resource) => {
     const { spec } = resource;
     const path = declaredPath(resource);
     const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), resourceType(spec.type).unit?.(spec).name];

@@ -59,7 +59,7 @@ export function planStagedRound(
   });
   const starts = nexts.filter((next) => next.kind === "start");
   const next =
-    joined(starts) ??
+    joinStageRounds(starts) ??
     nexts.find(({ kind }) => kind !== "nothing" && kind !== "no-node") ??
     waitingAt(stages, situation) ??
     planNextRound({ ...situation, due: [] });
@@ -97,7 +97,7 @@ function exemptions(
   return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
 }
 
-function joined([first, ...later]: readonly Start[]): Start | undefined {
+export function joinStageRounds([first, ...later]: readonly Start[]): Start | undefined {
   if (first === undefined) return undefined;
   return {
     ...first,

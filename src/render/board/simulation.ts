@@ -49,6 +49,8 @@ function line(event: RolloutEvent): string {
       return `waves: ${event.waves.map(formatNames).join(" → ")}`;
     case "round-started":
       return event.number === 0 ? "the schedule takes effect" : `round ${event.number} begins`;
+    case "restart-requested":
+      return "a restart is requested";
     case "round-requested":
       return "another round is requested";
     case "promoted":

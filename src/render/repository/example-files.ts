@@ -24,7 +24,7 @@ signatures: required
 ssh_signer: https://ca.example.org/1.0/ssh/sign
 shard_size: 10000
 notify: { url: { secret_ref: "env:HOOK_URL" }, on: [paused, failed, incident], format: slack }
-github: { statuses: true, deployments: false }
+github: { statuses: true, deployments: false, allow_comments: [restart] }
 vars: { domain: example.org }
 stages:
   - { name: staging, match: ["label:env=staging"], soak: 30m }

@@ -1,5 +1,6 @@
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { BY_HAND } from "./honesty.ts";
+import { restartOperations } from "./restarts.ts";
 import { roundOperations } from "./rounds.ts";
 import type { Death } from "./world/controller.ts";
 import type { Declared } from "./world/declared.ts";
@@ -53,6 +54,9 @@ export type Kind =
   | "health"
   /** A load balancer that is switched off or marked down. */
   | "balancers"
+  /** Restarts and reboots, and those that are killed or lose an answer. */
+  | "restarts"
+  | "killed-restarts"
   | "promotions"
   /** The clock of a fleet with a recurring parcel, its failures and its signals. */
   | "clock"
@@ -72,6 +76,7 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     ...roles.flatMap(roleOperations),
     ...nodes.flatMap((node) => nodeOperations(node, node === "lb" ? [] : roles)),
     ...addressOperations(nodes),
+    ...restartOperations(fleet),
     ...deathsOf(nodes).map((death) =>
       of("killed", `reconcile killed ${wordsOf(death)}`, async (world) => (await world.reconcile(death)) === null),
     ),

@@ -112,7 +112,10 @@ export function forgetRetiredBackends(world: World): void {
 function leftOutOfService(world: World): string[] {
   return drained(world).flatMap(({ node, host }) => {
     const isFine = Object.keys(world.declared.roles).every((role) => isHealthy(world.nodes.get(node), role));
-    return isFine && isUp(world, node) && isUp(world, host)
+    // A service that a restart has left down rightly keeps its node out.
+    const service = world.nodes.get(node).runtime.get("app.service");
+    const isRunning = !world.declared.options.includes("restarted") || service?.activeState === "active";
+    return isFine && isRunning && isUp(world, node) && isUp(world, host)
       ? `${node} is healthy, and still out of service on ${host}`
       : [];
   });

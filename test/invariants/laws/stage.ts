@@ -24,6 +24,16 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("changed variables", "n1 n2 d1 | a", "runs versions power", 3, 50, VARIABLES),
   search("stages", "n1 n2 d1 | a | staged", "runs versions power", 3, 50),
   search("drains and killed runs", "n1 n2 d1 | a | staged drained", "runs versions killed", 3, 50),
+  search("killed restarts and reboots", "n1 n2 lb | a | served restarted balanced", "restarts killed-restarts", 1, 10),
+  after(
+    "restart a killed during change 1 of n1",
+    search("what follows a killed restart", "n1 n2 | a | served restarted drained", "runs restarts versions", 2, 5),
+  ),
+  search("restarts between changes", "n1 n2 | a | served restarted drained", "runs restarts versions signals", 3, 20),
+  after(
+    "edit a, reconcile",
+    search("restarts during a wait", "n1 d1 | a | served restarted staged gated heal", "runs restarts hands", 2, 10),
+  ),
   search("secrets", "n1 n2 | a | secret", "runs versions secrets", 4, 100),
   search("claims and declines", "n1 n2 d1 | a", "runs versions words", 3, 200),
   search("health checks in interrupted runs", "n1 | a | healthy", "runs health killed lost", 3, 20),
@@ -65,6 +75,12 @@ export const DAYS: readonly Days[] = [
   { fleet: "n1 n2 n3 d1 | a b", length: 14, seeds: 40 },
   { fleet: "n1 n2 d1 | a b | secret remove", length: 12, seeds: 40 },
   { fleet: "n1 n2 n3 d1 | a | concurrent heal", length: 12, seeds: 40 },
+  {
+    fleet: "n1 n2 d1 lb | a | served restarted healthy secret staged balanced",
+    without: ["roster", "addresses", "unmerged"],
+    length: 10,
+    seeds: 20,
+  },
   { fleet: "n1 n2 d1 | a b", kind: AGENT, length: 12, seeds: 10 },
   {
     fleet: "n1 d1 lb | a | healthy secret age staged gated heal balanced",

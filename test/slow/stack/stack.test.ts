@@ -145,6 +145,22 @@ it("the example stack loses no request during a patch with reboots", async () =>
   await expectWorkingStack("1.1");
 });
 
+it("the example stack loses no request during a restart of the web role", async () => {
+  const invocations = () => onWebNodes("systemctl show -P InvocationID shop nginx");
+  const before = (await invocations()).join();
+  expect(await lostRequests(() => stack.succeed("restart", "role:web", "web-01", "web-02"))).toEqual([]);
+  for (const id of (await invocations()).join(" ").split(/\s+/)) expect(before).not.toContain(id);
+});
+
+it("the example stack loses no request during a reboot of the web nodes", async () => {
+  const bootIds = () => onWebNodes("cat /proc/sys/kernel/random/boot_id");
+  const before = await bootIds();
+  expect(await lostRequests(() => stack.succeed("reboot", "web-01", "web-02"))).toEqual([]);
+  for (const id of await bootIds()) expect(before).not.toContain(id);
+  expect((await answers("core")).map((line) => line.split(" ").at(-1))).toEqual(["web-01", "web-02"]);
+  await stack.succeed("board");
+});
+
 it("the example stack adds a new web node to haproxy after it is healthy", async () => {
   stack.writeNode("web-03", "web-01");
   await stack.succeed("node", "facts", "web-03", "--write");

@@ -128,6 +128,24 @@ export const COMMENT_SYNTAX = {
     "read nodes now and record the result; without names, start the whole audit",
   ),
   apply: onNodes("apply", "[UNIT] [NODE…]", "apply what main declares there, which undoes changes made by hand"),
+  restart: {
+    usage: 'restart role:NAME [NODE…] --reason "…"',
+    does: "restart the role's services in waves, if `github.allow_comments` lists it",
+    flags: ["reason"],
+    read: ({ operands: [unit, ...nodes], reason }: CommentArguments) =>
+      unit === undefined || parseUnit(unit)?.kind !== "role" || nodes.some(isUnitOperand) || reason === null
+        ? null
+        : ({ kind: "restart", unit, nodes, reason } as const),
+  },
+  reboot: {
+    usage: 'reboot NODE… --reason "…"',
+    does: "reboot the nodes in waves, if `github.allow_comments` lists it",
+    flags: ["reason"],
+    read: ({ operands: nodes, reason }: CommentArguments) =>
+      nodes.length === 0 || nodes.some(isUnitOperand) || reason === null
+        ? null
+        : ({ kind: "reboot", unit: null, nodes, reason } as const),
+  },
   help: withoutArguments("help", "show this table"),
 } as const satisfies Record<string, CommandSyntax<{ readonly kind: string }>>;
 

@@ -17,6 +17,7 @@ import { COMMENT_SYNTAX, type CommandOfKind, type ValidCommand } from "./comment
 import { forwardToReconcile, startReconcile } from "./dispatch-comment.ts";
 import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
+import { forwardRestart } from "./restart-comment.ts";
 import { prepareRevert } from "./revert-comment.ts";
 import { prepareNodeDown, prepareNodeUp } from "./roster-comment.ts";
 import { recordSignals } from "./signal-comment.ts";
@@ -47,6 +48,8 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   status: answerStatus,
   signal: recordSignals,
   run: forwardToReconcile,
+  restart: forwardRestart,
+  reboot: forwardRestart,
   reconcile: startReconcile,
   revert: prepareRevert,
   down: prepareNodeDown,

@@ -15,41 +15,54 @@ import { resultFromError } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
 import { type CommandOfKind, isUnitOperand } from "./comment-syntax.ts";
 import { type KeepCommentPorts, prepareKeep } from "./keep-comment.ts";
+import { runRequestedRestart } from "./restart-comment.ts";
 
 interface RequestedCommand {
   /** The command to run, such as `apply web-01 web-02` or `check role:edge`. */
   readonly instead: string;
-  /** The requesting comment as `ISSUE COMMENT AUTHOR`, or null if the workflow was started manually. */
+  /** The requesting comment as `ISSUE COMMENT AUTHOR [TIME]`, or null if the workflow was started manually. */
   readonly answerTo: string | null;
   readonly actor: string;
+}
+
+type Work<Given> = (work: (given: Given) => Promise<CommandResult>) => Promise<CommandResult>;
+
+/** The two ways to connect to nodes. With the second, the work stops at a safe point when the job is canceled. */
+interface Connections {
+  readonly overNodes: Work<RunFactory>;
+  readonly untilInterrupted: Work<Pick<Ports, "open" | "interrupted">>;
 }
 
 type AskedPorts = Omit<KeepCommentPorts, "open"> & Pick<Ports, "recheck" | "history">;
 
 /**
- * Runs `ci reconcile --instead`, which executes a comment's `apply`, `check`, `audit` or `keep` in the job that has the SSH
- * key. A failure to post the reply does not change the exit code.
+ * Runs `ci reconcile --instead`, which executes a comment's `apply`, `check`, `audit`, `keep`, `restart` or `reboot` in the job
+ * that has the SSH key. A failure to post the reply does not change the exit code.
  */
 export async function runRequestedCommand(
   ports: AskedPorts,
   { instead, answerTo, actor }: RequestedCommand,
-  overNodes: (work: (open: RunFactory) => Promise<CommandResult>) => Promise<CommandResult>,
+  { overNodes, untilInterrupted }: Connections,
 ): Promise<CommandResult> {
   const command = parseCommentCommand(`/rollcall ${instead}`);
-  if (command?.kind !== "run") {
+  if (command?.kind !== "run" && command?.kind !== "restart" && command?.kind !== "reboot") {
     const hint = "write apply, check or audit with a unit or nodes, or keep with a node and an item: apply web-01";
     return refused({ code: "usage", message: `${JSON.stringify(instead)} is not to be run here`, hint }, EXIT.usage);
   }
   const [number, comment] = answerTo?.split(" ").map(Number) ?? [];
   const origin = number === undefined || comment === undefined ? null : { number, comment };
   const author = requestAuthorOf({ answerTo, actor });
-  const [node = "", item = ""] = command.about;
   let prepared: CommentOutcome | undefined;
-  const result = await overNodes(async (open) => {
-    if (command.verb !== "keep") return runOnNodes(ports, open, command, author);
-    prepared = await prepareKeep({ ...ports, open }, { node, item }, { author, origin });
-    return prepared.result;
-  }).catch(resultFromError);
+  const running =
+    command.kind !== "run"
+      ? untilInterrupted((nodes) => runRequestedRestart({ ...ports, ...nodes }, command, { answerTo, author }))
+      : overNodes(async (open) => {
+          if (command.verb !== "keep") return runOnNodes(ports, open, command, author);
+          const [node = "", item = ""] = command.about;
+          prepared = await prepareKeep({ ...ports, open }, { node, item }, { author, origin });
+          return prepared.result;
+        });
+  const result = await running.catch(resultFromError);
   const ended = result.exitCode === EXIT.ok ? "is done" : `ended with exit code ${result.exitCode}`;
   // A failure is shown from `result`, in which secrets are masked.
   const { headline, output, after } =

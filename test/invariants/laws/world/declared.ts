@@ -46,6 +46,7 @@ const FLEET_OPTIONS = [
   "nested",
   "named",
   "served",
+  "restarted",
   "shared",
   "single",
   "guarded",

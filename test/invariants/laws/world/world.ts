@@ -152,8 +152,8 @@ export class World {
   }
 
   /** Runs any other command. */
-  ask(verb: (ports: Doors) => Promise<CommandResult>): Promise<CommandResult | null> {
-    return this.#run(null, verb);
+  ask(verb: (ports: Doors) => Promise<CommandResult>, death: Death | null = null): Promise<CommandResult | null> {
+    return this.#run(death, verb);
   }
 
   audit(): Promise<CommandResult | null> {

@@ -15,6 +15,7 @@ import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
 import { runBoard } from "../../../../src/commands/plan/board.ts";
 import { runPlan } from "../../../../src/commands/plan/plan.ts";
 import { type BoardPorts, readBoard } from "../../../../src/commands/plan/read-board.ts";
+import { type RestartOptions, runRestartCommand } from "../../../../src/commands/restart/restart.ts";
 import type { CommandResult } from "../../../../src/commands/result.ts";
 import { runEvents, runLog } from "../../../../src/commands/rollout/log.ts";
 import { runMetrics } from "../../../../src/commands/rollout/metrics.ts";
@@ -190,6 +191,13 @@ export class FleetDesk {
     const { repository, open, store } = this.#doors();
     const options = { ...WHOLE_FLEET, dryRun: false, diff: false, allowUnmerged: false, reason: null, ...more };
     return this.#answer(runApply(repository, open, options, { store, signatures: parcelVerifier, actor: "octocat" }));
+  }
+
+  /** Restarts a role, or reboots if `unit` is null. */
+  restart(unit: string | null, nodes: readonly string[] = [], more: Partial<RestartOptions> = {}): Promise<Answer> {
+    const options = { unit, nodes, reason: null, dryRun: false, fromStart: false, comment: null, ...more };
+    const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
+    return this.#answer(runRestartCommand(ports, { ...options, actor: "octocat", holder: "octocat" }));
   }
 
   node(name: string): Promise<Answer> {

@@ -326,9 +326,25 @@ export class MergeTrial {
       if (started !== undefined) await (started.workflow === "audit.yml" ? this.audit(more) : this.reconcile(more));
       return answered;
     }
-    const job = this.#nodeJob(more);
-    const { exitCode } = await runRequestedCommand(job, { instead, answerTo, actor: BOT }, (work) => work(job.open));
+    const exitCode = await this.runRequested({ instead, answer_to: answerTo }, more);
     return { exitCode, ...this.#replyTo(number, Number(answerTo.split(" ")[1])) };
+  }
+
+  /** Runs the reconcile workflow with the inputs of a forwarded comment, and returns its exit code. */
+  async runRequested(
+    { instead, answer_to: answerTo = null }: { instead: string; answer_to?: string | null },
+    more: JobOptions = {},
+  ): Promise<number> {
+    const job = this.#nodeJob(more);
+    const { exitCode } = await runRequestedCommand(
+      job,
+      { instead, answerTo, actor: BOT },
+      {
+        overNodes: (work) => work(job.open),
+        untilInterrupted: (work) => work({ open: job.open, interrupted: () => false }),
+      },
+    );
+    return exitCode;
   }
 
   #nodeJob({ faults = [], secrets }: JobOptions) {

@@ -1,0 +1,73 @@
+import { isExpired, RESTART_WINDOW_MS } from "../../../plan/restart/restart-logs.ts";
+import { loadMergedState } from "../../merged-state.ts";
+import type { Ports } from "../../ports.ts";
+import { type RestartPorts, runRestartCommand } from "../../restart/restart.ts";
+import { type CommandResult, EXIT, refused } from "../../result.ts";
+import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
+import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
+import type { CommandOfKind } from "./comment-syntax.ts";
+import { dispatchFromComment } from "./dispatch-comment.ts";
+import { RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
+
+type RestartCommand = CommandOfKind<"restart" | "reboot">;
+
+/** Forwards the command to the reconcile workflow, together with the time of its comment. */
+export async function forwardRestart(
+  ports: CiCommentPorts,
+  event: CommentEvent,
+  command: RestartCommand,
+): Promise<CommentOutcome> {
+  const writtenAt = event.writtenAt ?? ports.clock.now().toISOString();
+  const refusal = await refuseRequest(ports, command, writtenAt);
+  if (refusal !== null) return printedOutcome("Nothing was done.", refusal);
+  const { kind, unit, nodes, reason } = command;
+  const words = [kind, ...(unit === null ? [] : [unit]), ...nodes].join(" ");
+  const inputs = {
+    instead: `${words} --reason "${reason.replace(/["\\]/g, "\\$&")}"`,
+    answer_to: `${event.number} ${event.comment} ${event.author} ${writtenAt}`,
+  };
+  return dispatchFromComment(ports, event, words, RECONCILE_WORKFLOW, inputs, "The result will appear here.");
+}
+
+interface Request {
+  /** The workflow's input `answer_to`, or null if a person started the workflow without it. */
+  readonly answerTo: string | null;
+  readonly author: string;
+}
+
+/** Runs a forwarded restart or reboot. The checks are repeated, since the job may start late, or be started by hand. */
+export async function runRequestedRestart(
+  ports: RestartPorts,
+  command: RestartCommand,
+  { answerTo, author }: Request,
+): Promise<CommandResult> {
+  const [, comment = "", , writtenAt] = answerTo?.split(" ") ?? [];
+  const { kind, unit, nodes, reason } = command;
+  if (!/^\d{1,20}$/.test(comment) || writtenAt === undefined) {
+    // Only the comment's id tells a job that runs again from a new request.
+    const hint = `write /rollcall ${kind} as a comment on an issue or pull request`;
+    return refused({ code: "usage", message: `${kind} runs here only for a comment`, hint }, EXIT.usage);
+  }
+  const options = { unit, nodes, reason, comment, actor: author, holder: author, dryRun: false, fromStart: false };
+  return (await refuseRequest(ports, command, writtenAt)) ?? runRestartCommand(ports, options);
+}
+
+async function refuseRequest(
+  { repository, clock }: Pick<Ports, "repository" | "clock">,
+  { kind }: RestartCommand,
+  writtenAt: string,
+): Promise<CommandResult | null> {
+  const merged = await loadMergedState(repository);
+  if ("exitCode" in merged) return merged;
+  if (merged.state.fleet.github?.allow_comments?.includes(kind) !== true) {
+    const message = `this fleet does not allow ${kind} as a comment`;
+    const hint = `merge github: { allow_comments: [${kind}] } in roster/fleet.yaml, or use the command line`;
+    return refused({ code: "comment-not-allowed", message, hint }, EXIT.refused);
+  }
+  if (!isExpired(Date.parse(writtenAt), clock.now())) return null;
+  const message = `the comment is more than ${RESTART_WINDOW_MS / 3_600_000} hours old`;
+  return refused(
+    { code: "request-expired", message, hint: `write a new comment if the ${kind} is still needed` },
+    EXIT.refused,
+  );
+}

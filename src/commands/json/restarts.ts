@@ -1,0 +1,21 @@
+import type { RestartView } from "../../render/restart/render-restart.ts";
+import { type JsonObject, pickJsonFields } from "./fields.ts";
+
+export function restartJson(view: RestartView): JsonObject {
+  return {
+    action: view.role === null ? "reboot" : "restart",
+    role: view.role,
+    rollout: view.rollout,
+    dry_run: view.isDryRun,
+    continues: view.continues && pickJsonFields(view.continues, "by", "at"),
+    waves: view.waves,
+    nodes: view.nodes.map((node) => ({
+      ...pickJsonFields(node, "node", "state", "outcome", "message", "services", "drains"),
+      drained: node.isDrained,
+    })),
+    left_out: view.leftOut.map((node) => pickJsonFields(node, "node", "reason")),
+    detail: view.detail,
+    stopped: view.stopped,
+    next: view.next,
+  };
+}

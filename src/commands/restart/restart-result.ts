@@ -1,0 +1,53 @@
+import type { RestartRequest } from "../../engine/restart/run-restart.ts";
+import type { RunStopReason } from "../../engine/run/stop-check.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import { isNodeDone, type RestartSummary } from "../../plan/restart/restart-summary.ts";
+import { renderRestart } from "../../render/restart/render-restart.ts";
+import { restartJson } from "../json/restarts.ts";
+import { type CommandResult, EXIT } from "../result.ts";
+
+/** Builds the result of `restart` or `reboot`. It exits with 4 if only unreachable nodes are missing. */
+export function restartResult(
+  summary: RestartSummary,
+  request: RestartRequest,
+  stop: RunStopReason | null,
+): CommandResult {
+  const exitCode = exitCodeOf(summary, stop);
+  const next = exitCode === EXIT.ok ? [] : nextCommands(summary, request, stop);
+  const view = { ...summary, stopped: stop && describeStop(stop), next };
+  return { exitCode, document: restartJson(view), text: (paint) => renderRestart(view, paint) };
+}
+
+function exitCodeOf({ nodes, detail, isDryRun }: RestartSummary, stop: RunStopReason | null): number {
+  if (stop !== null || detail !== "") return EXIT.failed;
+  const missing = nodes.filter((node) => !isNodeDone(node));
+  if (isDryRun || missing.length === 0) return EXIT.ok;
+  const isPartial = missing.length < nodes.length && missing.every(({ state }) => state === "unreachable");
+  return isPartial ? EXIT.notObserved : EXIT.failed;
+}
+
+/** Returns the request as it is typed: as a comment if it came from one, and otherwise for the command line. */
+function restartCommand({ role, named, comment }: Pick<RestartRequest, "role" | "named" | "comment">): string {
+  const words = [...(role === null ? ["reboot"] : ["restart", unitOfOwner(role)]), ...named].join(" ");
+  return comment === null ? `rollcall ${words}` : `/rollcall ${words} --reason "…"`;
+}
+
+/** The same request continues with the nodes that are left, so it is always the last step. */
+function nextCommands(
+  { nodes, hint, driftedNode, awaitedNode }: RestartSummary,
+  request: RestartRequest,
+  stop: RunStopReason | null,
+): readonly string[] {
+  const again = restartCommand(request);
+  const first = stop?.reason === "unrecorded" ? stop.hint : hint || (driftedNode && `rollcall apply ${driftedNode}`);
+  if (first) return [request.comment === null ? first : first.replace(/^rollcall (rollout )?/, "/rollcall "), again];
+  const broken = nodes.find(({ state }) => state === "failed") ?? nodes.find(({ state }) => state === "unreachable");
+  const node = broken?.node ?? awaitedNode;
+  return [node === null ? again : `repair ${node}, then ${again}`];
+}
+
+function describeStop(stop: RunStopReason): string {
+  if (stop.reason === "unrecorded") return `${stop.code}: ${stop.message}`;
+  if (stop.reason === "lock-lost") return `lock-lost: this run lost the fleet lock to ${stop.by}`;
+  return "interrupted; no other run continues it";
+}

@@ -1,0 +1,114 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ChangeRequest, Step } from "../../model/node/node-operation.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { declaredServices, type StartedUnit } from "../../plan/restart/declared-services.ts";
+import { isRunning } from "../../shell/services/health-wait.ts";
+import { healthCheckIds } from "../node/health-expectation.ts";
+import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { applySteps } from "../visit/converge-node.ts";
+import { rebootNode } from "../visit/needed-reboot.ts";
+import { waitForHealth } from "../visit/waits.ts";
+import { isJob, judgeRestartedNode } from "./judge-restarted-node.ts";
+
+export type RestartAction = "restart" | "reboot";
+
+type Instances = Readonly<Record<string, string>>;
+
+interface Attempt {
+  readonly action: RestartAction;
+  /** What ran before the first attempt. Whatever has another id now has been restarted since. */
+  readonly instances: Instances;
+  /** Whether an earlier run began this attempt, so that its steps may still be running. */
+  readonly wasInterrupted: boolean;
+}
+
+interface RestartedNode {
+  readonly outcome: NodeOutcome;
+  /** The last observation, or null if the node could not be read again. */
+  readonly after: ObservedNode | null;
+}
+
+const BOOT = "boot";
+
+/** Returns the ids that a restart replaces: the node's boot id, or the invocation id of each service. */
+export function instancesOf(action: RestartAction, { work, facts }: ObservedNode): Instances {
+  if (action === "reboot") return { [BOOT]: facts.identity.bootId ?? "" };
+  const keys = work.roles.flatMap(declaredServices).map((service) => unitKey(service.unit));
+  return Object.fromEntries(keys.map((key) => [key, facts.units.get(key)?.invocation ?? ""]));
+}
+
+/** Restarts the services of the observed roles, or reboots the node, unless that has happened. Then it judges the node. */
+export async function restartNode(before: ObservedNode, run: RunContext, attempt: Attempt): Promise<RestartedNode> {
+  const { action, instances } = attempt;
+  const node = before.work.node.name;
+  const unanswered = (message: string): RestartedNode => ({
+    outcome: { node, outcome: "unknown", message },
+    after: null,
+  });
+  let current = withoutChanges(before);
+  if (attempt.wasInterrupted) {
+    // Claiming the node waits for the steps of the earlier run.
+    const claimed = await applySteps(current, [], run);
+    if (claimed.kind === "failure") return unanswered(claimed.message);
+    current = claimed.after;
+  }
+  const now = instancesOf(action, { ...current, work: before.work });
+  const isDue = (key: string): boolean => now[key] === (instances[key] ?? now[key]);
+  if (action === "reboot" && isDue(BOOT)) {
+    const { bootId } = current.facts.identity;
+    const booted = bootId === null ? withoutBootId(node) : await rebootNode(current, bootId, run);
+    if ("outcome" in booted) return { outcome: booted, after: current };
+    current = booted;
+  }
+  const steps = action === "restart" ? restartSteps(before, current.facts, isDue) : [];
+  const done = await applySteps(current, steps, run, healthWaitOf(before, steps.length === 0 ? null : current.facts));
+  if (done.kind === "failure") return unanswered(done.message);
+  const after = compareWithFacts(before.work, done.after.facts, done.after.startedAt, done.after.finishedAt);
+  return { outcome: judgeRestartedNode(after, action, run, { before, steps, results: done.results }), after };
+}
+
+/** Selects no role, so that a request leaves the node's list of managed resources as it is. */
+function withoutChanges({ work, facts, startedAt, finishedAt }: ObservedNode): ObservedNode {
+  return compareWithFacts({ ...work, roles: [], dependentRoles: [], only: new Set() }, facts, startedAt, finishedAt);
+}
+
+function withoutBootId(node: string): NodeOutcome {
+  return { node, outcome: "failed", message: "it reports no boot id, so a reboot could not be verified" };
+}
+
+/** All validators run first, so that a broken configuration leaves every service running. */
+function restartSteps({ work }: ObservedNode, facts: NodeFacts, isDue: (key: string) => boolean): readonly Step[] {
+  return work.roles.flatMap((role) => {
+    const isRestarted = (unit: UnitName): boolean => isDue(unitKey(unit)) && !isJob(facts.units.get(unitKey(unit)));
+    const services = declaredServices(role).filter((service) => isRestarted(service.unit));
+    const step = ({ id }: StartedUnit, action: string, operation: Step["operations"][number]): Step => ({
+      role: role.name,
+      resource: id,
+      action,
+      needs: [role.name],
+      operations: [operation],
+    });
+    return [
+      ...services.flatMap((service) =>
+        service.validate === null ? [] : step(service, "validate", { do: "validate-unit", run: service.validate }),
+      ),
+      ...services.map((service) => step(service, "restart", { do: "restart-unit", unit: service.unit })),
+    ];
+  });
+}
+
+/** Waits as after a change. Without `earlier` facts, every service counts as just started. */
+function healthWaitOf({ work }: ObservedNode, earlier: NodeFacts | null): Pick<ChangeRequest, "healthWait"> {
+  const ids = [...new Set([...healthCheckIds(work.roles), ...(work.health?.passed ?? [])])];
+  const checks = waitForHealth(work, ids).healthWait?.checks;
+  return {
+    healthWait: {
+      ms: Math.max(0, ...work.roles.map(({ healthWaitMs }) => healthWaitMs)),
+      known: [...(earlier?.units.values() ?? [])].filter(isRunning).map(({ invocation }) => invocation),
+      continues: true,
+      ...(checks && { checks: { ...checks, onFailure: [] } }),
+    },
+  };
+}

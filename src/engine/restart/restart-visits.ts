@@ -1,0 +1,102 @@
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
+import type { Unit } from "../../units/contract.ts";
+import { withHealthExpectation } from "../node/health-expectation.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { type ApplyAttemptContext, differingMarker, type VisitResult } from "../visit/markers.ts";
+import { type AppliedVisit, notVisited, Visits, type VisitsOptions } from "../visit/visits.ts";
+import { judgeRestartedNode } from "./judge-restarted-node.ts";
+import { instancesOf, type RestartAction, restartNode } from "./restart-node.ts";
+
+/** What a restart does, and the roles that must work afterwards on each node. */
+export interface RestartScope {
+  readonly action: RestartAction;
+  readonly rolesByNode: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Visits that restart services or reboot, and apply nothing. Checks and drain commands work as in any other run. */
+export class RestartVisits extends Visits {
+  readonly #scope: RestartScope;
+
+  constructor(options: VisitsOptions, scope: RestartScope) {
+    super(options);
+    this.#scope = scope;
+  }
+
+  override hasSteps(): boolean {
+    return true;
+  }
+
+  override interrupts(): boolean {
+    return true;
+  }
+
+  override async uploadPayloads(): Promise<void> {}
+
+  /** An interrupted attempt keeps its notes, because they tell whether it has restarted the node. */
+  override noteBeforeVisit({ node, digest }: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
+    if (earlier?.digest === digest && earlier.instances !== undefined) return { instances: earlier.instances };
+    const observed = this.#observed(node);
+    return observed === null ? {} : { instances: instancesOf(this.#scope.action, observed) };
+  }
+
+  override async apply(
+    unit: Unit,
+    target: RolloutTarget,
+    attempt: ApplyAttemptContext,
+    run: RunContext,
+  ): Promise<VisitResult> {
+    const { node } = target;
+    const [check] = await this.check([node], run);
+    const before = this.#observed(node);
+    if (before === null || check?.outcome !== null) return notVisited(node, check);
+    const { outcome, after } = await restartNode(withHealthExpectation(before), run, {
+      action: this.#scope.action,
+      instances: attempt.marker?.instances ?? instancesOf(this.#scope.action, before),
+      wasInterrupted: attempt.earlier?.digest === target.digest && attempt.earlier.instances !== undefined,
+    });
+    run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
+    this.forgetChecks([node]);
+    if (after === null || OUTCOMES[outcome.outcome].open) return { outcome, marker: null, newReport: null, drift: [] };
+    this.keepAsCheck(after, run);
+    return this.#result(unit, { target, marker: attempt.marker }, outcome, after, run);
+  }
+
+  /** Checks the canaries again. There is nothing to roll back. */
+  override async recheckAndRollBack(
+    unit: Unit,
+    applied: readonly AppliedVisit[],
+    run: RunContext,
+  ): Promise<readonly VisitResult[]> {
+    const names = applied.map(({ target }) => target.node);
+    this.forgetChecks(names);
+    await this.check(names, run);
+    return applied.flatMap(({ target }) => {
+      const now = this.#observed(target.node);
+      const outcome = now && judgeRestartedNode(now, this.#scope.action, run);
+      if (now === null || outcome === null || outcome.outcome === "converged") return [];
+      const late = { ...outcome, message: `it failed soon after: ${outcome.message}` };
+      return { ...this.#result(unit, { target, marker: undefined }, late, now, run), marker: null };
+    });
+  }
+
+  #result(
+    unit: Unit,
+    { target, marker: begun }: { readonly target: RolloutTarget; readonly marker: Marker | undefined },
+    outcome: NodeOutcome,
+    { work, facts, finishedAt }: ObservedNode,
+    run: RunContext,
+  ): VisitResult {
+    const visited = { unit, target, node: work.node, machineId: facts.identity.machineId, at: finishedAt, run };
+    const failed = differingMarker(begun, visited);
+    const marker: Marker = outcome.outcome === "converged" ? { ...failed, result: "converged", failures: 0 } : failed;
+    return { outcome, marker, newReport: this.latestCheck(target.node, run).newReport, drift: [] };
+  }
+
+  #observed(node: string): ObservedNode | null {
+    return this.observedWith(node, this.#scope.rolesByNode.get(node) ?? []);
+  }
+}

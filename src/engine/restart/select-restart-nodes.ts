@@ -1,0 +1,129 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { parseUnit, unitId } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { currentPlan, unitStatus } from "../../plan/fleet/unit-status.ts";
+import { declaredServices } from "../../plan/restart/declared-services.ts";
+import { downStatus } from "../../plan/status/down-verdict.ts";
+import type { Assignment, Unit } from "../../units/contract.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { type DeployedFleet, type EarlierCommits, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
+import { validMarkers } from "../predict/known-state.ts";
+
+export interface RestartSubject {
+  /** The role whose services are restarted, or null for a reboot. */
+  readonly role: string | null;
+  /** The nodes that the operator named, sorted. Empty means all nodes of the role. */
+  readonly named: readonly string[];
+}
+
+export interface RestartFleet {
+  readonly state: DesiredState;
+  readonly observedState: ObservedState;
+  readonly commits: EarlierCommits;
+  readonly now: Date;
+}
+
+export interface RestartSelection {
+  /** The fleet in which every node has the versions that were verified on it, even if newer ones wait. */
+  readonly deployed: DeployedFleet;
+  /** Each selected node with the roles that must work afterwards. */
+  readonly selected: readonly { readonly node: Node; readonly roles: readonly Assignment[] }[];
+  readonly leftOut: readonly { readonly node: string; readonly reason: string }[];
+  /** The units whose pause stops the restart. */
+  readonly guards: readonly Unit[];
+}
+
+export interface Refusal {
+  readonly code: string;
+  readonly message: string;
+  readonly hint: string;
+}
+
+/** Selects the nodes to restart or reboot. A node that cannot take part is left out, or refused if it was named. */
+export async function selectRestartNodes(
+  subject: RestartSubject,
+  fleet: RestartFleet,
+): Promise<RestartSelection | Refusal> {
+  const { role, named } = subject;
+  const { state, observedState, commits, now } = fleet;
+  const plans = currentPlan(state, observedState, now).units;
+  const own = role === null ? undefined : plans.find(({ unit }) => unit.id === unitId("role", role));
+  const names = new Set(named.length > 0 ? named : own?.unit.targets.map(({ node }) => node));
+  const installed = plans.map(({ unit, deployed }) => ({
+    unit,
+    deployed: deployed.filter(({ isInstall, condition }) => unit.repeats && !isInstall && condition !== "partial"),
+  }));
+  const deployed = await loadDeployedFleet(state, installed, new Set(state.nodes.map(({ name }) => name)), commits);
+  const declining = new Set(own?.cells.flatMap(({ node, state }) => (state === "not-for-me" ? node : [])));
+  const assessed = state.nodes
+    .filter(({ name }) => names.has(name))
+    .map((node) => {
+      const roles = verifiedRoles(node, deployed, observedState).filter(({ name }) => role === null || name === role);
+      const absent = declining.has(node.name) ? "it declines the role" : whyUnavailable(node, named.length > 0, fleet);
+      return { node, roles, absent, reason: absent ?? (role === null ? null : whyNoServices(role, roles)) };
+    });
+  const concerned = own ? [own] : plans.filter(({ unit }) => unit.targets.some(({ node }) => names.has(node)));
+  const [unfinished] = assessed.flatMap(({ node, absent }) =>
+    absent === null ? (findUnfinishedChange(node.name, concerned, fleet) ?? []) : [],
+  );
+  if (unfinished !== undefined) return unfinished;
+  const selected = assessed.filter(({ reason }) => reason === null);
+  const leftOut = assessed.flatMap(({ node, reason }) => (reason === null ? [] : { node: node.name, reason }));
+  if (selected.length === 0 || (leftOut.length > 0 && named.length > 0)) return refuseLeftOut(leftOut[0]);
+  return { deployed, selected, leftOut, guards: concerned.map(({ unit }) => unit) };
+}
+
+function refuseLeftOut(first: RestartSelection["leftOut"][number] | undefined): Refusal {
+  const code = "not-restartable";
+  return first === undefined
+    ? { code, message: "no node has this role", hint: "rollcall board" }
+    : { code, message: `${first.node}: ${first.reason}`, hint: `rollcall node show ${first.node}` };
+}
+
+/** Returns the roles of a node whose verified version is known. */
+function verifiedRoles(node: Node, { state }: DeployedFleet, observedState: ObservedState): readonly Assignment[] {
+  const { states, reports } = observedState;
+  const machine = reports.get(node.name)?.machine_id ?? states.get(node.name)?.machine_id ?? null;
+  const markers = states.get(node.name)?.markers.filter((one) => one.machine_id === machine) ?? [];
+  return assignmentsOf(node, state).filter(
+    ({ unit, mode, digest }) =>
+      parseUnit(unit)?.kind === "role" &&
+      mode === "enforce" &&
+      markers.some((one) => one.unit === unit && one.result !== "released" && one.proved?.digest === digest),
+  );
+}
+
+/** Like `apply`, a restart tries a node that is marked down if the operator names it. */
+function whyUnavailable(node: Node, isNamed: boolean, { observedState, now }: RestartFleet): string | null {
+  if (node.inactive !== undefined) return `it is ${node.inactive} in its node file`;
+  if (node.os !== "linux") return `it runs ${node.os}`;
+  const { standing } = downStatus(node.down, observedState.heartbeats.get(node.name), now);
+  return standing === "down" && !isNamed ? "it is marked down" : null;
+}
+
+function whyNoServices(role: string, [verified]: readonly Assignment[]): string | null {
+  if (verified === undefined) return `no version of ${unitId("role", role)} from main is applied there`;
+  return declaredServices(verified).length === 0 ? `${unitId("role", role)} declares no started service there` : null;
+}
+
+/** A restart would put into effect what an interrupted or failed change of a role has left on the node. */
+function findUnfinishedChange(
+  node: string,
+  plans: readonly UnitPlan[],
+  { observedState }: RestartFleet,
+): Refusal | null {
+  const markers = observedState.states.get(node)?.markers ?? [];
+  const valid = validMarkers(node, observedState);
+  const plan = plans.find(({ unit, deployed }) => {
+    const isBegun = markers.some((one) => one.unit === unit.id && one.result === "begun");
+    const isPartial = deployed.some((one) => one.node === node && one.condition === "partial");
+    return unit.repeats && !valid.has(unit.id) && (isBegun || isPartial);
+  });
+  if (plan === undefined) return null;
+  return {
+    code: "unfinished-change",
+    message: `${node} has part of a change of ${plan.unit.id}, which this would put into effect`,
+    hint: unitStatus(plan).hint || `rollcall rollout status ${plan.unit.id}`,
+  };
+}

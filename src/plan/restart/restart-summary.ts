@@ -1,0 +1,40 @@
+import type { OutcomeCode } from "../../model/node/node-outcome.ts";
+
+/** The plan or the result of a restart or reboot. */
+export interface RestartSummary {
+  /** The restarted role, or null for a reboot. */
+  readonly role: string | null;
+  readonly rollout: string;
+  readonly isDryRun: boolean;
+  /** The unfinished request that this one continues, or null if it is new. */
+  readonly continues: { readonly by: string; readonly at: string } | null;
+  /** The waves that a run would form. Only a dry run has them. */
+  readonly waves: readonly (readonly string[])[];
+  readonly nodes: readonly RestartNodeSummary[];
+  readonly leftOut: readonly { readonly node: string; readonly reason: string }[];
+  /** What keeps the remaining nodes waiting, or an empty string. */
+  readonly detail: string;
+  /** The command that removes that obstacle, or an empty string. */
+  readonly hint: string;
+  /** The node whose recovery `max_unavailable` waits for, or null. */
+  readonly awaitedNode: string | null;
+  /** A failed node that differs from its roles, which may be the cause. */
+  readonly driftedNode: string | null;
+}
+
+export interface RestartNodeSummary {
+  readonly node: string;
+  readonly state: "done" | "done-earlier" | "failed" | "unreachable" | "not-started";
+  readonly outcome: OutcomeCode | null;
+  readonly message: string;
+  /** The services that a restart covers on the node. */
+  readonly services: readonly string[];
+  /** The roles for which the node is taken out of service meanwhile. */
+  readonly drains: readonly string[];
+  /** Whether the node is out of service now. */
+  readonly isDrained: boolean;
+}
+
+export function isNodeDone({ state }: RestartNodeSummary): boolean {
+  return state === "done" || state === "done-earlier";
+}

@@ -1,0 +1,73 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { plural } from "../../kit/text.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import { isNodeDone, type RestartNodeSummary, type RestartSummary } from "../../plan/restart/restart-summary.ts";
+import type { Paint } from "../text/colour.ts";
+import { nextSteps } from "../text/next-steps.ts";
+import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+
+export interface RestartView extends RestartSummary {
+  /** Why the run ended early, or null if it did not. */
+  readonly stopped: string | null;
+  /** The commands to run next, in order. */
+  readonly next: readonly string[];
+}
+
+/** Renders the plan or the result of `restart` and `reboot`. Nodes with the same result share a line. */
+export function renderRestart(view: RestartView, paint: Paint): string {
+  const { role, nodes, waves, leftOut, continues, detail, stopped, isDryRun } = view;
+  const action = role === null ? "reboot" : "restart";
+  const done = `${nodes.filter(isNodeDone).length} of ${plural(nodes.length, "node")} ${action}ed`;
+  const isShown = nodes.some(
+    ({ node, message }) => message !== "" && detail.startsWith(`${node} `) && detail.endsWith(message),
+  );
+  const lines = [
+    paint.bold(role === null ? action : `${action} ${unitOfOwner(role)}`),
+    ...(continues === null
+      ? []
+      : [
+          paint.dim(
+            `  continues the request of ${escapeUnprintable(continues.by)} from ${continues.at.slice(0, 16).replace("T", " ")} UTC`,
+          ),
+        ]),
+    ...waves.map((wave, index) => `  wave ${index + 1}: ${formatNodeNames(wave)}`),
+    ...groupedLines(nodes, (node) => describeNode(node, action, isDryRun, paint)),
+    ...groupedLines(leftOut, ({ reason }) => paint.yellow(`left out: ${reason}`)),
+    ...(detail === "" || isShown ? [] : [paint.yellow(`  ${escapeUnprintable(detail)}`)]),
+    ...(stopped === null ? [] : [paint.red(escapeUnprintable(stopped))]),
+    "",
+    isDryRun ? "dry run: no node was contacted" : done,
+    ...nextSteps(view.next, paint),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+function groupedLines<Item extends { readonly node: string }>(
+  items: readonly Item[],
+  describe: (item: Item) => string,
+): readonly string[] {
+  return [...groupBy(items, describe)].map(
+    ([text, own]) => `  ${formatNodeNames(own.map(({ node }) => node))}: ${text}`,
+  );
+}
+
+function describeNode(node: RestartNodeSummary, action: string, isDryRun: boolean, paint: Paint): string {
+  const { state, outcome, message, services, drains, isDrained } = node;
+  const what = services.length === 0 ? "" : ` ${services.join(", ")}`;
+  if (isDryRun && !isNodeDone(node))
+    return `would ${action}${what}${drains.length === 0 ? "" : `, drained for ${drains.map(unitOfOwner).join(", ")}`}`;
+  const out = isDrained ? "; it stays out of service until a run finds it healthy" : "";
+  switch (state) {
+    case "done":
+      return `${paint.green(`${action}ed`)}${what}${out}`;
+    case "done-earlier":
+      return `already ${action}ed, and not again${out}`;
+    case "not-started":
+      return `not started${out}`;
+    case "failed":
+      return `${paint.red("failed")}: ${escapeUnprintable(message)}${out}`;
+    case "unreachable":
+      return `${paint.yellow(outcome ?? state)}: ${escapeUnprintable(message)}${out}`;
+  }
+}
