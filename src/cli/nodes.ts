@@ -143,7 +143,7 @@ function blobOf(key: string): string {
 }
 
 function addAsk(program: Command, run: ActionWrapper): void {
-  const fact = "package:openssl, service:ssh.service or file:/etc/hosts";
+  const fact = "updates, package:openssl, service:ssh.service or file:/etc/hosts";
   const command = program.command("ask").description("ask many nodes for one fact, read-only").argument("<fact>", fact);
   withSelection(command).action(
     run(async (fleet, written: string, nodes: string[], options: SelectionFlags) => {

@@ -4,6 +4,7 @@ import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drif
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeOperation } from "../model/node/node-operation.ts";
 import type { NodeQueries, SecretTextQuery, UnitName } from "../model/node/node-query.ts";
+import type { PatchResult } from "../model/observed/patch-result.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { ReportedFields } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
@@ -96,6 +97,8 @@ export interface VisitOptions {
   readonly isCanary: boolean;
   /** True if an operator has allowed a rollback to overwrite files that were edited after the upgrade. */
   readonly overwritesEdits?: boolean;
+  /** What a patch with `only_tested` did in the stages before the node's own. */
+  readonly earlierResults?: readonly PatchResult[];
 }
 
 /** Information about the node's other resources that a comparison may use. */
@@ -340,6 +343,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * state was read back.
    */
   evidence?(resource: DeclaredResource<R>, facts: NodeFacts): string;
+  /** Returns the package lists to store in the marker after a successful check, or null if there are none. */
+  patchResult?(resource: DeclaredResource<R>, facts: NodeFacts): PatchResult | null;
   /**
    * Returns the restart or reload that a change to `other` causes for this resource's unit, or null. `other` may belong
    * to any role, and `siblings` are the resources of this role.

@@ -24,6 +24,7 @@ export type ParcelKindSettings = Pick<
   | "onFailure"
   | "kin"
   | "portable"
+  | "onlyTested"
 >;
 
 export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fleet): ParcelKindSettings {

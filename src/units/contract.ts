@@ -173,6 +173,8 @@ export interface Unit {
   readonly recurrence?: Recurrence;
   /** Set for the unit that stands for a restart of this role's services, or for a reboot if `role` is null. */
   readonly restart?: { readonly role: string | null };
+  /** Set for a patch parcel whose later stages install only what the earlier ones have. */
+  readonly onlyTested?: true;
   /** The unit's position in an upgrade group, if it belongs to one. */
   readonly group?: UpgradeGroupPosition;
 }

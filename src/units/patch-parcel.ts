@@ -1,12 +1,15 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
+import { stageOf } from "../desired/stage-of.ts";
 import { resourceProvides } from "../resources/index.ts";
 import type { PatchSpec } from "../resources/patch/patch-spec.ts";
 import type { ParcelKindSettings } from "./command-parcel.ts";
 import { ROLE_KIND } from "./role.ts";
 
-export function patchUnit({ risk, canary, concurrent }: Parcel, { rollout }: Fleet): ParcelKindSettings {
+export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollout }: Fleet): ParcelKindSettings {
+  const onlyTested = change.kind === "patch" && change.onlyTested;
   return {
+    ...(onlyTested && { onlyTested }),
     provable: true,
     byHand: null,
     mustFailFirst: false,
@@ -23,11 +26,13 @@ export function patchUnit({ risk, canary, concurrent }: Parcel, { rollout }: Fle
 
 export function patchSpec(
   { id, digest }: Parcel,
-  { updates, exclude, timeoutMs }: Patch,
+  { updates, exclude, timeoutMs, onlyTested }: Patch,
   node: Node | null,
   state: DesiredState,
 ): PatchSpec {
   const pinned = node === null ? [] : pinnedPackages(node, state);
+  const { stages } = state.fleet;
+  const stage = node === null ? 0 : stageOf(node, stages, state.roles);
   return {
     type: "patch",
     id: `patch:${id}`,
@@ -35,6 +40,7 @@ export function patchSpec(
     updates,
     exclude: [...new Set([...exclude, ...pinned])],
     timeoutMs,
+    ...(onlyTested && { onlyTested: { hasEarlierStage: stage > 0, hasLaterStage: stage < stages.length - 1 } }),
   };
 }
 

@@ -7,6 +7,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unsafe-first-install":
     "A role with first_install: together may reboot or lock out SSH. Move that part to a role that it requires.",
   "invalid-stage": "A stage has no node, no match, or the name of another. Correct stages: in roster/fleet.yaml.",
+  "only-tested-without-stages":
+    "A patch parcel has only_tested, but no stage can test for it. Add stages: to roster/fleet.yaml.",
   "stage-not-ready": "An earlier stage is not applied, or its soak has not ended. Wait, or promote with --reason.",
   "jinja-not-enabled": "A role contains Jinja, which is shipped as text. Add syntax: jinja to have it rendered.",
   "missing-fact":

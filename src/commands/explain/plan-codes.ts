@@ -25,6 +25,16 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "second-canary-missing": "All targets are of one kind, so only one node tries the change before the others.",
   secret: "A secret is used that was not used before.",
   signer: "Who may sign parcels or the observed state changes.",
+  sudo: "A file changes that decides who may run commands as another account.",
+  "ssh-keys": "A file changes that decides which SSH keys may log in.",
+  sshd: "A file changes that configures the SSH server.",
+  pam: "A file changes that decides how accounts authenticate.",
+  polkit: "A file changes that decides who may perform privileged actions.",
+  setuid: "A file changes that runs with the rights of its owner or group.",
+  "package-source":
+    "A package source or its key changes. Compare the fingerprint with the one that the vendor publishes.",
+  "system-trust":
+    "An account file, a certificate authority, the dynamic linker or a directory that contains such files changes.",
   trust: "The merge would trust something that the reviewed plan did not show.",
   unit: "The merge would change a unit that the reviewed plan did not change.",
   "unknown-state":

@@ -38,6 +38,9 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
       detail: unit.detail,
       hint: unit.hint,
     })),
+    updates: result.updates.map((one) =>
+      pickJsonFields(one, "node", "updates", "security", "security_names", "reboot", "lists_at"),
+    ),
     rechecks: result.verdicts.map(recheckJson),
     expired_ignores: result.expiredIgnores.map((entry) => pickJsonFields(entry, "host", "resource", "reason", "until")),
     damaged: result.damaged.map(damagedLogJson),

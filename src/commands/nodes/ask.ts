@@ -4,6 +4,7 @@ import { renderAnswers } from "../../render/run/answers.ts";
 import { outcomeJson } from "../json/checks.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
+import { runUpdatesQuery } from "./ask-updates.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
@@ -12,9 +13,10 @@ import type { Selection } from "./selectors.ts";
  * read.
  */
 export async function runFactQuery(ports: NodePorts, written: string, selection: Selection): Promise<CommandResult> {
+  if (written === "updates") return runUpdatesQuery(ports, selection);
   const fact = parseFactQuery(written);
   if (fact === undefined) {
-    const hint = "specify a fact such as package:openssl, service:ssh.service or file:/etc/hosts";
+    const hint = "specify a fact such as updates, package:openssl, service:ssh.service or file:/etc/hosts";
     return refused({ code: "unknown-fact", message: `unknown fact ${written}`, hint }, EXIT.usage);
   }
   return runOverNodes(ports, selection, EXIT.notObserved, async ({ works, run }) => {

@@ -36,7 +36,9 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
   const exitCode = boardExitCode(board);
   const { page: place } = options;
   const html =
-    place === null ? "" : renderBoardPage(pageView(read.state, read.observedState, board, ports.clock.now()));
+    place === null
+      ? ""
+      : renderBoardPage(pageView(read.state, read.observedState, board, ports.clock.now(), read.readUpdates()));
   if (typeof place === "function") await place(html);
   return {
     exitCode,

@@ -1,10 +1,12 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Board } from "../../model/document/board.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
+import { readPendingUpdates } from "../../observed/pending-updates.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
+import type { NodePendingUpdates } from "../../render/text/pending-updates.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
@@ -22,6 +24,8 @@ export interface RecordedFleet {
   readonly board: Board;
   readonly state: DesiredState;
   readonly observedState: ObservedState;
+  /** Reads the pending updates that audits found. Most commands do not show them, and so do not parse them. */
+  readonly readUpdates: () => readonly NodePendingUpdates[];
 }
 
 /** Builds the board from the repository and the observed state, without contacting any node. */
@@ -44,7 +48,12 @@ export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | Comm
   const wanted = refusal === null ? desired : { ...desired, refused: refusal };
   const { observed: seen, ...rest } = boardOf(state, observedState, now, wanted);
   const board = { ...rest, observed: { ...seen, unsigned: isOpen === true } };
-  return { board: ports.isPast ? asPastBoard(board, now) : board, state, observedState };
+  const readUpdates = (): readonly NodePendingUpdates[] => {
+    if (stored === undefined || ports.isPast) return [];
+    const active = state.nodes.filter(({ inactive }) => inactive === undefined);
+    return [...readPendingUpdates(stored.live, active)].map(([node, pending]) => ({ node, ...pending }));
+  };
+  return { board: ports.isPast ? asPastBoard(board, now) : board, state, observedState, readUpdates };
 }
 
 /**

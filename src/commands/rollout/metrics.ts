@@ -8,7 +8,13 @@ import { type CommandResult, EXIT } from "../result.ts";
 export async function runMetrics(ports: BoardPorts, format?: MetricsFormat): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
-  const metrics = metricsText(read.board, read.observedState.rollouts, metricProfileLookup(read.state), format);
+  const metrics = metricsText(
+    read.board,
+    read.observedState.rollouts,
+    metricProfileLookup(read.state),
+    format,
+    read.readUpdates(),
+  );
   return { exitCode: EXIT.ok, document: { metrics }, text: () => metrics };
 }
 

@@ -75,6 +75,7 @@ export interface Patch {
   readonly kind: "patch";
   readonly updates: "all" | "security";
   readonly exclude: readonly string[];
+  readonly onlyTested: boolean;
   readonly timeoutMs: number;
 }
 

@@ -137,7 +137,13 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
   const { title = "Package updates", targets, risk, reboot, waves } = keys;
   const change =
     keys.kind === "patch"
-      ? { kind: keys.kind, updates: keys.updates, exclude: keys.exclude, timeoutMs: keys.timeout }
+      ? {
+          kind: keys.kind,
+          updates: keys.updates,
+          exclude: keys.exclude,
+          onlyTested: keys.only_tested,
+          timeoutMs: keys.timeout,
+        }
       : stepsOf(keys);
   return {
     ...shared,

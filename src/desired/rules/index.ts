@@ -5,6 +5,7 @@ import type { RoleExpansion } from "../expansion/expand-roles.ts";
 import { draftsForResourceRules } from "../expansion/resource-views.ts";
 import { checkPlaintextSecrets } from "../exposed-secrets.ts";
 import { checkDraftParcels } from "../parcels/drafts.ts";
+import { checkOnlyTestedParcels } from "../parcels/only-tested.ts";
 import { checkRecurringParcels } from "../parcels/recurrence.ts";
 import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
 import { checkAliases } from "./aliases.ts";
@@ -59,6 +60,7 @@ const RULES: readonly ValidationRule[] = [
   checkEmptyGroups,
   checkUnrenderedJinja,
   checkPlaintextSecrets,
+  checkOnlyTestedParcels,
   checkDraftParcels,
   checkRegisteredUpgrades,
   checkRecurringParcels,

@@ -136,6 +136,9 @@ export const patchSchema = z.strictObject({
     .describe(
       "Packages to leave alone, such as `postgresql-*`. Held packages and versions that a role declares are always left alone.",
     ),
+  only_tested: boolean
+    .prefault("false")
+    .describe("true: a later stage installs only the versions that earlier stages have. It needs `stages`."),
   reboot: z
     .enum(["never", "if-needed"])
     .default("if-needed")

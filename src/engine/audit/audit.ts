@@ -4,9 +4,11 @@ import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { LockHolder } from "../../model/observed/lock-record.ts";
 import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
+import type { PendingUpdates } from "../../model/observed/pending-updates.ts";
 import { mergedReport } from "../../observed/merge-report.ts";
 import { nextHeartbeat } from "../../observed/next-heartbeat.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { readPendingUpdates } from "../../observed/pending-updates.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import {
   applyChange,
@@ -35,6 +37,7 @@ import { assertSshKeyAccepted } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { checkOutcome } from "../run/check.ts";
 import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
+import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
 import { publishAudit } from "./publish-audit.ts";
 import { type RecheckedDownNode, recheckDownNodes } from "./recheck-down-nodes.ts";
 
@@ -49,6 +52,8 @@ export interface AuditResult extends AuditFindings {
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
   /** The commands that restore the deployed versions of waiting nodes. */
   readonly repairHints: readonly string[];
+  /** The pending updates and reboots of the nodes that answered. They are not drift. */
+  readonly updates: readonly (PendingUpdates & { readonly node: string })[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -59,7 +64,7 @@ export interface AuditResult extends AuditFindings {
  * Checks the given nodes for drift and compares the findings with observed state. It changes no node and takes no lock.
  */
 export async function audit(all: readonly NodeWork[], run: RunContext, scope: AuditScope): Promise<AuditResult> {
-  const { observedState, observed, trouble, holder } = await loadObservedState(scope);
+  const { observedState, observed, live, trouble, holder } = await loadObservedState(scope);
   const newer = newerStateRefusal(observedState, scope.state.fleet.observedBranch);
   if (newer !== null) throw new RefusedError(newer);
   const busy = new Map(findBusyNodes(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
@@ -69,7 +74,12 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     .map((work) => ({ ...work, markers: observedState.states.get(work.node.name)?.markers ?? [] }));
   run.progress.event({ kind: "begin", task: "check", nodes: works.map((work) => work.node.name) });
   const startedAt = run.clock.now().toISOString();
-  const observations = await observeFleet(works, run);
+  const knownUpdates = readPendingUpdates(live, scope.state.nodes);
+  const observations = await observeFleet(
+    works.map((work) => withUpdateQueries(work, knownUpdates)),
+    run,
+  );
+  const updates = observedUpdates(observations, knownUpdates);
   const outcomes: NodeOutcome[] = [];
   const reports: DriftReport[] = [];
   const newest = new Map<string, NodeReport>();
@@ -118,6 +128,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     verdicts,
     unreachable: unreachableNodes(asked, heartbeats, scope.state, units, run.clock.now()),
     units: units.map((plan) => ({ unit: plan.unit.id, ...unitStatus(plan) })),
+    updates: [...updates].map(([node, pending]) => ({ node, ...pending })),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,
     recorded:
@@ -125,6 +136,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
       (await publishAudit(scope, {
         heartbeats,
         reports: nodeReports,
+        updates,
         doubts,
         states: observedState.states,
         observed,
@@ -167,16 +179,18 @@ function statesAfter(observedState: ObservedState, doubts: readonly MarkerInvali
 async function loadObservedState({ store, state }: Pick<AuditScope, "store" | "state">): Promise<{
   observedState: ObservedState;
   observed: ObservedFiles;
+  live: ObservedFiles;
   trouble: Extract<AuditSaveResult, { ok: false }> | null;
   holder: LockHolder | null;
 }> {
-  const none = { observedState: EMPTY_OBSERVED_STATE, observed: NO_FILES, holder: null };
+  const none = { observedState: EMPTY_OBSERVED_STATE, observed: NO_FILES, live: NO_FILES, holder: null };
   if (store === null) return { ...none, trouble: null };
   try {
     const { observed, live, holder = null } = await store.read();
     return {
       observedState: withCurrentNodeNames(readObservedState(observed, live), state.nodes),
       observed,
+      live,
       trouble: null,
       holder,
     };

@@ -1,8 +1,9 @@
 import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
-import { HEARTBEATS_FILE, liveReportPath } from "../../model/observed/observed-layout.ts";
+import { HEARTBEATS_FILE, liveReportPath, UPDATES_FILE } from "../../model/observed/observed-layout.ts";
 import { hasNewerTimestamp } from "../../observed/next-heartbeat.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
+import { type PendingUpdatesByNode, pendingUpdatesText, readPendingUpdates } from "../../observed/pending-updates.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { type MarkerInvalidation, markerInvalidationWrites } from "../../observed/recorded-change.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "../../observed/stored-files.ts";
@@ -16,6 +17,7 @@ import { driftWrites } from "./record-drift.ts";
 interface AuditResults {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly reports: ReadonlyMap<string, NodeReport>;
+  readonly updates: PendingUpdatesByNode;
   readonly doubts: readonly MarkerInvalidation[];
   readonly states: ObservedState["states"];
   /** The files of observed state when the audit began. */
@@ -31,12 +33,14 @@ interface AuditResults {
  */
 export async function publishAudit(
   { state, store, main }: AuditScope,
-  { heartbeats, reports, doubts, states, observed, startedAt, run }: AuditResults,
+  { heartbeats, reports, updates, doubts, states, observed, startedAt, run }: AuditResults,
 ): Promise<AuditSaveResult> {
   if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
   if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
   const known = new Set(state.nodes.map(({ name }) => name));
-  const live = await store.publish((files) => liveWrites(files, { known, heartbeats, reports, now: run.clock.now() }));
+  const live = await store.publish((files) =>
+    liveWrites(files, { known, heartbeats, reports, updates, now: run.clock.now() }),
+  );
   const finder = { at: startedAt, run_id: run.runId, actor: "audit" };
   const drift = (files: ObservedFiles) =>
     new Map([
@@ -59,13 +63,13 @@ function toSaveResult(answer: WriteResult): AuditSaveResult {
   return { ok: false, code, message, hint };
 }
 
-interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "reports"> {
+interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "reports" | "updates"> {
   readonly known: ReadonlySet<string>;
   readonly now: Date;
 }
 
 /** Merges the audit's results into the current live files. If two runs contacted a node, the later attempt wins. */
-function liveWrites(live: ObservedFiles, { known, heartbeats, reports, now }: LiveUpdate): ObservedWrites {
+function liveWrites(live: ObservedFiles, { known, heartbeats, reports, updates, now }: LiveUpdate): ObservedWrites {
   const before = readObservedState(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));
   const writes = new Map<string, string | null>();
@@ -77,6 +81,13 @@ function liveWrites(live: ObservedFiles, { known, heartbeats, reports, now }: Li
     if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));
   }
   writes.set(HEARTBEATS_FILE, heartbeatsText(merged));
+  if (updates.size > 0) {
+    const stored = readPendingUpdates(
+      live,
+      [...known].map((name) => ({ name })),
+    );
+    writes.set(UPDATES_FILE, pendingUpdatesText(new Map([...stored, ...updates])));
+  }
   for (const path of pathsOfRemovedNodes(live, known)) writes.set(path, null);
   return writes;
 }

@@ -5,10 +5,13 @@ import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
+import type { StageResult } from "../../plan/stages/tested-patches.ts";
 import type { RolloutRun } from "./rollout-run.ts";
 
 /** The part of a unit's plan that is needed to run its next wave. */
 export interface WavePlan extends Pick<UnitPlan, "unit" | "proved"> {
+  /** The results of earlier stages, for a shard job, whose observed state has only its own nodes. */
+  readonly stageResults?: readonly StageResult[];
   readonly rollout: Pick<Rollout, "acceptsAlreadyTrue" | "forced"> | null;
   readonly next: Pick<ReadyUnitPlan["next"], "strategy" | "waves" | "targets" | "together">;
   /**

@@ -10,6 +10,12 @@ import { ALL_AT_ONCE, waveConcurrency } from "../../plan/fleet/wave-concurrency.
 import { stopsRestart } from "../../plan/restart/plan-restart.ts";
 import { countSignals, isOnHold } from "../../plan/rollout/holder.ts";
 import { Availability } from "../../plan/stages/availability.ts";
+import {
+  describePatchExceptions,
+  resultsBefore,
+  type StageResult,
+  stageResults,
+} from "../../plan/stages/tested-patches.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -55,6 +61,7 @@ export class RunningWave {
   hasFailed = false;
   /** Whether an operator has sent a signal since the wave was planned. */
   #isOutdated = false;
+  #stageResults: readonly StageResult[] | undefined;
 
   constructor(plan: WavePlan, announced: AnnouncedWave, context: WaveContext) {
     this.unit = plan.unit;
@@ -265,11 +272,14 @@ export class RunningWave {
   }
 
   attemptOn({ node }: RolloutTarget): ApplyAttemptContext {
-    const { commit, recorder } = this.#context;
+    const { commit, recorder, state } = this.#context;
     const { unit, proved } = this.#plan;
     const marker = recorder.markerOn(node, unit.id);
+    this.#stageResults ??=
+      this.#plan.stageResults ?? stageResults(unit, state, (name, id) => recorder.markerOn(name, id));
     return {
       commit,
+      earlierResults: resultsBefore(node, this.#stageResults, state),
       marker,
       earlier: this.#earlierMarkers.has(node) ? this.#earlierMarkers.get(node) : marker,
       othersFollow: recorder.mayAnswer(this.#plan.next.waves.slice(1).flat()),
@@ -355,7 +365,9 @@ export class RunningWave {
     else this.#append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });
     this.hasFailed ||= !isApplied;
     this.#countResult(node, isApplied, outcome.outcome);
-    onNode({ unit: unit.id, outcome: withSavedCopies(outcome, copies), reports: drift });
+    const exceptions = isApplied ? describePatchExceptions(marker.proved?.patch) : [];
+    const message = [outcome.message, ...exceptions].filter(Boolean).join("; ");
+    onNode({ unit: unit.id, outcome: withSavedCopies({ ...outcome, message }, copies), reports: drift });
   }
 
   /** Restores the marker of a node that was marked as `begun` and that no step has reached. */

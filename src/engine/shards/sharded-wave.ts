@@ -4,6 +4,7 @@ import { collectFileContents } from "../../model/file-content.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { mayInterrupt } from "../../plan/stages/availability.ts";
+import { stageResults } from "../../plan/stages/tested-patches.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 import { announceWave, type WavePlan } from "../run/announce-wave.ts";
 import type { RolloutRun } from "../run/rollout-run.ts";
@@ -87,6 +88,7 @@ export async function startShardedWave(
   const isSameMachine = groupBy(state.nodes, ({ name }) => machineOf(name, observedState));
   const othersFollow = recorder.mayAnswer(next.waves.slice(1).flat());
   const all = new Map(state.nodes.map((node) => [node.name, node]));
+  const results = stageResults(unit, state, (node, id) => recorder.markerOn(node, id));
   const shards = parts.map((part): Shard => {
     const nodes = part.map(({ node }) => node);
     const known = new Set(nodes.flatMap((name) => [...withJumpHosts(name, all), ...twinsOf(name)]));
@@ -99,6 +101,7 @@ export async function startShardedWave(
         rollout: rollout && { forced: rollout.forced, acceptsAlreadyTrue: rollout.acceptsAlreadyTrue },
         next: { strategy: next.strategy, waves: [nodes], targets: targetsOf(part, plan) },
         processes: parts.length,
+        stageResults: results,
       },
       nodes,
       commit,

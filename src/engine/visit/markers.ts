@@ -33,6 +33,7 @@ export interface ApplyAttemptContext {
   readonly applyCompanion?: ApplyCompanion | undefined;
   /** The checks that must pass afterwards, if this visit is such a companion. */
   readonly requiredChecks?: ReadonlySet<string>;
+  readonly earlierResults?: VisitOptions["earlierResults"];
 }
 
 export interface VisitResult {
@@ -113,6 +114,7 @@ function provedMarker(
     commit,
     grade,
     evidence: run.secrets.redact(evidenceOf(observed)),
+    ...patchResultOf(observed),
     resources: resourcesOf(observed),
   };
   const known = provedBefore(before);
@@ -165,6 +167,13 @@ function evidenceOf({ work, facts }: ObservedNode): string {
   );
   if (evidenceLines.length > 0) return evidenceLines.join("; ");
   return `${plural(resources.length, "resource")} read back`;
+}
+
+function patchResultOf({ work, facts }: ObservedNode): Pick<Proof, "patch"> {
+  const [patch] = work.roles.flatMap(({ resources }) =>
+    resources.flatMap((resource) => resourceType(resource.spec.type).patchResult?.(resource, facts) ?? []),
+  );
+  return patch === undefined ? {} : { patch };
 }
 
 function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {

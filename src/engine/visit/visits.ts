@@ -200,7 +200,8 @@ export class Visits {
    */
   async apply(unit: Unit, target: RolloutTarget, attempt: ApplyAttemptContext, run: RunContext): Promise<VisitResult> {
     const [check] = await this.check([target.node], run);
-    const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
+    const { isCanary, earlierResults = [] } = attempt;
+    const found = this.#observedFor(unit, target.node, { ...visitKind(unit, target, isCanary), earlierResults });
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
     const { earlier } = attempt;
     const { digest } = target;

@@ -93,6 +93,8 @@ const unitSchema = z.strictObject({
   }),
   /** Warnings about the rollout, such as a missing second canary or a canary other than the one requested. */
   warnings: z.array(storedMessage),
+  /** For a patch with `only_tested`: what earlier stages installed, while an approval is awaited, and what later ones skipped. */
+  packages: z.array(z.strictObject({ title: storedMessage, entries: z.array(storedMessage) })).optional(),
   escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: moment })),
   /** The signals that the rollout ignored, with the reasons. */
   ignored: z.array(z.strictObject({ event: label, why: storedMessage })),

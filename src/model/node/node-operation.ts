@@ -17,6 +17,8 @@ export type NodeOperation =
       readonly do: "patch-packages";
       readonly receipt: string;
       readonly updates: "all" | "security";
+      /** The versions of earlier stages, one on each line. If absent, any version may be installed. */
+      readonly tested?: string;
       readonly exclude: readonly string[];
     }
   | UpgradeOperation

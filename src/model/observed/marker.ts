@@ -3,6 +3,7 @@ import { storedTypeName } from "../node/drift-item.ts";
 import { ON_RELEASE } from "../node/owned-resource.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { loggedUnitIdSchema, unitIdSchema } from "../scalar.ts";
+import { patchResultSchema } from "./patch-result.ts";
 
 /**
  * How a unit came to be verified: rollcall changed the node (`transition`), or the node was correct before anything
@@ -39,6 +40,8 @@ const proofSchema = z.strictObject({
   grade: z.enum(VERIFICATION_GRADES),
   /** A short summary of what was verified, with secrets masked. */
   evidence: storedMessage,
+  /** The package lists of a patch parcel with `only_tested`. */
+  patch: patchResultSchema.optional(),
   /** The role's resources at that time, so that a later plan can list those that are removed. */
   resources: z.array(
     z.strictObject({

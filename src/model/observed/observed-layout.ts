@@ -8,6 +8,7 @@ export const REPAIRS_FILE = "repairs-allowed";
 export const BOARD_FILE = "board.md";
 export const METRICS_FILE = "metrics.prom";
 export const HEARTBEATS_FILE = "heartbeats.json";
+export const UPDATES_FILE = "updates.json";
 
 /** Returns two hex digits of the name's SHA-256, which spread a large fleet over many small git trees. */
 function shard(node: string): string {

@@ -51,7 +51,7 @@ export function countsOnBoard({ standing, targets, behind }: BoardUnit): boolean
 }
 
 function unitOf(plan: UnitPlan): BoardUnit {
-  const { unit, cells, rollout, next } = plan;
+  const { unit, cells, rollout, next, packageLists = [] } = plan;
   const applied = only(cells, "applied");
   const claimed = only(cells, "claimed");
   const pending = only(cells, "pending");
@@ -84,6 +84,9 @@ function unitOf(plan: UnitPlan): BoardUnit {
     rollout: rollout === null ? null : rolloutOf(rollout),
     next: { kind: next.kind, detail, hint, waiting_on: next.kind === "waiting" ? [...next.on] : [] },
     warnings: warningsOf(next, rollout),
+    ...(packageLists.length > 0 && {
+      packages: packageLists.map(({ title, entries }) => ({ title, entries: [...entries] })),
+    }),
     escapes: overridesOf(plan),
     ignored: (rollout?.ignored ?? []).map(({ event, why }) => ({ event, why })),
   };

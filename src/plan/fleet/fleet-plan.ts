@@ -4,6 +4,7 @@ import type { GateOverride, Unit } from "../../units/contract.ts";
 import type { DeployedVersion } from "../deployed/deployed-version.ts";
 import type { HeldRollout } from "../rollout/holder.ts";
 import type { Rollout, RolloutState } from "../rollout/rollout.ts";
+import type { PackageList } from "../stages/package-list.ts";
 import type { BoardCell } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 
@@ -63,6 +64,8 @@ export interface UndeclaredRollout {
 export interface UnitPlan {
   /** The unit's status in each stage. Empty if the fleet has no stages or nothing is due. */
   readonly stages: readonly UnitStage[];
+  /** For a patch with `only_tested`, what its stages installed and skipped. */
+  readonly packageLists?: readonly PackageList[];
   readonly unit: Unit;
   /** The unit's state on each target, sorted by node name. */
   readonly cells: readonly BoardCell[];

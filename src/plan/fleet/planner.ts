@@ -19,6 +19,7 @@ import { findFirstInstalls, startTogether, withFirstInstallNote } from "../stage
 import { planStagedRound } from "../stages/plan-staged-round.ts";
 import type { StageContext } from "../stages/stage-gate.ts";
 import { stageContext } from "../stages/stage-gate.ts";
+import { packageLists } from "../stages/tested-patches.ts";
 import { splitWavesByAvailability } from "../stages/within-budget.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
@@ -274,6 +275,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
     unread: [...unread].filter((node) => context.facts.get(node)?.down !== true),
     after: requiringOf(unit, all, context),
     stages,
+    packageLists: packageLists(unit, stages, context.staging),
     uncompared: unit.targets
       .filter((_, index) => unit.repeats && proofs[index]?.kind === "unread")
       .map(({ node }) => node),

@@ -16,6 +16,7 @@ export interface ReconciledUnit extends UnitStatus {
   readonly applied: number;
   readonly targets: number;
   readonly escapes: readonly GateOverride[];
+  readonly packageLists?: UnitPlan["packageLists"];
 }
 
 /**
@@ -34,6 +35,7 @@ export function summarizeUnitAfterRun(plan: UnitPlan): ReconciledUnit {
     applied: cells.filter(({ state }) => state === "applied").length,
     targets: cells.length,
     escapes: overridesOf(plan),
+    packageLists: plan.packageLists,
   };
 }
 

@@ -51,8 +51,17 @@ export function accessFileChanges(
       return [{ nodes: alike.map(({ node }) => node), before: filesOf(first.before), after: filesOf(first.after) }];
     },
   );
-  const holderOf = (path: string, { digest }: AccessFile): string | undefined =>
-    sides.find(({ before }) => filesOf(before).get(path)?.digest === digest)?.node.name;
+  let holders: ReadonlyMap<string, string> | undefined;
+  const holderOf = (path: string, { digest }: AccessFile): string | undefined => {
+    holders ??= new Map(
+      sides
+        .toReversed()
+        .flatMap(({ node, before }) =>
+          [...filesOf(before)].map(([own, file]) => [`${file.digest} ${own}`, node.name] as const),
+        ),
+    );
+    return holders.get(`${digest} ${path}`);
+  };
   const changes = cohorts.flatMap((cohort) => changesOf(cohort, holderOf));
   const exposed = [...(base?.exposedSecrets ?? []), ...head.exposedSecrets];
   return [...groupBy(changes, ({ code, path }) => `${code} ${path}`).values()].flatMap((alike) =>

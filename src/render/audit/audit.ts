@@ -17,6 +17,7 @@ import { abbreviateNodes } from "../run/fleet-result.ts";
 import { excludedFindingLines, findingCells } from "../run/set-aside.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
+import { groupPendingUpdates, type NodePendingUpdates } from "../text/pending-updates.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
 /** The findings of an audit, prepared for display. */
@@ -29,6 +30,7 @@ export interface AuditView extends AuditFindings {
   readonly verdicts: readonly VerdictView[];
   readonly units: readonly { readonly unit: string; readonly hint: string }[];
   readonly repairHints: readonly string[];
+  readonly updates: readonly NodePendingUpdates[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
   readonly hadObservedState: boolean;
   readonly recorded:
@@ -83,6 +85,12 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       paint.yellow("warnings"),
       nodeWarnings(view.reports),
       ({ node, resource, detail }) => [node, escapeUnprintable(resource), escapeUnprintable(detail)],
+      paint,
+    ),
+    section(
+      paint.yellow("security updates and reboots, which are not drift"),
+      groupPendingUpdates(view.updates),
+      ({ nodes, what, lists }) => [abbreviateNodes(nodes), escapeUnprintable(`${what}; ${lists}`)],
       paint,
     ),
     section(paint.red("not responding"), view.unreachable, unreachableRow, paint),

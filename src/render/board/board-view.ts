@@ -3,6 +3,7 @@ import type { Board, BoardUnit, PendingNode } from "../../model/document/board.t
 import { VERIFICATION_GRADES } from "../../model/observed/marker.ts";
 import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { buildNodeListCommand } from "../../plan/fleet/unit-status.ts";
+import { describePackageList } from "../../plan/stages/package-list.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
 import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../text/node-groups.ts";
@@ -36,7 +37,7 @@ export interface BoardBlock {
   readonly standing: string;
   readonly rows: readonly BoardRow[];
   /** Overrides, warnings and ignored signals, which are always shown in full. */
-  readonly loud: readonly { readonly label: "OVERRIDE" | "warning" | "ignored"; readonly text: string }[];
+  readonly loud: readonly { readonly label: "OVERRIDE" | "warning" | "packages" | "ignored"; readonly text: string }[];
   /** The suggested next command for the whole unit. It is empty if there is none or a row already shows it. */
   readonly next: string;
 }
@@ -225,6 +226,7 @@ function loudOf(unit: BoardUnit): BoardBlock["loud"] {
       text: `${gate}: "${reason}" (${by}, ${at.slice(0, 10)})`,
     })),
     ...unit.warnings.map((text) => ({ label: "warning" as const, text })),
+    ...(unit.packages ?? []).map((list) => ({ label: "packages" as const, text: describePackageList(list) })),
     ...unit.ignored.map(({ event, why }) => ({ label: "ignored" as const, text: `${event}: ${why}` })),
   ];
 }

@@ -10,6 +10,7 @@ import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { markdownAdvice } from "./comment-advice.ts";
 import { escalationLines, failureLine, type MergeRow } from "./merge-summary.ts";
 import { type OfferedPlan, offerMarker, renderOfferedPlan } from "./offered-plan.ts";
+import { packageListsMarkdown } from "./package-lists.ts";
 
 /** The text of a GitHub issue. `mark` is the hidden marker on the first line of the body. */
 export interface IssueText {
@@ -53,6 +54,7 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
     mark,
     `${markdownCode(id)}: ${facts.join(" · ")}`,
     ...(detail === "" ? [] : ["", markdownText(truncateText(detail, 600))]),
+    ...(view.packageLists?.length ? ["", ...packageListsMarkdown(view.packageLists)] : []),
     ...(view.steps.length === 0 ? [] : ["", `**next:** ${view.steps.map(markdownAdvice).join(", or ")}`]),
     ...(view.signals.length === 0 ? [] : ["", ...view.signals.map(signalLine)]),
     ...(view.steps.length + view.signals.length === 0 ? [] : ["", "Post a command as a comment here."]),

@@ -9,6 +9,7 @@ import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { carriedParagraph } from "./carried-changes.ts";
 import { markdownAdvice, withCommentCommands } from "./comment-advice.ts";
 import { failureLine, type MergeRow } from "./merge-summary.ts";
+import { packageListsMarkdown } from "./package-lists.ts";
 
 /** One unit of a merged pull request. */
 export interface MergeStatusRow extends MergeRow {
@@ -99,6 +100,7 @@ export function renderMergeStatus(view: MergeStatusView): string {
     refusal === null ? [] : refusalLines(refusal),
     rows.length === 0 ? [] : table(rows),
     [...problemLines(rows), ...later, ...overrides.slice(-MAX_PROBLEMS)],
+    packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
     nextLines(rows),
     run === null ? [] : [`<sub>Updated by [this run](${run}).</sub>`],
     ["---"],
@@ -115,6 +117,7 @@ export function renderActionComment(view: MergeStatusView): string {
     ],
     carriedLines(view),
     refusal === null ? problemLines(rows) : refusalLines(refusal),
+    packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
     nextLines(rows),
     [`<sub>The current status is at the top of the plan comment.${run === null ? "" : ` [Run](${run})`}</sub>`],
   );

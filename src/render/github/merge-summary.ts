@@ -2,6 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
+import type { PackageList } from "../../plan/stages/package-list.ts";
 import type { GateOverride } from "../../units/contract.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { truncateText } from "../plan/plan-comment-words.ts";
@@ -23,6 +24,7 @@ export interface MergeRow {
   /** Everything that a person can do, which includes `hint`. */
   readonly steps: readonly string[];
   readonly escapes: readonly GateOverride[];
+  readonly packageLists?: readonly PackageList[] | undefined;
 }
 
 /** The data for the job summary of a running or finished merge run. */

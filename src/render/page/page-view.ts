@@ -8,6 +8,7 @@ import { unreachableHint } from "../../plan/status/authority.ts";
 import { type ExclusionReason, findExclusion, type NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { driftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
+import type { NodePendingUpdates } from "../text/pending-updates.ts";
 
 /** All data for the HTML board. It is plain data, so that secrets can be masked before any markup is built. */
 export interface PageView {
@@ -19,6 +20,7 @@ export interface PageView {
   readonly nodes: readonly NodeStatus[];
   /** Returns the reason why `apply` would leave a difference alone, or null if it would fix it. */
   readonly asideReason: (finding: NodeFinding) => ExclusionReason | null;
+  readonly updates: readonly NodePendingUpdates[];
   /** All recorded rollouts, newest first. */
   readonly rollouts: readonly PageRollout[];
 }
@@ -51,7 +53,13 @@ export interface WaveView {
   readonly ended: string | null;
 }
 
-export function pageView(state: DesiredState, observedState: ObservedState, board: Board, now: Date): PageView {
+export function pageView(
+  state: DesiredState,
+  observedState: ObservedState,
+  board: Board,
+  now: Date,
+  updates: PageView["updates"] = [],
+): PageView {
   const patience = { now, staleMs: state.fleet.rollout.heartbeatStaleMs };
   const hints = new Map(
     state.nodes.map((node) => [node.name, unreachableHint(node, observedState.heartbeats.get(node.name), patience)]),
@@ -65,6 +73,7 @@ export function pageView(state: DesiredState, observedState: ObservedState, boar
     },
     at: now.toISOString(),
     board,
+    updates,
     silent: board.silent.map((one) => ({ ...one, hint: hints.get(one.node) ?? one.hint })),
     nodes: nodeStatuses(state, observedState, board, now),
     rollouts: [...observedState.rollouts.values()]

@@ -14,6 +14,7 @@ import { PAGE_SCRIPT } from "./script.ts";
 import { PAGE_STYLE } from "./style.ts";
 import { type TodoItem, todoItemsOf, unitsDueNextRun } from "./todo-items.ts";
 import { unitsSection } from "./units.ts";
+import { updatesSection } from "./updates.ts";
 import { formatCount, renderCommands, renderTime } from "./words.ts";
 
 /**
@@ -33,7 +34,7 @@ export function renderBoardPage(view: PageView): string {
 ${header(view)}
 <main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${boardSourceWarnings(board.desired).map((line) => html`<p class=you>${line}</p>`)}</section>
 <div class=two>${todo(causes)}${inProgressSection(view, causes)}</div>
-${mapSection(view)}${differencesSection(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
+${mapSection(view)}${differencesSection(view)}${updatesSection(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
 <script>${rawHtml(PAGE_SCRIPT)}</script>
 `.markup;
 }

@@ -4,6 +4,7 @@ import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { failuresFirst } from "../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../plan/rollout/summarize-rollout.ts";
+import { describePackageList, type PackageList } from "../../plan/stages/package-list.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
@@ -20,6 +21,7 @@ export interface UnitView {
   readonly applied: number;
   readonly targets: number;
   readonly escapes: readonly { readonly gate: string; readonly reason: string; readonly by: string }[];
+  readonly packageLists?: readonly PackageList[] | undefined;
 }
 
 /** The reason why a run ended early. */
@@ -147,6 +149,10 @@ function unitLines(
     ),
     ...(more > 0 ? [paint.red(`    and ${more} more`)] : []),
     ...remarkLines(own, paint),
+    // Whoever approves the next stage must see what the earlier ones installed.
+    ...(unit.standing === "staged" ? (unit.packageLists ?? []) : []).flatMap((list) =>
+      wrapAndIndent(describePackageList(list), "  "),
+    ),
     ...statusLines(isPrinted ? { ...unit, detail: "" } : unit, printed, paint),
   ];
 }

@@ -4,6 +4,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { rolloutProgress } from "../../plan/rollout/notifications.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout, type RolloutNodeState } from "../../plan/rollout/rollout.ts";
+import type { NodePendingUpdates } from "../text/pending-updates.ts";
 
 type Labels = Readonly<Record<string, string>>;
 interface Sample {
@@ -30,6 +31,7 @@ export function metricsText(
   logs: ReadonlyMap<string, readonly RolloutEvent[]>,
   profileOf: (unit: string) => string,
   format?: MetricsFormat,
+  updates: readonly NodePendingUpdates[] = [],
 ): string {
   const rollouts = [...logs]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -104,8 +106,38 @@ export function metricsText(
         })),
       ),
     ),
+    ...(updates.length === 0 ? [] : updateGauges(updates)),
     "# EOF\n",
   ].join("");
+}
+
+/** A node without package lists has no count of updates, because a zero would claim that it is up to date. */
+function updateGauges(nodes: readonly NodePendingUpdates[]): readonly string[] {
+  const listed = nodes.filter(({ lists_at }) => lists_at !== null);
+  const samples = (of: typeof nodes, value: (one: NodePendingUpdates) => number): readonly Sample[] =>
+    of.map((one) => ({ labels: { node: one.node }, value: value(one) }));
+  return [
+    gauge(
+      "rollcall_node_updates",
+      "Pending package updates at the last audit.",
+      samples(listed, ({ updates }) => updates),
+    ),
+    gauge(
+      "rollcall_node_security_updates",
+      "Pending security updates at the last audit.",
+      samples(listed, ({ security }) => security),
+    ),
+    gauge(
+      "rollcall_node_reboot_required",
+      "1 if the node needed a reboot at the last audit.",
+      samples(nodes, ({ reboot }) => Number(reboot)),
+    ),
+    gauge(
+      "rollcall_node_package_lists_timestamp_seconds",
+      "When the node fetched the lists that these counts come from, or 0 if it has none.",
+      samples(nodes, ({ lists_at }) => (lists_at === null ? 0 : Date.parse(lists_at) / 1000)),
+    ),
+  ];
 }
 
 function hasEnded({ state }: Rollout): boolean {

@@ -1,3 +1,5 @@
+import type { PatchResult } from "../../model/observed/patch-result.ts";
+
 export interface PatchSpec {
   readonly type: "patch";
   readonly id: string;
@@ -7,4 +9,8 @@ export interface PatchSpec {
   /** The names of the packages not to update, which may contain wildcards. */
   readonly exclude: readonly string[];
   readonly timeoutMs: number;
+  /** Set for a parcel with `only_tested`. It says where the node's stage is among the others. */
+  readonly onlyTested?: { readonly hasEarlierStage: boolean; readonly hasLaterStage: boolean };
+  /** What the patch did in earlier stages. A visit sets it, because it comes from observed state. */
+  readonly earlierResults?: readonly PatchResult[];
 }

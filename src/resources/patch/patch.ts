@@ -6,6 +6,7 @@ import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { hasOversizedResult, readPatchResult, resultPaths, testedVersions } from "./patch-result.ts";
 import type { PatchSpec } from "./patch-spec.ts";
 
 /**
@@ -29,6 +30,11 @@ export const patch: ResourceType<PatchSpec> = {
     ],
     reasons: [
       { codes: ["not-patched"], severity: "drift", means: "the patch has not finished on the node" },
+      {
+        codes: ["too-many-packages"],
+        severity: "error",
+        means: "the package list exceeds 256 KiB, so later stages cannot be held to it",
+      },
       DNF5_REASON,
       NOT_OBSERVED,
     ],
@@ -41,20 +47,26 @@ export const patch: ResourceType<PatchSpec> = {
   removal: () => null,
   queries: (spec) => ({
     ...NO_QUERIES,
-    paths: [{ path: receiptPath(spec), hash: false, entries: false }],
-    texts: [receiptPath(spec)],
+    paths: [receiptPath(spec), ...resultPaths(spec)].map((path) => ({ path, hash: false, entries: false })),
+    texts: [receiptPath(spec), ...resultPaths(spec)],
   }),
   observe: ({ spec }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(spec))?.found) }),
   compare: ({ spec }, facts) => {
     const fact = facts.paths.get(receiptPath(spec));
     if (fact === undefined) return unsatisfiableFinding("not-observed");
-    if (fact.found !== null) return null;
+    if (fact.found !== null) return hasOversizedResult(spec, facts) ? unsatisfiableFinding("too-many-packages") : null;
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
-    return refuseDnf5(driftFinding("run", ["not-patched"], { run: `install ${spec.updates} updates${except}` }), facts);
+    const limit = spec.onlyTested?.hasEarlierStage ? ", in the versions that earlier stages have" : "";
+    const run = `install ${spec.updates} updates${except}${limit}`;
+    return refuseDnf5(driftFinding("run", ["not-patched"], { run }), facts);
   },
-  actions: ({ spec: { receipt, updates, exclude, timeoutMs } }) => [
-    { name: "patch", operations: [{ do: "patch-packages", receipt, updates, exclude }], timeoutMs, undo: null },
-  ],
+  actions: ({ spec: { receipt, updates, exclude, timeoutMs, onlyTested, earlierResults = [] } }, _finding, facts) => {
+    const limit = onlyTested?.hasEarlierStage ? { tested: testedVersions(earlierResults, facts) } : {};
+    const operation = { do: "patch-packages", receipt, updates, exclude, ...limit } as const;
+    return [{ name: "patch", operations: [operation], timeoutMs, undo: null }];
+  },
+  forVisit: (spec, { earlierResults = [] }) => (spec.onlyTested === undefined ? spec : { ...spec, earlierResults }),
+  patchResult: ({ spec }, facts) => readPatchResult(spec, facts),
   evidence: ({ spec }, { texts, identity }) => {
     const lines = new TextDecoder()
       .decode(texts.get(receiptPath(spec)) ?? new Uint8Array())

@@ -1,11 +1,11 @@
 # Patches a node. A back end provides rc_pa_NAME_inventory, which prints NAME=VERSION lines, and rc_pa_NAME_update SCOPE EXCLUSION...,
 # which succeeds only if it finds no eligible update left afterwards.
 
-# rc_pa_patch RECEIPT_DIRECTORY SCOPE EXCLUSION...: installs the updates and writes the receipt, unless it already
-# exists.
+# rc_pa_patch RECEIPT_DIRECTORY TESTED SCOPE EXCLUSION...: installs the updates and writes the receipt, unless it already
+# exists. TESTED lists the versions of earlier stages, or is "*" if any version may be installed.
 rc_pa_patch() {
-  rc_pa_name=$1 rc_pa_home=$rc_state/$1
-  shift
+  rc_pa_name=$1 rc_pa_home=$rc_state/$1 rc_pa_tested=$2
+  shift 2
   [ ! -e "$rc_pa_home/done" ] || return 0
   if rc_my_uses_dnf; then
     rc_pa_with=rc_pa_dnf
@@ -17,13 +17,24 @@ rc_pa_patch() {
   fi
   # A retry keeps the first inventory, so that the receipt covers every attempt.
   [ -e "$rc_pa_home/before" ] || rc_store "$rc_pa_name/before" "$("${rc_pa_with}_inventory")" || { rc_fail write-failed; return 1; }
+  rm -f "$rc_pa_home/tested"
+  [ "$rc_pa_tested" = '*' ] || rc_store "$rc_pa_name/tested" "$rc_pa_tested" || { rc_fail write-failed; return 1; }
   "${rc_pa_with}_update" "$@"
   rc_pa_status=$?
   "${rc_pa_with}_inventory" >"$rc_pa_home/after" && rc_pa_compare >"$rc_pa_home/changes" || { rc_fail write-failed; return 1; }
   [ "$rc_pa_status" = 0 ] || return 1
+  if rc_pa_is_limited; then rc_pa_list_exceptions || { rc_fail write-failed; return 1; }; fi
+  rc_pa_remove_old_receipts
   # Debian writes this file only if unattended-upgrades is installed. With rpm, the check compares installation times instead.
   if ! rc_my_uses_dnf && rc_pa_has_newer_kernel; then : >>/run/reboot-required; fi
   rc_store "$rc_pa_name/done" "$(rc_pa_summary)" || rc_fail write-failed
+}
+
+# Each round of a recurring parcel has its own directory, which ends in a digest. The ten newest stay.
+rc_pa_remove_old_receipts() {
+  ls -dt "${rc_pa_home%-*}"-???????????? | tail -n +11 | while IFS= read -r rc_pa_old; do
+    [ "$rc_pa_old" = "$rc_pa_home" ] || rm -rf -- "$rc_pa_old"
+  done
 }
 
 rc_pa_compare() {
@@ -50,7 +61,9 @@ rc_pa_apt_update() {
   rc_pa_scope=$1
   shift
   rc_my_finish && rc_pa_apt_is_clean && rc_my_refresh || return 1
-  rc_pa_apt_pins "$@" >"$rc_pa_home/preferences" || { rc_fail write-failed; return 1; }
+  rc_pa_excluded=$(rc_pa_apt_pins "$@") rc_pa_lower='' rc_pa_hidden=''
+  if rc_pa_is_limited; then rc_pa_apt_tested_pins || rc_fail package-failed "apt could not list its packages" || return 1; fi
+  rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" "$rc_pa_hidden" || return 1
   if [ "$rc_pa_scope" = security ] && ! apt-cache policy | grep -E '^ +release | Packages$' | grep -qi security; then
     rc_fail package-failed "the node has no source of security updates; add one, or use updates: all"
     return 1
@@ -69,6 +82,17 @@ rc_pa_apt_update() {
     return 1
   fi
   rc_pa_kept=$(apt list --upgradable 2>/dev/null | sed -n 's|/.*||p')
+  rc_pa_is_limited || return 0
+  rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" && rc_pa_apt_due || return 1
+  for rc_pa_package in $rc_pa_due; do
+    printf '%s\n' "$rc_pa_said" | awk -v name="$rc_pa_package" '$1 == "Inst" && $2 == name { print name, substr($4, 2) }'
+  done >"$rc_pa_home/offers"
+}
+
+# PINS...: makes apt use these pins before the node's own.
+rc_pa_apt_prefer() {
+  { printf '%s\n\n' "$@" && { [ ! -e /etc/apt/preferences ] || cat /etc/apt/preferences; }; } >"$rc_pa_home/preferences" ||
+    rc_fail write-failed
 }
 
 rc_pa_apt_is_clean() {
@@ -88,7 +112,6 @@ rc_pa_apt_pins() {
     done
   done
   for rc_pa_pattern in "$@"; do printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' "$rc_pa_pattern"; done
-  [ ! -e /etc/apt/preferences ] || cat /etc/apt/preferences
 }
 
 # Sets rc_pa_due to the installed packages that have an eligible update.
@@ -125,13 +148,24 @@ rc_pa_dnf_update() {
       rc_fail package-failed "no repository of the node publishes security advisories; use updates: all" || return 1
     set -- --security "$@"
   fi
-  rc_my_unlocked rc_my_run_dnf --assumeno upgrade "$@" || [ -z "$rc_code" ] || return 1
+  rc_pa_hidden=''
+  if rc_pa_is_limited; then
+    rc_pa_hidden=$(rc_pa_dnf_tested_options) || rc_fail package-failed "dnf could not list its packages" || return 1
+    # Otherwise dnf fails if the newest version of a package needs a hidden one.
+    rc_pa_hidden="--nobest $rc_pa_hidden"
+  fi
+  rc_my_unlocked rc_my_run_dnf --assumeno upgrade "$@" $rc_pa_hidden || [ -z "$rc_code" ] || return 1
   rc_pa_said=$(rc_my_dnf_obsoleted '')
   [ -z "$rc_pa_said" ] ||
     rc_fail would-remove-others "not updated, because dnf would replace these with other packages:$rc_pa_said; update them by hand, or exclude them" ||
     return 1
-  rc_my_dnf upgrade "$@" || return 1
-  rc_pa_said=$(dnf -q check-update "$@" 2>&1) ||
-    rc_fail package-failed "updates are left: $(echo "$rc_pa_said" | xargs); install them by hand, or exclude them" || return 1
+  rc_my_dnf upgrade "$@" $rc_pa_hidden || return 1
+  if rc_pa_is_limited; then
+    dnf -q repoquery --upgrades --latest-limit 1 --qf '%{name} %{evr}\n' "$@" >"$rc_pa_home/offers" ||
+      rc_fail package-failed "dnf could not list its packages" || return 1
+  else
+    rc_pa_said=$(dnf -q check-update "$@" 2>&1) ||
+      rc_fail package-failed "updates are left: $(echo "$rc_pa_said" | xargs); install them by hand, or exclude them" || return 1
+  fi
   rc_pa_kept=$(dnf -q repoquery --upgrades --qf '%{name}\n' 2>/dev/null)
 }

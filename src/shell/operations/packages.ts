@@ -68,6 +68,8 @@ export const PACKAGE_OPERATIONS = {
     shell: patchPackages,
     functions: [PACKAGE_FUNCTIONS, PATCH_FUNCTIONS],
     simulate: (node, { receipt }) => {
+      const inventory = [...node.packages.values()].map(({ name, version }) => `${name}=${version}\n`);
+      simulatedFiles.putFile(node, `${STATE_DIRECTORY}/${receipt}/after`, inventory.join(""));
       simulatedFiles.putFile(node, `${STATE_DIRECTORY}/${receipt}/done`, "simulated\n");
       return null;
     },

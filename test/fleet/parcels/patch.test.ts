@@ -1,24 +1,10 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { withRepository } from "./apt-repository.ts";
 import { ParcelFleet } from "./parcel-fleet.ts";
-
-/** `release SUITE NAME VERSION [CONTROL_LINE]` publishes a package with a conffile. It cannot be configured while /run/broken exists. */
-const RELEASE = `release() (
-  mkdir -p /srv/$1 && cd "$(mktemp -d)" && mkdir DEBIAN etc && chmod 755 .
-  printf 'Package: %s\\nVersion: %s\\nArchitecture: all\\nMaintainer: x\\nDescription: x\\n%s\\n' $2 $3 "$4" | grep . >DEBIAN/control
-  echo $3 >etc/$2.conf && echo /etc/$2.conf >DEBIAN/conffiles
-  printf '#!/bin/sh\\n! test -e /run/broken\\n' >DEBIAN/postinst && chmod 755 DEBIAN/postinst
-  deb=/srv/$1/$2_$3.deb && dpkg-deb -Znone -b . $deb >/dev/null
-  { cat DEBIAN/control; printf 'Filename: ./%s\\nSize: %s\\nSHA256: %.64s\\n\\n' $2_$3.deb $(stat -c %s $deb) "$(sha256sum $deb)"; } >>/srv/$1/Packages
-  cd /srv/$1 && printf 'Suite: %s\\nDate: %s\\nSHA256:\\n %.64s %s Packages\\n' $1 "$(date -Ru)" "$(sha256sum Packages)" $(stat -c %s Packages) >Release
-)`;
 
 let fleet: ParcelFleet;
 
-async function ask(command: string): Promise<string> {
-  const { code, stdout, stderr } = await fleet.canary.exec(`set -e\n${RELEASE}\n${command}`);
-  expect(code, stderr).toBe(0);
-  return stdout.trim().replace(/\s+/g, " ");
-}
+const ask = (command: string) => withRepository(fleet.canary, command);
 const versions = () => ask("dpkg-query -W app crypto db-15 held linux-image-test");
 
 function patch(id: string, more: object = {}) {

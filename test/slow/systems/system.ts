@@ -2,7 +2,7 @@ import { CONTRACT_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
 import { RoleFleet } from "../../fleet/role-fleet.ts";
 import flavours from "./flavours.sh";
 
-const PACKAGES = [
+export const SYSTEM_PACKAGES = [
   ...CONTRACT_PACKAGES,
   "rust-coreutils",
   "sudo-rs",
@@ -17,7 +17,7 @@ const PACKAGES = [
 
 /** A Debian 13 node after the named functions of flavours.sh. Each node combines several traits, to keep the suite short. */
 export async function startSystem(id: string, setup: string): Promise<RoleFleet> {
-  const host = await RoleFleet.start(id, PACKAGES, "trixie");
+  const host = await RoleFleet.start(id, SYSTEM_PACKAGES, "trixie");
   try {
     await host.sh(`set -e\n${flavours}\n${setup}`);
   } catch (error) {

@@ -16,7 +16,18 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
     plan.cells.flatMap((cell) => (cell.state === "pending" && cell.reason === "secret-changed" ? cell.detail : [])),
   );
   const detail = [status, ...[...causes].filter((cause) => !status.includes(cause))].filter(Boolean).join("; ");
-  return { unit, standing, applied, targets, detail, hint, steps: unitAdvice(plan).steps, escapes, ...waves };
+  return {
+    unit,
+    standing,
+    applied,
+    targets,
+    detail,
+    hint,
+    steps: unitAdvice(plan).steps,
+    escapes,
+    packageLists: plan.packageLists,
+    ...waves,
+  };
 }
 
 function wavesOf(rollout: Rollout): Pick<MergeRow, "wave" | "waves" | "failed"> {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
@@ -22,6 +22,8 @@ import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts
 import type { UnitTarget } from "../../../../src/units/contract.ts";
 import { assignmentsOf, unitsOf } from "../../../../src/units/index.ts";
 import { portrait } from "../../../support/adapters/memory/fixture.ts";
+import { node, textFiles } from "../../../support/desired/text-files.ts";
+import { parcelFiles } from "../../../support/units/parcel-files.ts";
 import { desiredFleet, file, type RunSettings, World } from "../run/reconcile-world.ts";
 
 const NAMES = Array.from({ length: 12 }, (_, index) => `n${String(index + 1).padStart(2, "0")}`);
@@ -115,6 +117,34 @@ async function end(world: World, state: DesiredState, handed: ShardAssignment, c
 }
 
 describe("a wave that is split into shard jobs", () => {
+  it("holds a patch with only_tested to the versions of a staging node that is in no shard", async () => {
+    const steps = {
+      kind: "patch",
+      only_tested: true,
+      risk: "safe",
+      apply: undefined,
+      verify: undefined,
+      rollback: undefined,
+    };
+    const stages = [{ name: "staging", match: ["n01"] }, { name: "production" }];
+    const { state } = loadDesired(
+      textFiles({
+        ...Object.fromEntries(NAMES.map((name) => [`roster/nodes/${name}.yaml`, node(name)])),
+        ...parcelFiles({ steps, targets: NAMES }),
+        "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "off", stages }),
+      }),
+    );
+    const world = new World(NAMES);
+    world.node("n01").packages.set("app", { name: "app", version: "2", status: "installed", provides: [] });
+    const change = vi.spyOn(MemoryTransport.prototype, "change");
+    onTestFinished(() => change.mockRestore());
+    const { wave } = await inShards(world, state);
+    const sharded = wave.shards.flatMap(({ nodes }) => nodes);
+    const requests = change.mock.calls.filter(([{ name }]) => sharded.includes(name));
+    expect(requests.length).toBeGreaterThan(3);
+    for (const [, request] of requests) expect(JSON.stringify(request.steps)).toContain('"tested":"app=2"');
+  });
+
   it("is still dispatched after a pause and resume during the canary wave", async () => {
     const world = new World(NAMES, SECRETS);
     let isSaid = false;

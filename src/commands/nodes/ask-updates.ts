@@ -1,0 +1,43 @@
+import { redactSecretsDeep } from "../../engine/node/masked.ts";
+import { readFleetFacts } from "../../engine/run/query-fleet-fact.ts";
+import { compareText } from "../../kit/compare-text.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { renderUpdateAnswers, summarizeUpdates, type UpdateAnswer } from "../../render/run/update-answers.ts";
+import { readUpdates, updateQueries } from "../../shell/queries/updates.ts";
+import { outcomeJson } from "../json/checks.ts";
+import type { JsonObject } from "../json/fields.ts";
+import { type CommandResult, EXIT } from "../result.ts";
+import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
+import type { Selection } from "./selectors.ts";
+
+/** Runs `ask updates`, which groups nodes by their pending updates and reboots without refreshing any package list. */
+export function runUpdatesQuery(ports: NodePorts, selection: Selection): Promise<CommandResult> {
+  return runOverNodes(ports, selection, EXIT.notObserved, async ({ works, run }) => {
+    const { answered, outcomes } = await readFleetFacts(works, updateQueries(""), run);
+    const nodes = answered.map(({ node, facts }) => ({
+      node,
+      updates: redactSecretsDeep(readUpdates(facts, ""), run.secrets.redact),
+    }));
+    const groups = groupBy(nodes, ({ updates }) => JSON.stringify([summarizeUpdates(updates), updates?.updates]));
+    const answers = [...groups.values()]
+      .map((alike): UpdateAnswer => ({ answer: summarizeUpdates(alike[0]?.updates ?? null), nodes: alike }))
+      .sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.answer, b.answer));
+    const now = run.clock.now().toISOString();
+    return {
+      exitCode: outcomes.length === 0 ? EXIT.ok : EXIT.notObserved,
+      document: { fact: "updates", answers: answers.map(answerJson), outcomes: outcomes.map(outcomeJson) },
+      text: (paint) => renderUpdateAnswers(answers, outcomes, now, paint),
+    };
+  });
+}
+
+function answerJson({ answer, nodes }: UpdateAnswer): JsonObject {
+  const found = nodes[0]?.updates;
+  return {
+    answer,
+    nodes: nodes.map(({ node }) => node),
+    updates: (found?.updates ?? []).map(({ name, version, isSecurity }) => ({ name, version, security: isSecurity })),
+    reboot: found?.needsReboot ?? false,
+    lists_at: Object.fromEntries(nodes.map(({ node, updates }) => [node, updates?.listsAt ?? null])),
+  };
+}

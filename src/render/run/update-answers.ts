@@ -1,0 +1,54 @@
+import { plural } from "../../kit/text.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import type { NodeUpdates, PackageUpdate } from "../../shell/queries/updates.ts";
+import type { Paint } from "../text/colour.ts";
+import { describeListAge, listAgeMs } from "../text/pending-updates.ts";
+import { renderAnswers } from "./answers.ts";
+import { wrapAndIndent } from "./progress.ts";
+
+/** Nodes with the same pending updates. `updates` is null for a node without apt or dnf. */
+export interface UpdateAnswer {
+  readonly answer: string;
+  readonly nodes: readonly { readonly node: string; readonly updates: NodeUpdates | null }[];
+}
+
+/** Summarizes a node's updates in one line, such as `3 updates (1 security), reboot required`. */
+export function summarizeUpdates(found: NodeUpdates | null): string {
+  if (found === null) return "neither apt nor dnf";
+  const { listsAt, updates, needsReboot } = found;
+  const security = updates?.filter(({ isSecurity }) => isSecurity).length;
+  const known = updates?.length ? `${plural(updates.length, "update")} (${security} security)` : "no update";
+  return `${listsAt === null ? "updates unknown" : known}${needsReboot ? ", reboot required" : ""}`;
+}
+
+/** Renders the result of `ask updates`: one block for each group, followed by the nodes that could not be read. */
+export function renderUpdateAnswers(
+  answers: readonly UpdateAnswer[],
+  outcomes: readonly NodeOutcome[],
+  now: string,
+  paint: Paint,
+): string {
+  const blocks = answers.flatMap(({ answer, nodes }) => {
+    const found = nodes.flatMap(({ updates }) => updates ?? []);
+    const age = found.length === 0 ? "" : `; ${describeListAge(found.map(({ listsAt }) => listAgeMs(listsAt, now)))}`;
+    const updates = found[0]?.updates ?? [];
+    return [
+      paint.bold(`${plural(nodes.length, "node")}: ${answer}${age}`),
+      ...wrapAndIndent(nodes.map(({ node }) => node).join(", "), "  "),
+      ...packageLines(
+        "security",
+        updates.filter(({ isSecurity }) => isSecurity),
+      ).map(paint.yellow),
+      ...packageLines(
+        "other",
+        updates.filter(({ isSecurity }) => !isSecurity),
+      ),
+    ];
+  });
+  return [...blocks, renderAnswers({ answers: [], outcomes }, paint)].join("\n");
+}
+
+function packageLines(label: string, updates: readonly PackageUpdate[]): readonly string[] {
+  const text = updates.map(({ name, version }) => `${name}=${version}`).join(", ");
+  return updates.length === 0 ? [] : wrapAndIndent(`${label}: ${text}`, "  ");
+}

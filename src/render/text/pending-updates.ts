@@ -1,0 +1,56 @@
+import { compareText } from "../../kit/compare-text.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { plural } from "../../kit/text.ts";
+import type { PendingUpdates } from "../../model/observed/pending-updates.ts";
+
+export type NodePendingUpdates = PendingUpdates & { readonly node: string };
+
+/** Nodes that wait for the same security updates or a reboot. */
+export interface UpdateGroup {
+  readonly nodes: readonly string[];
+  readonly what: string;
+  /** The age of the group's oldest package lists, in words. */
+  readonly lists: string;
+  /** When the group's least recently read node was read. */
+  readonly readAt: string;
+}
+
+const HOUR_MS = 3_600_000;
+
+/** Older lists are reported even if they show no update, because they cannot show a recent one. */
+const STALE_MS = 7 * 24 * HOUR_MS;
+
+/** Groups the nodes that have security updates, need a reboot, or whose lists are too old to tell. */
+export function groupPendingUpdates(nodes: readonly NodePendingUpdates[]): readonly UpdateGroup[] {
+  const ageOf = ({ lists_at, read_at }: PendingUpdates): number | null => listAgeMs(lists_at, read_at);
+  const notable = nodes.filter((one) => one.security > 0 || one.reboot || (ageOf(one) ?? Infinity) > STALE_MS);
+  return [...groupBy(notable, describePending)]
+    .map(([what, alike]) => ({
+      nodes: alike.map(({ node }) => node),
+      what,
+      lists: describeListAge(alike.map(ageOf)),
+      readAt: alike.map(({ read_at }) => read_at).sort()[0] ?? "",
+    }))
+    .sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.what, b.what));
+}
+
+function describePending({ lists_at, security, security_names: names, reboot }: PendingUpdates): string {
+  const more = security > names.length ? ` and ${security - names.length} more` : "";
+  const updates =
+    security === 0 ? "no security update" : `${plural(security, "security update")} (${names.join(", ")}${more})`;
+  return `${lists_at === null ? "updates unknown" : updates}${reboot ? ", reboot required" : ""}`;
+}
+
+export function listAgeMs(listsAt: string | null, readAt: string): number | null {
+  return listsAt === null ? null : Math.max(0, Date.parse(readAt) - Date.parse(listsAt));
+}
+
+/** Describes the oldest of these ages. Null stands for a node without lists. */
+export function describeListAge(agesMs: readonly (number | null)[]): string {
+  const hours = agesMs.flatMap((age) => (age === null ? [] : Math.floor(age / HOUR_MS)));
+  if (hours.length === 0) return "no readable package lists";
+  const oldest = hours.reduce((most, one) => Math.max(most, one));
+  if (oldest === 0) return "lists under an hour old";
+  const age = oldest < 48 ? plural(oldest, "hour") : plural(Math.floor(oldest / 24), "day");
+  return `lists ${hours.every((one) => one === oldest) ? "" : "up to "}${age} old`;
+}

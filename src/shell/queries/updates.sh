@@ -1,0 +1,53 @@
+# Reports the updates in the package lists that the node already has. It fetches nothing, and writes no cache or log.
+# The key is the stamp of an earlier answer. If that still holds, the updates are not listed again.
+rc_updates_key=$1
+rc_updates_say() { while IFS= read -r rc_line; do rc_answer "$rc_updates_key" "$rc_line"; done; }
+
+rc_updates_apt() {
+  set -- /var/lib/apt/lists/*_Packages*
+  [ -e "$1" ] || return 0
+  # A list has the server's modification time, so its change time says when it was fetched.
+  set -- "$@" /var/lib/apt/lists/*Release /var/lib/apt/periodic/update-success-stamp
+  grep -qx changed "$rc_state/apt-sources" || set -- "$@" "$rc_state/apt-sources"
+  rc_updates_lists=$(stat -c %Z "$@" | sort -n | tail -n 1)
+  rc_updates_stamp=$(find /var/lib/dpkg/status /var/lib/apt/lists /etc/apt -type f -printf '%p %s %C@\n' | sort | cksum | tr -d ' ')
+  if [ "$rc_updates_stamp" = "$rc_updates_key" ]; then
+    echo unchanged
+  else
+    rc_updates_text=$(dpkg-query -W -f='${db:Status-Status} ${binary:Package}\n' | sed -n 's/^installed //p' |
+      timeout 60 xargs apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy) || return 0
+    # apt lists the versions of a package newest first, and marks the installed one with stars.
+    printf '%s\n' "$rc_updates_text" | awk '
+      /^[^ ]/ { name = substr($1, 1, length($1) - 1); kind = "other"; is_newer = 0; is_open = 1 }
+      $1 == "Candidate:" { candidate = $2 }
+      is_open && /^     [^ ]/ && $1 == candidate { is_newer = 1 }
+      is_open && is_newer && /^       / && /[Ss]ecurity/ { kind = "security" }
+      /^ \*\*\* / { if (is_newer) print "update", name, candidate, kind; is_open = 0 }'
+  fi
+  echo "stamp $rc_updates_stamp"
+  echo "lists $rc_updates_lists"
+}
+
+rc_updates_dnf() {
+  rc_updates_logs=$(mktemp -d) || return 0
+  set -- timeout 60 dnf -C -q "--setopt=logdir=$rc_updates_logs" '--setopt=*.skip_if_unavailable=false' repoquery --upgrades --latest-limit 1
+  rc_updates_text=$("$@" --qf 'update %{name} %{evr} other\n' && "$@" --security --qf 'security %{name}\n') && {
+    printf '%s\n' "$rc_updates_text"
+    echo "lists $(stat -c %Y /var/cache/dnf/*/repodata/* | sort -n | tail -n 1)"
+  }
+  rm -rf "$rc_updates_logs"
+}
+
+{
+  if command -v dpkg-query >/dev/null && command -v apt-cache >/dev/null; then
+    echo manager
+    rc_updates_apt
+    # Debian writes /run/reboot-required for a new kernel only if unattended-upgrades is installed.
+    rc_updates_text=$(ls /boot | sed -n 's/^vmlinu[xz]-//p')
+    [ "$(printf '%s\n' $rc_updates_text "$(uname -r)" | sort -V | tail -n 1)" = "$(uname -r)" ] || echo newer-kernel
+  elif command -v dnf >/dev/null; then
+    echo manager
+    # dnf 5 has other options, and its updates stay unknown.
+    [ /usr/bin/dnf -ef /usr/bin/dnf5 ] || rc_updates_dnf
+  fi
+} | rc_updates_say

@@ -1,0 +1,58 @@
+import { compareText } from "../../kit/compare-text.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import { defineProbe } from "../../simulation/assumptions.ts";
+import script from "./updates.sh";
+
+export interface PackageUpdate {
+  readonly name: string;
+  readonly version: string;
+  readonly isSecurity: boolean;
+}
+
+/** What a node's own package lists say. */
+export interface NodeUpdates {
+  /** When the lists were fetched (RFC 3339), or null if the node has none that can be read. */
+  readonly listsAt: string | null;
+  /** The updates, sorted by name, or null if the stamp of the query still holds. */
+  readonly updates: readonly PackageUpdate[] | null;
+  readonly needsReboot: boolean;
+  readonly stamp: string;
+}
+
+const UPDATES = defineProbe({
+  name: "updates",
+  script,
+  simulate: (node) => node.values.get("updates")?.split("\n") ?? [],
+});
+
+function query(stamp: string): ProbeQuery {
+  return { probe: UPDATES, key: stamp || "none" };
+}
+
+/** Returns the queries for a node's pending updates. `stamp` is that of an earlier answer, or empty. */
+export function updateQueries(stamp: string): NodeQueries {
+  return { ...NO_QUERIES, probes: [query(stamp)] };
+}
+
+/** Returns a node's answer to {@link updateQueries}, or null if it has neither apt nor dnf. */
+export function readUpdates(facts: NodeFacts, stamp: string): NodeUpdates | null {
+  const lines = probeAnswerLines(query(stamp), facts);
+  if (!lines.includes("manager")) return null;
+  const matching = (pattern: RegExp): RegExpExecArray[] =>
+    lines.map((line) => pattern.exec(line)).filter((match) => match !== null);
+  const security = new Set(matching(/^security (\S+)$/).map(([, name]) => name));
+  const updates = matching(/^update (\S{1,200}) (\S{1,200}) (\w+)$/).map(([, name = "", version = "", kind]) => ({
+    name,
+    version,
+    isSecurity: kind === "security" || security.has(name),
+  }));
+  const seconds = matching(/^lists (\d{1,10})$/)[0]?.[1];
+  return {
+    listsAt: seconds === undefined ? null : new Date(Number(seconds) * 1000).toISOString(),
+    updates: lines.includes("unchanged") ? null : updates.sort((a, b) => compareText(a.name, b.name)),
+    needsReboot: facts.identity.rebootRequired || lines.includes("newer-kernel"),
+    stamp: matching(/^stamp (\d{1,20})$/)[0]?.[1] ?? "",
+  };
+}

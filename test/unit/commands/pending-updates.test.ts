@@ -1,0 +1,72 @@
+import { expect, it } from "vitest";
+import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+
+const NAMES = ["n1", "n2", "n3", "n4"];
+
+async function withUpdates() {
+  const desk = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "site\n"));
+  await desk.reconcile();
+  const lists = (hours) => `lists ${Math.floor(desk.nowMs / 1000) - hours * 3600}`;
+  const pending = ["update openssl 3.1 security", "update tzdata 2026a other"];
+  const answers = {
+    n1: [...pending, lists(2)],
+    n2: [...pending, lists(5)],
+    n3: [lists(24 * 30)],
+    n4: ["newer-kernel"],
+  };
+  for (const [name, lines] of Object.entries(answers))
+    desk.nodes.get(name).values.set("updates", ["manager", ...lines].join("\n"));
+  return desk;
+}
+
+it("ask updates groups equal nodes, and says when lists are old or missing", async () => {
+  const { exit, text } = await (await withUpdates()).ask("updates");
+  expect([exit, text.split("\n")]).toEqual([
+    0,
+    [
+      "2 nodes: 2 updates (1 security); lists up to 5 hours old",
+      "  n1, n2",
+      "  security: openssl=3.1",
+      "  other: tzdata=2026a",
+      "1 node: no update; lists 30 days old",
+      "  n3",
+      "1 node: updates unknown, reboot required; no readable package lists",
+      "  n4",
+      "",
+    ],
+  ]);
+});
+
+it("an audit reports updates without drift, and leaves the observed branch and its format alone", async () => {
+  const desk = await withUpdates();
+  const before = new Map(desk.refs.observed.files);
+  const { exit, text } = await desk.audit();
+  expect(exit).toBe(0);
+  expect(text).toMatch(/n1, n2 +1 security update \(openssl\)/);
+  expect(text).toMatch(/n3 +no security update; lists 30 days old/);
+  expect(desk.refs.observed.files).toEqual(before);
+  expect([...desk.refs.live.files.values()].join()).not.toMatch(/"v": ?3/);
+});
+
+it("the metrics have no count for a node without package lists", async () => {
+  const desk = await withUpdates();
+  await desk.audit();
+  const { text } = await desk.metrics();
+  expect(text.match(/^rollcall_node_security_updates.*/gm)).toEqual([
+    'rollcall_node_security_updates{node="n1"} 1',
+    'rollcall_node_security_updates{node="n2"} 1',
+    'rollcall_node_security_updates{node="n3"} 0',
+  ]);
+  expect(text).toContain('rollcall_node_reboot_required{node="n4"} 1');
+});
+
+it("an audit keeps the counts of a node whose packages have not changed, and of one that does not answer", async () => {
+  const desk = await withUpdates();
+  await desk.audit();
+  desk.nodes.get("n1").values.set("updates", "manager\nunchanged\nlists 1");
+  desk.nodes.delete("n2");
+  await desk.audit();
+  expect((await desk.metrics()).text).toContain(
+    'rollcall_node_updates{node="n1"} 2\nrollcall_node_updates{node="n2"} 2',
+  );
+});
