@@ -64,8 +64,9 @@ export async function selectRestartNodes(
       return { node, roles, absent, reason: absent ?? (role === null ? null : whyNoServices(role, roles)) };
     });
   const concerned = own ? [own] : plans.filter(({ unit }) => unit.targets.some(({ node }) => names.has(node)));
+  const changing = own ? [own, ...plans.filter(({ unit }) => !unit.repeats)] : concerned;
   const [unfinished] = assessed.flatMap(({ node, absent }) =>
-    absent === null ? (findUnfinishedChange(node.name, concerned, fleet) ?? []) : [],
+    absent === null ? (findUnfinishedChange(node.name, changing, fleet) ?? []) : [],
   );
   if (unfinished !== undefined) return unfinished;
   const selected = assessed.filter(({ reason }) => reason === null);
@@ -107,7 +108,7 @@ function whyNoServices(role: string, [verified]: readonly Assignment[]): string 
   return declaredServices(verified).length === 0 ? `${unitId("role", role)} declares no started service there` : null;
 }
 
-/** A restart would put into effect what an interrupted or failed change of a role has left on the node. */
+/** A restart would put into effect what a failed or interrupted change has left, and could cut into a running parcel. */
 function findUnfinishedChange(
   node: string,
   plans: readonly UnitPlan[],
@@ -115,15 +116,16 @@ function findUnfinishedChange(
 ): Refusal | null {
   const markers = observedState.states.get(node)?.markers ?? [];
   const valid = validMarkers(node, observedState);
-  const plan = plans.find(({ unit, deployed }) => {
+  const plan = plans.find(({ unit, deployed, open, rollout }) => {
     const isBegun = markers.some((one) => one.unit === unit.id && one.result === "begun");
+    if (!unit.repeats) return isBegun && open.has(node) && rollout?.skipped.has(node) !== true;
     const isPartial = deployed.some((one) => one.node === node && one.condition === "partial");
-    return unit.repeats && !valid.has(unit.id) && (isBegun || isPartial);
+    return !valid.has(unit.id) && (isBegun || isPartial);
   });
   if (plan === undefined) return null;
   return {
     code: "unfinished-change",
-    message: `${node} has part of a change of ${plan.unit.id}, which this would put into effect`,
+    message: `${node} has part of a change of ${plan.unit.id}, which must be finished or reverted first`,
     hint: unitStatus(plan).hint || `rollcall rollout status ${plan.unit.id}`,
   };
 }

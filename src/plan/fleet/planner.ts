@@ -205,7 +205,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
     { ...context, stageOf: context.staging.stageOf, withdrawn: context.state.fleet.withdrawn },
   );
   const opens = options.respectsHours === true ? nextOpeningTime(unit, context.now) : null;
-  const firstInstalls = findFirstInstalls({ unit, cells, proofs, due: all }, context);
+  const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
   const {
     next: alone,
     stages,

@@ -4,7 +4,7 @@ import { isFinalOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/nod
 import { rolloutId } from "../../model/unit.ts";
 import { damagedLogs } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import type { WaveCandidate } from "../../strategies/contract.ts";
+import type { NodeTraits, WaveCandidate, WaveList } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
@@ -143,7 +143,7 @@ interface Progress {
   readonly availability: Availability;
 }
 
-/** Forms the waves: nodes with an unsettled attempt first, then each stage with its own canary, and jump hosts apart. */
+/** Forms the waves stage by stage, each with its own canary. A stage with an unsettled attempt comes first. */
 function planWaves(progress: Progress, fleet: Fleet): NextUnitAction {
   const { unit, rollout, due, proved, availability } = progress;
   const { stageOf } = stageContext(fleet.state, fleet.observedState, fleet.now);
@@ -152,15 +152,10 @@ function planWaves(progress: Progress, fleet: Fleet): NextUnitAction {
   const candidates = candidatesOf(due, unsettled, unit, fleet).sort(
     (a, b) => Number(b.halfway) - Number(a.halfway) || stageOfNode(a) - stageOfNode(b),
   );
-  const rounds = [...groupBy(candidates, (one) => `${one.halfway} ${stageOfNode(one)}`).values()].map((own) => {
+  const rounds = [...groupBy(candidates, (one) => String(stageOfNode(one))).values()].map((own) => {
     const [first] = own as [WaveCandidate];
-    const canaries = first.halfway ? [] : proved.filter((one) => stageOfNode(one) === stageOfNode(first));
-    const formed = strategy(unit.strategy).waves({
-      candidates: own,
-      proved: canaries,
-      others: [],
-      policy: unit.policy,
-    });
+    const canaries = proved.filter((one) => stageOfNode(one) === stageOfNode(first));
+    const formed = formStageWaves(own, canaries, unit);
     const start: Start = {
       kind: "start",
       round: (rollout?.round ?? 0) + 1,
@@ -176,6 +171,18 @@ function planWaves(progress: Progress, fleet: Fleet): NextUnitAction {
   const blocked = rounds.findIndex(({ kind }) => kind !== "start");
   const ready = (blocked === -1 ? rounds : rounds.slice(0, blocked)).filter((next) => next.kind === "start");
   return joinStageRounds(ready) ?? rounds[0] ?? { kind: "no-node", detail: "the remaining nodes did not answer" };
+}
+
+/** Nodes with an unsettled attempt go first, and one of them alone, however many others have succeeded. */
+function formStageWaves(candidates: readonly WaveCandidate[], proved: readonly NodeTraits[], unit: Unit): WaveList {
+  const form = (own: readonly WaveCandidate[], canaries: readonly NodeTraits[]): WaveList =>
+    strategy(unit.strategy).waves({ candidates: own, proved: canaries, others: [], policy: unit.policy });
+  const unsettled = candidates.filter(({ halfway }) => halfway);
+  const others = candidates.filter(({ halfway }) => !halfway);
+  if (unsettled.length === 0) return form(others, proved);
+  const first = form(unsettled, []);
+  const later = others.length === 0 ? [] : form(others, [...proved, ...unsettled]).waves;
+  return { reasons: first.reasons, waves: [...first.waves, ...later] };
 }
 
 function candidatesOf(

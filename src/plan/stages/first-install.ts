@@ -5,7 +5,7 @@ import type { Unit } from "../../units/contract.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction } from "../fleet/fleet-plan.ts";
 import type { BoardCell } from "../status/cell.ts";
-import type { ProofStatus } from "../status/proof-status.ts";
+import type { NodeObservedSummary } from "../status/proof-status.ts";
 import type { NodeReachability } from "../status/reachability.ts";
 import type { Availability } from "./availability.ts";
 import type { StageContext } from "./stage-gate.ts";
@@ -15,23 +15,22 @@ type FirstInstalls = readonly (readonly string[])[];
 
 interface UnitState {
   readonly unit: Unit;
-  /** The board cell and the verification status of each target, in target order. */
   readonly cells: readonly BoardCell[];
-  readonly proofs: readonly ProofStatus[];
   readonly due: readonly DueTarget[];
 }
 
 interface FleetState {
   readonly staging: Pick<StageContext, "stageOf">;
   readonly facts: ReadonlyMap<string, NodeReachability>;
+  readonly seen: ReadonlyMap<string, NodeObservedSummary>;
 }
 
 /** Returns the due nodes of each stage in which no node has the unit yet. Nodes that are marked down join later. */
-export function findFirstInstalls({ unit, cells, proofs, due }: UnitState, fleet: FleetState): FirstInstalls {
+export function findFirstInstalls({ unit, cells, due }: UnitState, fleet: FleetState): FirstInstalls {
   if (unit.policy.firstInstall === undefined) return [];
   const stageOf = (node: string): string => String(fleet.staging.stageOf.get(node) ?? 0);
   const running = new Set(
-    unit.targets.flatMap(({ node }, index) => (hasUnit(cells[index], proofs[index]) ? stageOf(node) : [])),
+    cells.flatMap((cell) => (hasUnit(unit, cell, fleet.seen.get(cell.node)) ? stageOf(cell.node) : [])),
   );
   const members = due
     .flatMap(({ candidate }) => (candidate.action === "converge" ? candidate.node : []))
@@ -40,9 +39,15 @@ export function findFirstInstalls({ unit, cells, proofs, due }: UnitState, fleet
 }
 
 /** An attempt that failed or was interrupted does not count, and neither does a machine that has been replaced. */
-function hasUnit(cell: BoardCell | undefined, proof: ProofStatus | undefined): boolean {
-  if (cell?.state === "claimed") return true;
-  return proof !== undefined && "marker" in proof && proof.kind !== "other-machine" && proof.marker.proved !== null;
+function hasUnit({ id }: Unit, cell: BoardCell, seen: NodeObservedSummary | undefined): boolean {
+  if (cell.state === "claimed") return true;
+  const marker = seen?.state?.markers.find(({ unit }) => unit === id);
+  return (
+    marker !== undefined &&
+    marker.result !== "released" &&
+    marker.proved !== null &&
+    marker.machine_id === seen?.machine
+  );
 }
 
 interface TogetherContext {

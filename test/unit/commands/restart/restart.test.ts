@@ -167,6 +167,7 @@ describe.each(COMMANDS)("%s", (action, run) => {
   ])("repeats nothing when it continues after a kill at the %s of a node", async (at, rest) => {
     const shop = await Shop.applied();
     await shop.kill(() => run(shop), "w2", at);
+    expect((await run(shop, { dryRun: true })).document.waves).toEqual([["w2"], ["w3"]]);
     expect([(await run(shop)).exit, shop.steps()]).toEqual([0, rest]);
   });
 
@@ -232,6 +233,22 @@ describe.each(COMMANDS)("%s", (action, run) => {
       ["rollcall reconcile"],
       "",
     ]);
+    await shop.desk.reconcile();
+    expect((await run(shop)).exit).toBe(0);
+  });
+
+  it("is refused while a parcel is interrupted on a node", async () => {
+    const shop = await Shop.applied({}, { signatures: "off" });
+    const parcel = { id: "zone", title: "Zone", targets: ["w1"], apply: "tzselect", verify: "grep -q . /etc/zone" };
+    const registration = { generation: "2", by: "octocat", at: "2026-11-30", targets: ["w1"] };
+    shop.merge();
+    await shop.desk.reconcile();
+    shop.desk.merge({
+      "parcels/zone/parcel.yaml": JSON.stringify(parcel),
+      "parcels/zone/registration.yaml": JSON.stringify(registration),
+    });
+    await shop.kill(() => shop.desk.reconcile(), "w1", "begin");
+    expect((await run(shop)).document.error.message).toContain("w1 has part of a change of parcel:zone");
     await shop.desk.reconcile();
     expect((await run(shop)).exit).toBe(0);
   });
@@ -304,6 +321,11 @@ it("a restart stops when the canary's service dies during the health wait", asyn
   const { exit, text } = await shop.desk.restart("role:web");
   expect([exit, shop.steps()]).toEqual([1, "out w1, w1"]);
   expect(text).toMatch(/app.service did not stay up after the restart: fatal: out of memory/);
+});
+
+it("a reboot gives a jump host a wave of its own", async () => {
+  const shop = await Shop.applied({ role: { rollout: {} }, nodes: { w3: { jump: "w2" } } });
+  expect((await shop.desk.restart(null, WEB, { dryRun: true })).document.waves).toEqual([["w1"], ["w3"], ["w2"]]);
 });
 
 it("a restart leaves timers and finished oneshot jobs alone", async () => {

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
+import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { contentText } from "../../../../src/model/text-content.ts";
 import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
 import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
@@ -151,6 +153,30 @@ it("the plan says that the nodes start together, and apply refuses to start only
   expect(await desk.apply({ nodes: ["e1"] })).toMatchObject({ exit: 2, next: [`rollcall apply ${ALL}`] });
   expect(desk.sent).toEqual([]);
   expect(await desk.apply({ nodes: MEMBERS })).toMatchObject({ exit: 0 });
+});
+
+it("a rebuilt stage gets its released version together while a newer one waits for approval", async () => {
+  const stages = [
+    { name: "staging", match: ["e5"] },
+    { name: "production", approval: "manual" },
+  ];
+  const files = (version) => ({
+    ...fleetFiles(MEMBERS, version, `text ${version}`, { rollout: TOGETHER }),
+    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: String(version), stages }),
+  });
+  const desk = new FleetDesk(MEMBERS, files(1));
+  await desk.reconcile();
+  await desk.signal("promote", "role:web");
+  await desk.reconcile();
+  desk.merge(files(2));
+  await desk.reconcile();
+  const production = MEMBERS.slice(0, 4);
+  for (const name of production) desk.nodes.set(name, debianNode({ name: `${name}-new` }));
+  await desk.audit();
+  desk.seen = [];
+  await desk.reconcile();
+  expect(desk.seen.flatMap((event) => (event.kind === "wave" ? [event.nodes] : []))).toEqual([production]);
+  expect(contentText(desk.nodes.get("e1").files.get("/etc/site").content)).toBe("text 1");
 });
 
 it.each([
