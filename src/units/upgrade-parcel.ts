@@ -63,6 +63,7 @@ export function upgradeUnit(
     refusal: parcel.refusal ?? unusableConfig(inherited, profiles.get(upgrade.profile), state),
     notes: [
       ...notesOf(upgrade),
+      ...(migration === "breaking" ? ["the migration is breaking, so a rollback may not start on the new state"] : []),
       ...Object.entries(profiles.get(upgrade.profile)?.timeouts ?? {}).map(
         ([action, ms]) => `the profile sets the timeout of ${action} to ${Math.ceil(ms / 1000)} s`,
       ),

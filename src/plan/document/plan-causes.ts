@@ -5,10 +5,11 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { PlanCause } from "../../model/document/plan-document.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
+import { unitId } from "../../model/unit.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../templates/jinja/value.ts";
-import { declarationsOf } from "../../units/index.ts";
+import { declarationOf, declarationsOf } from "../../units/index.ts";
 import type { TrustSource } from "../trust/trust-changes.ts";
 
 /** Lists the variables, secrets and versions that differ between two revisions. Each is named once. */
@@ -21,6 +22,7 @@ export function planCauses(base: TrustSource, head: TrustSource): readonly PlanC
     ...changedVariables(...drafts),
     ...rotatedSecrets(base.state, head.state),
     ...changedFields(base.state, head.state),
+    ...newUpgrades(base.state, head.state),
   ];
   const alike = groupBy(found, ({ kind, name, from, to }) => JSON.stringify([kind, name, from, to]));
   return [...alike.values()].flatMap((those) =>
@@ -114,6 +116,17 @@ function changedFields(base: DesiredState, head: DesiredState): readonly PlanCau
       if (from.length !== 1 || to.length !== 1) return [];
       return { kind: "field" as const, name, places, from: from[0] ?? null, to: to[0] ?? null };
     });
+  });
+}
+
+/** An upgrade states the versions that it starts from, or accepts any. */
+function newUpgrades(base: DesiredState, head: DesiredState): readonly PlanCause[] {
+  return [...head.parcels.values()].flatMap(({ id, change }) => {
+    if (change.kind !== "upgrade" || base.parcels.get(id)?.digest === head.parcels.get(id)?.digest) return [];
+    const resources = declarationOf(unitId("parcel", id), head)?.resources ?? [];
+    const places = resources.flatMap(({ spec }) => (spec.type === change.kind ? resourceName(spec, spec) : []));
+    const from = change.sources?.join(" or ") ?? "any";
+    return { kind: "field" as const, name: "version", places, from, to: change.version };
   });
 }
 

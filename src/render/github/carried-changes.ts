@@ -5,9 +5,9 @@ const LIMITS = { characters: 200, lines: 8 };
 
 /** Warns, after a merge, that its promotion includes earlier changes. The revert then is the newest version to promote. */
 export function carriedParagraph(carried: readonly CarriedChange[], isPromoted = false): string {
-  const stop: Phrase = isPromoted ? phrase`stop the rollout now with ${code("/rollcall pause")}. Then ` : [];
+  const stop: Phrase = isPromoted ? phrase`stop the rollout now with ${code("/rollcall pause")}, ` : [];
   const warning = phrase`${isPromoted ? "This promotion" : "Promoting this"} ${describeCarried(carried)}.`;
-  const advice = phrase`To ship this change alone, ${stop}${describeRevert(carried)}, and promote there.`;
+  const advice = phrase`To ship this change alone, ${stop}${describeRevert(carried)}. Then ${isPromoted ? phrase`${code("/rollcall resume")} and ` : []}promote there.`;
   return `**${phraseMarkdown(warning, LIMITS)}** ${phraseMarkdown(advice, LIMITS)}`;
 }
 

@@ -25,9 +25,9 @@ export function causeSection(
     folded.length === 0 ? [] : [phrase`${shown.length === 0 ? "Changes" : "Also changes"} ${list(folded, 6)}`];
   return {
     lines: [
-      ...entryLines(values, detail),
+      ...entryLines("Values", values, detail),
       ...shown.flatMap((diff) => diffLines(diff, detail)),
-      ...entryLines([...rest, ...others], detail),
+      ...entryLines("Changes", [...rest, ...others], detail),
     ],
     shownDiffs: new Set(shown.flatMap(({ key, lines }) => (lines.length > OPEN_LINES ? [] : key))),
   };
@@ -56,11 +56,15 @@ function diffLines({ title, lines }: ShownDiff, detail: DetailLevel): readonly s
   ];
 }
 
-/** A single entry is a paragraph, and several are a list. */
-function entryLines(entries: readonly Phrase[], detail: DetailLevel): readonly string[] {
+/** A single entry is a paragraph, and several are a list. Without a title, Markdown would join it to the list above. */
+function entryLines(title: string, entries: readonly Phrase[], detail: DetailLevel): readonly string[] {
   const [first] = entries;
   if (first === undefined) return [];
   if (entries.length === 1) return ["", phraseMarkdown(first, detail)];
   const limit = { lines: Math.min(OPEN_ENTRIES, detail.lines) };
-  return ["", ...truncatedLines(entries, limit, (entry) => `- ${phraseMarkdown(entry, detail)}`, pluralizer("change"))];
+  return [
+    "",
+    `**${title}**`,
+    ...truncatedLines(entries, limit, (entry) => `- ${phraseMarkdown(entry, detail)}`, pluralizer("change")),
+  ];
 }

@@ -114,7 +114,9 @@ function courseLines({ stages, failure, notices }: PlanOverview, detail: DetailL
     ({ label, text }) => `- **${label}:** ${phraseMarkdown(text, detail)}`,
     pluralizer("note"),
   );
-  return [steps, sentences === "" ? [] : [sentences], noted].flatMap((lines) =>
+  // A blocked plan has no stages, and then nothing else separates the notes from the list above.
+  const title = steps.length === 0 && noted.length > 0 ? ["**Notes**"] : [];
+  return [steps, sentences === "" ? [] : [sentences], [...title, ...noted]].flatMap((lines) =>
     lines.length === 0 ? [] : ["", ...lines],
   );
 }

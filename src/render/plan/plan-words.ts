@@ -1,6 +1,7 @@
 import { abbreviateList, plural } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
+import { parseUnit } from "../../model/unit.ts";
 import { restartKindOf } from "../../plan/document/blast-radius.ts";
 import { effectsOf } from "./overview/effects.ts";
 
@@ -11,8 +12,9 @@ export function formatNames(names: readonly string[]): string {
   return abbreviateList(names, MAX_NAMES, " ");
 }
 
-/** Returns an item's kind, but tells a reload from a restart. */
-export function itemKindWord(item: PlannedItem): PlannedItem["kind"] | "reload" {
+/** Returns an item's kind, but tells a reload from a restart, and a parcel's step from an unknown state. */
+export function itemKindWord(item: PlannedItem): PlannedItem["kind"] | "reload" | "run" {
+  if (item.kind === "unknown" && item.verb === "run" && parseUnit(item.role)?.kind === "parcel") return "run";
   return item.kind === "restart" && restartKindOf(item) === "reload" ? "reload" : item.kind;
 }
 
@@ -23,6 +25,7 @@ const COUNTED: Readonly<Record<ReturnType<typeof itemKindWord>, string>> = {
   remove: "to remove",
   restart: "to restart",
   reload: "to reload",
+  run: "to run",
   keep: "to keep",
   obstacle: "not possible",
 };

@@ -155,7 +155,8 @@ async function fivePullRequests(): Promise<void> {
     const pull = pulls.get(role) ?? 0;
     // Its merge ref is four merges old by now. A new plan must not show those changes being undone.
     if (role === "delta") await green(hub.command(pull, "/rollcall plan"));
-    assert.deepEqual(hub.planComment(pull).match(/^\+\+\+ \S+|blocked/gm), [`+++ /etc/${role}`], hub.planComment(pull));
+    const named = hub.planComment(pull).match(/\/etc\/\w+|Blocked/g);
+    assert.deepEqual([...new Set(named)], [`/etc/${role}`], hub.planComment(pull));
     hub.merge(pull, method);
     const { artifact } = await green(reconcile());
     assert.equal(JSON.parse(readFileSync(join(artifact, "review.json"), "utf8")).kind, "reviewed");

@@ -76,8 +76,8 @@ describe("while a change waits in staging", () => {
     expect(exitCode).toBe(0);
     expect(reply.split("\n")[1]).toBe(
       `**This promotion also releases #${waiting} (role \`web\`), which has not reached production.** ` +
-        "To ship this change alone, stop the rollout now with `/rollcall pause`. " +
-        `Then comment \`/rollcall revert\` on #${waiting} and merge the revert, and promote there.`,
+        "To ship this change alone, stop the rollout now with `/rollcall pause`, " +
+        `comment \`/rollcall revert\` on #${waiting} and merge the revert. Then \`/rollcall resume\` and promote there.`,
     );
 
     await trial.comment(fix, "/rollcall pause");
@@ -85,6 +85,7 @@ describe("while a change waits in staging", () => {
     expect(trial.site("web-01")).toBe(site("stable", 10));
     const revert = trial.mergeBranch((await trial.comment(waiting, "/rollcall revert")).branch);
     await trial.reconcile();
+    await trial.follow(revert, "/rollcall resume");
     trial.nowMs += 30 * MINUTE;
     const second = await trial.follow(revert, "/rollcall promote");
     expect(second.reply).not.toContain(`#${waiting}`);

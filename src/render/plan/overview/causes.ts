@@ -43,7 +43,7 @@ export function causesOf(causes: readonly PlanCause[], units: readonly PlannedUn
   const shown = causes.filter((cause) =>
     cause.kind === "field" ? isOwnField(cause, causes, resources) : units.length > 0,
   );
-  const named = new Set(causes.flatMap(({ kind, places }) => (kind === "variable" ? [] : places)));
+  const named = new Set(shown.flatMap(({ kind, places }) => (kind === "variable" ? [] : places)));
   const rest = effects.filter((effect) => explained.get(effect)?.length === 0);
   const explainedBy = (cause: PlanCause): readonly Effect[] =>
     effects.filter((effect) => explained.get(effect)?.includes(cause));
@@ -154,9 +154,13 @@ function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
     });
 }
 
+function isCommand({ verb, runs }: PlannedItem): boolean {
+  return verb === "run" && runs.length > 0;
+}
+
 function otherLines(unit: PlannedUnit, effects: readonly Effect[]): readonly Phrase[] {
   // Restarts are in the headline, and commands and removals are among the dangers.
-  const rest = effects.filter(({ item }) => item.kind !== "restart" && item.verb !== "run" && !isDestructive(item));
+  const rest = effects.filter(({ item }) => item.kind !== "restart" && !isCommand(item) && !isDestructive(item));
   const items = groupAlike(rest, ({ item }) => itemPhrase(item)).map(([{ item }]) => itemPhrase(item));
   const name = unitNames([unit.unit]);
   if (!isNewUnit(unit)) {
@@ -172,6 +176,7 @@ function itemPhrase({ resource, params, detail, content, kind, verb, reasons }: 
   const facts = [
     ...(kind === "create" ? ["new"] : []),
     [...text("from"), ...text("version").filter((version) => version !== "present")].join(" → "),
+    ...(verb === "run" ? text("run") : []),
     ...(verb === "chmod" ? text("mode") : []),
     ...(verb === "chown" ? [[...text("owner"), ...text("group")].join(":")] : []),
     ...(verb === "start" || verb === "enable" ? [verb] : []),

@@ -36,11 +36,13 @@ export function headlineOf(
   const { added, others } = separateNewNodes(trust);
   const scripts = commands.filter((one) => !isGuardCommand(one) && one.step === "apply");
   const newCommands = commands.filter(({ isRoutine }) => !isRoutine).length;
+  const edits = effects.filter(({ unit }) => unit.kind === "parcel" || !isNewUnit(unit));
   const clauses = [
     ...removalClauses(effects),
     ...unitClauses(active),
     ...valueClauses(causes),
-    ...serviceClauses(effects.filter(({ unit, item }) => !isNewUnit(unit) && item.kind !== "remove")),
+    ...upgradeClauses(edits),
+    ...serviceClauses(edits.filter(({ item }) => item.kind !== "remove")),
   ];
   const alarms = [
     blocks.length > 0 && removed.length > 0 && `removes ${plural(removed.length, "resource")}`,
@@ -89,7 +91,7 @@ function actionOf(all: readonly Clause[], units: readonly PlannedUnit[], count: 
   const clauses =
     all.length > 0 ? all.slice(0, MAX_CLAUSES) : resourceClauses(units.flatMap((unit) => effectsOf(unit)));
   const [first, ...rest] = clauses;
-  if (first === undefined) return phrase`Checks ${unitNames(units.map(({ unit }) => unit))} on ${nodes}`;
+  if (first === undefined) return phrase`Rechecks ${unitNames(units.map(({ unit }) => unit))} on ${nodes}`;
   if (all.length > MAX_CLAUSES || clauses.some((clause) => clause.nodes.length !== count)) {
     const parts = clauses.map((clause) => phrase`${clause.verb} ${clause.object} on ${clause.nodes.length}`);
     return phrase`Changes ${nodes}: ${joinPhrases(parts, ", ")}${all.length > MAX_CLAUSES ? ", and more" : ""}`;
@@ -129,11 +131,29 @@ function unitClauses(units: readonly PlannedUnit[]): readonly Clause[] {
 
 /** Returns the verb for a unit that arrives or leaves as a whole, and null for one that changes. */
 function unitVerb(unit: PlannedUnit): string | null {
+  const isUpgrade = unit.groups.some(({ items }) => items.some(({ verb }) => verb === "upgrade"));
+  if (unit.kind === "parcel" && isUpgrade && isNewUnit(unit)) return null;
   if (unit.kind === "parcel") return isNewUnit(unit) ? "applies" : "rolls back";
   const affected = new Set(affectedNodes(unit));
   const targets = unit.targets.filter(({ node }) => affected.has(node));
   if (targets.length > 0 && targets.every(({ action }) => action === "release")) return "stops managing";
-  return isNewUnit(unit) || unit.next.because === "joined" ? "installs" : null;
+  const isUnchanged = unit.version?.from === unit.version?.to;
+  const isArriving =
+    unit.groups.length > 0 &&
+    unit.groups.every(({ items }) => items.some(({ basis, kind }) => basis === "unknown" && kind === "unknown"));
+  return isNewUnit(unit) || unit.next.because === "joined" || (isUnchanged && isArriving) ? "installs" : null;
+}
+
+function upgradeClauses(effects: readonly Effect[]): readonly Clause[] {
+  const upgrades = effects.filter(({ unit, item }) => item.verb === "upgrade" && unit.next.because !== "leaving");
+  return groupAlike(upgrades, ({ item }) => item.params.downgrade === true).map((those) => {
+    const names = distinct(those.map(({ item }) => item.resource.replace(`${item.type}:`, "")));
+    return {
+      verb: those[0].item.params.downgrade === true ? "downgrades" : "upgrades",
+      object: names.length > 2 ? phrase`${names.length} programs` : list(names.map(code)),
+      nodes: nodesOf(those),
+    };
+  });
 }
 
 function serviceClauses(effects: readonly Effect[]): readonly Clause[] {
@@ -146,7 +166,10 @@ function serviceClauses(effects: readonly Effect[]): readonly Clause[] {
 }
 
 function resourceClauses(effects: readonly Effect[]): readonly Clause[] {
-  const changing = effects.filter(({ item }) => item.verb !== "noop" && !item.reasons.includes("drained"));
+  const changing = effects.filter(
+    ({ item }) =>
+      item.verb !== "noop" && !item.reasons.some((reason) => reason === "drained" || reason === "new-check"),
+  );
   const types = distinct(changing.map(({ item }) => item.type));
   const count = distinct(changing.map(({ item }) => item.resource)).length;
   const noun = types.length === 1 && /^(file|package|user|group|link)$/.test(types.join()) ? types.join() : "resource";

@@ -52,14 +52,14 @@ health:
   - { service_active: ${name}.service }
 resources:
   - type: file
-    id: config
+    id: ${name}-config
     path: /etc/shop/${name}.conf
     template: true
     content: |
       [${name}]
       database = postgres://shop@{{ db_host }}/shop
 ${password}      workers = 4
-  - { type: systemd_unit, name: ${name}.service, state: started, restart_on: [config] }
+  - { type: systemd_unit, name: ${name}.service, state: started, restart_on: [${name}-config] }
 `;
 }
 
