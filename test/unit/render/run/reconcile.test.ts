@@ -170,6 +170,12 @@ next: rollcall rollout retry role:edge
     expect(told).toContain("    db-01 web-01 unreachable: no route to host\n");
   });
 
+  it("does not say that there is nothing to do beside a failed unit", () => {
+    const told = text({ units: [unit("role:edge", { standing: "failed", applied: 0 }), unit("role:host")] });
+    expect(told).toContain("no node changed; 1 unit failed\n");
+    expect(told).not.toContain("nothing to do");
+  });
+
   it("names the unreachable nodes", () => {
     const silent = ["desk-01", "web-01"];
     expect(text({ silent })).toContain("nothing to do; no answer from desk-01, web-01\n");
