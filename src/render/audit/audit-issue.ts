@@ -9,10 +9,10 @@ import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
 import { markdownAdvice } from "../github/comment-advice.ts";
-import { truncateText } from "../plan/plan-comment-words.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { reasonList } from "../text/reason-list.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import { type AuditView, nextCommands } from "./audit.ts";
 
 /** The hidden marker on the first line of the audit's GitHub issue. */

@@ -5,8 +5,8 @@ import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import type { PackageList } from "../../plan/stages/package-list.ts";
 import type { GateOverride } from "../../units/contract.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
-import { truncateText } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import { markdownAdvice } from "./comment-advice.ts";
 
 /** A unit's row in the summary of a merge run. */

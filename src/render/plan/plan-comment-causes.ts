@@ -1,11 +1,11 @@
 import { plural } from "../../kit/text.ts";
 import { codeBlock } from "../text/markdown-text.ts";
 import { escapeUnprintable } from "../text/printable.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import type { Causes, ShownDiff } from "./overview/causes.ts";
 import { list, type Phrase, phrase, phraseMarkdown } from "./overview/phrase.ts";
 import { pluralizer, truncatedLines } from "./plan-comment-decisions.ts";
 import type { DetailLevel } from "./plan-comment-frame.ts";
-import { truncateText } from "./plan-comment-words.ts";
 
 /** The number of lines for the diffs above the fold, about one screen. */
 const OPEN_LINES = 24;

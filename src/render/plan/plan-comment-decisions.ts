@@ -1,11 +1,12 @@
 import { plural } from "../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import type { Danger } from "./overview/dangers.ts";
 import { groupAlike } from "./overview/effects.ts";
 import { phraseMarkdown } from "./overview/phrase.ts";
 import type { DetailLevel, PlanCommentContext } from "./plan-comment-frame.ts";
-import { truncatedMarkdown, truncateText } from "./plan-comment-words.ts";
+import { truncatedMarkdown } from "./plan-comment-words.ts";
 
 /** Returns a key that identifies the same decision across two plans. */
 export function decisionKey({ code, unit, subject, nodes }: PlanDecision): string {

@@ -5,18 +5,12 @@ import { describeNonTextComparison } from "../text/content-diff.ts";
 import { codeBlock, markdownCode } from "../text/markdown-text.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import { includesEarlierChange } from "./overview/causes.ts";
 import { itemLabel } from "./overview/effects.ts";
 import { changeKey } from "./overview/short-diff.ts";
 import type { DetailLevel } from "./plan-comment-frame.ts";
-import {
-  codeCell,
-  describeFactSource,
-  htmlText,
-  type NodesByName,
-  truncatedMarkdown,
-  truncateText,
-} from "./plan-comment-words.ts";
+import { codeCell, describeFactSource, htmlText, type NodesByName, truncatedMarkdown } from "./plan-comment-words.ts";
 import { formatItemAction, itemKindWord } from "./plan-words.ts";
 
 /** Renders a unit's items in tables by class. Classes with identical items share a block. */

@@ -3,16 +3,10 @@ import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlannedUnit } from "../../model/document/plan-document.ts";
 import { codeBlock, markdownCode } from "../text/markdown-text.ts";
 import { escapeUnprintable } from "../text/printable.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import type { DetailLevel } from "./plan-comment-frame.ts";
 import { groupBlocks } from "./plan-comment-items.ts";
-import {
-  type NodesByName,
-  nodeNamesCode,
-  truncatedMarkdown,
-  truncateText,
-  unitName,
-  unitTitle,
-} from "./plan-comment-words.ts";
+import { type NodesByName, nodeNamesCode, truncatedMarkdown, unitName, unitTitle } from "./plan-comment-words.ts";
 import {
   describeNextAction,
   describeReboots,

@@ -4,19 +4,13 @@ import { formatTimestamp } from "../text/format-timestamp.ts";
 import { disableAutolinks, markdownCode, markdownText } from "../text/markdown-text.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import type { DetailLevel } from "./plan-comment-frame.ts";
 import { formatVersionChange } from "./plan-words.ts";
 
 /** Truncates untrusted text and escapes it for Markdown. */
 export function truncatedMarkdown(text: string, { characters }: Pick<DetailLevel, "characters">): string {
   return markdownText(truncateText(text, characters));
-}
-
-/** Truncates text with an ellipsis, without splitting a surrogate pair. */
-export function truncateText(text: string, characters: number): string {
-  if (text.length <= characters) return text;
-  const kept = text.slice(0, characters - 1).replace(/[\ud800-\udbff]$/, "");
-  return `${kept}…`;
 }
 
 /** Renders node names as inline code, abbreviating consecutive names as ranges. */

@@ -3,6 +3,7 @@ import type { PlanDocument, PlannedNode } from "../../model/document/plan-docume
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode } from "../text/markdown-text.ts";
+import { truncateText } from "../text/truncate-text.ts";
 import type { Triggers } from "./overview/course.ts";
 import { code, phrase, phraseMarkdown } from "./overview/phrase.ts";
 import { type PlanOverview, planOverview } from "./overview/plan-overview.ts";
@@ -11,15 +12,7 @@ import { commandSection } from "./plan-comment-commands.ts";
 import { blockLines, dangerLines, pluralizer, truncatedLines, warningLines } from "./plan-comment-decisions.ts";
 import { DETAIL_LEVELS, type DetailLevel, type PlanCommentContext, type PreviousPlan } from "./plan-comment-frame.ts";
 import { unitSections } from "./plan-comment-units.ts";
-import {
-  htmlCode,
-  htmlText,
-  nodeNamesCode,
-  nodesByName,
-  truncatedMarkdown,
-  truncateText,
-  unitName,
-} from "./plan-comment-words.ts";
+import { htmlCode, htmlText, nodeNamesCode, nodesByName, truncatedMarkdown, unitName } from "./plan-comment-words.ts";
 import { planMarkLines } from "./plan-mark.ts";
 import { formatGeneration, formatTotals } from "./plan-words.ts";
 import { trustSection } from "./trust-words.ts";

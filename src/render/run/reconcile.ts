@@ -204,6 +204,7 @@ function outcomeWords({ outcome, message }: ReconcileView["outcomes"][number]): 
 /** With only these statuses, a run that changes nothing has nothing to do. Unreachable nodes are reported separately. */
 const IDLE: ReadonlySet<UnitStatusCode> = new Set([
   ...QUIET,
+  "scheduled",
   "claimed",
   "silent",
   "down",
@@ -218,12 +219,10 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
   const isBlind = courses.length === 0 && silent.length === 0;
   const nothing = `nothing to do${isBlind ? " (rollcall audit finds what was changed by hand)" : ""}`;
   const isDue = left !== null || units.some(({ standing }) => standing === "due");
-  const open = [
-    ...groupBy(
-      units.filter(({ standing }) => !IDLE.has(standing)),
-      ({ standing }) => standing,
-    ),
-  ].map(([standing, those]) => `${plural(those.length, "unit")} ${STATUS_LABELS[standing]}`);
+  const unfinished = units.filter(({ standing }) => !IDLE.has(standing));
+  const open = [...groupBy(unfinished, ({ standing }) => standing)].map(
+    ([standing, those]) => `${plural(those.length, "unit")} ${STATUS_LABELS[standing]}`,
+  );
   const idle = isDue ? "no node changed here" : open.length > 0 ? `no node changed; ${open.join(", ")}` : nothing;
   const done = asked.size === 0 ? idle : `${asked.size - bad.size} of ${plural(asked.size, "node")} converged`;
   const away =

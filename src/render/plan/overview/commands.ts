@@ -1,7 +1,7 @@
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
+import type { PlannedSchedule } from "../../../model/document/planned-schedule.ts";
 import { isGuardCommand } from "../../../plan/document/routine-checks.ts";
 import { distinct, effectsOf, groupAlike, itemLabel, nodesOf } from "./effects.ts";
-import { scheduledCommands } from "./schedules.ts";
 
 /** A shell command that a plan runs or installs on nodes. */
 export interface PlannedCommand {
@@ -38,4 +38,8 @@ function itemCommands(units: readonly PlannedUnit[]): readonly PlannedCommand[] 
     const { name, step, text, as, isRoutine } = those[0];
     return { name, step, text, as, isRoutine, units: distinct(those.map(({ unit }) => unit)), nodes: nodesOf(those) };
   });
+}
+
+function scheduledCommands({ unit, nodes, runs }: PlannedSchedule): readonly PlannedCommand[] {
+  return runs.map(({ step, text, as }) => ({ step, text, as, units: [unit], nodes, name: null, isRoutine: false }));
 }

@@ -1,7 +1,7 @@
 import { markdownCode, markdownText } from "../../text/markdown-text.ts";
 import { formatNodeNames } from "../../text/node-names.ts";
 import { escapeUnprintable } from "../../text/printable.ts";
-import { truncateText } from "../plan-comment-words.ts";
+import { truncateText } from "../../text/truncate-text.ts";
 
 /** A piece of a line. Only `words` are rollcall's own; everything else is escaped when it is printed. */
 type Part =

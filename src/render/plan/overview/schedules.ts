@@ -1,6 +1,5 @@
 import type { PlannedSchedule } from "../../../model/document/planned-schedule.ts";
 import { formatTimestamp } from "../../text/format-timestamp.ts";
-import type { PlannedCommand } from "./commands.ts";
 import type { Danger } from "./dangers.ts";
 import { unitNames } from "./effects.ts";
 import { code, joinPhrases, list, nodeNames, phrase } from "./phrase.ts";
@@ -23,8 +22,4 @@ export function scheduleDanger(schedule: PlannedSchedule): Danger {
     text: phrase`${unitNames([unit])} (${title})${place}: ${joinPhrases(facts, "; ")}`,
     decisions: [],
   };
-}
-
-export function scheduledCommands({ unit, nodes, runs }: PlannedSchedule): readonly PlannedCommand[] {
-  return runs.map(({ step, text, as }) => ({ step, text, as, units: [unit], nodes, name: null, isRoutine: false }));
 }

@@ -100,6 +100,7 @@ describe("ci reconcile", () => {
     expect(run.annotations).toMatchObject([
       { level: "warning", text: expect.stringContaining("no answer from web-02") },
     ]);
+    expect(run.summaries.at(-1)).toContain("role:web is applied on 1 of 2 nodes; no answer from web-02");
     expect(world.openIssues()[0]?.body).toContain("**no answer**");
     expect((await world.reconcile()).run.annotations).toEqual([]);
     expect(world.openIssues()).toEqual([]);
