@@ -85,14 +85,12 @@ function trustLines(
   { trust: { changes, newNodes, identities } }: PlanOverview,
   detail: DetailLevel,
 ): { readonly shown: readonly string[]; readonly folded: readonly string[] } {
-  const whole = trustSection(document.trust);
-  if (whole.left > 0) return { shown: whole.lines, folded: [] };
   if (newNodes === null) return { shown: trustSection(changes).lines, folded: [] };
   const [blank = "", title = "**Trust**", ...others] = trustSection(changes).lines;
-  return {
-    shown: [blank, title, ...others, `- ${phraseMarkdown(newNodes, detail)}`],
-    folded: fold("Addresses and host keys of the new nodes", trustSection(identities).lines),
-  };
+  const shown = [blank, title, ...others, `- ${phraseMarkdown(newNodes, detail)}`];
+  if (trustSection(document.trust).left > 0)
+    return { shown: [...shown, "- … and **their addresses and host keys, which nobody can review here**"], folded: [] };
+  return { shown, folded: fold("Addresses and host keys of the new nodes", trustSection(identities).lines) };
 }
 
 function courseLines({ stages, failure, notices }: PlanOverview, detail: DetailLevel): readonly string[] {

@@ -61,7 +61,7 @@ describe.each([
   it("is rolled back after a failed upgrade, and then upgraded with those resources reapplied", async () => {
     host.merge(await role("v2"));
     const { text } = await host.rollcall("plan");
-    expect(text).toContain("on 1 of 1 node · 1 to change\n");
+    expect(text).toContain("on 1 of 1 node · 1 to change based on");
     expect(text).toContain(`reapplies what this overwrites of line:${path}/conf/edited added`);
     await host.fails([...(await role("v2")), FAILING], /rolled-back:? file:\/srv\/failing/);
     expect(await state()).toBe(expected(1));

@@ -112,6 +112,12 @@ describe("the unfolded part of the plan comment", () => {
     expect(short.match(/\*\*Host key\*\*/g)).toHaveLength(50);
   });
 
+  it("keeps new nodes on one line even if their host keys exceed the room for trust changes", async () => {
+    const document = await planShop(SHOP_CHANGES["new-service"]);
+    const trust = document.trust.map((one) => (one.code === "host-key" ? { ...one, to: "k".repeat(1000) } : one));
+    expect(unfolded({ ...document, trust })).toMatch(/NOPASSWD: ALL.*\n- \*\*50 new nodes.*\n.*nobody can review here/);
+  });
+
   it("lists a rotated secret as a trust change if it also goes to a new file", async () => {
     const leak = edited(
       "host-roles/api.yaml",
