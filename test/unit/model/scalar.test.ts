@@ -181,6 +181,16 @@ const cases: readonly [keyof typeof scalar, readonly (readonly [string, unknown]
     ],
   ],
   [
+    "loggedUnitIdSchema",
+    [
+      ["role:edge", "role:edge"],
+      ["restart:edge", "restart:edge"],
+      ["reboot:nodes", "reboot:nodes"],
+      ["reboot:edge", undefined],
+      ["restart:../edge", undefined],
+    ],
+  ],
+  [
     "unitIdSchema",
     [
       ["role:edge", "role:edge"],

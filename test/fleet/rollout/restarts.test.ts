@@ -1,0 +1,60 @@
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { FleetRepository } from "../command-line.ts";
+import { type Fleet, startFleet } from "../fleet.ts";
+
+let fleet: Fleet;
+let repository: FleetRepository;
+
+/** The service counts its starts, and does not finish one while /run/hold exists. */
+const UNIT = `[Service]
+ExecStartPre=/bin/sh -c 'echo >>/var/starts; while [ -e /run/hold ]; do sleep 0.1; done'
+ExecStart=/bin/sleep infinity
+`;
+const ROLE = {
+  role: "web",
+  version: "1",
+  description: "Web.",
+  drain: { out: "touch /var/out", in: "rm -f /var/out" },
+  resources: [
+    { type: "file", path: "/etc/systemd/system/app.service", content: UNIT },
+    { type: "systemd_unit", name: "app.service", state: "started" },
+  ],
+};
+
+const onNode = async (command: string) => (await fleet.nodes[0].exec(command)).stdout.trim();
+const starts = async () => Number(await onNode("wc -l </var/starts"));
+
+beforeAll(async () => {
+  fleet = await startFleet({ id: "restarts", nodes: 1 });
+  repository = new FleetRepository(fleet);
+  repository.writeFleet({ web: JSON.stringify(ROLE) });
+  repository.commit();
+  expect(await repository.rollcall("reconcile")).toMatchObject({ code: 0 });
+});
+afterAll(async () => {
+  repository?.remove();
+  await fleet?.stop();
+});
+
+it.each([["restart", "role:web"], ["reconcile"]])(
+  "after a restart is killed, %s puts the node back in service and does not restart it again",
+  async (...next) => {
+    const before = await starts();
+    await onNode("touch /run/hold");
+    const running = repository.start(`${repository.directory}/.git/pid`, "restart", "role:web", "--from-start");
+    await vi.waitFor(async () => expect(await starts()).toBe(before + 1), { timeout: 120_000 });
+    running.process.kill("SIGKILL");
+    await running.ended;
+    expect(await onNode("rm /run/hold; flock /var/lib/rollcall/lock ls /var/out")).toBe("/var/out");
+    expect(await repository.rollcall(...next)).toMatchObject({ code: 0 });
+    expect([await starts(), await onNode("ls /var/out")]).toEqual([before + 1, ""]);
+  },
+);
+
+it("a reboot fails and names the cause if a declared service does not start at boot", async () => {
+  const { code, stdout } = await repository.rollcall("reboot", "n1");
+  expect([code, stdout]).toEqual([1, expect.stringContaining("app.service is not running after the reboot")]);
+  expect(await onNode("ls /var/out")).toBe("/var/out");
+  expect(await repository.rollcall("apply", "n1")).toMatchObject({ code: 0 });
+  expect(await onNode("systemctl is-active app; ls /var/out")).toBe("active");
+});
