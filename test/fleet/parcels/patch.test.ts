@@ -65,6 +65,15 @@ it("a patch parcel installs a kept-back kernel, reboots, keeps edited conffiles 
   );
 });
 
+it("a patch parcel keeps the lists of its ten newest rounds, and those of other parcels", async () => {
+  await ask(`cd /var/lib/rollcall/patches
+for day in $(seq 10 21); do mkdir weekly-0000000000$day; touch -d 2020-01-$day weekly-0000000000$day; done
+mkdir weekly-db-000000000001; touch -d 2019-01-01 weekly-db-000000000001`);
+  expect(await patch("weekly", { reboot: "never" })).toMatchObject({ code: 0 });
+  const kept = (await ask("cd /var/lib/rollcall/patches; ls -dtr weekly-*")).split(" ");
+  expect([kept.length, ...kept.slice(0, 2)]).toEqual([11, "weekly-db-000000000001", "weekly-000000000013"]);
+});
+
 it("a finished patch parcel stays applied when newer updates appear", async () => {
   await ask("release main app 3 'Conflicts: crypto'; apt-get -q update");
   for (const command of ["audit", "reconcile", "board"]) expect(await fleet.run(command)).toMatchObject({ code: 0 });
