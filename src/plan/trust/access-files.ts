@@ -31,14 +31,26 @@ export interface UnitWrite extends PathWrite {
 /** Returns the paths through which these units grant access on a node, with what they declare for each. */
 export function findAccessFiles(node: Node, units: readonly Assignment[]): ReadonlyMap<string, AccessFile> {
   const declared = units.flatMap((unit) =>
-    unit.resources.flatMap((resource) => writesOf(resource).map((write): UnitWrite => ({ ...write, resource, unit }))),
+    unit.resources.flatMap((resource) =>
+      writesOf(resource).map(
+        (write): UnitWrite => ({
+          path: write.path,
+          effect: write.effect,
+          mode: write.mode,
+          owner: write.owner,
+          group: write.group,
+          resource,
+          unit,
+        }),
+      ),
+    ),
   );
   const byPath = groupBy(declared, resolverOf(declared));
   const files = new Map<string, AccessFile>();
   const references: Reference[] = [];
   // Each file that is found may refer to others, such as the target of a link, so the search repeats until none does.
-  for (let known = -1; known < files.size; ) {
-    known = files.size;
+  for (let known = -1; known < references.length; ) {
+    known = references.length;
     for (const [path, writes] of byPath) {
       const code = files.has(path) ? null : codeOf(path, writes, references);
       if (code === null) continue;

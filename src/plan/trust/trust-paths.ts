@@ -1,3 +1,4 @@
+import { cached } from "../../kit/cached.ts";
 import type { FileTrustCode } from "../../model/document/trust-change.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 
@@ -62,24 +63,35 @@ const PARENT_DIRECTORY =
 
 const CRON_PATH = /^\/etc\/((ana)?crontab$|cron\.(d|hourly|daily|weekly|monthly|yearly)\/)|^\/var\/spool\/cron\//;
 
-/** Resolves the directory links of the supported systems, so that each file has one name. */
-export function realPathOf(path: string): string {
-  return canonicalPath(path.replace(/^\/private(?=\/(etc|var)(\/|$))/, ""));
+interface PathKind {
+  readonly real: string;
+  readonly trustPath: TrustPath | undefined;
 }
 
-function findTrustPath(path: string): TrustPath | undefined {
-  const real = realPathOf(path);
-  return TRUST_PATHS.find(({ pattern }) => pattern.test(real));
+/** A plan asks about the same paths for every node. */
+const kinds = new Map<string, PathKind>();
+
+function classifyPath(path: string): PathKind {
+  return cached(kinds, path, () => {
+    const real = canonicalPath(path.replace(/^\/private(?=\/(etc|var)(\/|$))/, ""));
+    return { real, trustPath: TRUST_PATHS.find(({ pattern }) => pattern.test(real)) };
+  });
+}
+
+/** Resolves the directory links of the supported systems, so that each file has one name. */
+export function realPathOf(path: string): string {
+  return classifyPath(path).real;
 }
 
 /** Returns what a path controls, such as `sudo rules`, or null if it is not a trust path. */
 export function trustSubjectOf(path: string): string | null {
-  return findTrustPath(path)?.subject ?? null;
+  return classifyPath(path).trustPath?.subject ?? null;
 }
 
 /** Returns the kind of trust change that writing a path is, or null if it is none. */
 export function trustCodeOf(path: string): FileTrustCode | null {
-  return TUNING_PATH.test(realPathOf(path)) ? null : (findTrustPath(path)?.code ?? null);
+  const { real, trustPath } = classifyPath(path);
+  return trustPath === undefined || TUNING_PATH.test(real) ? null : trustPath.code;
 }
 
 export function containsTrustPaths(directory: string): boolean {
