@@ -152,7 +152,7 @@ function nodesHint({ unit }: Rollout): string {
 /** Returns the command that unblocks a rollout, or an empty string if it needs none. */
 export function unblockCommand({ unit, hold, state, reason }: Rollout): string {
   // No signal continues a restart.
-  if (isRestartUnit(unit)) return state === "failed" ? `rollcall log ${unit}` : "";
+  if (isRestartUnit(unit)) return "";
   if (hold !== null) return `rollcall rollout ${hold.signal === "pause" ? "resume" : "start"} ${unit}`;
   if (reason?.code === "inconclusive") return acceptAlreadyTrueCommand(unit);
   return state === "failed" || reason?.code === "health-unknown" ? `rollcall rollout retry ${unit}` : "";

@@ -46,7 +46,7 @@ export interface PlanView {
   readonly next?: string | null;
 }
 
-const TRIGGERS: Triggers = { start: phrase`Next run`, promote: "rollcall rollout promote" };
+const TRIGGERS: Triggers = { start: phrase`Next run`, promote: "rollcall rollout promote UNIT" };
 
 /** Renders a plan for the terminal: its overview, and then each unit. */
 export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView = { diff: false }): string {

@@ -100,6 +100,7 @@ run_as: root
 reboot: never
 risk: risky
 waves: { canary: gate, concurrent: false }
+repeat: manual
 start: on-merge
 after: ["role:host"]
 supersedes: [2026-05-tz]

@@ -77,7 +77,9 @@ export function wordsOf({ text }: PrintedCommand, program: Command): readonly st
     const word = written.replace(/(?<=.)[,;:.)\]]+$/, "").replace(/(?<=[a-z])\uE000$/u, "");
     const verb = command.commands.find((one) => one.name() === word);
     const isValue = command.options.some(({ long, required }) => required && long === (words.at(-1) ?? ""));
-    const isArgument = /^-|^["']|[\uE000\d…=:/~<]|^[A-Z]+$|\.\w|\w[-_]\w/u.test(word);
+    // The names of facts are plain words, which would otherwise be taken for prose.
+    const isFact = words.join() === "ask";
+    const isArgument = isFact || /^-|^["']|[\uE000\d…=:/~<]|^[A-Z]+$|\.\w|\w[-_]\w/u.test(word);
     if (/^(&&|\|\|?|#|>>?|<|→|·)$/.test(written) || (verb === undefined && !isValue && !isArgument)) break;
     words.push(word.replaceAll(FILLED, "1").replace(/["']/g, ""));
     command = verb ?? command;

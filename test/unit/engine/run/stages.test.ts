@@ -195,7 +195,7 @@ it("the plan shows the changes for a later stage, and what that stage waits for"
     groups: [{ nodes: ["web-01", "web-02"] }],
   });
   expect(comment).toContain("2. **After 30 min and `/rollcall promote`:** production, `web-01`.");
-  expect(terminal).toContain("After 30 min and rollcall rollout promote: production, web-01");
+  expect(terminal).toContain("After 30 min and rollcall rollout promote UNIT: production, web-01");
   for (const text of [comment, terminal]) expect(text).toContain("take out");
 });
 

@@ -51,6 +51,14 @@ describe("the schedule of a recurring parcel", () => {
     });
   });
 
+  it("is refused with its place if it is invalid", async () => {
+    const desk = new RecurringDesk();
+    desk.commit({ "parcels/backup/parcel.yaml": 'id: backup\nkind: patch\ntargets: [all]\nrepeat: "0 25 * * *"\n' });
+    expect((await desk.plan()).document.blocks).toMatchObject([
+      { file: "parcels/backup/parcel.yaml", line: 4, message: expect.stringContaining("hour: 25") },
+    ]);
+  });
+
   it("gives the steps the start of their round", async () => {
     const desk = await scheduled();
     await desk.runAt(day(1));
