@@ -3,6 +3,7 @@ import { claimsOf } from "../../resources/claims.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
+import type { Assignment } from "../../units/contract.ts";
 import type { NodeWork } from "./node-work.ts";
 
 /**
@@ -23,18 +24,22 @@ export function dependentRestarts(
     role.resources.some((resource) => isUp(resource, compared) || watched.has(keyOf({ role, resource }))),
   );
   if (concerned.length === 0) return [];
-  const ours = causesIn(work, released);
+  const ours = [...work.roles.flatMap((role) => role.resources), ...released.map(({ resource }) => resource)];
   // Several roles may declare the same service, but it restarts only once.
   const restarted = new Set(changes.changing);
   const isFirst = ({ resource }: DriftEntry): boolean =>
     claimsOf(resource).every((claim) => !restarted.has(claim) && restarted.add(claim));
   return concerned.flatMap((role) =>
-    compareNode([role], compared, changes)
-      .entries.filter(
-        (entry) => isService(entry) && (isRunningAndDue(entry, ours) || (isDown(entry) && watched.has(keyOf(entry)))),
-      )
+    compareServices(role, compared, changes)
+      .filter((entry) => (isDown(entry) ? watched.has(keyOf(entry)) : isDueBecauseOf(ours, entry, compared)))
       .filter(isFirst),
   );
+}
+
+/** The role is compared as if it were only observed, because this visit does not apply its own waiting changes. */
+function compareServices(role: Assignment, compared: NodeComparison, changes: PendingChanges): readonly DriftEntry[] {
+  const { entries } = compareNode([{ ...role, mode: "observe" }], compared, changes);
+  return entries.filter(isService).map((entry) => ({ ...entry, role }));
 }
 
 function isUp(resource: DeclaredResource, { facts }: NodeComparison): boolean {
@@ -46,35 +51,30 @@ export function servicesRestartedInOtherRoles(work: NodeWork, entries: readonly 
   return new Set(entries.filter(({ role }) => work.dependentRoles.some((one) => one === role)).map(keyOf));
 }
 
-/**
- * Returns the names under which these resources can trigger a restart: the id within a role, and the path across roles.
- */
-function causesIn({ roles }: NodeWork, released: readonly DriftEntry[]): ReadonlySet<string> {
-  const resources = [...roles.flatMap((role) => role.resources), ...released.map(({ resource }) => resource)];
-  return new Set(
-    resources.flatMap((resource) => {
-      const path = declaredPath(resource);
-      return path === null ? [resource.spec.id] : [resource.spec.id, `file:${path}`];
-    }),
-  );
-}
-
 function isService({ resource }: Pick<DriftEntry, "resource">): boolean {
   return resourceType(resource.spec.type).unit !== undefined;
 }
 
-/** A stopped service needs no restart, because the rollout of its own role starts it. */
-function isRunningAndDue(entry: DriftEntry, causes: ReadonlySet<string>): boolean {
-  const { finding } = entry;
+/**
+ * Returns whether one of `ours` is a cause of the service's restart or reload. A cause is a path or an id. An id is
+ * unique only within its role, so it counts only for a resource that can trigger this service.
+ */
+function isDueBecauseOf(
+  ours: readonly DeclaredResource[],
+  { role, resource, finding }: DriftEntry,
+  { facts }: NodeComparison,
+): boolean {
   const { because } = finding.params;
-  return (
-    !isDown(entry) &&
-    finding.verb !== "noop" &&
-    Array.isArray(because) &&
-    because.some((cause) => typeof cause === "string" && causes.has(cause))
-  );
+  if (finding.verb === "noop" || !Array.isArray(because)) return false;
+  const type = resourceType(resource.spec.type);
+  return ours.some((other) => {
+    const path = declaredPath(other);
+    if (path !== null && because.includes(`file:${path}`)) return true;
+    return because.includes(other.spec.id) && (type.trigger?.(resource, other, facts, role.resources) ?? null) !== null;
+  });
 }
 
+/** A stopped service needs no restart, because the rollout of its own role starts it. */
 function isDown({ item }: DriftEntry): boolean {
   return item.observed?.active !== true;
 }

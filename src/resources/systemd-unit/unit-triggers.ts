@@ -64,9 +64,9 @@ export function restartCausedByThisRun(
     });
   const known = new Set(due.map(({ path }) => path));
   const elsewhere = changingPaths(context).filter((path) => !known.has(path) && isRead(path));
-  const notices = findTriggerClaims(context.changing, unit.name).filter(({ id }) => !due.some((one) => one.id === id));
-  due.push(...notices.map((notice) => ({ ...notice, path: null })));
-  const because = [...due.map(({ id }) => id), ...elsewhere.map((path) => `file:${path}`)];
+  // A resource of another role may have the id of a sibling, and may ask for more than that sibling does.
+  due.push(...findTriggerClaims(context.changing, unit.name).map((notice) => ({ ...notice, path: null })));
+  const because = [...new Set(due.map(({ id }) => id)), ...elsewhere.map((path) => `file:${path}`)];
   if (because.length === 0) return null;
   return { how: elsewhere.length > 0 || due.some(({ how }) => how === "restart") ? "restart" : "reload", because };
 }
