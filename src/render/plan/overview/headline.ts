@@ -98,7 +98,8 @@ function actionOf(all: readonly Clause[], units: readonly PlannedUnit[], count: 
   }
   const opening = phrase`${first.verb.charAt(0).toUpperCase()}${first.verb.slice(1)} ${first.object}`;
   const others = rest.map(({ verb, object }) => phrase`${verb} ${object}`);
-  return phrase`${joinPhrases([opening, ...others], " and ")} on ${nodes}`;
+  const leading = joinPhrases([opening, ...others.slice(0, -1)], ", ");
+  return phrase`${joinPhrases([leading, ...others.slice(-1)], " and ")} on ${nodes}`;
 }
 
 function removalClauses(effects: readonly Effect[]): readonly Clause[] {

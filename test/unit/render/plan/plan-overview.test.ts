@@ -129,6 +129,19 @@ describe("the unfolded part of the plan comment", () => {
     expect(top).not.toContain("no access changed");
   });
 
+  it("joins three actions in the headline with a comma and one `and`", async () => {
+    const change = {
+      ...withResource("{ type: file, path: /etc/old, state: absent }", ONE_LINE),
+      "host-roles/tools.yaml":
+        "role: tools\nversion: 1\ndescription: Tools.\nresources: [{ type: package, name: jq }]\n",
+    };
+    for (const node of ["stg-01", "web-01", "web-02", "web-03"])
+      Object.assign(change, edited(`roster/nodes/${node}.yaml`, /roles: \[/, "roles: [tools, "));
+    expect(unfolded(await planShop(change))).toContain(
+      "### Removes `file:/etc/old`, installs role `tools` and reloads `nginx` on 4 nodes",
+    );
+  });
+
   it("does not speak of the merge when it offers the plan of a merged change", async () => {
     const document = await planShop(SHOP_CHANGES["one-line"]);
     const text = renderOfferedPlan({ commit: "a".repeat(40), fingerprint: "", at: "", document }, null, 60_000);
