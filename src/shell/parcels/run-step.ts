@@ -1,3 +1,4 @@
+import type { StepText } from "../../model/node/step.ts";
 import { unitId } from "../../model/unit.ts";
 import type { OperationBlock } from "../block.ts";
 import backupCopy from "../functions/backup-copy.sh";
@@ -5,6 +6,7 @@ import { payloadPresentCondition, shipPayload } from "../functions/payloads.ts";
 import { renderStepCall } from "../functions/steps.ts";
 import { quote } from "../text.ts";
 import { undoDirectoryShellPath } from "../undo/undo-directory.ts";
+import shareBackup from "./share-backup.sh";
 
 /**
  * Renders a parcel's step, after backing up the files in `backup`. A retry keeps the first attempt's copies, which hold
@@ -37,13 +39,27 @@ fi`,
     ...arrived,
     ...copy,
     ...copies,
-    renderStepCall(step, '"$rc_timeout"'),
-    "rc_my_exit=$?",
+    ...withReadableBackup(step, before, [renderStepCall(step, '"$rc_timeout"'), "rc_my_exit=$?"]),
     `[ "$rc_my_exit" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"`,
     ...(step.payload === null ? [] : [EXPLAIN_NOEXEC]),
     "return $rc_my_exit",
   ].join("\n");
 };
+
+/**
+ * Only root can enter the state directory, so another account gets a temporary copy of the backup as its `$STATE`. The copy
+ * is among the payloads, whose cleanup also removes one that a power loss left.
+ */
+function withReadableBackup({ runAs }: StepText, before: string, call: readonly string[]): readonly string[] {
+  if (runAs === null || runAs === "root") return call;
+  const failure = `rc_fail write-failed ${quote(`its backup could not be copied for ${runAs}`)}`;
+  return [
+    shareBackup,
+    `rc_my_share_backup ${before} ${quote(runAs)} || { rc_my_unshare_backup; ${failure}; return 1; }`,
+    ...call,
+    "rc_my_unshare_backup",
+  ];
+}
 
 /** The copies of an earlier round are deleted, because a rollback must restore the files of this one. */
 function prepareBackupDirectory(directory: string, roundStart: number | undefined): string {

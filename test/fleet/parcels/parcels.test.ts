@@ -188,6 +188,25 @@ describe("a parcel on real nodes", () => {
     expect(first).toMatch(/^ops\n\/run\/user\/\d+\nops\n$/);
   });
 
+  it("gives its backup to a rollback that runs as another account, without widening access", async () => {
+    const node = fleet.canary;
+    await node.exec("install -d -o deploy /srv/job; install -m 0600 /etc/hostname /srv/job/private");
+    await node.exec("runuser -u deploy -- sh -c 'echo old >/srv/job/data'");
+    fleet.merge("user-backup", {
+      nodes: [node.name],
+      run_as: "deploy",
+      apply: "echo new >/srv/job/data; exit 3",
+      verify: "test -f /srv/job/done",
+      backup: ["/srv/job/data", "/srv/job/private"],
+      on_failure: "rollback",
+      rollback: 'cp "$STATE/before/srv/job/data" /srv/job/data && ! cat "$STATE/before/srv/job/private"',
+    });
+    const run = await fleet.repository.rollcall("apply", "--unit", "parcel:user-backup");
+    expect([run.code, run.stdout]).toEqual([1, expect.stringContaining("rolled-back")]);
+    const after = await node.exec("cat /srv/job/data; find /var/lib/rollcall-payload -name 'state.*'");
+    expect(after.stdout).toBe("old\n");
+  });
+
   it("reboots the node when /run/reboot-required exists, and verifies afterwards", async () => {
     const node = fleet.canary;
     const before = node.bootId;

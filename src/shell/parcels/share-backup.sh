@@ -1,0 +1,12 @@
+rc_my_share_backup() {
+  [ -d "$1" ] || return 0
+  (umask 022; mkdir -p -- "$rc_payloads") && rc_my_shared=$(mktemp -d "$rc_payloads/state.XXXXXX") || return 1
+  cp -pPR -- "$1" "$rc_my_shared/before" && chmod 755 "$rc_my_shared/before" && chown -- "$2" "$rc_my_shared"
+}
+
+rc_my_unshare_backup() {
+  [ -n "${rc_my_shared-}" ] || return 0
+  # The account loses access first, so that it cannot swap paths while root deletes them.
+  chown 0 "$rc_my_shared" && chmod 700 "$rc_my_shared" && rm -rf -- "$rc_my_shared"
+  rc_my_shared=''
+}
