@@ -214,7 +214,8 @@ async function planned(
     observedState: known,
     now,
     base: base.told,
-    baseState: base.side?.state ?? null,
+    // The base gets the same rounds, or every round would look like a part of this change.
+    baseState: base.side === null ? null : withRecordedRounds(base.side.state, started),
     earlierStates: sources.map((one) => one.state),
     items,
     repairs: await predictRepairs(plan, input, commits),

@@ -289,6 +289,15 @@ describe("the plan", () => {
     expect((await desk.plan()).document.schedules).toMatchObject([{ is_new: false, nodes: ["n4"], targets: 4 }]);
   });
 
+  it("does not attribute a round that waits for approval to another change", async () => {
+    const desk = await scheduled({ fleet: STAGES });
+    await desk.runAt(day(1));
+    desk.commit({ "README.md": "Notes.\n" });
+    const { document, text } = await desk.plan();
+    expect(document.units).toMatchObject([{ unit: BACKUP, unrelated: true }]);
+    expect(text).not.toContain("earlier change");
+  });
+
   it("shows a round that is due, with its commands on every node", async () => {
     const desk = await scheduled();
     await desk.runAt(day(1));
