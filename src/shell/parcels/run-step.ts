@@ -66,7 +66,9 @@ function prepareBackupDirectory(directory: string, roundStart: number | undefine
   const create = `mkdir -p -- ${directory}`;
   if (roundStart === undefined) return create;
   const stamp = `${directory}.round`;
-  return `[ "$(cat ${stamp} 2>/dev/null)" = ${roundStart} ] || { rm -rf -- ${directory} && ${create} && echo ${roundStart} >${stamp}; }`;
+  // A successful rollback deletes the directory and leaves the stamp, so a retry in the same round creates it again.
+  const isCurrent = `[ -d ${directory} ] && [ "$(cat ${stamp} 2>/dev/null)" = ${roundStart} ]`;
+  return `${isCurrent} || { rm -rf -- ${directory} && ${create} && echo ${roundStart} >${stamp}; }`;
 }
 
 const EXPLAIN_NOEXEC = `if [ "$rc_my_exit" = 126 ] && findmnt -no OPTIONS -T "$PAYLOAD" 2>/dev/null | grep -qw noexec; then

@@ -47,6 +47,34 @@ esac
 exec "/usr/bin/$(basename "$0")" "$@"
 `;
 
+describe("a recurring parcel", () => {
+  it("restores the files of the round that fails, and can be retried after that rollback", async () => {
+    const node = fleet.canary;
+    await node.exec("mkdir /srv/rounds; echo zero >/srv/rounds/data");
+    fleet.merge("rounds", {
+      targets: [node.name],
+      nodes: [node.name],
+      repeat: "manual",
+      apply: "cd /srv/rounds; echo new >data; echo x >>runs; test ! -e fail && echo $ROUND_START >stamp",
+      verify: 'test "$(cat /srv/rounds/stamp)" = "$ROUND_START"',
+      backup: ["/srv/rounds/data"],
+      on_failure: "rollback",
+      rollback: 'cp "$STATE/before/srv/rounds/data" /srv/rounds/data',
+    });
+    const runAfter = async (signal) => {
+      expect((await fleet.run("rollout", signal, "parcel:rounds")).code).toBe(0);
+      const { code } = await fleet.run("reconcile");
+      return [code, (await node.exec("cat /srv/rounds/data; wc -l </srv/rounds/runs")).stdout];
+    };
+    await fleet.run("reconcile");
+    expect(await runAfter("start")).toEqual([0, "new\n1\n"]);
+    await node.exec("cd /srv/rounds; echo edited >data; rm stamp; touch fail");
+    expect(await runAfter("start")).toEqual([1, "edited\n2\n"]);
+    await node.exec("rm /srv/rounds/fail");
+    expect(await runAfter("retry")).toEqual([0, "new\n3\n"]);
+  });
+});
+
 describe("a parcel whose rollcall run is killed", () => {
   it("is finished by the next run and applied exactly once, whichever step was interrupted", async () => {
     const node = fleet.canary;
