@@ -1,9 +1,13 @@
 import type { ProgressEvent } from "../../model/progress-event.ts";
+import { restartActionOf } from "../../model/restart-unit.ts";
 import type { Progress } from "../../ports/progress.ts";
 import { writeText } from "./streams.ts";
 
 /** The maximum number of active nodes to show in the live display. */
 const SHOWN = 8;
+
+/** These tasks do not compare a node with its declaration, so "converged" would claim too much. */
+const SUCCESS_WORDS: Readonly<Record<string, string>> = { ask: "answered", restart: "restarted", reboot: "rebooted" };
 
 /**
  * Reports progress as a live display on a terminal, or as one line per event elsewhere. Callers pass stderr, since
@@ -21,7 +25,7 @@ function plainProgress(stream: NodeJS.WritableStream): Progress {
       tally.add(event);
       if (event.kind === "wave") writeText(stream, `${tally.title()}\n`);
       if (event.kind === "acting") writeText(stream, `${tally.line(event.node)}\n`);
-      if (event.kind === "finished") writeText(stream, `${tally.count()} ${endWords(event)}\n`);
+      if (event.kind === "finished") writeText(stream, `${tally.count()} ${endWords(event, tally.success())}\n`);
     },
     end: () => {},
   };
@@ -59,6 +63,7 @@ class Tally {
         this.#task = event.task;
         return;
       case "wave":
+        this.#task = restartActionOf(event.unit) ?? this.#task;
         this.#wave = ` ${event.unit} wave ${event.wave} of ${event.of} (${event.nodes.length})`;
         return;
       case "observing":
@@ -82,6 +87,11 @@ class Tally {
     return `[${this.#finished}/${this.#total}]`;
   }
 
+  /** Returns the word for a node on which the task has succeeded. */
+  success(): string {
+    return SUCCESS_WORDS[this.#task] ?? "converged";
+  }
+
   title(): string {
     return `${this.#task}${this.#wave} ${this.count()}`;
   }
@@ -98,8 +108,8 @@ class Tally {
   }
 }
 
-function endWords({ node, outcome, unit }: Extract<ProgressEvent, { kind: "finished" }>): string {
-  return `${node} ${outcome}${unit === undefined ? "" : `: ${unit}`}`;
+function endWords({ node, outcome, unit }: Extract<ProgressEvent, { kind: "finished" }>, success: string): string {
+  return `${node} ${outcome === "converged" ? success : outcome}${unit === undefined ? "" : `: ${unit}`}`;
 }
 
 function actingWords({ step, of, what, phase }: Extract<ProgressEvent, { kind: "acting" }>): string {

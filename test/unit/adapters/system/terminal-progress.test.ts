@@ -1,0 +1,32 @@
+import { describe, expect, it } from "vitest";
+import { terminalProgress } from "../../../../src/adapters/system/terminal-progress.ts";
+
+async function printed(events) {
+  let text = "";
+  const stream = { isTTY: false, write: (part) => (text += part) };
+  const progress = await terminalProgress(stream);
+  for (const event of events) progress.event(event);
+  return text;
+}
+
+const finished = (outcome) => ({ kind: "finished", node: "n1", outcome });
+
+describe("progress lines", () => {
+  it.each([
+    ["role:web@0123", "converged", "reconcile", "converged"],
+    ["restart:web@0123", "converged", "restart", "restarted"],
+    ["restart:web@0123", "failed", "restart", "failed"],
+    ["reboot:nodes@0123", "converged", "reboot", "rebooted"],
+  ])("of %s with the outcome %s say %s and %s", async (unit, outcome, task, word) => {
+    const begin = { kind: "begin", task: "reconcile", nodes: ["n1"] };
+    const wave = { kind: "wave", unit, wave: 1, of: 1, nodes: ["n1"] };
+    expect(await printed([begin, wave, finished(outcome)])).toBe(
+      `${task} ${unit} wave 1 of 1 (1) [0/1]\n[1/1] n1 ${word}\n`,
+    );
+  });
+
+  it("of a query do not say that the node has converged", async () => {
+    const begin = { kind: "begin", task: "ask", nodes: ["n1"] };
+    expect(await printed([begin, finished("converged")])).toBe("[1/1] n1 answered\n");
+  });
+});
