@@ -5,6 +5,7 @@ import { unblockCommand } from "../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import { rolloutDocument } from "../../plan/rollout/rollout-document.ts";
+import { describeSchedule } from "../../plan/rounds/describe-schedule.ts";
 import { renderGroup } from "../../render/run/group.ts";
 import { renderRolloutNodes, renderRolloutStatus, renderUnitStatus } from "../../render/run/rollout.ts";
 import { type RolloutLine, renderRolloutList } from "../../render/run/rollout-list.ts";
@@ -118,10 +119,12 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
   const { hold = null } = findPausedOrCancelledRollout(view.rollouts.filter((one) => one.unit === named.unit)) ?? {};
   const signals = status === null ? [] : allowedSignals({ ...rollout, hold }, status);
   const document = documentOf(rollout, view);
+  const plan = current === true ? view.plans?.find((one) => one.unit.id === named.unit) : undefined;
+  const schedule = plan === undefined ? "" : describeSchedule(plan);
   return {
     exitCode: exitOf(status),
     document: statusJson(document, status, signals),
-    text: (paint) => renderRolloutStatus(rollout, { status, signals, damaged: view.damaged }, paint),
+    text: (paint) => renderRolloutStatus(rollout, { status, signals, schedule, damaged: view.damaged }, paint),
   };
 }
 

@@ -19,7 +19,7 @@ interface Surroundings {
  * A retry helps if the node was at fault, which is likelier if it had this version before.
  */
 export function suggestRemedies(
-  { id, digest, repeats, reversible, rollback }: Unit,
+  { id, digest, repeats, reversible, rollback, recurrence }: Unit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,
   { observedState, units, isSomewhere }: Surroundings,
@@ -31,9 +31,7 @@ export function suggestRemedies(
   if (rollout?.reason?.code === "health-unknown") return [retry];
   if (!repeats) {
     const undone = rollout === null ? [] : conflictingUnits(rollout);
-    // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
-    if (undone.length === 0)
-      return [reversible && isSomewhere ? `rollcall rollout rollback ${id}` : withdrawCommand(id), retry];
+    if (undone.length === 0) return parcelRemedies({ id, reversible, recurrence }, isSomewhere, retry);
     // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
     return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map(withdrawCommand);
   }
@@ -47,4 +45,15 @@ export function suggestRemedies(
   if (failed.every(({ isOwn }) => isOwn)) return [retry, revert];
   // If the version has worked before, only new nodes failed, and a revert would take a working version from the others.
   return hasWorked ? [retry] : [revert, retry];
+}
+
+function parcelRemedies(
+  { id, reversible, recurrence }: Pick<Unit, "id" | "reversible"> & { readonly recurrence: Unit["recurrence"] },
+  isSomewhere: boolean,
+  retry: string,
+): readonly string[] {
+  // Withdrawing a recurring parcel would end its schedule, although only one round has failed.
+  if (recurrence !== undefined) return [retry, `rollcall rollout cancel ${id} --reason "…"`];
+  // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
+  return [reversible && isSomewhere ? `rollcall rollout rollback ${id}` : withdrawCommand(id), retry];
 }

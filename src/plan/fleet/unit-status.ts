@@ -87,8 +87,11 @@ export function failuresFirst<Status extends Pick<UnitStatus, "standing">>(
 export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells" | "next">): UnitStatus {
   if (!unit.enforced) return { standing: "observed", detail: "", hint: "" };
   switch (next.kind) {
-    case "start":
-      return { standing: "due", detail: BECAUSE[next.because], hint: "rollcall reconcile" };
+    case "start": {
+      const round = unit.recurrence?.round?.number;
+      const detail = round === undefined ? BECAUSE[next.because] : `round ${round} is not finished`;
+      return { standing: "due", detail, hint: "rollcall reconcile" };
+    }
     case "stopped":
       return { standing: stoppedAs(next.state), detail: next.detail, hint: next.hint };
     case "out-of-hours":

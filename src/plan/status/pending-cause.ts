@@ -208,7 +208,8 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
       );
     case "other-digest": {
       const { version, at } = proof.proof;
-      const what = version === null ? "has an earlier version" : `has version ${version}`;
+      const earlier = unit.recurrence === undefined ? "version" : "round";
+      const what = version === null ? `has an earlier ${earlier}` : `has version ${version}`;
       return of("other-digest", rollout?.createdAt ?? null, `${what}, applied ${day(at)}`);
     }
   }

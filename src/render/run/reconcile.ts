@@ -193,7 +193,9 @@ function warningHeaderLines({ tookOver, units, damaged }: ReconcileView, paint: 
 
 export function unitCells({ unit, standing, applied, targets }: UnitView, paint: Paint): readonly string[] {
   const word = statusColour(standing, paint)(STATUS_LABELS[standing]);
-  return [paint.bold(unit), word, `${applied} of ${targets} applied`];
+  // A recurring parcel has no targets until its first round begins.
+  const count = standing === "scheduled" && targets === 0 ? "no round yet" : `${applied} of ${targets} applied`;
+  return [paint.bold(unit), word, count];
 }
 
 /** Formats an outcome exactly as plan/rollout/fold-rollout.ts does, so that duplicates can be detected. */

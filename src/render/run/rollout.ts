@@ -15,13 +15,15 @@ export interface RolloutStatusDetails {
   /** The unit's status, or null for a finished rollout of an older version. */
   readonly status: UnitStatus | null;
   readonly signals: readonly AllowedSignal[];
+  /** When the next round of a recurring parcel begins, or an empty string. */
+  readonly schedule: string;
   readonly damaged: readonly string[];
 }
 
 /** Renders `rollout status`: the status, its reason, the waves and the next command. */
 export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDetails, paint: Paint): string {
   const { id, generation, commit, createdBy, createdAt, lastAt, reasons } = rollout;
-  const { status, signals, damaged } = aspects;
+  const { status, signals, schedule, damaged } = aspects;
   const { missing, why } = reasons.second_canary;
   const loud = [
     ...(missing && rollout.strategy !== "safe" ? [`no second canary: ${why}`] : []),
@@ -29,6 +31,7 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDeta
   ];
   const lines = [
     ...(status === null ? [`${paint.bold(id)}  ${rollout.state}`] : headLines(id, status, paint)),
+    ...(status === null || status.detail.includes(schedule) ? [] : [`  ${escapeUnprintable(schedule)}`]),
     paint.dim(
       `  generation ${generation}, ${commit === null ? "never merged" : `commit ${commit.slice(0, 12)}`}, created by ${escapeUnprintable(createdBy)} ${formatTimestamp(createdAt)}, last event ${formatTimestamp(lastAt)}`,
     ),

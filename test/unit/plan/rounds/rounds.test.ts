@@ -149,6 +149,22 @@ describe("a finished round", () => {
 });
 
 describe("an unfinished round", () => {
+  it("is called a round in every status, and its failure does not suggest ending the schedule", async () => {
+    const desk = new RecurringDesk();
+    expect((await desk.runAt()).text).toMatch(/scheduled +no round yet/);
+    await desk.runAt(day(1));
+    expect((await desk.status(BACKUP)).text).toContain("round 2 is due at 2026-12-02T04:00:00Z");
+    for (const node of desk.nodes.values()) node.commands.set(APPLY, { exitCode: 1, output: "disk full" });
+    await desk.signal("start", BACKUP);
+    await desk.runAt();
+    const { next } = await desk.parcelOnBoard();
+    expect(next.hint).toBe(`rollcall rollout retry ${BACKUP}, or rollcall rollout cancel ${BACKUP} --reason "…"`);
+    await desk.signal("retry", BACKUP);
+    const { text } = await desk.board();
+    expect(text).toContain("due: round 2 is not finished");
+    expect(text).toContain("has an earlier round");
+  });
+
   it("blocks the next after a failure, until it is retried", async () => {
     const desk = await scheduled();
     for (const node of desk.nodes.values()) node.commands.set(APPLY, { exitCode: 1, output: "disk full" });
