@@ -12,6 +12,11 @@ export function restartUnitId(role: string | null): string {
   return role === null ? REBOOT_UNIT : `${RESTART_PREFIX}${role}`;
 }
 
+/** Returns the role in an id from {@link restartUnitId}, or null for reboots. */
+export function restartedRoleOf(id: string): string | null {
+  return id.startsWith(RESTART_PREFIX) ? id.slice(RESTART_PREFIX.length) : null;
+}
+
 /** Returns whether the id of a unit or of its rollout belongs to a restart or a reboot. */
 export function isRestartUnit(id: string): boolean {
   return restartActionOf(id) !== null;

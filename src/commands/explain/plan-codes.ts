@@ -7,6 +7,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   canary: "The canary is a weak test of this change; the plan says why.",
   claim: "An operator claims that a unit was applied by hand. It is not verified.",
   "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
+  "restart-unfinished": "A restart or reboot is running or has stopped. Only the same command continues it.",
   "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
   decline: "A node is left out of a unit, with a reason.",
   destructive: "The merge would remove something that the reviewed plan did not remove.",

@@ -1,6 +1,6 @@
 import type { RestartRequest } from "../../engine/restart/run-restart.ts";
 import type { RunStopReason } from "../../engine/run/stop-check.ts";
-import { unitOfOwner } from "../../model/unit.ts";
+import { restartCommand } from "../../plan/restart/restart-command.ts";
 import { isNodeDone, type RestartSummary } from "../../plan/restart/restart-summary.ts";
 import { renderRestart } from "../../render/restart/render-restart.ts";
 import { restartJson } from "../json/restarts.ts";
@@ -24,12 +24,6 @@ function exitCodeOf({ nodes, detail, isDryRun }: RestartSummary, stop: RunStopRe
   if (isDryRun || missing.length === 0) return EXIT.ok;
   const isPartial = missing.length < nodes.length && missing.every(({ state }) => state === "unreachable");
   return isPartial ? EXIT.notObserved : EXIT.failed;
-}
-
-/** Returns the request as it is typed: as a comment if it came from one, and otherwise for the command line. */
-function restartCommand({ role, named, comment }: Pick<RestartRequest, "role" | "named" | "comment">): string {
-  const words = [...(role === null ? ["reboot"] : ["restart", unitOfOwner(role)]), ...named].join(" ");
-  return comment === null ? `rollcall ${words}` : `/rollcall ${words} --reason "…"`;
 }
 
 /** The same request continues with the nodes that are left, so it is always the last step. */

@@ -12,12 +12,14 @@ import type {
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
-import { isRestartUnit } from "../../model/restart-unit.ts";
+import { isRestartUnit, restartedRoleOf } from "../../model/restart-unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
 import { companionsOf } from "../fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
+import { restartCommand } from "../restart/restart-command.ts";
+import { isExpired, restartLogs } from "../restart/restart-logs.ts";
 import { Availability } from "../stages/availability.ts";
 import { recordedDrainRoles } from "../stages/drain-record.ts";
 import { downStatus } from "../status/down-verdict.ts";
@@ -68,7 +70,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     observed: { commit: observedState.commit, at: latestObservationTime(observedState) },
     live: source.asked !== null,
     blocks: [...source.blocks],
-    warnings: [...source.warnings, ...loginWarnings(source), ...drainWarnings(source)],
+    warnings: [...source.warnings, ...loginWarnings(source), ...drainWarnings(source), ...restartWarnings(source)],
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source)),
     ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),
@@ -93,6 +95,20 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
     code: "login-stays",
     message: `${account} on ${abbreviateList(nodes)}, as last observed: ${text}`,
     hint: "rollcall audit reads the nodes again.",
+    file: null,
+    line: null,
+  }));
+}
+
+/** Reports restarts and reboots that can still be continued, because the run of this plan will not finish them. */
+function restartWarnings({ observedState, now }: PlanSource): readonly PlanFinding[] {
+  const unfinished = restartLogs(observedState).filter(
+    ({ end, activeAt }) => end === null && !isExpired(activeAt, now),
+  );
+  return unfinished.map(({ unit, first }) => ({
+    code: "restart-unfinished",
+    message: `${unit}, requested by ${first.actor}, has not finished, and reconcile does not continue it`,
+    hint: `If it has stopped, continue it: ${restartCommand({ role: restartedRoleOf(unit), named: first.nodes, comment: first.comment })}`,
     file: null,
     line: null,
   }));

@@ -102,6 +102,19 @@ const COMMANDS = [
 ];
 
 describe.each(COMMANDS)("%s", (action, run) => {
+  it("is named in the plan with the command that continues it, until it has finished", async () => {
+    const shop = await Shop.applied();
+    const hints = async () =>
+      (await shop.desk.plan()).document.warnings.flatMap(({ code, hint }) =>
+        code === "restart-unfinished" ? hint : [],
+      );
+    await shop.kill(() => run(shop), "w2", "begin");
+    const command = action === "restart" ? "restart role:web" : "reboot w1 w2 w3";
+    expect(await hints()).toEqual([`If it has stopped, continue it: rollcall ${command}`]);
+    await run(shop);
+    expect(await hints()).toEqual([]);
+  });
+
   it("drains one node at a time, is logged, and leaves the board and the plan as they were", async () => {
     const shop = await Shop.applied();
     const before = await shop.views();
