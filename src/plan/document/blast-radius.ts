@@ -1,5 +1,6 @@
 import type { PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import { resourceType } from "../../resources/index.ts";
+import { restartsInsteadOfReloading } from "../drift/lockout.ts";
 
 type Wave = PlannedUnit["waves"][number];
 
@@ -74,6 +75,7 @@ function isInterrupting(item: PlannedItem): boolean {
 
 export function restartKindOf(item: PlannedItem): "restart" | "reload" | null {
   const how = resourceType(item.type).interrupts?.(item) ?? null;
+  if (how === "reload" && restartsInsteadOfReloading(serviceOf(item))) return "restart";
   return how === "stop" ? null : how;
 }
 

@@ -126,6 +126,7 @@ function describeReapplied({ role, resource, finding }: DriftEntry, entries: rea
 
 function describeLoading({ resource, finding }: DriftEntry): string {
   const service = finding.verb === "noop" ? undefined : serviceForConfigFile(declaredPath(resource) ?? "");
+  if (service === "sshd") return "; sshd restarts at once, and open sessions survive";
   return service === undefined ? "" : `; ${service} loads it at once`;
 }
 

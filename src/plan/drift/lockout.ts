@@ -80,8 +80,12 @@ function loadsFirewalld(operation: NodeOperation): boolean {
  * restart.
  */
 function withoutSshReload(operation: NodeOperation): NodeOperation {
-  const isSshReload = operation.do === "reload-unit" && /^sshd?\.service$/.test(operation.unit.name);
+  const isSshReload = operation.do === "reload-unit" && restartsInsteadOfReloading(operation.unit.name);
   return isSshReload ? { ...operation, do: "restart-unit" } : operation;
+}
+
+export function restartsInsteadOfReloading(service: string): boolean {
+  return /^sshd?\.service$/.test(service);
 }
 
 const LOADING: ReadonlySet<NodeOperation["do"]> = new Set(["start-unit", "restart-unit", "reload-unit", "stop-unit"]);

@@ -142,6 +142,17 @@ describe("the unfolded part of the plan comment", () => {
     );
   });
 
+  it("says that sshd restarts although the role asks for a reload, because the run restarts it", async () => {
+    const settings = '{ type: file, id: tries, path: /etc/ssh/sshd_config.d/a.conf, content: "MaxAuthTries 5" }';
+    const service = "{ type: systemd_unit, name: ssh.service, state: started, reload_on: [tries] }";
+    const base = { ...SHOP, ...withResource(`${settings}\n  - ${service}`) };
+    const document = await planShop(edited(WEB, "MaxAuthTries 5", "MaxAuthTries 4", base), base);
+    expect(unfolded(document)).toContain("### Restarts `ssh` on 4 nodes");
+    const text = renderPlan(document, PLAIN).replace(/\s+/g, " ");
+    expect(text).toContain("sshd restarts at once, and open sessions survive");
+    expect(text).not.toMatch(/reloads|to reload/);
+  });
+
   it("does not speak of the merge when it offers the plan of a merged change", async () => {
     const document = await planShop(SHOP_CHANGES["one-line"]);
     const text = renderOfferedPlan({ commit: "a".repeat(40), fingerprint: "", at: "", document }, null, 60_000);
