@@ -176,7 +176,10 @@ function addSignalCommand(
         const { reason = null, by, acceptAlreadyTrue = false } = command.opts<SignalFlags>();
         const who = by ?? (await fleet.caller()).actor;
         const nodes = command.args.slice(1);
-        return runRolloutSignal(fleet, { unit, say, nodes, reason, acceptAlreadyTrue, by: who, runId: fleet.runId });
+        const signal = { unit, say, nodes, reason, acceptAlreadyTrue, by: who, runId: fleet.runId };
+        if (say !== "promote") return runRolloutSignal(fleet, signal);
+        const { runPromote } = await import("../commands/rollout/run-promote.ts");
+        return runPromote(fleet, signal);
       }),
     );
 }

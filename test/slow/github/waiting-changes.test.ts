@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { runPromote } from "../../../src/commands/rollout/run-promote.ts";
+import { PLAIN } from "../../../src/render/text/colour.ts";
 import type { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
 import { MINUTE, roleFile, stagedTrial, statusOf } from "./staged-trial.ts";
@@ -90,5 +92,38 @@ describe("while a change waits in staging", () => {
     const second = await trial.follow(revert, "/rollcall promote");
     expect(second.reply).not.toContain(`#${waiting}`);
     expect(trial.site("web-01")).toBe(site("stable", 20));
+  });
+});
+
+describe("rollout promote on the command line", () => {
+  const promote = (trial: MergeTrial) =>
+    runPromote(trial.terminal(), {
+      say: "promote",
+      unit: "role:web",
+      nodes: [],
+      reason: "incident",
+      acceptAlreadyTrue: false,
+      by: "octocat",
+      runId: "promote-1",
+    });
+
+  it("first names the earlier commit that it releases too", async () => {
+    const { trial } = await withWaitingChange();
+    const earlier = trial.head;
+    trial.mergeFiles(web("experimental", 20));
+    await trial.reconcile();
+    const { text, document } = await promote(trial);
+    expect(text(PLAIN).split("\n").slice(0, 3)).toEqual([
+      `warning: this promotion also releases commit ${earlier.slice(0, 12)} (role web), which has not reached production`,
+      expect.stringContaining(`rollcall revert ${earlier.slice(0, 12)}`),
+      "role:web is promoted to production as an override",
+    ]);
+    expect(document).toMatchObject({ recorded: true, also_releases: [earlier] });
+  });
+
+  it("does not warn when only the newest commit waits", async () => {
+    const { text, document } = await promote((await withWaitingChange()).trial);
+    expect(text(PLAIN)).toMatch(/^role:web is promoted/);
+    expect(document).toMatchObject({ recorded: true, also_releases: [] });
   });
 });

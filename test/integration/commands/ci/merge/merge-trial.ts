@@ -347,6 +347,11 @@ export class MergeTrial {
     return exitCode;
   }
 
+  /** Returns the ports of a command that an operator runs in a fresh clone. */
+  terminal() {
+    return this.#nodeJob({});
+  }
+
   #nodeJob({ faults = [], secrets }: JobOptions) {
     const directory = this.#clone();
     const { repository } = openFleetRepository(directory);

@@ -1,0 +1,54 @@
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { type CarriedChange, describeCarried } from "../../render/plan/overview/other-changes.ts";
+import { phraseText } from "../../render/plan/overview/phrase.ts";
+import { findCarriedChanges } from "../ci/status/earlier-changes.ts";
+import { MergeHistory, type MergeHistoryPorts } from "../ci/status/merge-history.ts";
+import { type CommandResult, EXIT } from "../result.ts";
+import { type OperatorCommand, runRolloutSignal } from "./rollout-signal.ts";
+import { type RolloutPorts, readRollouts } from "./rollout-view.ts";
+
+type PromotePorts = RolloutPorts & Pick<MergeHistoryPorts, "history">;
+
+/** Runs `rollout promote` on the command line, and says first which earlier commits the promotion releases too. */
+export async function runPromote(ports: PromotePorts, command: OperatorCommand): Promise<CommandResult> {
+  // The search comes first, because it needs the stage that is still closed.
+  const carried = await findCarriedCommits(ports, command.unit);
+  const result = await runRolloutSignal(ports, command);
+  if (result.exitCode !== EXIT.ok) return result;
+  const commits = carried.flatMap(({ changes }) => changes.map(({ commit }) => commit));
+  return {
+    ...result,
+    document: Object.assign({}, result.document, { also_releases: commits }),
+    text: (paint) => `${describeWarning(carried, commits)}${result.text(paint)}`,
+  };
+}
+
+/** The command line needs no GitHub, so each commit of main counts as a change of its own. */
+const WITHOUT_GITHUB: MergeHistoryPorts["forge"] = { pullRequestsOf: async () => ({ kind: "ok", value: [] }) };
+
+async function findCarriedCommits(ports: PromotePorts, named: string): Promise<readonly CarriedChange[]> {
+  const { repository, history, clock } = ports;
+  const { state, observedState, plans } = await readRollouts(ports);
+  const main = await repository.main();
+  if (state === null || main === null) return [];
+  const promoted = plans?.filter(({ unit }) => unit.id === named.split("@")[0]) ?? [];
+  const merges = new MergeHistory({ repository, history, forge: WITHOUT_GITHUB }, main);
+  try {
+    return await findCarriedChanges(merges, promoted, { state, observedState }, clock.now());
+  } catch (error) {
+    // A clone that lacks the history can still promote.
+    if (error instanceof ExpectedError) return [];
+    throw error;
+  }
+}
+
+function describeWarning(carried: readonly CarriedChange[], commits: readonly string[]): string {
+  const [first] = carried;
+  if (first === undefined) return "";
+  const reverts = commits.map((commit) => `rollcall revert ${commit.slice(0, 12)}`).join(" and ");
+  return [
+    `warning: this promotion ${phraseText(describeCarried(carried))}`,
+    `  to ship the newest commit alone: rollcall rollout pause ${first.unit}, merge the result of ${reverts}, then resume and promote`,
+    "",
+  ].join("\n");
+}
