@@ -1,5 +1,5 @@
 import type { NewRolloutEvent, Signal } from "../../model/observed/rollout-event.ts";
-import { rolloutId } from "../../model/unit.ts";
+import { parseUnit, rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason, withdrawCommand } from "../../plan/rollout/fold-rollout-signal.ts";
@@ -175,6 +175,10 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
   if (rollout === null)
     return { kind: "needless", id: unit, message: "it has no rollout yet: the next run starts one" };
   const { id, state, hold, rolledBack, failures, openVisits, skipped } = rollout;
+  if (hold === null && wanted?.has(unit) === false && parseUnit(unit)?.kind === "parcel") {
+    const message = `${unit} is withdrawn, superseded or not on main`;
+    return { kind: "refused", refusal: { code: "not-current", message, hint: "rollcall board" } };
+  }
   if (hold === null && isCurrentRollout(rollout, wanted) === false) {
     const message = `main has another version of ${unit} than ${id}`;
     return { kind: "refused", refusal: { code: "not-current", message, hint: `rollcall revert ${unit}` } };

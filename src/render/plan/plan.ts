@@ -9,6 +9,7 @@ import type {
   PlannedNode,
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
+import type { PlannedSchedule } from "../../model/document/planned-schedule.ts";
 import type { Paint } from "../text/colour.ts";
 import { codePointLength } from "../text/columns.ts";
 import { renderContentComparison } from "../text/content-diff.ts";
@@ -72,6 +73,7 @@ export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView 
     ...section("Values", phraseLines(causes.values), paint),
     ...section("Rollout", [...phraseLines(course), ...labelledLines(notices, paint.dim)], paint),
     ...section("Not part of this change", phraseLines(waiting), paint),
+    ...(document.schedules ?? []).flatMap((schedule) => ["", ...scheduleLines(schedule, paint)]),
     ...units.flatMap((unit) => ["", ...unitLines(unit, view, paint)]),
     ...section("", ending(document, overview, view, paint), paint),
     "",
@@ -140,6 +142,15 @@ function labelledLines(entries: readonly Notice[], colour: (text: string) => str
 /** Colours a row's first cell after alignment, because escape codes would distort the column widths. */
 function painted(lines: readonly string[], cell: string, colour: (text: string) => string): string[] {
   return lines.map((line, index) => (index === 0 ? line.replace(cell, () => colour(cell)) : line));
+}
+
+/** Prints what every round of a recurring parcel runs, because no later plan has to be read before it does. */
+function scheduleLines({ unit, next, runs }: PlannedSchedule, paint: Paint): string[] {
+  return [
+    `${paint.bold(unit)} · recurring`,
+    ...(next.length === 0 ? [] : [`  next rounds  ${next.map((at) => formatTimestamp(at)).join(", ")}`]),
+    ...runs.flatMap((run) => runLines(run, paint)),
+  ];
 }
 
 function unitLines(unit: PlannedUnit, view: PlanView, paint: Paint): string[] {
@@ -241,7 +252,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
 }
 
 /** Prints a command in full, line by line, because joining the lines could hide code behind a shell comment. */
-function runLines({ step, text, as }: PlannedItem["runs"][number], paint: Paint): string[] {
+function runLines({ step, text, as }: PlannedSchedule["runs"][number], paint: Paint): string[] {
   const lines = text.trim().split("\n");
   return [
     `      ${paint.dim(`${step} as ${escapeUnprintable(as)}:`)}`,

@@ -72,6 +72,6 @@ export function unitsInScope(document: PlanDocument): readonly PlannedUnit[] {
 }
 
 /** A plan of main itself proposes no change, and shows everything that is due. */
-function hasOwnChange({ base, units }: PlanDocument): boolean {
-  return base?.source === "asked" || units.some(({ unrelated }) => !unrelated);
+function hasOwnChange({ base, units, schedules }: PlanDocument): boolean {
+  return base?.source === "asked" || schedules !== undefined || units.some(({ unrelated }) => !unrelated);
 }

@@ -279,13 +279,16 @@ describe("the targets of a round", () => {
     desk.commit(recurringFiles({ repeat: "0 6 * * *", supersedes: ["backup"] }, "later"));
     await desk.runAt();
     expect(await desk.parcelOnBoard()).toBeUndefined();
+    expect((await desk.signal("start", BACKUP)).text).toContain("withdrawn, superseded or not on main");
     expect([(await desk.runAt(day(1, "06:10"))).ran, (await desk.runAt(day(2))).ran]).toEqual([ALL, []]);
   });
 });
 
 describe("the plan", () => {
   it("shows a new schedule with its commands and its next rounds", async () => {
-    const { document } = await new RecurringDesk({ repeat: "0 4 * * 2 Europe/Berlin" }).plan();
+    const { document, text } = await new RecurringDesk({ repeat: "0 4 * * 2 Europe/Berlin" }).plan();
+    expect(text).toContain("next rounds  2026-12-01 03:00 UTC, 2026-12-08 03:00 UTC, 2026-12-15 03:00 UTC");
+    expect(text).toContain(`│ ${APPLY}`);
     expect(document.units.map(({ unit }) => unit)).toEqual(["role:web"]);
     expect(document.schedules).toMatchObject([
       {
@@ -312,6 +315,13 @@ describe("the plan", () => {
     const { document, text } = await desk.plan();
     expect(document.units).toMatchObject([{ unit: BACKUP, unrelated: true }]);
     expect(text).not.toContain("earlier change");
+  });
+
+  it("leads with a new schedule, and not with another change that waits", async () => {
+    const desk = await scheduled({ fleet: STAGES });
+    await desk.runAt(day(1));
+    desk.commit(recurringFiles({ repeat: "0 6 * * *" }, "later"));
+    expect((await desk.plan()).text).toMatch(/^Schedules parcel later on 3 nodes/);
   });
 
   it("shows a round that is due, with its commands on every node", async () => {
