@@ -58,6 +58,7 @@ const compiled = insteadOf(/^\.\/cli\/program\.ts$/, "src/compiled-program.ts");
 /** `main.js` knows which program is beside it. */
 async function buildCommandLine() {
   const parts = await Promise.all([program, { entryPoints: ["test/support/embedded/demo.ts"] }].map(buildPart));
+  await escapeNonAscii(join(outdir, "program.cjs"));
   const digest = createHash("sha256")
     .update(await readFile(join(outdir, "program.cjs")))
     .digest("hex");
@@ -69,6 +70,14 @@ async function buildCommandLine() {
   ];
   const plugins = [...shared.plugins, compiled];
   return [...parts, ...(await Promise.all(launchers.map((launcher) => buildPart({ ...launcher, plugins, define }))))];
+}
+/**
+ * The launcher reads the program as Latin-1, which is faster. esbuild escapes other characters in strings, but not in
+ * regular expressions or tagged templates.
+ */
+async function escapeNonAscii(file) {
+  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  await writeFile(file, (await readFile(file, "utf8")).replace(/[\u0080-\uffff]/g, escaped));
 }
 /** In what is built `file` stands for the modules that `filter` finds. */
 function insteadOf(filter, file) {

@@ -31,7 +31,7 @@ function compiled(file: string): object {
   const kept = readIfThere(cache);
   const cachedData = kept?.subarray(BYTES) ?? null;
   const options = { filename: file };
-  // esbuild emits only ASCII, and V8 reads and compiles one-byte strings faster.
+  // The build leaves only ASCII, and V8 reads and compiles one-byte strings faster.
   const script = new Script(readFileSync(file, "latin1"), cachedData === null ? options : { ...options, cachedData });
   const module = { exports: {} };
   (script.runInThisContext() as Wrapped)(module.exports, createRequire(file), module, file, dirname(file));

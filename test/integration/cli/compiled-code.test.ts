@@ -9,6 +9,12 @@ import { FLEET, node, role } from "../../support/desired/text-files.ts";
 
 const ROOT = new URL("../../../", import.meta.url).pathname;
 
+test("the built program contains only ASCII, because the launcher would garble other characters", () => {
+  const program = readFileSync(`${ROOT}dist/program.cjs`, "utf8");
+  expect(program.match(/[\u0080-\uffff]+/g)).toBeNull();
+  expect(program).toContain("\\u2192");
+});
+
 test("the V8 code cache grows after a larger command, and is not rewritten after a smaller one", () => {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-compiled-"));
   try {
