@@ -121,9 +121,10 @@ done
 
 rc_payloads=/var/lib/rollcall-payload
 rc_my_step() {
-  PARCEL=$4 NODE=$5 STATE=$rc_state/undo/parcel:$4 PAYLOAD=''
+  PARCEL=$4 NODE=$5 STATE=${rc_my_shared:-$rc_state/undo/parcel:$4} PAYLOAD=''
   [ "$6" = none ] || PAYLOAD=$rc_payloads/$6
   export PARCEL NODE STATE PAYLOAD
+  if [ -n "${7-}" ]; then export ROUND_START="$7"; else unset ROUND_START; fi
   if [ "$3" = root ]; then
     timeout -k 5 "$1" "$2" -c "$rc_my_reader"
   elif ! command -v runuser >/dev/null 2>&1 || ! command -v getent >/dev/null 2>&1; then
