@@ -14,6 +14,8 @@ const { version } = JSON.parse(await readFile(new URL("package.json", import.met
 const root = fileURLToPath(new URL(".", import.meta.url));
 const action = process.argv[2] === "--action";
 const outdir = resolve(root, process.argv[action ? 3 : 2] ?? (action ? "action" : "dist"));
+// The growth benchmark builds a program whose nodes are simulated. It keeps the names of functions, for profiles.
+const simulatedTransport = process.env.BENCH_TRANSPORT;
 const shared = {
   metafile: true,
   absWorkingDir: root,
@@ -25,7 +27,7 @@ const shared = {
   legalComments: "none",
   loader: { ".sh": "text" },
   // Half of what a short verb takes is reading its own code.
-  minify: true,
+  minify: simulatedTransport === undefined,
   logLevel: "warning",
   define: {
     __ROLLCALL_VERSION__: JSON.stringify(version),
@@ -36,7 +38,7 @@ const shared = {
     "process.env.LOG_TOKENS": "undefined",
     "process.env.LOG_STREAM": "undefined",
   },
-  plugins: [insteadOf(/\/digest\.ts$/, "src/native-digest.ts"), embeddedFiles()],
+  plugins: [insteadOf(/\/digest\.ts$/, "src/native-digest.ts"), embeddedFiles(), ...(simulatedTransport === undefined ? [] : [insteadOf(/\/ssh\/transport\.ts$/, simulatedTransport)])],
   // ssh2 tries its optional native helpers inside try/catch and works without them; just-bash is for the demo only.
   external: ["*.node", "cpu-features", "just-bash"],
   // CommonJS packages within ask for these (ssh2 for the folder of its Windows helper).
