@@ -113,8 +113,8 @@ export interface CompareContext {
   readonly isDeclared: (path: string) => boolean;
   /** The resources of all roles of the node. */
   readonly everyResource?: readonly DeclaredResource[];
-  /** Returns every path that any resource of the node declares or writes. */
-  readonly declaredPaths?: () => readonly string[];
+  /** Returns the paths at or below a directory that any resource of the node declares or writes. */
+  readonly declaredPathsWithin?: (directory: string) => readonly string[];
   /**
    * True if the node already has this version of the role, so checks added in a newer release may only warn. Undefined
    * if unknown.

@@ -36,8 +36,7 @@ export function putFileWithUnknownContent(node: MemoryNode, path: string, sha256
 }
 
 function removeAll(node: MemoryNode, path: string): void {
-  for (const [below] of node.files.entries()) if (below.startsWith(`${path}/`)) node.files.remove(below);
-  node.files.remove(path);
+  for (const [below] of node.files.subtree(path)) node.files.remove(below);
 }
 
 function entryOf(observed: Readonly<Record<string, unknown>>, before: FileEntry | undefined, nowMs: number): FileEntry {

@@ -1,3 +1,4 @@
+import { groupBy } from "../../kit/group-by.ts";
 import type { Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
 import { plural } from "../../kit/text.ts";
@@ -177,12 +178,13 @@ function patchResultOf({ work, facts }: ObservedNode): Pick<Proof, "patch"> {
 }
 
 function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {
+  const ownedByKey = groupBy(facts.owned.resources, ({ role, type, id }) => `${role} ${type} ${id}`);
   return work.roles.flatMap((role) =>
     role.resources.flatMap((resource) => {
       const made = ownedResource(resource.shown ?? resource, role);
       if (made === null) return [];
       const { type, id, removal } = made;
-      const owned = facts.owned.resources.find((one) => one.role === role.name && one.type === type && one.id === id);
+      const [owned] = ownedByKey.get(`${role.name} ${type} ${id}`) ?? [];
       return [{ type, id, removal, on_release: owned?.on_release ?? null }];
     }),
   );

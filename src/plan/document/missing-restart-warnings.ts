@@ -14,10 +14,11 @@ export function missingRestartWarnings(
 ): readonly string[] {
   const items = groups.flatMap((group) => group.items);
   const changed = new Set(items.flatMap(({ kind, resource }) => (kind === "change" ? resource : [])));
+  const planned = new Set(items.map(({ resource }) => resource));
   const resources = roles.get(parseUnit(unit)?.name ?? "")?.resources ?? [];
   return resources.flatMap(({ spec }) => {
     const type = resourceType(spec.type);
-    if (items.some(({ resource }) => resource === spec.id)) return [];
+    if (planned.has(spec.id)) return [];
     const unread = type.unread?.(spec, changed) ?? [];
     return unread.map(
       (file) =>

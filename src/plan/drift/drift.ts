@@ -1,3 +1,6 @@
+import { canonicalPath } from "../../resources/paths/canonical-path.ts";
+import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
+import { resourcesAt } from "../../resources/paths/resources-by-path.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
@@ -62,10 +65,13 @@ export function compareNode(
   { host, facts, at, everyRole, appliedRoles }: NodeComparison,
   before: PendingChanges = changesFromReleases([]),
 ): { readonly entries: readonly DriftEntry[]; readonly changes: PendingChanges } {
-  const isDeclared = (path: string): boolean =>
-    everyRole.some(({ resources }) => resources.some((one) => isDeclaredPresent(one) && declaredPath(one) === path));
   const everyResource = everyRole.flatMap(({ resources }) => resources);
-  const declaredPaths = (): readonly string[] => everyResource.flatMap(pathsOf);
+  const isDeclared = (path: string): boolean => resourcesAt(path, { everyResource }).some(isDeclaredPresent);
+  let declaredPaths: PathIndex<string> | undefined;
+  const declaredPathsWithin = (directory: string): readonly string[] => {
+    declaredPaths ??= indexByPath(everyResource.flatMap(pathsOf), canonicalPath);
+    return declaredPaths(canonicalPath(directory));
+  };
   const needs = lazyResourceNeeds(everyResource, facts);
   const entries: DriftEntry[] = [];
   const discovered = at.toISOString();
@@ -81,7 +87,7 @@ export function compareNode(
         earlierDrift,
         isDeclared,
         everyResource,
-        declaredPaths,
+        declaredPathsWithin,
         isApplied: appliedRoles?.has(role.name),
         needs,
         siblings: role.resources,

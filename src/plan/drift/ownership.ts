@@ -1,3 +1,4 @@
+import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import { claimsOf, normalizeClaim } from "../../resources/claims.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
@@ -29,18 +30,19 @@ export function declaredClaims(roles: readonly ApplicableUnit[]): DeclaredClaims
     needed.add(normalizeClaim(`path:${path}`));
     if ("purge" in resource.spec && resource.spec.purge === true) purged.add(path);
   }
+  let neededWithin: PathIndex<string> | undefined;
+  const holdsSome = (directory: string): boolean => {
+    neededWithin ??= indexByPath(needed, (claim) => claim);
+    return neededWithin(directory).length > 0;
+  };
   return {
     declaredBy: (resource) => claimsOf(resource).flatMap((claim) => byClaim.get(claim) ?? [])[0],
     purges: (resource) => purged.has(directoryOf(declaredPath(resource) ?? "")),
     needs: (resource) =>
       claimsOf(resource).some(
-        (claim) => needed.has(claim) || (resourceProvides(resource.spec, "directory") && holdsSome(claim, needed)),
+        (claim) => needed.has(claim) || (resourceProvides(resource.spec, "directory") && holdsSome(claim)),
       ),
   };
-}
-
-function holdsSome(directory: string, claims: ReadonlySet<string>): boolean {
-  return [...claims].some((claim) => claim.startsWith(`${directory}/`));
 }
 
 function unitFileOf({ spec }: DeclaredResource): readonly string[] {

@@ -22,6 +22,9 @@ export interface ReleasedResourceContext {
   readonly only: ReadonlySet<string> | null;
 }
 
+/** The context with what remains on the node, which is gathered once for all released resources. */
+type Scope = ReleasedResourceContext & Required<Pick<CompareContext, "everyResource" | "needs">>;
+
 export interface ReleaseDrift {
   /** The drift entries of released resources, in removal order, which is the reverse of apply order. */
   readonly entries: readonly DriftEntry[];
@@ -40,10 +43,13 @@ const REMOVALS = new Set<DriftAction>(["remove", "stop", "disable"]);
  */
 export function releaseDrift(
   released: readonly OwnedEntry[],
-  scope: ReleasedResourceContext,
+  context: ReleasedResourceContext,
   facts: NodeFacts,
   at: Date,
 ): ReleaseDrift {
+  if (released.length === 0) return { entries: [], settled: [] };
+  const everyResource = context.roles.flatMap(({ resources }) => resources);
+  const scope: Scope = { ...context, everyResource, needs: lazyResourceNeeds(everyResource, facts) };
   const entries: DriftEntry[] = [];
   const settled: OwnedResource[] = [];
   /** The claims being removed, tracked per role because another role may keep its resources or be released later. */
@@ -77,7 +83,7 @@ const LOGIN_STAYS = "no longer declared, but it can still log in; declare it wit
 function judge(
   gone: DeclaredResource,
   fated: Fate,
-  scope: ReleasedResourceContext,
+  scope: Scope,
   facts: NodeFacts,
   changing: ReadonlySet<string>,
 ): ResourceFinding | null {
@@ -92,7 +98,7 @@ function judge(
 function entryOf(
   { owned, gone, isPurged }: OwnedEntry,
   finding: ResourceFinding,
-  scope: ReleasedResourceContext,
+  scope: Scope,
   facts: NodeFacts,
   at: Date,
 ): DriftEntry {
@@ -111,7 +117,7 @@ function entryOf(
  * Returns whether a released line belongs to a file that its role still edits. That is an ordinary change rather than a
  * removal.
  */
-function isReworded(gone: DeclaredResource, { roles }: ReleasedResourceContext): boolean {
+function isReworded(gone: DeclaredResource, { roles }: Scope): boolean {
   const editsFile = (one: DeclaredResource): boolean =>
     resourceType(one.spec.type).editsPath === true && declaredPath(one) === declaredPath(gone);
   return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
@@ -120,12 +126,12 @@ function isReworded(gone: DeclaredResource, { roles }: ReleasedResourceContext):
 /**
  * Returns the claims of released resources that are kept, since two roles may share a resource that only one removes.
  */
-function keptClaims(released: readonly OwnedEntry[], scope: ReleasedResourceContext): ReadonlySet<string> {
+function keptClaims(released: readonly OwnedEntry[], scope: Scope): ReadonlySet<string> {
   const kept = released.filter(({ owned }) => fate(owned, scope) !== "remove");
   return new Set(kept.flatMap(({ gone }) => (gone === null ? [] : claimsOf(gone))));
 }
 
-function fateOf(entry: OwnedEntry, scope: ReleasedResourceContext, kept: ReadonlySet<string>): Fate {
+function fateOf(entry: OwnedEntry, scope: Scope, kept: ReadonlySet<string>): Fate {
   const own = fate(entry.owned, scope);
   if (entry.isPurged && own !== "observe") return "remove";
   return isKeptElsewhere(entry, scope, kept) ? "keep" : own;
@@ -133,7 +139,7 @@ function fateOf(entry: OwnedEntry, scope: ReleasedResourceContext, kept: Readonl
 
 function isKeptElsewhere(
   { owned, gone }: OwnedEntry,
-  scope: ReleasedResourceContext,
+  scope: Scope,
   kept: ReadonlySet<string>,
 ): boolean {
   return gone !== null && fate(owned, scope) === "remove" && claimsOf(gone).some((claim) => kept.has(claim));
@@ -145,19 +151,17 @@ function isKeptElsewhere(
  */
 type Fate = OnRelease | "observe";
 
-function fate({ role, on_release }: OwnedResource, { manifests }: ReleasedResourceContext): Fate {
+function fate({ role, on_release }: OwnedResource, { manifests }: Scope): Fate {
   return manifests.get(role)?.mode === "observe" ? "observe" : on_release;
 }
 
 function difference(
   gone: DeclaredResource,
-  { roles }: ReleasedResourceContext,
+  { roles, everyResource, needs }: Scope,
   facts: NodeFacts,
   changing: ReadonlySet<string>,
 ): ResourceFinding | null {
   if (isDeclaredUnderOtherName(gone, roles, facts)) return null;
-  const everyResource = roles.flatMap(({ resources }) => resources);
-  const needs = lazyResourceNeeds(everyResource, facts);
   const context: CompareContext = {
     changing,
     changingIds: new Set(),
@@ -174,7 +178,7 @@ function difference(
  * Returns whether a resource can be removed right now. A directory is rechecked after it is emptied, since it may hold
  * unmanaged files.
  */
-function isReady(gone: DeclaredResource, scope: ReleasedResourceContext, facts: NodeFacts): boolean {
+function isReady(gone: DeclaredResource, scope: Scope, facts: NodeFacts): boolean {
   const alone = difference(gone, scope, facts, new Set());
   return alone !== null && REMOVALS.has(alone.verb);
 }

@@ -147,6 +147,7 @@ export function isDeclaredUnderOtherName(
   facts: NodeFacts,
 ): boolean {
   const own = unitIds(gone, facts);
+  if (own.length === 0) return false;
   return roles.some((role) =>
     role.resources.some((resource) => unitIds(resource, facts).some((id) => own.includes(id))),
   );

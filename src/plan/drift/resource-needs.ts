@@ -1,3 +1,4 @@
+import { neededPathsWithin } from "../../resources/paths/resources-by-path.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type {
   CompareContext,
@@ -50,17 +51,19 @@ export function refuseRemovalIfInUse(
   finding: ResourceFinding | null,
   resource: DeclaredResource,
   facts: NodeFacts,
-  { needs, isApplied }: Pick<CompareContext, "needs" | "isApplied">,
+  context: Pick<CompareContext, "needs" | "isApplied">,
 ): ResourceFinding | null {
   if (finding?.verb !== "remove") return finding;
+  const path = declaredPath(resource);
+  const candidates = path === null ? (context.needs?.() ?? []) : neededPathsWithin(path, context);
   const users = new Set(
-    (needs?.() ?? [])
+    candidates
       .filter((need) => isTaken(need, resource, facts))
       .map(({ by }) => `${(by.shown ?? by).spec.id} of ${by.role}`),
   );
   if (users.size === 0) return finding;
   const named = [...users].slice(0, 3);
-  return isApplied === true
+  return context.isApplied === true
     ? warningFinding("in-use", `it is not removed, because ${named.join(", ")} needs it`)
     : unsatisfiableFinding("in-use", ...named);
 }

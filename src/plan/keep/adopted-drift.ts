@@ -11,7 +11,7 @@ export function isAdoptedBy(state: DesiredState, node: Node, item: RecordedItem)
 
 /** Returns true if the fleet adopts all of these differences, not counting the restarts that their repair would cause. */
 export function adoptsAllDrift(state: DesiredState, node: Node, drift: readonly RecordedItem[]): boolean {
-  const adopted = drift.filter((item) => isAdoptedBy(state, node, item));
-  const ids = adopted.map(({ resource }) => resource.id);
-  return adopted.length > 0 && drift.every((item) => adopted.includes(item) || isDueOnlyFor(item, ids));
+  const adopted = new Set(drift.filter((item) => isAdoptedBy(state, node, item)));
+  const ids = [...adopted].map(({ resource }) => resource.id);
+  return adopted.size > 0 && drift.every((item) => adopted.has(item) || isDueOnlyFor(item, ids));
 }

@@ -1,3 +1,5 @@
+import { type Assignment } from "../../units/contract.ts";
+import { groupBy } from "../../kit/group-by.ts";
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
@@ -150,13 +152,23 @@ export function findResource(
   node: string,
   { role, resource }: Pick<DriftItem, "role" | "resource">,
 ): DeclaredResource | undefined {
-  return resourcesOn(state, node).find((one) => one.role === role && one.spec.id === resource.id);
+  const byId = (resources: readonly DeclaredResource[]) =>
+    cached(resourceIndexes, resources, () => groupBy(resources, ({ spec }) => spec.id));
+  return assignmentsOn(state, node)
+    .flatMap(({ resources }) => byId(resources).get(resource.id) ?? [])
+    .find((one) => one.role === role);
 }
 
+const resourceIndexes = new WeakMap<readonly DeclaredResource[], ReadonlyMap<string, readonly DeclaredResource[]>>();
+
 function resourcesOn(state: DesiredState, name: string): readonly DeclaredResource[] {
+  return assignmentsOn(state, name).flatMap(({ resources }) => resources);
+}
+
+function assignmentsOn(state: DesiredState, name: string): readonly Assignment[] {
   const nodes = cached(nodeIndexes, state, () => new Map(state.nodes.map((one) => [one.name, one])));
   const node = nodes.get(name);
-  return node === undefined ? [] : assignmentsOf(node, state).flatMap(({ resources }) => resources);
+  return node === undefined ? [] : assignmentsOf(node, state);
 }
 
 const nodeIndexes = new WeakMap<DesiredState, ReadonlyMap<string, Node>>();

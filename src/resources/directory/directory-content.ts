@@ -1,4 +1,5 @@
-import { isWithin } from "../../kit/paths.ts";
+import { directoriesAbove } from "../paths/unsafe-path.ts";
+import { neededPathsWithin, resourcesBelow } from "../paths/resources-by-path.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
@@ -8,7 +9,7 @@ import type { CompareContext, DeclaredResource, ResourceFinding } from "../contr
 import { driftFinding } from "../drift-finding.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import { declaredPath } from "../paths/declared-path.ts";
-import { ownsFile, resourcesBelow } from "../paths/filled-directory.ts";
+import { ownsFile } from "../paths/filled-directory.ts";
 import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
 import type { TreeAttributes } from "../paths/tree-operations.ts";
 import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
@@ -68,14 +69,16 @@ export function withDirectoryContentDrift(
   const names = spec.purge ? probeAnswerLines({ probe: ENTRIES, key: spec.path }, facts) : [];
   if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiableFinding("unreadable");
   const purges = undeclaredNames(spec.path, names, context);
-  const except = resourcesBelow(spec.path, context)
-    .filter((one) => ownsFile(one) || contradicts(one, spec))
-    .flatMap((one) => declaredPath(one) ?? []);
   const found = spec.recurse
     ? probeAnswerLines({ probe: MISMATCHES, key: attributesKey(attributesOf(spec)) }, facts)
     : [];
   if (found.includes("/")) return unsatisfiableFinding("unreadable");
-  const differs = found.some((name) => !except.some((other) => isWithin(`${spec.path}/${name}`, other)));
+  const except = (found.length === 0 ? [] : resourcesBelow(spec.path, context))
+    .filter((one) => ownsFile(one) || contradicts(one, spec))
+    .flatMap((one) => declaredPath(one) ?? []);
+  const excepted = new Set(except);
+  const isExcepted = (path: string): boolean => [path, ...directoriesAbove(path)].some((one) => excepted.has(one));
+  const differs = found.some((name) => !isExcepted(`${spec.path}/${name}`));
   const reasons = [...(purges.length > 0 ? ["undeclared-entries"] : []), ...(differs ? ["nested-attributes"] : [])];
   if (reasons.length === 0) return own ?? (found.length < MAX_ENTRIES ? null : unsatisfiableFinding("unreadable"));
   return driftFinding(own?.verb ?? "write", [...(own?.reasons ?? []), ...reasons], {
@@ -98,8 +101,8 @@ function contradicts({ spec }: DeclaredResource, outer: DirectoryContent): boole
 
 function undeclaredNames(path: string, names: readonly string[], context: CompareContext): readonly string[] {
   if (names.length === 0) return [];
-  const needed = (context.needs?.() ?? []).flatMap(({ kind, name }) => (kind === "path" ? name : []));
-  const below = [...(context.declaredPaths?.() ?? []), ...needed].flatMap((other) => pathInside(path, other) ?? []);
+  const needed = neededPathsWithin(path, context).map(({ name }) => name);
+  const below = [...(context.declaredPathsWithin?.(path) ?? []), ...needed].flatMap((other) => pathInside(path, other) ?? []);
   const kept = new Set(["lost+found", ...below.map((other) => other.split("/")[0])]);
   return names
     .filter((name) => !kept.has(name))

@@ -1,3 +1,4 @@
+import { resourcesBelow } from "../paths/resources-by-path.ts";
 import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -27,7 +28,6 @@ import {
   modifiedFiles,
   ownsFile,
   prepareDirectory,
-  resourcesBelow,
   withKeptFiles,
 } from "../paths/filled-directory.ts";
 import guardScript from "../paths/guarded-files.sh";

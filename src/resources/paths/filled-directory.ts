@@ -7,6 +7,7 @@ import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "./declared-path.ts";
 import type { OptionalFileAttributes } from "./path-comparison.ts";
 import { differingDeclaredAttributes, missingParentFinding, pathExistsOnNode } from "./path-comparison.ts";
+import { resourcesBelow } from "./resources-by-path.ts";
 import { setAttributes } from "./tree-operations.ts";
 
 /** A directory that an archive or a checkout fills. Attributes that are not stated are not managed. */
@@ -135,10 +136,6 @@ export const DIRECTORY_CONTENT_PARAMS = {
   kept: "the files that other resources declare, which are left alone",
   guarded: "the files that another role edits; the change fails rather than replace one",
 } as const;
-
-export function resourcesBelow(directory: string, { everyResource = [] }: CompareContext): readonly DeclaredResource[] {
-  return everyResource.filter((one) => declaredPath(one)?.startsWith(`${directory}/`));
-}
 
 export function ownsFile(resource: DeclaredResource): boolean {
   const { spec } = resource;

@@ -1,8 +1,9 @@
+import { neededPathsWithin, resourcesAt } from "./resources-by-path.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import type { CompareContext } from "../contract.ts";
 import type { ReasonDoc } from "../resource-docs.ts";
 import { pathInside } from "./canonical-path.ts";
-import { declaredPath, isDeclaredPresent } from "./declared-path.ts";
+import { isDeclaredPresent } from "./declared-path.ts";
 
 export const WRONG_KIND = "wrong-kind";
 
@@ -14,14 +15,13 @@ export const WRONG_KIND_REASON: ReasonDoc = {
 };
 
 /** Returns whether an entry of the wrong kind at this path counts as undeclared, and so is purged. */
-export function mayReplaceKind(path: string, { everyResource = [], isApplied }: CompareContext): boolean {
-  const purgesParent = everyResource.some(
-    (one) =>
-      declaredPath(one) === directoryOf(path) && Reflect.get(one.spec, "purge") === true && isDeclaredPresent(one),
+export function mayReplaceKind(path: string, context: CompareContext): boolean {
+  const purgesParent = resourcesAt(directoryOf(path), context).some(
+    (one) => Reflect.get(one.spec, "purge") === true && isDeclaredPresent(one),
   );
-  return purgesParent && isApplied !== true;
+  return purgesParent && context.isApplied !== true;
 }
 
-export function isNeededInside(path: string, { needs }: CompareContext): boolean {
-  return (needs?.() ?? []).some(({ kind, name }) => kind === "path" && (pathInside(path, name) ?? "") !== "");
+export function isNeededInside(path: string, context: CompareContext): boolean {
+  return neededPathsWithin(path, context).some(({ name }) => pathInside(path, name) !== "");
 }

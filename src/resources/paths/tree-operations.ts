@@ -82,7 +82,7 @@ function journalOf(path: string): string {
 }
 
 function treeAt(node: MemoryNode, path: string): readonly (readonly [string, FileEntry])[] {
-  return node.files.entries().filter(([below]) => isWithin(below, path));
+  return node.files.subtree(path);
 }
 
 function restoreSaved(node: MemoryNode, key: string): null {

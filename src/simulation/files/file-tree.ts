@@ -1,3 +1,4 @@
+import { cached } from "../../kit/cached.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
@@ -40,6 +41,8 @@ export class FileTree {
   /** The real paths of all symbolic links, through which other paths may lead. */
   readonly #links = new Set<string>();
   #dropIns = false;
+  /** The names in each directory. Most simulations list none, so it is built on first use. */
+  #names: Map<string, Set<string>> | null = null;
 
   /** Creates a copy of `other`, or an empty tree. */
   constructor(other?: FileTree) {
@@ -79,11 +82,13 @@ export class FileTree {
     else this.#links.delete(real);
     this.#dropIns ||= real.endsWith(".conf") && directoryOf(real).endsWith(".d");
     this.#entries.set(real, entry);
+    if (this.#names !== null) addName(this.#names, real);
   }
 
   remove(real: string): void {
     this.#links.delete(real);
     this.#entries.delete(real);
+    this.#names?.get(directoryOf(real))?.delete(lastPathComponent(real));
   }
 
   /** Returns the real paths of all symbolic links. */
@@ -93,23 +98,31 @@ export class FileTree {
 
   /** Returns the sorted names in the directory at a real path. */
   list(real: string): string[] {
-    const prefix = real === "/" ? "/" : `${real}/`;
-    const names: string[] = [];
-    for (const path of this.#entries.keys()) {
-      if (isBelow(path, prefix) && !path.includes("/", prefix.length)) names.push(path.slice(prefix.length));
-    }
-    return names.sort();
+    return [...this.#namesIn(real)].sort();
   }
 
   isEmpty(real: string): boolean {
-    const prefix = real === "/" ? "/" : `${real}/`;
-    for (const path of this.#entries.keys()) if (isBelow(path, prefix)) return false;
-    return true;
+    return this.#namesIn(real).size === 0;
+  }
+
+  /** Returns the entry at a real path and all entries below it, parents first. */
+  subtree(real: string): [string, FileEntry][] {
+    const entry = this.#entries.get(real);
+    const inner = this.list(real).flatMap((name) => this.subtree(below(real, name)));
+    return entry === undefined ? inner : [[real, entry], ...inner];
   }
 
   /** Returns all entries sorted by path, for comparing a node before and after a change. */
   entries(): [string, FileEntry][] {
     return [...this.#entries].sort(([a], [b]) => (a < b ? -1 : 1));
+  }
+
+  #namesIn(real: string): ReadonlySet<string> {
+    if (this.#names === null) {
+      this.#names = new Map();
+      for (const path of this.#entries.keys()) addName(this.#names, path);
+    }
+    return this.#names.get(real) ?? new Set();
   }
 
   #follow(path: string, depth: number): FileEntry | undefined {
@@ -150,8 +163,8 @@ export function lastPathComponent(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-function isBelow(path: string, prefix: string): boolean {
-  return path.length > prefix.length && path.startsWith(prefix);
+function addName(names: Map<string, Set<string>>, path: string): void {
+  if (path !== "/") cached(names, directoryOf(path), () => new Set<string>()).add(lastPathComponent(path));
 }
 
 function below(directory: string, name: string): string {
