@@ -38,7 +38,11 @@ const shared = {
     "process.env.LOG_TOKENS": "undefined",
     "process.env.LOG_STREAM": "undefined",
   },
-  plugins: [insteadOf(/\/digest\.ts$/, "src/native-digest.ts"), embeddedFiles(), ...(simulatedTransport === undefined ? [] : [insteadOf(/\/ssh\/transport\.ts$/, simulatedTransport)])],
+  plugins: [
+    insteadOf(/\/digest\.ts$/, "src/native-digest.ts"),
+    embeddedFiles(),
+    ...(simulatedTransport === undefined ? [] : [insteadOf(/\/ssh\/transport\.ts$/, simulatedTransport)]),
+  ],
   // ssh2 tries its optional native helpers inside try/catch and works without them; just-bash is for the demo only.
   external: ["*.node", "cpu-features", "just-bash"],
   // CommonJS packages within ask for these (ssh2 for the folder of its Windows helper).

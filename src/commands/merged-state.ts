@@ -13,9 +13,13 @@ export interface MergedState {
   readonly files: DesiredFiles;
 }
 
-/** Fetches and loads the tip of main. Returns a refusal (exit code 2) if main is missing or invalid. */
-export async function loadMergedState(repository: Repository): Promise<MergedState | CommandResult> {
+/** Fetches and loads the tip of main. Returns a refusal (exit code 2) if main is missing or invalid. `known` is an earlier result, which is reused if main has not moved. */
+export async function loadMergedState(
+  repository: Repository,
+  known?: MergedState,
+): Promise<MergedState | CommandResult> {
   const main = await repository.main();
+  if (known !== undefined && main?.commit === known.commit) return known;
   const files = main === null ? undefined : await repository.at(main.commit);
   if (main === null || files === undefined) {
     const message = "no main branch was found; rollcall runs only what is merged";

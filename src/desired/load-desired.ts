@@ -10,7 +10,7 @@ import { withRecurrence } from "./parcels/recurrence.ts";
 import { assembleRole } from "./roles/assemble-role.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { checkRules } from "./rules/index.ts";
-import { checkSizeLimits } from "./rules/limits.ts";
+import { checkResourceCounts, checkSizeLimits } from "./rules/limits.ts";
 import { type NodeFile, withFleetDefaults } from "./schema/node.ts";
 
 export interface LoadedDesired {
@@ -33,7 +33,8 @@ export function loadDesired(files: DesiredFiles): LoadedDesired {
 export function validateDraft(draft: FleetDraft): LoadedDesired {
   const exceeded = checkSizeLimits(draft);
   const expansion = expandRoles(exceeded.length > 0 ? { ...draft, roles: [] } : draft);
-  const found = exceeded.length > 0 ? exceeded : checkRules(draft, expansion);
+  const crowded = exceeded.length > 0 ? exceeded : checkResourceCounts(draft, expansion.variants);
+  const found = crowded.length > 0 ? crowded : checkRules(draft, expansion);
   const ambiguous = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
   const diagnostics = sortDiagnostics(
     [...draft.diagnostics, ...found, ...ambiguous.values()].map((one) => withStoredPath(one, draft.files)),

@@ -21,12 +21,23 @@ async function measure({ fleet, environment, isHistory, changed = "host-roles/ap
   const repository = new BenchRepository(Object.entries(fleet(size)));
   const run = (command: string): Promise<Usage> =>
     usageOf(join(build, "main.js"), repository.directory, [command], { environment: environment?.(size) });
-  const usages = { validate: await run("validate"), "first plan": await run("plan"), "first reconcile": await run("reconcile") };
+  const usages = {
+    validate: await run("validate"),
+    "first plan": await run("plan"),
+    "first reconcile": await run("reconcile"),
+  };
   if (isHistory) addEarlierRollouts(repository, size);
   Object.assign(usages, { audit: await run("audit"), board: await run("board") });
   repository.edit(changed, "VALUE", "OTHER");
   repository.commit();
-  return { ...usages, plan: await run("plan"), reconcile: await run("reconcile") };
+  Object.assign(usages, { plan: await run("plan"), reconcile: await run("reconcile") });
+  repository.edit(
+    "host-roles/app.yaml",
+    /^resources:\n.*/ms,
+    "on_release: remove\nresources: [{ type: directory, path: /srv/new }]\n",
+  );
+  repository.git("rm", "-rq", "--ignore-unmatch", "host-roles/app");
+  return { ...usages, "plan of a removal": await run("plan") };
 }
 
 async function medians(dimension: Dimension, size: number): Promise<Record<string, Usage>> {

@@ -43,14 +43,16 @@ export async function usageOf(program: string, directory: string, words: readonl
   const { environment, exitCode = 0 } = more;
   const [hook, report] = ["hook.cjs", "report"].map((file) => join(directory, ".git", file));
   writeFileSync(hook, REPORT);
-  const profile = process.env.BENCH_PROFILES === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${process.env.BENCH_PROFILES}`];
+  const profile =
+    process.env.BENCH_PROFILES === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${process.env.BENCH_PROFILES}`];
   const child = spawn(process.execPath, [...profile, "--require", hook, program, ...words], {
     cwd: directory,
     env: { ...process.env, ...environment, BENCH_REPORT: report },
     stdio: ["ignore", "pipe", "pipe"],
   });
   let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (output = `${output}${text}`.slice(-2000)));
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (text) => (output = `${output}${text}`.slice(-2000)));
   const [code] = await once(child, "close");
   expect(code, `${words.join(" ")}: ${output}`).toBe(exitCode);
   return JSON.parse(readFileSync(report, "utf8"));

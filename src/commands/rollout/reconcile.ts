@@ -30,7 +30,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   const lockOptions = { holder, runId: run.runId, takeOver: takeOverLock ? reason : null };
   return withFleetLock(store, lockOptions, async (lock, tookOver) => {
     // Main is read again, because another run may have applied a newer commit before this one got the lock.
-    const merged = await loadMergedState(ports.repository);
+    const merged = await loadMergedState(ports.repository, before);
     if ("exitCode" in merged) return merged;
     if (merged.state.fleet.observedBranch !== observedBranch) {
       const message = `observed_branch changed to ${merged.state.fleet.observedBranch} while this run started`;

@@ -2,6 +2,7 @@ import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import { versionOf } from "../counters/version-of.ts";
 import type { AmbiguousVariableUse, RoleRendering } from "../desired-state.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
@@ -11,6 +12,7 @@ import { nodesByRole } from "../rules/rule.ts";
 import { validateAgainstSchema } from "../schema/check.ts";
 import { roleSchema } from "../schema/role.ts";
 import { selectorMatchesNode } from "../selectors.ts";
+import { EarlierExpansions, type ExpansionCache } from "./earlier-expansions.ts";
 import { catchExpansionError, ExpansionError, NodeDiagnostics } from "./expansion-error.ts";
 import { ResourceTemplate } from "./resource-template.ts";
 import { toSchemaInput } from "./schema-input.ts";
@@ -37,6 +39,7 @@ export interface RoleExpansion {
 export function expandRoles(draft: FleetDraft): RoleExpansion {
   const scopes = new VariableScopeFactory(draft);
   const problems = new NodeDiagnostics();
+  const earlier = new EarlierExpansions<ExpandedRole>(draft, expandedRoles);
   // An invalid file may define variables, so rendering without it would report every use of them as a further error.
   const isReadable =
     draft.fleet !== null &&
@@ -44,10 +47,29 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
     draft.nodes.length === draft.names.nodes.size;
   const roles = isReadable ? draft.roles.filter(({ value }) => value.syntax === "jinja") : [];
   const uses = new Map<string, AmbiguousVariableUse>();
-  const variants = new Map(roles.map((role) => [role.stem, expandRole(role, draft, scopes, problems, uses)]));
-  const { usedFiles } = scopes.renderer;
-  return { variants, usedFiles, diagnostics: problems.list(), ambiguousUses: [...uses.values()] };
+  const expand = (role: DraftEntry<RoleFile>): ExpandedRole => {
+    const findings = problems.count + uses.size;
+    const variants = expandRole(role, draft, scopes, problems, uses);
+    const expanded = { variants, usedFiles: scopes.renderer.filesUsedBy(role.stem) };
+    // A finding has a place in a file that may change without changing the result.
+    if (problems.count + uses.size === findings) earlier.keep(role, expanded);
+    return expanded;
+  };
+  const expanded = roles.map((role) => ({ name: role.stem, ...(earlier.find(role) ?? expand(role)) }));
+  return {
+    variants: new Map(expanded.map(({ name, variants }) => [name, variants])),
+    usedFiles: expanded.flatMap(({ usedFiles }) => usedFiles),
+    diagnostics: problems.list(),
+    ambiguousUses: [...uses.values()],
+  };
 }
+
+interface ExpandedRole {
+  readonly variants: ReadonlyMap<string, RoleVariant>;
+  readonly usedFiles: readonly string[];
+}
+
+const expandedRoles: ExpansionCache<ExpandedRole> = new WeakMap();
 
 function expandRole(
   role: DraftEntry<RoleFile>,
@@ -134,7 +156,9 @@ function expandResources(
       diagnostics.push(...expanded.diagnostics);
       continue;
     }
-    resources.push(...expanded.filter(isNew));
+    for (const resource of expanded) if (isNew(resource)) resources.push(resource);
+    if (resources.length > OWNED_LIMIT)
+      return { resources: [], diagnostics: [...diagnostics, ...template.tooManyResources(OWNED_LIMIT).diagnostics] };
     aliases.set(alias, [...(aliases.get(alias) ?? []), ...expanded.map(({ declared }) => declared.spec.id)]);
   }
   return { resources, diagnostics };

@@ -61,7 +61,11 @@ export function catchExpansionError<Result>(task: () => Result): Result | Expans
 export class NodeDiagnostics {
   readonly #found = new Map<string, { readonly diagnostic: Diagnostic; readonly nodes: Set<string> }>();
 
+  /** The number of diagnostics that were added, including repetitions. */
+  count = 0;
+
   add(diagnostics: readonly Diagnostic[], node?: string): void {
+    this.count += diagnostics.length;
     for (const diagnostic of diagnostics) {
       const { file, line, column, code } = diagnostic;
       const { nodes } = cached(this.#found, `${file} ${line} ${column} ${code}`, () => ({

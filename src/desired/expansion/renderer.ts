@@ -1,4 +1,5 @@
 import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
+import { addToGroup } from "../../kit/group-by.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -17,6 +18,8 @@ export class TemplateRenderer {
   readonly #files: DesiredFiles;
   readonly #nodesOf: (selectors: readonly string[]) => TemplateValue;
   readonly #templates = new Map<string, Template | TemplateError>();
+  /** The templates of file contents, by role. */
+  readonly #contents = new Map<string, Template[]>();
   readonly #results = new Map<string, TemplateValue>();
   /** Templates that exceeded a limit. They are not rendered again for other nodes. */
   readonly #runaways = new Map<Template, TemplateError>();
@@ -31,9 +34,9 @@ export class TemplateRenderer {
     this.#nodesOf = nodesOf;
   }
 
-  /** The paths of all files that were compiled as templates or included by a template. */
-  get usedFiles(): readonly string[] {
-    return [...this.#templates.values()].flatMap((template) => (template instanceof Template ? template.files : []));
+  /** Returns the paths of a role's files that were compiled as templates or included by a template. */
+  filesUsedBy(role: string): readonly string[] {
+    return (this.#contents.get(role) ?? []).flatMap(({ files }) => files);
   }
 
   /** Compiles a YAML string as a template whose result keeps its type. */
@@ -56,10 +59,11 @@ export class TemplateRenderer {
       });
       return found;
     };
-    return this.#compiled(
-      `content ${role} ${file} ${content.sha256}`,
-      () => new Template(templateSource(content, file), { keepsType: false, load }),
-    );
+    return this.#compiled(`content ${role} ${file} ${content.sha256}`, () => {
+      const template = new Template(templateSource(content, file), { keepsType: false, load });
+      addToGroup(this.#contents, role, template);
+      return template;
+    });
   }
 
   #compiled(key: string, compile: () => Template): Template {

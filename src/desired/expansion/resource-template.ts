@@ -9,6 +9,7 @@ import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.ts";
+import { cpuMs } from "../../templates/time-limit.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
@@ -26,6 +27,10 @@ import { toSchemaInput } from "./schema-input.ts";
 import { isConstantValue, type VariableScope } from "./scope.ts";
 
 const MAX_ITEMS = 5000;
+
+/** The CPU time of one loop is limited. Each resource adds an allowance, so that a long loop of ordinary items passes. */
+const MAX_LOOP_MS = 2000;
+const MS_PER_RESOURCE = 1;
 
 /** One entry of the `resources` of a role with `syntax: jinja`. Nodes with equal results share the same objects. */
 export class ResourceTemplate {
@@ -45,6 +50,8 @@ export class ResourceTemplate {
   readonly #identities = new ObjectIdRegistry();
   readonly #checked = new Map<string, readonly IndexedResource[]>();
   readonly #rendered = new Map<string, IndexedResource>();
+  /** Set once the loop has taken too long, so that it is not run again for other nodes. */
+  #runaway: ExpansionError | null = null;
 
   constructor(
     role: DraftEntry<RoleFile>,
@@ -69,6 +76,16 @@ export class ResourceTemplate {
     this.alias = String(fields.id ?? `${fields.type}:${fields.path ?? fields.name}`);
     const sharesId = for_each !== undefined && isConstantValue(fields.id ?? null);
     this.#fields = sharesId ? { ...fields, id: null } : fields;
+  }
+
+  /** Returns the error for a node whose resources exceed their limit with this entry. */
+  tooManyResources(limit: number): ExpansionError {
+    const message = `with ${this.alias}, the role declares more than ${limit} resources, which is the limit for one node`;
+    return expansionErrorAt(this.#origin, {
+      code: "limit-exceeded",
+      message,
+      hint: "Ship many files as one archive or package.",
+    });
   }
 
   /** Reports the errors that do not depend on a node, so that they are found even if no node gets this resource. */
@@ -128,14 +145,23 @@ export class ResourceTemplate {
       if (items.isUndefined && catchExpansionError(() => this.#conditionsHold(scope, undefined)) === false) return [];
       throw items;
     }
+    if (this.#runaway !== null) throw this.#runaway;
     let size = 0;
+    let excessMs = 0;
     return items.flatMap((item) => {
+      const before = item === undefined ? null : cpuMs();
       const resources = this.#conditionsHold(scope, item) ? this.#instance(scope, item, aliases) : [];
       if (this.#isTemplate) size += resources.reduce((sum, { declared }) => sum + (declared.content?.size ?? 0), 0);
-      if (size > 8 * MAX_TEMPLATE_OUTPUT)
-        throw expansionErrorAt(this.#origin, limitError("produces more than 32 MiB for all items together"));
-      return resources;
+      if (before !== null) excessMs += cpuMs() - before - MS_PER_RESOURCE * Math.max(1, resources.length);
+      if (size > 8 * MAX_TEMPLATE_OUTPUT) throw this.#loopError("produces more than 32 MiB");
+      if (excessMs <= MAX_LOOP_MS) return resources;
+      this.#runaway = this.#loopError(`takes more than ${MAX_LOOP_MS / 1000} seconds`);
+      throw this.#runaway;
     });
+  }
+
+  #loopError(what: string): ExpansionError {
+    return expansionErrorAt(this.#origin, limitError(`of ${this.alias} ${what} for all items together`));
   }
 
   #items(scope: VariableScope): readonly (TemplateValue | undefined)[] {

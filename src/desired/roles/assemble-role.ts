@@ -1,4 +1,5 @@
 import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
+import { SECRETS_DIRECTORY } from "../../model/secret/managed-secret.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { healthSpec } from "../../resources/health-check.ts";
@@ -36,10 +37,24 @@ export function assembleRole(
   const revised = new Map<DeclaredResource, DeclaredResource>();
   const revise = (resource: DeclaredResource): DeclaredResource =>
     cached(revised, resource, () => withSecretRevisions(resource, files));
-  if (variants !== undefined) return withVariants(role, variants, revise);
+  if (variants !== undefined) {
+    const secrets = cached(secretDigests, files, () => digestsOfSecrets(files));
+    const known = cached(variantCache, variants, () => new Map<string, Role>());
+    return cached(known, `${version} ${secrets}`, () => withVariants(role, variants, revise));
+  }
   return role.resources.every((resource) => revise(resource) === resource)
     ? role
     : { ...role, resources: role.resources.map(revise) };
+}
+
+/** Loads that share the expansion of a role also share the `Role`, and with it the digests for its nodes. */
+const variantCache = new WeakMap<ReadonlyMap<string, RoleVariant>, Map<string, Role>>();
+const secretDigests = new WeakMap<DesiredFiles, string>();
+
+function digestsOfSecrets(files: DesiredFiles): string {
+  return files.paths
+    .flatMap((path) => (path.startsWith(SECRETS_DIRECTORY) ? `${path} ${files.read(path)?.sha256}` : []))
+    .join();
 }
 
 const healthCache = new WeakMap<RoleFile["health"], readonly DeclaredResource[]>();

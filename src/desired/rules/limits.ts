@@ -4,6 +4,7 @@ import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceProvides } from "../../resources/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
+import type { RoleExpansion } from "../expansion/expand-roles.ts";
 import { MAX_FILE_BYTES, MEMORY_LIMIT, MIB } from "../limits.ts";
 import { fileDiagnostic } from "../problem-at.ts";
 import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
@@ -23,7 +24,7 @@ export const checkSizeLimits: ValidationRule = (draft) => [
       collectFileContents(parcel.value).filter(({ size }) => size <= MAX_INLINE_BYTES),
     ),
   ),
-  ...crowdedNodes(draft),
+  ...checkResourceCounts(draft, new Map()),
 ];
 
 function oversizedFiles({ files }: FleetDraft): readonly Diagnostic[] {
@@ -58,14 +59,30 @@ function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileCont
   ];
 }
 
-/** Reports nodes with more resources than `OWNED_LIMIT`, the most that a node can track as created by rollcall. */
-function crowdedNodes(draft: FleetDraft): readonly Diagnostic[] {
-  if (draft.roles.reduce((sum, role) => sum + role.value.resources.length, 0) <= OWNED_LIMIT) return [];
+/**
+ * Reports nodes with more resources than `OWNED_LIMIT`, the most that a node can track as created by rollcall. Roles with
+ * Jinja count as `variants` has expanded them.
+ */
+export function checkResourceCounts(draft: FleetDraft, variants: RoleExpansion["variants"]): readonly Diagnostic[] {
+  const largest = (role: string): number =>
+    [...(variants.get(role)?.values() ?? [])].reduce((most, one) => Math.max(most, one.role.value.resources.length), 0);
+  if (draft.roles.reduce((sum, { stem, value }) => sum + value.resources.length + largest(stem), 0) <= OWNED_LIMIT)
+    return [];
   const counts = new Map<DraftEntry<unknown>, number>();
-  for (const role of draft.roles)
-    for (const { declared } of role.value.resources)
-      for (const node of nodesWithBothResources([declared, declared], nodesByRole(draft).get(role.stem) ?? [], draft))
-        counts.set(node, (counts.get(node) ?? 0) + 1);
+  const add = (node: DraftEntry<unknown>, count: number): unknown => counts.set(node, (counts.get(node) ?? 0) + count);
+  for (const { stem, value } of draft.roles) {
+    const nodes = nodesByRole(draft).get(stem) ?? [];
+    const limited = value.resources.filter(({ declared }) => declared.only !== undefined);
+    for (const node of nodes)
+      add(
+        node,
+        value.resources.length -
+          limited.length +
+          (variants.get(stem)?.get(node.stem)?.role.value.resources.length ?? 0),
+      );
+    for (const { declared } of limited)
+      for (const node of nodesWithBothResources([declared, declared], nodes, draft)) add(node, 1);
+  }
   return [...counts].flatMap(([node, count]) => {
     if (count <= OWNED_LIMIT) return [];
     const message = `its roles declare ${count} resources, and the limit is ${OWNED_LIMIT} for one node`;

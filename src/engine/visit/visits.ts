@@ -14,11 +14,11 @@ import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
-import { isWithinRecheckPeriod } from "../../units/index.ts";
+import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { MachineIdIndex } from "../node/machine-ids.ts";
 import { buildNodeReport } from "../node/node-report.ts";
-import { type NodeWork, nodeWork, workForVisit } from "../node/node-work.ts";
+import { type NodeWork, narrowToRoles, nodeWork, workForVisit } from "../node/node-work.ts";
 import { duplicateMachineOutcome } from "../node/observe-fleet.ts";
 import {
   compareWithFacts,
@@ -118,6 +118,8 @@ export class Visits {
    * verified.
    */
   readonly #visited = new Map<string, ReadonlySet<string>>();
+  /** Which of a node's units each whole work covers. */
+  readonly #askedFor = new WeakMap<NodeWork, string>();
   /** For each node, the units that were applied there and whose rollback scripts are still on it. */
   readonly #rollbacks = new Map<string, ReadonlySet<string>>();
 
@@ -515,9 +517,19 @@ export class Visits {
       const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
       return proved?.digest !== one.digest || isWithinRecheckPeriod(one, proved.at, this.#now);
     };
-    const work = nodeWork(this.#state, node, only, this.secrets, isAsked);
+    const asked = assignmentsOf(node, this.#state).map(isAsked).join();
+    // Building the work binds and queries every resource, so that of the last check is reused.
+    const last = this.#checks.get(name)?.observation;
+    const isCurrent = last?.kind === "observed" && this.#askedFor.get(last.observed.work) === asked;
+    const whole = isCurrent ? last.observed.work : this.#wholeWork(node, isAsked);
+    this.#askedFor.set(whole, asked);
+    return only === null ? whole : narrowToRoles(whole, only);
+  }
+
+  #wholeWork(node: Node, isAsked: (one: Assignment) => boolean): NodeWork {
+    const work = nodeWork(this.#state, node, null, this.secrets, isAsked);
     const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS] }]);
-    return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
+    return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(node.name)?.markers ?? [] };
   }
 }
 

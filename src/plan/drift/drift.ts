@@ -1,13 +1,13 @@
-import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
-import { resourcesAt } from "../../resources/paths/resources-by-path.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { missingSecretFinding } from "../../resources/marked-secrets.ts";
+import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { resourcesAt } from "../../resources/paths/resources-by-path.ts";
 import { triggerClaims } from "../../resources/unit-notices.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { driftItem } from "./drift-item.ts";

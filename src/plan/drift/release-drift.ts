@@ -137,11 +137,7 @@ function fateOf(entry: OwnedEntry, scope: Scope, kept: ReadonlySet<string>): Fat
   return isKeptElsewhere(entry, scope, kept) ? "keep" : own;
 }
 
-function isKeptElsewhere(
-  { owned, gone }: OwnedEntry,
-  scope: Scope,
-  kept: ReadonlySet<string>,
-): boolean {
+function isKeptElsewhere({ owned, gone }: OwnedEntry, scope: Scope, kept: ReadonlySet<string>): boolean {
   return gone !== null && fate(owned, scope) === "remove" && claimsOf(gone).some((claim) => kept.has(claim));
 }
 

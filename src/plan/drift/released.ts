@@ -1,3 +1,4 @@
+import { cached } from "../../kit/cached.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, type NodeQueries } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
@@ -140,6 +141,10 @@ export function isPreexistingLogin({ id, type, removal, on_release }: OwnedResou
 const owning = new WeakMap<ResourceSpec, OwnedResource>();
 const understood = new WeakMap<OwnedResource, OwnedEntry | null>();
 
+/** Every answer of a node has new objects for the same entries, and most nodes have the entries of others. */
+const understoodTexts = new Map<string, OwnedEntry | null>();
+const MAX_UNDERSTOOD = 50_000;
+
 /** Returns whether a released systemd unit is still declared under an alias, in which case it must not be stopped. */
 export function isDeclaredUnderOtherName(
   gone: DeclaredResource,
@@ -169,11 +174,11 @@ function unitIds({ spec }: DeclaredResource, facts: NodeFacts): readonly string[
  * cannot inject a file to write or a command to run.
  */
 function validateEntry(owned: OwnedResource): OwnedEntry | null {
-  const known = understood.get(owned);
-  if (known !== undefined) return known;
-  const entry = read(owned);
-  understood.set(owned, entry);
-  return entry;
+  return cached(understood, owned, () => {
+    if (understoodTexts.size > MAX_UNDERSTOOD) understoodTexts.clear();
+    const entry = cached(understoodTexts, JSON.stringify(owned), () => read(owned));
+    return entry && { owned, gone: entry.gone };
+  });
 }
 
 function read(owned: OwnedResource): OwnedEntry | null {

@@ -1,4 +1,3 @@
-import { neededPathsWithin } from "../../resources/paths/resources-by-path.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type {
   CompareContext,
@@ -10,6 +9,7 @@ import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { warningFinding } from "../../resources/not-in-force.ts";
 import { pathInside } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { neededPathsWithin } from "../../resources/paths/resources-by-path.ts";
 import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
 
 /**

@@ -1,5 +1,3 @@
-import { directoriesAbove } from "../paths/unsafe-path.ts";
-import { neededPathsWithin, resourcesBelow } from "../paths/resources-by-path.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
@@ -11,8 +9,10 @@ import { pathInside } from "../paths/canonical-path.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { ownsFile } from "../paths/filled-directory.ts";
 import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
+import { neededPathsWithin, resourcesAt, resourcesBelow } from "../paths/resources-by-path.ts";
 import type { TreeAttributes } from "../paths/tree-operations.ts";
 import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
+import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import script from "./mismatches.sh";
 
@@ -99,10 +99,13 @@ function contradicts({ spec }: DeclaredResource, outer: DirectoryContent): boole
   );
 }
 
-function undeclaredNames(path: string, names: readonly string[], context: CompareContext): readonly string[] {
+function undeclaredNames(path: string, found: readonly string[], context: CompareContext): readonly string[] {
+  const names = found.filter((name) => resourcesAt(`${path}/${name}`, context).length === 0);
   if (names.length === 0) return [];
   const needed = neededPathsWithin(path, context).map(({ name }) => name);
-  const below = [...(context.declaredPathsWithin?.(path) ?? []), ...needed].flatMap((other) => pathInside(path, other) ?? []);
+  const below = [...(context.declaredPathsWithin?.(path) ?? []), ...needed].flatMap(
+    (other) => pathInside(path, other) ?? [],
+  );
   const kept = new Set(["lost+found", ...below.map((other) => other.split("/")[0])]);
   return names
     .filter((name) => !kept.has(name))

@@ -37,7 +37,7 @@ import type { ReasonDoc, ResourceVerbDoc } from "../resource-docs.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { validateKeySchema, validationRuns } from "../validate-key.ts";
-import { linePattern, matchingLines } from "./line-pattern.ts";
+import { linePattern, matchingLines, unlessPatternIsSlow } from "./line-pattern.ts";
 import { narrowedMode, SECRET_MODE_REASONS, withSecretMode } from "./secret-mode.ts";
 import { isMeantGlobally } from "./sshd-sections.ts";
 
@@ -205,7 +205,10 @@ export function fileEditor<R extends EditSpec>(
   const editOf = (resource: DeclaredResource<R>, facts: NodeFacts): LineEdit =>
     facts.texts.get(resource.spec.path)?.includes(0)
       ? { reason: "not-text", at: [] }
-      : edit(resource, fileLines(resource.spec.path, facts));
+      : unlessPatternIsSlow(() => edit(resource, fileLines(resource.spec.path, facts)), {
+          reason: "slow-pattern",
+          at: [],
+        });
   return {
     query: "lstat and the content of each file, up to 256 KiB",
     editsPath: true,
@@ -359,6 +362,12 @@ export const EDIT_REASONS: readonly ReasonDoc[] = [
   FILE_MISSING,
   { codes: ["too-large"], severity: "error", means: "the file is larger than 256 KiB, or changed while it was read" },
   { codes: ["not-text"], severity: "error", means: "the file is binary or UTF-16; manage all of it as a `file`" },
+  {
+    codes: ["slow-pattern"],
+    severity: "error",
+    means:
+      "an expression takes more than a second on this file; avoid a repetition inside a repetition, as in `(\\w+\\s?)+`",
+  },
   ...SECRET_MODE_REASONS,
   SSHD_REASON,
   PATH_IS_DIRECTORY_REASON,

@@ -1,7 +1,7 @@
 import type { CompareContext, DeclaredResource } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { IgnoredSetting } from "../paths/sshd-settings.ts";
-import { compileLinePattern } from "./line-pattern.ts";
+import { matchesAnyLine } from "./line-pattern.ts";
 
 interface Anchored {
   readonly after?: string | undefined;
@@ -24,7 +24,7 @@ export function isMeantGlobally(
   if (section === null) return true;
   const { after, before } = resource.spec;
   const matches = (pattern: string | undefined, lines: readonly string[]): boolean =>
-    pattern !== undefined && lines.some((one) => compileLinePattern(pattern).test(one));
+    pattern !== undefined && matchesAnyLine(lines, pattern);
   const isAnchored = matches(after, file.slice(section, index)) || matches(before, file.slice(index + 1));
   const declaresSection = siblings.some(
     (one) =>

@@ -1,4 +1,3 @@
-import { resourcesBelow } from "../paths/resources-by-path.ts";
 import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -36,6 +35,7 @@ import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } f
 import { pathOwnerHooks } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
+import { resourcesBelow } from "../paths/resources-by-path.ts";
 import { removeTree } from "../paths/tree-operations.ts";
 import trees from "../paths/trees.sh";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";

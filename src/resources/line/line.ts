@@ -15,7 +15,7 @@ import {
   insertionSplice,
   pickOccurrence,
 } from "../edits/file-edit.ts";
-import { compileLinePattern, linePattern, matchingLines } from "../edits/line-pattern.ts";
+import { linePattern, matchesAnyLine, matchingLines } from "../edits/line-pattern.ts";
 import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
 
@@ -100,10 +100,10 @@ function placeholderLine(match: string): string {
  * depend on the order in the file.
  */
 function displaces({ line: text, match, occurrence, state }: LineSpec): ((line: string) => boolean) | null {
-  const expression = match === undefined ? null : compileLinePattern(match);
+  const isMatch = (other: string): boolean => match !== undefined && matchesAnyLine([other], match);
   if (state === "absent" && occurrence !== undefined && text !== undefined) return (other) => other === text;
-  if (state === "absent") return (other) => other === text || expression?.test(other) === true;
-  return expression === null || occurrence !== undefined ? null : (other) => other !== text && expression.test(other);
+  if (state === "absent") return (other) => other === text || isMatch(other);
+  return match === undefined || occurrence !== undefined ? null : (other) => other !== text && isMatch(other);
 }
 
 function wantedLine({ spec, content }: DeclaredResource<LineSpec>): string | undefined {

@@ -1,9 +1,9 @@
-import { neededPathsWithin, resourcesAt } from "./resources-by-path.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import type { CompareContext } from "../contract.ts";
 import type { ReasonDoc } from "../resource-docs.ts";
 import { pathInside } from "./canonical-path.ts";
 import { isDeclaredPresent } from "./declared-path.ts";
+import { neededPathsWithin, resourcesAt } from "./resources-by-path.ts";
 
 export const WRONG_KIND = "wrong-kind";
 

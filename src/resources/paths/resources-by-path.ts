@@ -27,7 +27,10 @@ export function resourcesBelow(directory: string, { everyResource = NONE }: Reso
 const needsByDirectory = new WeakMap<readonly ResourceDependency[], PathIndex<ResourceDependency>>();
 
 /** Returns the needed paths that are this path or lie below it, under any of its standard spellings. */
-export function neededPathsWithin(path: string, { needs }: Pick<CompareContext, "needs">): readonly ResourceDependency[] {
+export function neededPathsWithin(
+  path: string,
+  { needs }: Pick<CompareContext, "needs">,
+): readonly ResourceDependency[] {
   const all = needs?.() ?? NONE;
   const pathOf = ({ kind, name }: ResourceDependency): string | null => (kind === "path" ? canonicalPath(name) : null);
   return cached(needsByDirectory, all, () => indexByPath(all, pathOf))(canonicalPath(path));

@@ -1,6 +1,7 @@
+import { TIMED_OUT, withTimeLimit } from "../time-limit.ts";
 import { fromEngine, toEngine } from "./engine-values.ts";
 import { callTemplateFunction, TEMPLATE_FUNCTIONS, TEMPLATE_TESTS } from "./functions/index.ts";
-import { createJinjaEnvironment, withTimeLimit } from "./sandbox.ts";
+import { createJinjaEnvironment } from "./sandbox.ts";
 import { limitError, syntaxError, TemplateError, type TemplatePlace, typeError } from "./template-error.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "./value.ts";
 
@@ -41,10 +42,13 @@ export function runTemplateProgram(
   observe?: CallObserver,
 ): EngineResult {
   if (engine === undefined || engine.programs.size > MAX_PROGRAMS) engine = new Engine();
-  return withTimeLimit(() => {
+  // The engine's count of instructions misses the work of its filters, such as regular expressions.
+  const result = withTimeLimit(() => {
     engine ??= new Engine();
     return engine.run(program, globals, observe);
   }, discardEngine);
+  if (result === TIMED_OUT) throw limitError("takes more than a second");
+  return result;
 }
 
 function discardEngine(): void {

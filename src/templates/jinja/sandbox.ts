@@ -1,13 +1,11 @@
-import { cpuUsage } from "node:process";
-import { compileFunction, createContext, Script } from "node:vm";
+import { compileFunction } from "node:vm";
 import type { Environment } from "minijinja-js";
 import BINDINGS from "minijinja-js/dist/node/minijinja_js.js?text";
 import WASM_BASE64 from "minijinja-js/dist/node/minijinja_js_bg.wasm?base64";
-import { limitError, TemplateError } from "./template-error.ts";
+import { TemplateError } from "./template-error.ts";
 
 /** The engine's memory limit, in WebAssembly pages of 64 KiB. */
 const MEMORY_PAGES = 1536;
-const CPU_LIMIT_MS = 1000;
 
 /** Node reserves 10 GiB of address space for each WebAssembly memory, which `ulimit -v` may forbid. */
 const ADDRESS_SPACE_LIMITED = {
@@ -55,25 +53,4 @@ function boundedModule(): Uint8Array {
   const bytes = new Uint8Array(patched.length);
   for (let index = 0; index < bytes.length; index++) bytes[index] = patched.charCodeAt(index);
   return bytes;
-}
-
-let runner: { readonly script: Script; readonly context: { task?: () => unknown } } | undefined;
-
-/**
- * Runs a task under a time limit, which also covers work that the engine's instruction count misses, such as regular
- * expressions. `reset` discards the engine after a timeout.
- */
-export function withTimeLimit<Result>(task: () => Result, reset: () => void, timeout = CPU_LIMIT_MS): Result {
-  runner ??= { script: new Script("task()"), context: createContext({}) };
-  runner.context.task = task;
-  const before = cpuUsage();
-  try {
-    return runner.script.runInContext(runner.context, { timeout }) as Result;
-  } catch (error) {
-    if ((error as { code?: string }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
-  }
-  reset();
-  // On a busy machine the task may have had little CPU time, so retry with a longer timeout.
-  if (cpuUsage(before).user / 1000 < CPU_LIMIT_MS * 0.7) return withTimeLimit(task, reset, timeout * 3);
-  throw limitError("takes more than a second");
 }

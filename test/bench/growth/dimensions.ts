@@ -19,7 +19,9 @@ const file = (path: string, content: string, more = {}) => ({ type: "file", path
 const template = (path: string, content: string) => file(path, content, { template: true });
 
 function role(name: string, resources: readonly object[], more = {}): Files {
-  return { [`host-roles/${name}.yaml`]: stringify({ role: name, description: "A role.", syntax: "jinja", ...more, resources }) };
+  return {
+    [`host-roles/${name}.yaml`]: stringify({ role: name, description: "A role.", syntax: "jinja", ...more, resources }),
+  };
 }
 
 /** A service with twelve resources. */
@@ -29,8 +31,17 @@ function service(name: string, extra: readonly object[] = [], more = {}): Files 
     file(`/etc/${name}/main.conf`, "size = VALUE\n"),
     ...times(8, (index) => file(`/etc/${name}/part-${index}.conf`, `[part]\nnumber = ${index}\n`)),
     ...extra,
-    file(`/etc/systemd/system/${name}.service`, "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n"),
-    { type: "systemd_unit", name: `${name}.service`, state: "started", enabled: true, restart_on: [`file:/etc/${name}/main.conf`] },
+    file(
+      `/etc/systemd/system/${name}.service`,
+      "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n",
+    ),
+    {
+      type: "systemd_unit",
+      name: `${name}.service`,
+      state: "started",
+      enabled: true,
+      restart_on: [`file:/etc/${name}/main.conf`],
+    },
   ];
   return role(name, resources, more);
 }
@@ -38,7 +49,13 @@ function service(name: string, extra: readonly object[] = [], more = {}): Files 
 function nodes(count: number, more = (_index: number) => ({})): Files {
   const entries = times(count, (index) => {
     const name = `node-${String(index).padStart(5, "0")}`;
-    const node = { name, class: "server", address: `10.0.${index >> 8}.${index & 255}`, roles: ["app"], ...more(index) };
+    const node = {
+      name,
+      class: "server",
+      address: `10.0.${index >> 8}.${index & 255}`,
+      roles: ["app"],
+      ...more(index),
+    };
     return [`roster/nodes/${name}.yaml`, stringify(node)];
   });
   return Object.fromEntries(entries);
@@ -50,7 +67,10 @@ function fleet(files: Files, more = {}): Files {
 }
 
 const OWN_VALUES = template("/etc/app/node.conf", "id = {{ server_id }}\nmemory = {{ memory_mb }}\n");
-const PEERS = template("/etc/app/peers", "{% for peer in nodes('all') %}{{ peer.address }} {{ peer.name }}\n{% endfor %}");
+const PEERS = template(
+  "/etc/app/peers",
+  "{% for peer in nodes('all') %}{{ peer.address }} {{ peer.name }}\n{% endfor %}",
+);
 const ownValues = (index: number) => ({ vars: { server_id: index + 1, memory_mb: 512 + index } });
 
 export function distinctWithPeers(count: number): Files {
@@ -80,7 +100,11 @@ function parcel(index: number): Files {
 
 export const DIMENSIONS: readonly Dimension[] = [
   { name: "nodes", size: 100, fleet: (size) => fleet({ ...service("app"), ...nodes(size) }) },
-  { name: "nodes with distinct values", size: 100, fleet: (size) => fleet({ ...service("app", [OWN_VALUES]), ...nodes(size, ownValues) }) },
+  {
+    name: "nodes with distinct values",
+    size: 100,
+    fleet: (size) => fleet({ ...service("app", [OWN_VALUES]), ...nodes(size, ownValues) }),
+  },
   { name: "peers in a template", size: 100, fleet: distinctWithPeers },
   {
     name: "roles",
@@ -94,13 +118,23 @@ export const DIMENSIONS: readonly Dimension[] = [
   {
     name: "resources",
     size: 200,
-    fleet: (size) => fleet({ ...service("app", times(size, (index) => file(`/etc/app/extra-${index}`, `${index}\n`))), ...nodes(10) }),
+    fleet: (size) =>
+      fleet({
+        ...service(
+          "app",
+          times(size, (index) => file(`/etc/app/extra-${index}`, `${index}\n`)),
+        ),
+        ...nodes(10),
+      }),
   },
   {
     name: "items of a loop",
     size: 200,
     fleet: (size) => {
-      const loop = { ...template("/etc/app/extra-{{ item }}", "{{ item }}\n"), for_each: `{{ range(${size}) | list }}` };
+      const loop = {
+        ...template("/etc/app/extra-{{ item }}", "{{ item }}\n"),
+        for_each: `{{ range(${size}) | list }}`,
+      };
       return fleet({ ...service("app", [loop]), ...nodes(10) });
     },
   },
@@ -114,19 +148,33 @@ export const DIMENSIONS: readonly Dimension[] = [
         `roster/groups/group-${index}.yaml`,
         stringify({ match: [`label:rack=r${index % 50}`], vars: { [`value_${index}`]: index } }),
       ]);
-      return fleet({ ...service("app"), ...Object.fromEntries(groups), ...nodes(100, (index) => ({ labels: { rack: `r${index % 50}` } })) });
+      return fleet({
+        ...service("app"),
+        ...Object.fromEntries(groups),
+        ...nodes(100, (index) => ({ labels: { rack: `r${index % 50}` } })),
+      });
     },
   },
   {
     name: "secrets",
     size: 20,
     fleet: (size) => {
-      const files = times(size, (index) => ({ ...template(`/etc/app/key-${index}`, `key = {{ key_${index} }}\n`), mode: "0600" }));
+      const files = times(size, (index) => ({
+        ...template(`/etc/app/key-${index}`, `key = {{ key_${index} }}\n`),
+        mode: "0600",
+      }));
       const vars = Object.fromEntries(times(size, (index) => [`key_${index}`, { secret_ref: `env:KEY_${index}` }]));
-      return fleet({ ...service("app", files, { vars }), ...nodes(10) }, { secrets: { env: times(size, (index) => `KEY_${index}`) } });
+      return fleet(
+        { ...service("app", files, { vars }), ...nodes(10) },
+        { secrets: { env: times(size, (index) => `KEY_${index}`) } },
+      );
     },
     environment: (size) => Object.fromEntries(times(size, (index) => [`KEY_${index}`, `a-secret-value-${index}-end`])),
   },
-  { name: "parcels", size: 10, fleet: (size) => fleet(Object.assign({}, service("app"), nodes(10), ...times(size, parcel))) },
+  {
+    name: "parcels",
+    size: 10,
+    fleet: (size) => fleet(Object.assign({}, service("app"), nodes(10), ...times(size, parcel))),
+  },
   { name: "history", size: 200, fleet: () => fleet({ ...service("app"), ...nodes(10) }), isHistory: true },
 ];

@@ -6,11 +6,31 @@ import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 
 const DIRECTORY = ".git/simulated-nodes";
 
-function save(name: string, { files, owned, runtime, written, passing, fence, authority, lastRun, nowMs, starts, owner, savedTrees }: MemoryNode) {
+function save(
+  name: string,
+  { files, owned, runtime, written, passing, fence, authority, lastRun, nowMs, starts, owner, savedTrees }: MemoryNode,
+) {
   const entries = files
     .entries()
-    .map(([path, entry]) => [path, entry.type === "file" ? { ...entry, content: [entry.content.sha256, Buffer.from(entry.content.bytes()).toString("latin1")] } : entry]);
-  const rest = { owned, runtime, written, passing, fence, authority, lastRun, nowMs, starts, owner, savedTrees: new Map([...savedTrees.keys()].map((key) => [key, []])) };
+    .map(([path, entry]) => [
+      path,
+      entry.type === "file"
+        ? { ...entry, content: [entry.content.sha256, Buffer.from(entry.content.bytes()).toString("latin1")] }
+        : entry,
+    ]);
+  const rest = {
+    owned,
+    runtime,
+    written,
+    passing,
+    fence,
+    authority,
+    lastRun,
+    nowMs,
+    starts,
+    owner,
+    savedTrees: new Map([...savedTrees.keys()].map((key) => [key, []])),
+  };
   writeFileSync(`${DIRECTORY}/${name}`, serialize({ entries, rest }));
 }
 
