@@ -73,20 +73,20 @@ const PEERS = template(
 );
 const ownValues = (index: number) => ({ vars: { server_id: index + 1, memory_mb: 512 + index } });
 
-export function distinctWithPeers(count: number): Files {
+function distinctWithPeers(count: number): Files {
   return fleet({ ...service("app", [OWN_VALUES, PEERS]), ...nodes(count, ownValues) });
 }
 
-export function treeFleet(paths: readonly string[], roster: Files = nodes(1)): Files {
+function treeFleet(paths: readonly string[], roster: Files = nodes(1)): Files {
   const tree = { type: "directory", path: "/srv/site", source: "site", purge: true };
   const files = paths.map((path) => [`host-roles/app/files/site/${path}`, `<p>${path} VALUE</p>\n`]);
   return fleet({ ...role("app", [tree]), ...Object.fromEntries(files), ...roster });
 }
 
-export const treePaths = (files: number, directories: number): string[] =>
+const treePaths = (files: number, directories: number): string[] =>
   times(files, (index) => `d${index % directories}/f${index}.html`);
 
-export const TREE_FILE = "host-roles/app/files/site/d0/f0.html";
+const TREE_FILE = "host-roles/app/files/site/d0/f0.html";
 
 function parcel(index: number): Files {
   const id = `parcel-${index}`;

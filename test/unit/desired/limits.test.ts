@@ -57,3 +57,38 @@ it("the limit on resources per node counts all of the node's roles together", ()
   });
   expect(loadDesired(files).diagnostics).toMatchObject([{ file: "roster/nodes/both.yaml", code: "limit-exceeded" }]);
 });
+
+const jinjaRole = (name: string, resources: readonly object[]) => ({
+  [`host-roles/${name}.yaml`]: JSON.stringify({ role: name, version: 1, description: "Test.", syntax: "jinja", resources }),
+});
+const loop = (directory: string, items: number, content = "") => ({
+  type: "file",
+  path: `/srv/${directory}/{{ item }}`,
+  for_each: `{{ range(${items}) | list }}`,
+  template: true,
+  content,
+});
+const diagnosticsOf = (roles: Readonly<Record<string, string>>) => {
+  const names = Object.keys(roles).map((path) => /\/(\w+)\.yaml/.exec(path)[1]);
+  const nodes = ["one", "two"].map((name) => [`roster/nodes/${name}.yaml`, node(name, `roles: [${names}]\n`)]);
+  return loadDesired(textFiles({ "roster/fleet.yaml": FLEET, ...Object.fromEntries(nodes), ...roles })).diagnostics;
+};
+
+it("the items of loops count towards the limit on resources, in one role and across roles", () => {
+  const full = [loop("a", 5000), loop("b", 5000)];
+  const oneMore = { type: "directory", path: "/srv/more" };
+  expect(diagnosticsOf(jinjaRole("a", [...full, oneMore]))).toMatchObject([
+    { file: "host-roles/a.yaml", code: "limit-exceeded", message: expect.stringContaining("directory:/srv/more") },
+  ]);
+  expect(diagnosticsOf({ ...jinjaRole("a", full), ...jinjaRole("b", [oneMore]) })).toMatchObject([
+    { file: "roster/nodes/one.yaml", message: expect.stringContaining("10001 resources") },
+    { file: "roster/nodes/two.yaml", code: "limit-exceeded" },
+  ]);
+});
+
+it("a loop of slow templates is stopped with an error that names the resource", () => {
+  const slow = "{{ item }}{% for a in range(200) %}{% for b in range(200) %}{% endfor %}{% endfor %}";
+  expect(diagnosticsOf(jinjaRole("a", [loop("slow", 5000, slow)]))).toMatchObject([
+    { code: "template-limit", message: expect.stringContaining("file:/srv/slow/{{ item }} takes more than 2 seconds") },
+  ]);
+});
