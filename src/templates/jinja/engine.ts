@@ -10,6 +10,8 @@ export interface TemplateProgram {
   readonly sources: ReadonlyMap<string, { readonly file: string; readonly code: string }>;
   readonly trimBlocks: boolean;
   readonly lstripBlocks: boolean;
+  /** Whether the template only inserts variables, so that its time is bounded by the size of its output. */
+  readonly onlyInserts: boolean;
 }
 
 /**
@@ -42,6 +44,8 @@ export function runTemplateProgram(
   observe?: CallObserver,
 ): EngineResult {
   if (engine === undefined || engine.programs.size > MAX_PROGRAMS) engine = new Engine();
+  // A time limit starts a thread, which costs more than such a rendering.
+  if (program.onlyInserts) return engine.run(program, globals, observe);
   // The engine's count of instructions misses the work of its filters, such as regular expressions.
   const result = withTimeLimit(() => {
     engine ??= new Engine();

@@ -164,11 +164,14 @@ function compile(
   const id = `t${sha256Hex(JSON.stringify([rewritten, settings])).slice(0, 24)}`;
   return {
     ...settings,
+    onlyInserts: !/\{[{%]/.test(main.text.replace(INSERTED_VARIABLE, " ")),
     sources: new Map(
       rewritten.map(({ file, code }, index) => [`${id}_${index}`, { file, code: code.replaceAll(PROGRAM_ID, id) }]),
     ),
   };
 }
+
+const INSERTED_VARIABLE = /\{\{ ?[\w.]{1,200} ?\}\}/g;
 
 /** A placeholder for the program's name, which is a digest and so is known only after all parts are rewritten. */
 const PROGRAM_ID = "\uE003";

@@ -70,8 +70,8 @@ const loop = (directory: string, items: number, content = "") => ({
 });
 const diagnosticsOf = (roles: Readonly<Record<string, string>>) => {
   const names = Object.keys(roles).map((path) => /\/(\w+)\.yaml/.exec(path)[1]);
-  const nodes = ["one", "two"].map((name) => [`roster/nodes/${name}.yaml`, node(name, `roles: [${names}]\n`)]);
-  return loadDesired(textFiles({ "roster/fleet.yaml": FLEET, ...Object.fromEntries(nodes), ...roles })).diagnostics;
+  const files = { "roster/fleet.yaml": FLEET, "roster/nodes/one.yaml": node("one", `roles: [${names}]\n`), ...roles };
+  return loadDesired(textFiles(files)).diagnostics;
 };
 
 it("the items of loops count towards the limit on resources, in one role and across roles", () => {
@@ -81,8 +81,7 @@ it("the items of loops count towards the limit on resources, in one role and acr
     { file: "host-roles/a.yaml", code: "limit-exceeded", message: expect.stringContaining("directory:/srv/more") },
   ]);
   expect(diagnosticsOf({ ...jinjaRole("a", full), ...jinjaRole("b", [oneMore]) })).toMatchObject([
-    { file: "roster/nodes/one.yaml", message: expect.stringContaining("10001 resources") },
-    { file: "roster/nodes/two.yaml", code: "limit-exceeded" },
+    { file: "roster/nodes/one.yaml", code: "limit-exceeded", message: expect.stringContaining("10001 resources") },
   ]);
 });
 

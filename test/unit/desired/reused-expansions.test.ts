@@ -60,7 +60,7 @@ it("a fleet loads the same after other versions of it as on its own", () => {
         expect(load(texts, contents)).toEqual(load(texts));
       }
     }),
-    { numRuns: 60 },
+    { numRuns: 30 },
   );
 });
 

@@ -20,7 +20,8 @@ describe("a service upgrade", () => {
   it("rolls out in waves, restarts the service, and is not repeated", async () => {
     const desk = deskWith();
     const plan = await desk.plan();
-    expect(plan.text).toContain("wave 1         api.service restart on n1");
+    expect(plan.text).toContain("waves          n1 → n2 n3 n4");
+    expect(plan.text).toContain("1 node before the first gate; api.service restarts");
     expect(plan.text).toContain("rollback       by itself, program and configs (tier 1)");
     expect(await desk.reconcile()).toMatchObject({ exit: 0 });
     expect(versions(desk)).toBe("v1.5.0 v1.5.0 v1.5.0 v1.5.0");

@@ -1,3 +1,4 @@
+import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type {
   DecisionCode,
@@ -54,7 +55,8 @@ export function notableDecisions(document: PlanDocument, units: readonly Planned
     if (unit === undefined) return !document.units.some((other) => other.unit === decision.unit);
     // Nothing is known about a node that joins the roster, and it has never answered.
     const isOfNewNodes = decision.nodes.every((node) => added.has(node));
-    if (decision.code === "canary") return !isOfNewNodes;
+    if (decision.code === "canary")
+      return !isOfNewNodes || withoutDisprovedWarnings([decision.text], decision.nodes).length > 0;
     if (decision.code === "unknown-state") return !isOfNewNodes && !isNewUnit(unit) && unit.next.because !== "joined";
     if (decision.code !== "second-canary-missing") return true;
     const due = new Set([...affectedNodes(unit), ...unit.pending.map(({ node }) => node)]);
