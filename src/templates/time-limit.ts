@@ -30,7 +30,13 @@ export function withTimeLimit<Result>(
   return cpuMs() - before < CPU_LIMIT_MS * 0.7 ? withTimeLimit(task, reset, timeout * 3) : TIMED_OUT;
 }
 
-/** Returns the CPU time that this process has used, in milliseconds. */
-export function cpuMs(): number {
+/** Returns a function that says whether more than a number of milliseconds of CPU time were used since this call. */
+export function startCpuTimer(): (limitMs: number) => boolean {
+  const [wallBefore, cpuBefore] = [Date.now(), cpuMs()];
+  // Reading the clock is much cheaper than the system call for the CPU time.
+  return (limitMs) => Date.now() - wallBefore > limitMs && cpuMs() - cpuBefore > limitMs;
+}
+
+function cpuMs(): number {
   return cpuUsage().user / 1000;
 }

@@ -9,7 +9,7 @@ import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.ts";
-import { cpuMs } from "../../templates/time-limit.ts";
+import { startCpuTimer } from "../../templates/time-limit.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
@@ -147,14 +147,14 @@ export class ResourceTemplate {
     }
     if (this.#runaway !== null) throw this.#runaway;
     let size = 0;
-    let excessMs = 0;
+    let limitMs = MAX_LOOP_MS;
+    const hasUsed = items.length > 1 ? startCpuTimer() : null;
     return items.flatMap((item) => {
-      const before = item === undefined ? null : cpuMs();
       const resources = this.#conditionsHold(scope, item) ? this.#instance(scope, item, aliases) : [];
       if (this.#isTemplate) size += resources.reduce((sum, { declared }) => sum + (declared.content?.size ?? 0), 0);
-      if (before !== null) excessMs += cpuMs() - before - MS_PER_RESOURCE * Math.max(1, resources.length);
+      limitMs += MS_PER_RESOURCE * Math.max(1, resources.length);
       if (size > 8 * MAX_TEMPLATE_OUTPUT) throw this.#loopError("produces more than 32 MiB");
-      if (excessMs <= MAX_LOOP_MS) return resources;
+      if (hasUsed?.(limitMs) !== true) return resources;
       this.#runaway = this.#loopError(`takes more than ${MAX_LOOP_MS / 1000} seconds`);
       throw this.#runaway;
     });

@@ -59,7 +59,13 @@ it("the limit on resources per node counts all of the node's roles together", ()
 });
 
 const jinjaRole = (name: string, resources: readonly object[]) => ({
-  [`host-roles/${name}.yaml`]: JSON.stringify({ role: name, version: 1, description: "Test.", syntax: "jinja", resources }),
+  [`host-roles/${name}.yaml`]: JSON.stringify({
+    role: name,
+    version: 1,
+    description: "Test.",
+    syntax: "jinja",
+    resources,
+  }),
 });
 const loop = (directory: string, items: number, content = "") => ({
   type: "file",

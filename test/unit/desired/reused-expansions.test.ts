@@ -9,7 +9,8 @@ afterEach(() => vi.restoreAllMocks());
 
 const role = (name: string, more = "") =>
   `role: ${name}\nversion: 1\ndescription: Test.\nsyntax: jinja\nvars: { size: 1 }\nresources:\n  - { type: file, path: /etc/${name}, source: conf, template: true }\n${more}`;
-const node = (name: string, more = "") => `name: ${name}\nclass: server\naddress: ${name}.example.org\nroles: [a, b]\n${more}`;
+const node = (name: string, more = "") =>
+  `name: ${name}\nclass: server\naddress: ${name}.example.org\nroles: [a, b]\n${more}`;
 const fleet = (generation: number, more = "") => `version: 2\ngeneration: ${generation}\n${more}`;
 
 const BASE = {
@@ -46,7 +47,10 @@ function load(texts: Readonly<Record<string, string>>, contents = new Map()) {
   };
   const { state, diagnostics } = loadDesired({ origin: "test", paths: Object.keys(texts).sort(), read });
   const rendered = state?.nodes.flatMap((one) =>
-    assignmentsOf(one, state).map(({ digest, resources }) => [digest, resources.map(({ content }) => content && contentText(content))]),
+    assignmentsOf(one, state).map(({ digest, resources }) => [
+      digest,
+      resources.map(({ content }) => content && contentText(content)),
+    ]),
   );
   return { diagnostics, rendered };
 }

@@ -26,7 +26,7 @@ describe("a container upgrade", () => {
   // upgrade-rollout/9.control
   it("is planned, applied only once, and can be rolled back", async () => {
     const desk = deskWithContainers();
-    expect((await desk.plan()).text).toContain("api restart on n1");
+    expect((await desk.plan()).text).toContain("1 node before the first gate; api restarts");
     expect(await desk.reconcile()).toMatchObject({ exit: 0 });
     expect(standing(desk)).toEqual(NAMES.map(() => ({ image: IMAGE, running: true })));
     for (const node of desk.nodes.values()) node.journal = [];

@@ -1,4 +1,3 @@
-import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type {
   DecisionCode,
@@ -8,6 +7,7 @@ import type {
   PlannedUnit,
 } from "../../../model/document/plan-document.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
+import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
 import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
 import { separateNewNodes } from "./new-nodes.ts";
 import { code, list, nodeNames, type Phrase, phrase } from "./phrase.ts";
