@@ -30,7 +30,7 @@ const MAX_ITEMS = 5000;
 
 /** The CPU time of one loop is limited. Each resource adds an allowance, so that a long loop of ordinary items passes. */
 const MAX_LOOP_MS = 2000;
-const MS_PER_RESOURCE = 1;
+const MS_PER_RESOURCE = 2;
 
 /** One entry of the `resources` of a role with `syntax: jinja`. Nodes with equal results share the same objects. */
 export class ResourceTemplate {
