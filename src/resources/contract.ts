@@ -22,10 +22,10 @@ export interface ResourceSpec {
   readonly reloads?: readonly string[] | undefined;
 }
 
-/** A resource in its unparsed manifest form, with string values. */
+/** A resource in its unparsed manifest form, with strings and lists of them as values. */
 export interface WrittenResource {
   readonly type: ResourceTypeName;
-  readonly [key: string]: string | undefined;
+  readonly [key: string]: string | readonly string[] | undefined;
 }
 
 /** A resource declaration together with its role and its file content. */

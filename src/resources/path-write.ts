@@ -7,6 +7,8 @@ export interface PathWrite {
   readonly mode?: string | undefined;
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
+  /** The attributes that apply only if the path is created. */
+  readonly preserve?: readonly string[] | undefined;
 }
 
 export type PathEffect =
@@ -39,8 +41,8 @@ export type PathEffect =
 type DeclaredPath = Omit<PathWrite, "effect"> & { readonly state?: "present" | "absent" };
 
 /** Returns the write of a resource that owns one path: a removal if it is declared absent, and otherwise `effect`. */
-export function pathWrite({ path, state, mode, owner, group }: DeclaredPath, effect: PathEffect): PathWrite {
-  return state === "absent" ? { path, effect: { kind: "absent" } } : { path, effect, mode, owner, group };
+export function pathWrite({ path, state, mode, owner, group, preserve }: DeclaredPath, effect: PathEffect): PathWrite {
+  return state === "absent" ? { path, effect: { kind: "absent" } } : { path, effect, mode, owner, group, preserve };
 }
 
 /** Returns the write of a generated file, whose content is null if it must not exist. */

@@ -18,16 +18,24 @@ export function setSimulatedValue(node: MemoryNode, key: string, value: string |
   return null;
 }
 
+/** These attributes match no declaration, so a plan shows every declared attribute as a change. */
+const UNKNOWN_ATTRIBUTES = { mode: "7777", owner: "4294967294", group: "4294967294" };
+
+/** Makes some attributes of a simulated path unknown, if the path exists. */
+export function forgetAttributes(node: MemoryNode, path: string, keys: readonly ("mode" | "owner" | "group")[]): void {
+  const [entry, place] = [node.files.get(path), node.files.place(path)];
+  if (entry === undefined || place.kind !== "place" || keys.length === 0) return;
+  node.files.put(place.path, { ...entry, ...Object.fromEntries(keys.map((key) => [key, UNKNOWN_ATTRIBUTES[key]])) });
+}
+
 /** Assumes that a file exists on the simulated node and contains `text`, without creating its directory. */
 export function assumeFile(node: MemoryNode, path: string, text: string): void {
   const known = node.assumed.get(path);
   const before = known?.type === "file" ? new TextDecoder().decode(known.content.bytes()) : "";
-  // These attributes match no declaration, so a plan shows every declared attribute as a change.
-  const unknown = { mode: "7777", owner: "4294967294", group: "4294967294" };
   node.assumed.set(path, {
     type: "file",
     content: textContent(before + text),
-    ...unknown,
+    ...UNKNOWN_ATTRIBUTES,
     immutable: false,
     readable: true,
     modifiedMs: 0,

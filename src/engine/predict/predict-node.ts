@@ -11,6 +11,7 @@ import { itemKey } from "../../observed/recorded-items.ts";
 import { healthCheckItems } from "../../plan/document/check-items.ts";
 import { itemFromReport } from "../../plan/document/item-from-report.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
+import { forgetPreservedAttributes } from "../../plan/document/preserved-attributes.ts";
 import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simulated-needs.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { classifyOwnedResources } from "../../plan/drift/released.ts";
@@ -82,6 +83,7 @@ export async function simulateNode(
   const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
   const beyond = await applyKnownVersions(simulated, input, run);
   machine.owns(owned, simulated.adopted);
+  forgetPreservedAttributes(machine.node, before, after);
   for (const { resource, declared, observed } of simulated.grounds.flatMap(({ drift }) => drift))
     resourceType(resource.type).replay?.(
       machine.node,

@@ -4,6 +4,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { preservedAttributes } from "../../resources/paths/preserved-attributes.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { actionableEntries } from "./steps.ts";
@@ -20,7 +21,11 @@ export function resourcesAfterCheckpoint(
   const resources = roles
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ spec }) => !isHealthCheck(spec)));
-  const checkpoints = [afterSideEffects(resources, acted), afterPathChange(resources, acted)].filter((at) => at !== -1);
+  const checkpoints = [
+    afterSideEffects(resources, acted),
+    afterPathChange(resources, acted),
+    afterAttributeChange(resources, acted),
+  ].filter((at) => at !== -1);
   // Independent units come last, and may require what is deferred.
   const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
   return checkpoints.length === 0 ? [] : [...resources.slice(Math.min(...checkpoints)), ...independents];
@@ -46,6 +51,28 @@ function afterPathChange(resources: readonly DeclaredResource[], acted: Readonly
     else if (path !== null) changed.push(path);
   }
   return -1;
+}
+
+/** Returns the index of the first resource that preserves attributes which an earlier step may set, or -1. */
+function afterAttributeChange(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
+  const setters: DeclaredResource[] = [];
+  for (const [index, resource] of resources.entries()) {
+    if (!acted.has(resource)) continue;
+    const { spec } = resource;
+    const path = declaredPath(resource) ?? "";
+    if (preservedAttributes(spec).length > 0 && setters.some((earlier) => maySetAttributes(earlier, path)))
+      return index;
+    if (resourceType(spec.type).provides === "account" || "recurse" in spec || "parents" in spec)
+      setters.push(resource);
+  }
+  return -1;
+}
+
+function maySetAttributes(earlier: DeclaredResource, path: string): boolean {
+  const own = declaredPath(earlier);
+  // An account has no path, and brings a home directory with files.
+  if (own === null) return true;
+  return ("recurse" in earlier.spec && isWithin(path, own)) || ("parents" in earlier.spec && isWithin(own, path));
 }
 
 function afterSideEffects(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {

@@ -39,6 +39,7 @@ export function findAccessFiles(node: Node, units: readonly Assignment[]): Reado
           mode: write.mode,
           owner: write.owner,
           group: write.group,
+          preserve: write.preserve,
           resource,
           unit,
         }),

@@ -9,9 +9,10 @@ export function writeStatements(write: PathWrite, code: FileTrustCode, by: strin
   return [...attributeStatements(write), ...effectStatements(write.effect, code, by)];
 }
 
-function attributeStatements({ mode, owner, group }: PathWrite): readonly Statement[] {
+function attributeStatements({ mode, owner, group, preserve }: PathWrite): readonly Statement[] {
   const parts = Object.entries({ mode, owner, group }).flatMap(([key, value]) => (value ? `${key} ${value}` : []));
-  return parts.length === 0 ? [] : [statement(`(${parts.join(", ")})`)];
+  const kept = preserve === undefined ? "" : `; if it exists, it keeps its ${preserve.join(", ")}`;
+  return parts.length === 0 ? [] : [statement(`(${parts.join(", ")}${kept})`)];
 }
 
 /** Matches the attributes that let only root write. A new file with them needs no mention of its attributes. */

@@ -8,7 +8,7 @@ import { driftFinding } from "../drift-finding.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { ownsFile } from "../paths/filled-directory.ts";
-import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
+import { type PreservingSpec, preservedAttributes, withoutPreserved } from "../paths/preserved-attributes.ts";
 import { neededPathsWithin, resourcesAt, resourcesBelow } from "../paths/resources-by-path.ts";
 import type { TreeAttributes } from "../paths/tree-operations.ts";
 import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
@@ -16,7 +16,7 @@ import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import script from "./mismatches.sh";
 
-export interface DirectoryContent extends OptionalFileAttributes {
+export interface DirectoryContent extends PreservingSpec {
   readonly path: string;
   readonly purge?: boolean | undefined;
   readonly recurse?: boolean | undefined;
@@ -74,7 +74,7 @@ export function withDirectoryContentDrift(
     : [];
   if (found.includes("/")) return unsatisfiableFinding("unreadable");
   const except = (found.length === 0 ? [] : resourcesBelow(spec.path, context))
-    .filter((one) => ownsFile(one) || contradicts(one, spec))
+    .filter((one) => ownsAttributes(one) || contradicts(one, spec))
     .flatMap((one) => declaredPath(one) ?? []);
   const excepted = new Set(except);
   const isExcepted = (path: string): boolean => [path, ...directoriesAbove(path)].some((one) => excepted.has(one));
@@ -88,9 +88,14 @@ export function withDirectoryContentDrift(
   });
 }
 
+/** A file that preserves attributes leaves them to `recurse`, unless it has a secret that this could expose. */
+function ownsAttributes(resource: DeclaredResource): boolean {
+  return ownsFile(resource) && (preservedAttributes(resource.spec).length === 0 || resource.marked !== undefined);
+}
+
 /** Returns whether a resource inside the directory declares an attribute that `recurse` would set differently. */
 function contradicts({ spec }: DeclaredResource, outer: DirectoryContent): boolean {
-  const inner = attributesOf(spec as DeclaredResource["spec"] & DirectoryContent);
+  const inner = attributesOf(withoutPreserved(spec as DeclaredResource["spec"] & DirectoryContent));
   const wanted = attributesOf(outer);
   // chown would clear a declared set-id bit.
   if (inner.owner === undefined && /^[2-7]/.test(inner.fileMode ?? "")) return true;

@@ -23,6 +23,13 @@ import { attributeFinding, missingParentFinding, withAttributeDefaults } from ".
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
+import {
+  describePreserved,
+  omitPreservedParams,
+  preserveSchema,
+  statedAndPreservedProblems,
+  withPreserved,
+} from "../paths/preserved-attributes.ts";
 import { mayReplaceKind, WRONG_KIND } from "../paths/replaced-kind.ts";
 import { removeTree } from "../paths/tree-operations.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
@@ -49,6 +56,7 @@ const schema = z
     path: absolutePath.describe("Absolute path of the directory, without //, /./ or /../."),
     mode: mode.optional().meta({ default: "0755" }).describe('Octal, quoted. Default: "0755".'),
     ...optionalOwnerKeys,
+    preserve: preserveSchema,
     parents: boolean
       .optional()
       .describe(
@@ -103,13 +111,14 @@ export const directory: ResourceType<DirectorySpec> = {
   problems: ({ spec }, siblings) => [
     ...pathProblems(spec.path),
     ...contentProblems(spec),
+    ...(spec.recurse ? statedAndPreservedProblems(spec, "a directory with recurse") : []),
     ...unpurgedSubdirectories(spec, siblings),
   ],
   ...pathOwnerHooks,
   agrees: (one, other) => one.recurse === other.recurse && haveSameValuesExcept(one, other, "parents"),
   expand,
   describe,
-  readsEarlier: ({ purge }) => purge === true,
+  readsEarlier: ({ purge, preserve }) => purge === true || preserve !== undefined,
   writes: ({ spec }) => [
     pathWrite(spec, {
       kind: "directory",
@@ -125,7 +134,12 @@ export const directory: ResourceType<DirectorySpec> = {
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
-    rejectUnsafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
+    rejectUnsafePath(
+      resource.spec.path,
+      facts,
+      context,
+      omitPreservedParams(compare(resource, facts, context), resource.spec),
+    ),
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
 
@@ -133,7 +147,7 @@ function describe(spec: DirectorySpec, finding: ResourceFinding): string {
   if (finding.verb === "remove") return spec.purge ? "with all that it contains" : "";
   if (finding.reasons.includes(WRONG_KIND)) return "removes the file at its path";
   const parents = finding.verb === "install" && spec.parents ? "with any missing parents" : "";
-  return [parents, describeContent(spec, finding)].filter((part) => part !== "").join("; ");
+  return [parents, describeContent(spec, finding), describePreserved(spec)].filter((part) => part !== "").join("; ");
 }
 
 const SYSTEM_DIRECTORY = /^\/(s?bin|boot|etc|home|lib\w*|root|run|usr(\/(s?bin|lib\w*|share))?|var(\/lib)?)$/;
@@ -182,7 +196,7 @@ function contentProblems({
  * not change.
  */
 function expand(spec: DirectorySpec, list: (source: string) => readonly string[]): readonly WrittenResource[] | null {
-  const { path, source, mode: bits, owner, group, purge, recurse, file_mode } = spec;
+  const { path, source, mode: bits, owner, group, purge, recurse, file_mode, preserve } = spec;
   if (source === undefined || spec.state === "absent") return null;
   const all = list(source);
   const names = all.filter((name) => !spec.exclude?.some((excluded) => isWithin(name, excluded)));
@@ -200,6 +214,7 @@ function expand(spec: DirectorySpec, list: (source: string) => readonly string[]
         mode: bits,
         owner,
         group,
+        preserve,
         ...options,
         ...(one === path && spec.parents ? { parents: "true" } : {}),
       }),
@@ -212,6 +227,8 @@ function expand(spec: DirectorySpec, list: (source: string) => readonly string[]
         mode: fileMode,
         owner,
         group,
+        // A stated file mode is enforced, so that a tree can preserve only the modes of its directories.
+        preserve: file_mode === undefined ? preserve : preserve?.filter((key) => key !== "mode"),
       }),
     ),
   ];
@@ -222,7 +239,11 @@ function effective(spec: DirectorySpec, facts: NodeFacts): OwnedPath {
   const there = facts.paths.get(spec.path)?.found;
   const found = there?.type === "directory" ? there : undefined;
   const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = spec;
-  return withAttributeDefaults({ path, mode: bits, owner, group }, "0755");
+  return withPreserved(
+    withAttributeDefaults({ path, mode: bits, owner, group, preserve: spec.preserve }, "0755"),
+    found,
+    "directory",
+  );
 }
 
 function observe(spec: DirectorySpec, facts: NodeFacts): ObservedResourceState | null {

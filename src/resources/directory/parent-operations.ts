@@ -22,7 +22,7 @@ interface Parent {
 export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly NodeOperation[] {
   return directoriesAbove(child.path)
     .filter((path) => !pathExistsOnNode(path, facts))
-    .map((path) => makeParent({ ...child, path, child: child.path }));
+    .map((path) => makeParent({ path, mode: child.mode, owner: child.owner, group: child.group, child: child.path }));
 }
 
 /** Creates a parent directory, unless an earlier step has created it since the node was read. */

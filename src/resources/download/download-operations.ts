@@ -1,7 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import { textContent } from "../../model/text-content.ts";
-import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import { attributesNotCopied, FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { COPY_FUNCTIONS } from "../../shell/functions/saved-copies.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { defineOperation, restoreDirectory, restoreFile } from "../../shell/operations/contract.ts";
@@ -66,10 +66,19 @@ export function unpackedKey({ key, path }: UnpackedArchive): string {
   return `${key} ${path}`;
 }
 
-export const downloadFile = defineOperation<Remote & OwnedPath>("download-file", {
-  shell: ({ url, sha256, proxy, path, owner, group, mode }) => `${renderFetch({ url, sha256, proxy })} || return 1
+export const downloadFile = defineOperation<Remote & OwnedPath & { readonly keepsAcl?: true }>("download-file", {
+  shell: ({
+    url,
+    sha256,
+    proxy,
+    path,
+    owner,
+    group,
+    mode,
+    keepsAcl,
+  }) => `${renderFetch({ url, sha256, proxy })} || return 1
 rc_text_${sha256}() { cat "$rc_my_work/file"; }
-rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${quoteWords(path, owner, group, mode, sha256, "mode,")}`,
+rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${quoteWords(path, owner, group, mode, sha256, attributesNotCopied(keepsAcl))}`,
   functions,
   simulate: (node, { sha256, path, owner, group, mode }) =>
     writeFile(node, { do: "write-file", path, owner, group, mode, content: { ...textContent("\0"), sha256 } }),

@@ -27,6 +27,12 @@ import type { OwnedPath } from "../paths/path-comparison.ts";
 import { differingDeclaredAttributes, pathExistsOnNode } from "../paths/path-comparison.ts";
 import { IN_USE } from "../paths/path-docs.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
+import {
+  describePreserved,
+  preserveSchema,
+  statedAndPreservedProblems,
+  withPreserved,
+} from "../paths/preserved-attributes.ts";
 import { compareRegularFile, observePath, pathQueries, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { proxySchema } from "../proxy-key.ts";
@@ -79,6 +85,7 @@ const schema = z
       .optional()
       .describe("Of `path`; root by default. Unpacked files belong to the directory's owner and group."),
     group: account.optional().describe("Of `path`; root by default."),
+    preserve: preserveSchema,
     state: presenceSchema,
   })
   .transform(withDefaultId);
@@ -127,11 +134,13 @@ export const download: ResourceType<DownloadSpec> = {
   schema,
   hasSideEffects: true,
   fillsPath: ({ unpack }) => unpack,
+  readsEarlier: ({ preserve }) => preserve !== undefined,
   sparesNeeded: ({ unpack }) => unpack,
 
   problems: ({ spec }) => [
     ...pathProblems(spec.path),
     ...requiredWhenPresent(spec, "url", "sha256"),
+    ...(spec.unpack ? statedAndPreservedProblems(spec, "the directory of an archive") : []),
     ...(["strip_components", "exclude"] as const)
       .filter((key) => spec[key] !== undefined && !spec.unpack)
       .map((key) => resourceError("invalid-value", key, `${key} only applies to an archive`, "add unpack: true")),
@@ -149,12 +158,16 @@ export const download: ResourceType<DownloadSpec> = {
     const content = spec.state === "absent" ? null : { sha256: spec.sha256 ?? "" };
     const finding = spec.unpack
       ? withSharing(withKeptFiles(compareArchive(spec, facts, context), spec.path, facts, context), spec, context)
-      : compareRegularFile({ ...fileOf(spec), content }, facts, context);
+      : compareRegularFile({ ...fileOf(spec, facts), content }, facts, context);
     return rejectUnsafePath(spec.path, facts, context, finding);
   },
   actions: ({ spec }, finding, facts) => singleAction(finding.verb, operations(spec, finding, facts)),
   describe: (spec, { verb }) =>
-    verb === "write" ? `${spec.url} sha256:${spec.sha256}${describeDeclaredAttributes(spec)}` : "",
+    verb === "write"
+      ? [`${spec.url} sha256:${spec.sha256}${describeDeclaredAttributes(spec)}`, describePreserved(spec)]
+          .filter((part) => part !== "")
+          .join("; ")
+      : "",
   seed: (node, spec, isLeaving) => {
     if (isLeaving && spec.unpack) node.values.set(query(spec).key, "unknown");
     else if (isLeaving) putFileWithUnknownContent(node, spec.path);
@@ -169,8 +182,9 @@ function describeSource({ url, sha256: checksum, strip_components: stripped, exc
   ].join(", ");
 }
 
-function fileOf({ path, mode: bits = "0644", owner = "root", group = "root" }: DownloadSpec): OwnedPath {
-  return { path, mode: bits, owner, group };
+function fileOf(spec: DownloadSpec, facts: NodeFacts): OwnedPath {
+  const { path, mode: bits = "0644", owner = "root", group = "root", preserve } = spec;
+  return withPreserved({ path, mode: bits, owner, group, preserve }, facts.paths.get(path)?.found, "file");
 }
 
 function placeOf({ path, id }: DownloadSpec): UnpackedArchive {
@@ -245,7 +259,8 @@ function operations(spec: DownloadSpec, finding: ResourceFinding, facts: NodeFac
   const place = { ...placeOf(spec), kept: keptFiles(finding), spared, neighbours };
   if (state === "absent") return [unpack ? removeUnpacked(place) : { do: "remove-file", path }];
   const remote = { url: spec.url ?? "", sha256: spec.sha256 ?? "", proxy: spec.proxy };
-  if (!unpack) return [downloadFile({ ...remote, ...fileOf(spec) })];
+  const keepsAcl = spec.preserve?.includes("mode") === true && facts.paths.get(path)?.found?.acl !== undefined;
+  if (!unpack) return [downloadFile({ ...remote, ...fileOf(spec, facts), ...(keepsAcl ? { keepsAcl } : {}) })];
   const version = versionOf(spec);
   const created = !pathExistsOnNode(path, facts) || answers(spec, facts).includes("created");
   return [

@@ -7,7 +7,7 @@ import { unsatisfiableFinding } from "../unsatisfiable.ts";
 
 type Found = NonNullable<PathFact["found"]>;
 
-const READABLE = "readable-by-others";
+export const READABLE = "readable-by-others";
 const GROUP_READS = 0o040;
 const OTHERS_READ = 0o004;
 /** The placeholder mode of a file whose existence a plan only assumes. */
@@ -55,7 +55,7 @@ export function narrowedMode(mode: string, { params }: ResourceFinding): string 
  * Returns whether other accounts can read a file. Root's group and the owner's own group count as private, unless there
  * is an ACL.
  */
-function isReadableByOthers({ mode, owner, group, acl }: Found): boolean {
+export function isReadableByOthers({ mode, owner, group, acl }: Found): boolean {
   const bits = mode === UNKNOWN_MODE ? 0 : Number.parseInt(mode, 8);
   const isShared = acl !== undefined || (group !== "root" && group !== owner);
   return (bits & OTHERS_READ) !== 0 || ((bits & GROUP_READS) !== 0 && isShared);

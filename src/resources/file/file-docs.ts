@@ -13,6 +13,7 @@ import {
 import { WRONG_KIND_REASON } from "../paths/replaced-kind.ts";
 import { SSHD_REASON } from "../paths/sshd-settings.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
+import { EXPOSED_SECRET_REASON } from "./exposed-secret.ts";
 
 export const FILE_DOCS: ResourceDocs = {
   example: `- type: file
@@ -44,6 +45,7 @@ export const FILE_DOCS: ResourceDocs = {
     ...PATH_OBSTACLES,
     PATH_IS_DIRECTORY_REASON,
     { codes: ["unreadable"], severity: "error", means: "the content could not be read" },
+    EXPOSED_SECRET_REASON,
     WRONG_KIND_REASON,
     SSHD_REASON,
     IN_USE,

@@ -1,9 +1,9 @@
 import { firstBytesOf, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
-import type { OptionalFileAttributes } from "../paths/path-comparison.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
+import { type PreservingSpec, statedAndPreservedProblems } from "../paths/preserved-attributes.ts";
 
-interface FileDeclaration extends ResourceSpec, OptionalFileAttributes {
+interface FileDeclaration extends ResourceSpec, PreservingSpec {
   readonly path: string;
   readonly content?: string | undefined;
   readonly source?: string | undefined;
@@ -14,6 +14,9 @@ interface FileDeclaration extends ResourceSpec, OptionalFileAttributes {
 export function fileProblems({ spec, content }: DeclaredResource<FileDeclaration>): readonly ResourceProblem[] {
   return [
     ...contentProblems(spec),
+    ...(spec.state === "present" && (spec.content ?? spec.source) === undefined
+      ? statedAndPreservedProblems(spec, "a file without content")
+      : []),
     ...pathProblems(spec.path),
     ...textProblems(content === null ? null : firstBytesOf(content, MAX_INLINE_BYTES)),
   ];

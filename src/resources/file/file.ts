@@ -19,7 +19,7 @@ import type {
 } from "../contract.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
-import type { OptionalFileAttributes, OwnedPath } from "../paths/path-comparison.ts";
+import type { OwnedPath } from "../paths/path-comparison.ts";
 import {
   attributeFinding,
   compareAbsentFile,
@@ -30,17 +30,25 @@ import {
 } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { optionalOwnerKeys, pathOwnerHooks } from "../paths/path-owner.ts";
+import {
+  describePreserved,
+  omitPreservedParams,
+  type PreservingSpec,
+  preserveSchema,
+  withPreserved,
+} from "../paths/preserved-attributes.ts";
 import { isNeededInside, mayReplaceKind, WRONG_KIND } from "../paths/replaced-kind.ts";
 import { sshdQueries, sshdSettingFinding } from "../paths/sshd-settings.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { validateKeySchema, validationRuns } from "../validate-key.ts";
+import { refuseExposedSecret } from "./exposed-secret.ts";
 import { attributeOperations, compareAttributes, isAttributesOnly } from "./file-attributes.ts";
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
 
-export interface FileSpec extends PathDeclaration, OptionalFileAttributes {
+export interface FileSpec extends PathDeclaration, PreservingSpec {
   readonly type: "file";
   /** The inline content, which is written as UTF-8. */
   readonly content?: string | undefined;
@@ -74,6 +82,7 @@ const schema = z
       .meta({ default: "0644" })
       .describe('Octal, quoted. Default: "0644", or "0600" for a file with a secret.'),
     ...optionalOwnerKeys,
+    preserve: preserveSchema,
     template: boolean
       .prefault("false")
       .describe(
@@ -105,8 +114,9 @@ export const file: ResourceType<FileSpec> = {
   schema,
   problems: (resource): readonly ResourceProblem[] => fileProblems(resource),
   shownPath: (spec) => spec.path,
-  describe: (_spec, { reasons }) =>
-    reasons.includes(WRONG_KIND) ? "removes the directory with all that it contains" : "",
+  describe: (spec, { reasons }) =>
+    reasons.includes(WRONG_KIND) ? "removes the directory with all that it contains" : describePreserved(spec),
+  readsEarlier: ({ preserve }) => preserve !== undefined,
   runs: validationRuns,
   ...pathOwnerHooks,
   removal: (spec) => (isAttributesOnly(spec) ? "stays" : pathOwnerHooks.removal(spec)),
@@ -128,13 +138,18 @@ export const file: ResourceType<FileSpec> = {
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
-    rejectUnsafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
+    rejectUnsafePath(
+      resource.spec.path,
+      facts,
+      context,
+      omitPreservedParams(compare(resource, facts, context), resource.spec),
+    ),
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
       finding.verb,
       isAttributesOnly(spec)
         ? attributeOperations(spec)
-        : fileOperations(withAttributeDefaults(spec, "0644"), content, finding, facts),
+        : fileOperations(effective(spec, facts), content, finding, facts),
     ),
 };
 
@@ -148,6 +163,11 @@ function bind(resource: DeclaredResource<FileSpec>, { scope }: ResourceBinding):
   const rendered = renderTemplate(content.bytes(), scope);
   if (rendered.kind === "problems") throw new Error(`${spec.id} of role ${resource.role} cannot be rendered`);
   return { ...resource, content: textContent(rendered.text) };
+}
+
+/** Returns the declaration with the attributes that the file must have on this node. */
+function effective(spec: FileSpec, facts: NodeFacts): FileSpec & OwnedPath {
+  return withPreserved(withAttributeDefaults(spec, "0644"), facts.paths.get(spec.path)?.found, "file");
 }
 
 function observe(spec: FileSpec, facts: NodeFacts): ObservedResourceState | null {
@@ -173,7 +193,7 @@ function compare(
   context: CompareContext,
 ): ResourceFinding | null {
   const { content } = resource;
-  const spec = withAttributeDefaults(resource.spec, "0644");
+  const spec = effective(resource.spec, facts);
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (spec.state === "absent") return compareAbsentFile(fact.found);
@@ -184,6 +204,7 @@ function compare(
     return withPurgedDirectory(write(spec, content, [WRONG_KIND]));
   if (spec.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
   return (
+    refuseExposedSecret(resource, { ...fact.found, mode: spec.mode, owner: spec.owner, group: spec.group }) ??
     comparePresent(spec, content, fact.found) ??
     sshdSettingFinding(resource, facts, context, ({ section }) => section === null)
   );

@@ -7,6 +7,7 @@ import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "./declared-path.ts";
 import type { OptionalFileAttributes } from "./path-comparison.ts";
 import { differingDeclaredAttributes, missingParentFinding, pathExistsOnNode } from "./path-comparison.ts";
+import { preservedAttributes } from "./preserved-attributes.ts";
 import { resourcesBelow } from "./resources-by-path.ts";
 import { setAttributes } from "./tree-operations.ts";
 
@@ -77,6 +78,7 @@ function statesModeOf(resource: DeclaredResource, file: string): boolean {
   const path = declaredPath(resource);
   if (path === null || ["mode", "file_mode"].every((key) => Reflect.get(resource.spec, key) === undefined))
     return false;
+  if (file === path && preservedAttributes(resource.spec).includes("mode")) return false;
   return isSet(resource, "recurse") ? isWithin(file, path) : file === path;
 }
 

@@ -2,6 +2,7 @@ import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, ResourceFinding } from "../contract.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { preservedAttributes } from "./preserved-attributes.ts";
 
 /** A path with its declared mode, owner and group. */
 export interface OwnedPath {
@@ -51,11 +52,13 @@ export function nonRegularFileFinding(found: Found): ResourceFinding | null {
 
 /** Returns which of `owner`, `group`, `mode` and `acl` differ from the declaration. */
 export function differingAttributes(spec: OwnedPath, found: Found): readonly string[] {
+  // An ACL refines the mode, so it is preserved with it.
+  const keepsAcl = preservedAttributes(spec).includes("mode");
   return [
     ...(sameAccount(spec.owner, found.owner, found.uid) ? [] : ["owner"]),
     ...(sameAccount(spec.group, found.group, found.gid) ? [] : ["group"]),
     ...(spec.mode === found.mode ? [] : ["mode"]),
-    ...(aclAgreesWithMode(spec.mode, found.acl) ? [] : ["acl"]),
+    ...(keepsAcl || aclAgreesWithMode(spec.mode, found.acl) ? [] : ["acl"]),
   ];
 }
 

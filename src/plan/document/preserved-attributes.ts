@@ -1,0 +1,26 @@
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { preservedAttributes } from "../../resources/paths/preserved-attributes.ts";
+import { forgetAttributes } from "../../simulation/assumptions.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
+
+type Units = readonly { readonly resources: readonly DeclaredResource[] }[];
+
+/**
+ * A preserved attribute may have any value on the real node. If the change starts to manage it, the simulated node must
+ * not keep the value from its creation, or the plan would omit the change.
+ */
+export function forgetPreservedAttributes(node: MemoryNode, before: Units, after: Units): void {
+  const preserving = before.flatMap(({ resources }) =>
+    resources.filter(({ spec }) => preservedAttributes(spec).length > 0),
+  );
+  if (preserving.length === 0) return;
+  const wanted = new Map(after.flatMap(({ resources }) => resources.map((one) => [declaredPath(one), one.spec])));
+  for (const resource of preserving) {
+    const path = declaredPath(resource) ?? "";
+    const spec = wanted.get(path);
+    if (spec === undefined) continue;
+    const managed = preservedAttributes(resource.spec).filter((key) => !preservedAttributes(spec).includes(key));
+    forgetAttributes(node, path, managed);
+  }
+}
