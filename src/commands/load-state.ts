@@ -1,6 +1,6 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { loadDesired } from "../desired/load-desired.ts";
-import { hasErrors } from "../kit/diagnostic.ts";
+import { type Diagnostic, hasErrors } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { renderDiagnostics } from "../render/text/diagnostics.ts";
 import { diagnosticJson } from "./json/diagnostics.ts";
@@ -8,8 +8,15 @@ import { type CommandResult, EXIT } from "./result.ts";
 
 /** Loads the desired state. If it is invalid, returns a failed command result with all diagnostics. */
 export function loadState(files: DesiredFiles): DesiredState | CommandResult {
+  const loaded = loadStateWithWarnings(files);
+  return "exitCode" in loaded ? loaded : loaded.state;
+}
+
+export function loadStateWithWarnings(
+  files: DesiredFiles,
+): { readonly state: DesiredState; readonly warnings: readonly Diagnostic[] } | CommandResult {
   const { state, diagnostics } = loadDesired(files);
-  if (state !== null && !hasErrors(diagnostics)) return state;
+  if (state !== null && !hasErrors(diagnostics)) return { state, warnings: diagnostics };
   return {
     exitCode: EXIT.failed,
     document: { ok: false, generation: state?.fleet.generation ?? null, diagnostics: diagnostics.map(diagnosticJson) },

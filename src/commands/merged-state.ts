@@ -1,7 +1,8 @@
 import type { DesiredState } from "../desired/desired-state.ts";
+import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository } from "../ports/repository.ts";
-import { loadState } from "./load-state.ts";
+import { loadState, loadStateWithWarnings } from "./load-state.ts";
 import { howToReachMainHint } from "./next-step-to-main.ts";
 import { type CommandResult, EXIT, refused } from "./result.ts";
 
@@ -11,6 +12,7 @@ export interface MergedState {
   readonly commit: string;
   readonly state: DesiredState;
   readonly files: DesiredFiles;
+  readonly warnings: readonly Diagnostic[];
 }
 
 /** Fetches and loads the tip of main. Returns a refusal (exit code 2) if main is missing or invalid. `known` is an earlier result, which is reused if main has not moved. */
@@ -30,11 +32,11 @@ export async function loadMergedState(
         : `next: ${way}`;
     return refused({ code: "no-main-branch", message, hint }, EXIT.refused);
   }
-  const state = loadState(files);
-  if (!("exitCode" in state)) return { ...main, state, files };
+  const loaded = loadStateWithWarnings(files);
+  if (!("exitCode" in loaded)) return { ...main, ...loaded, files };
   const isFixed = !("exitCode" in loadState(await repository.workingTree()));
   const way = isFixed ? howToReachMainHint(await repository.status()) : null;
-  if (way === null) return { ...state, exitCode: EXIT.refused };
+  if (way === null) return { ...loaded, exitCode: EXIT.refused };
   const message = `the files on ${main.branch} are not valid, and those here are`;
   return refused({ code: "main-invalid", message, hint: `next: ${way}` }, EXIT.refused);
 }

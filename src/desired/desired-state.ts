@@ -206,6 +206,8 @@ export interface Role {
    * nodes.
    */
   readonly byNode?: ReadonlyMap<string, Role>;
+  /** Set if a plan has skipped the rendering: the digest that it would give for each node. */
+  readonly nodeDigests?: ReadonlyMap<string, string>;
   /** The inputs of the rendering. Only entries of `byNode` have this field. */
   readonly rendering?: RoleRendering;
   readonly name: string;

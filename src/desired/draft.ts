@@ -47,7 +47,12 @@ export interface FleetDraft {
     readonly parcels: ReadonlySet<string>;
   };
   readonly diagnostics: readonly Diagnostic[];
+  /** Only plans set this. The nodes of these roles are left out of the rules for resources. */
+  readonly skipped?: SkippedRoles;
 }
+
+/** Jinja roles that are not rendered, each with the digest that rendering would give for each of its nodes. */
+export type SkippedRoles = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 export function readDraft(files: DesiredFiles): FleetDraft {
   const diagnostics: Diagnostic[] = [];

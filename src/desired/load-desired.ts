@@ -72,7 +72,13 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
       return node;
     }),
     profiles: new Map(profiles.map(({ stem, value }) => [stem, value])),
-    roles: new Map(roles.map(({ stem, value }) => [stem, assembleRole(value, expansion?.variants.get(stem), files)])),
+    roles: new Map(
+      roles.map(({ stem, value }) => {
+        const role = assembleRole(value, expansion?.variants.get(stem), files);
+        const nodeDigests = draft.skipped?.get(stem);
+        return [stem, nodeDigests === undefined ? role : { ...role, byNode: new Map(), nodeDigests }];
+      }),
+    ),
     parcels: new Map(parcels.map(({ stem, value }) => [stem, withRecurrence(value, draft)])),
   };
 }

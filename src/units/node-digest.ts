@@ -17,7 +17,7 @@ import type { TemplateScope } from "../templates/render-template.ts";
  * stores this digest, so its computation must never change.
  */
 export function roleNodeDigest(role: Role, node: Node): string {
-  return digestOf(role, () => nodeTemplateScope(node));
+  return role.nodeDigests?.get(node.name) ?? digestOf(role, () => nodeTemplateScope(node));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { readDraft } from "../../desired/draft.ts";
+import { readDraft, type SkippedRoles } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
 import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
@@ -16,18 +16,17 @@ import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { PlanCause, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { damageHint } from "../../observed/damage.ts";
-import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { readObservedState } from "../../observed/read-observed-state.ts";
+import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts";
 import { planCauses } from "../../plan/document/plan-causes.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
+import { isUnaffectedBySkipping } from "../../plan/fleet/skipped-roles.ts";
 import { withDueRounds } from "../../plan/rounds/due-rounds.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import { type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { History } from "../../ports/history.ts";
-import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
@@ -38,6 +37,14 @@ import { earlierCommits } from "../earlier-commits.ts";
 import type { Ports, RunFactory } from "../ports.ts";
 import { EXIT, type Refusal } from "../result.ts";
 import { validateAgainstBase } from "../validate-against-base.ts";
+import {
+  filesOnNodes,
+  findShortcut,
+  type PlannedChange,
+  type PlanShortcut,
+  readStoredState,
+  type StoredState,
+} from "./planned-change.ts";
 
 /** The ports needed to compute a plan. `open` connects to nodes for `--live`, and is null otherwise. */
 export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
@@ -53,6 +60,8 @@ export interface PlanRequest {
   readonly base: string | null;
   /** The interval between scheduled runs in milliseconds, or null if it is unknown. */
   readonly scheduleMs: number | null;
+  /** Set if the caller uses the desired state in `made`, which may otherwise lack the resources of unrelated roles. */
+  readonly needsAllRoles?: boolean;
 }
 
 /**
@@ -84,10 +93,28 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   const { repository } = ports;
   const headFiles = await repository.workingTree();
   const draft = readDraft(headFiles);
-  const judged = validateDraft(draft);
   const repositoryStatus = await repository.status(headFiles);
   const baseFiles = await findComparisonBase(repository, request.base, async () => repositoryStatus);
   if (baseFiles !== undefined && "refusal" in baseFiles) return baseFiles;
+  let stored: Promise<StoredState> | undefined;
+  const readStored = (branch: string): Promise<StoredState> =>
+    (stored ??= readStoredState(repositoryStatus.head === null ? null : ports.store(branch)));
+  const change = { draft, repositoryStatus, baseFiles, readStored };
+  const shortcut = ports.open === null && !request.needsAllRoles ? await findShortcut(ports, request, change) : null;
+  return planChange(ports, request, change, shortcut);
+}
+
+async function planChange(
+  ports: PlanPorts,
+  request: PlanRequest,
+  change: PlannedChange,
+  shortcut: PlanShortcut | null,
+): Promise<PlanOrRefusal> {
+  const { repository } = ports;
+  const { draft, repositoryStatus, baseFiles } = change;
+  const headFiles = draft.files;
+  const skipped = shortcut?.skipped ?? new Map();
+  const judged = validateDraft({ ...draft, skipped });
   const against =
     baseFiles === undefined
       ? []
@@ -103,14 +130,13 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   };
   const { state } = judged;
   if (state === null) {
+    if (shortcut !== null) return planChange(ports, request, change, null);
     const { blocks, warnings } = findingsOf(diagnostics);
     return { document: blockedPlan(head, blocks, warnings), made: null };
   }
   const copied = ports.open === null ? null : await refuseCopiedFleet(state.fleet, repository);
   if (copied !== null) return { refusal: copied, exitCode: EXIT.refused };
-  const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
-  const { observed, live } = store === null ? { observed: NO_FILES, live: NO_FILES } : await store.read();
-  const observedState = store === null ? EMPTY_OBSERVED_STATE : readObservedState(observed, live);
+  const { observed, live, observedState } = await change.readStored(state.fleet.observedBranch);
   const damaged = observedState.damaged.map(({ path, message }) => ({
     code: "damaged-record",
     message: `${path}: ${message}`,
@@ -118,7 +144,13 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
     file: null,
     line: null,
   }));
-  const base = await baseOf(ports, request.base, request.base === null ? undefined : baseFiles, observedState);
+  const base = await baseOf(
+    ports,
+    request.base,
+    await filesOnNodes(ports, request, change, observedState),
+    observedState,
+    skipped,
+  );
   // An older checkout of main is not about to be merged, so the immutability check does not apply.
   const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
@@ -128,6 +160,9 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   );
   const source = { blocks, warnings: [...warnings, ...damaged], head, scheduleMs: request.scheduleMs };
   const trust = trustChanges(base.side, { state, files: headFiles });
+  const found = { trust, warnings: judged.diagnostics };
+  if (shortcut !== null && !(base.side && isUnaffectedBySkipping(shortcut.stored, found, [base.side.state, state])))
+    return planChange(ports, request, change, null);
   const main = { commit: repositoryStatus.head, files: headFiles };
   const commits = earlierCommits(repository, main, null, ports.clock.now());
   const causes = base.side === null ? [] : planCauses(base.side, { state, files: headFiles });
@@ -144,13 +179,13 @@ interface Base {
 }
 
 async function baseOf(
-  { repository, history }: PlanPorts,
+  { history }: PlanPorts,
   asked: string | null,
-  askedFiles: DesiredFiles | undefined,
+  files: DesiredFiles | undefined,
   { reconciled }: ObservedState,
+  skipped: SkippedRoles,
 ): Promise<Base> {
-  const files = askedFiles ?? (reconciled === null ? undefined : await repository.at(reconciled.commit));
-  const loaded = files === undefined ? null : loadDesired(files);
+  const loaded = files === undefined ? null : validateDraft({ ...readDraft(files), skipped });
   const side = files === undefined || !loaded?.state ? null : { files, state: loaded.state };
   if (asked === null) {
     const told = reconciled === null ? null : { commit: reconciled.commit, generation: reconciled.generation };

@@ -59,7 +59,7 @@ export async function runSimulation(
   request: PlanRequest,
   text: string,
 ): Promise<CommandResult> {
-  const answer = await answerOf({ ...ports, open: null }, request);
+  const answer = await answerOf({ ...ports, open: null }, { ...request, needsAllRoles: true });
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
   const { document, made } = answer;
   if (made === null || document.blocks.length > 0) return planResult(document, { diff: false });

@@ -1,6 +1,7 @@
-import { BOARD_FILE, METRICS_FILE } from "../../model/observed/observed-layout.ts";
+import { BOARD_FILE, METRICS_FILE, RENDERED_ROLES_FILE } from "../../model/observed/observed-layout.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
+import { describeRenderedRoles } from "../../plan/fleet/rendered-roles.ts";
 import { boardMarkdown } from "../../render/board/board-markdown.ts";
 import { metricsText } from "../../render/telemetry/metrics.ts";
 import type { MergedState } from "../merged-state.ts";
@@ -17,4 +18,10 @@ export function renderBoardAndMetricsFiles(
     [BOARD_FILE, boardMarkdown(board)],
     [METRICS_FILE, metricsText(board, observedState.rollouts, metricProfileLookup(state))],
   ]);
+}
+
+/** Returns the file from which plans learn what main renders to, or no file if they could not use it. */
+export function renderedRolesFile({ state, files, warnings }: MergedState): ReadonlyMap<string, string> {
+  const rendered = describeRenderedRoles(state, files, warnings);
+  return new Map(rendered === null ? [] : [[RENDERED_ROLES_FILE, `${JSON.stringify(rendered, null, 1)}\n`]]);
 }

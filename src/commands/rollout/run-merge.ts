@@ -19,7 +19,7 @@ import { withPhaseNotifications } from "../phase-notifications.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { withTrustedParcels } from "../trusted-parcels.ts";
 import { admitMerge } from "./admit-merge.ts";
-import { renderBoardAndMetricsFiles } from "./observed-pages.ts";
+import { renderBoardAndMetricsFiles, renderedRolesFile } from "./observed-pages.ts";
 import { reconcileExitCode } from "./reconcile-exit-code.ts";
 import type { ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 import { handWaveToJobs, recordShardResults } from "./reconcile-shards.ts";
@@ -52,6 +52,7 @@ export async function runMerge(
   const notify = (notifications: readonly Notification[]): void => notifier.notify(notifications);
   const run = { ...locked.run, progress: withPhaseNotifications(locked.run.progress, { ...locked.run, notify }) };
 
+  const rendered = renderedRolesFile(merged);
   const recorder = await RunRecorder.open(store, {
     runId: run.runId,
     actor,
@@ -60,7 +61,8 @@ export async function runMerge(
     lock,
     nodes: state.nodes,
     isMain: true,
-    pages: (observedState) => renderBoardAndMetricsFiles({ ...merged, state }, observedState, run.clock.now()),
+    pages: (observedState) =>
+      new Map([...renderBoardAndMetricsFiles({ ...merged, state }, observedState, run.clock.now()), ...rendered]),
     notify,
   });
   const shardVisits = ending === undefined ? null : await recordShardResults(ending, recorder, lock);

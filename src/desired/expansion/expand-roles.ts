@@ -45,7 +45,9 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
     draft.fleet !== null &&
     draft.groups.length === draft.names.groups.size &&
     draft.nodes.length === draft.names.nodes.size;
-  const roles = isReadable ? draft.roles.filter(({ value }) => value.syntax === "jinja") : [];
+  const roles = isReadable
+    ? draft.roles.filter(({ stem, value }) => value.syntax === "jinja" && !draft.skipped?.has(stem))
+    : [];
   const uses = new Map<string, AmbiguousVariableUse>();
   const expand = (role: DraftEntry<RoleFile>): ExpandedRole => {
     const findings = problems.count + uses.size;

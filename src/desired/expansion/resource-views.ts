@@ -31,6 +31,7 @@ export function draftsForResourceRules(draft: FleetDraft, { variants }: RoleExpa
   const views = new Map([["", { roles: [...plain.values()], nodes: [] as DraftEntry<NodeFile>[] }]]);
   for (const node of draft.nodes) {
     const names = roleNamesOf(node.value, draft.names.roles).toSorted();
+    if (names.some((name) => draft.skipped?.has(name))) continue;
     const roles = names.flatMap((name) => plain.get(name) ?? variants.get(name)?.get(node.stem)?.role ?? []);
     const key = names.every((name) => plain.has(name))
       ? ""

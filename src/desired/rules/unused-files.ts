@@ -7,11 +7,12 @@ import { fileDiagnostic } from "../problem-at.ts";
 
 /** Warns about files under a role's `files/` directory that no resource uses. */
 export const checkUnusedFiles = (
-  { files, roles, names }: FleetDraft,
+  { files, roles, names, skipped }: FleetDraft,
   { usedFiles }: RoleExpansion,
 ): readonly Diagnostic[] => {
+  const templates = new Set(usedFiles);
   const shipped = files.paths.filter(
-    (path) => path.startsWith("host-roles/") && path.includes("/files/") && !usedFiles.includes(path),
+    (path) => path.startsWith("host-roles/") && path.includes("/files/") && !templates.has(path),
   );
   if (shipped.length === 0) return [];
   const known = new Map(
@@ -24,7 +25,7 @@ export const checkUnusedFiles = (
   );
   return shipped.flatMap((path) => {
     const file = fileKind(path);
-    if (file.kind !== "role-file") return [];
+    if (file.kind !== "role-file" || skipped?.has(file.role)) return [];
     const named = known.get(file.role);
     const used =
       (named && (named.has(path) || [...named].some((tree) => path.startsWith(`${tree}/`)))) ??

@@ -22,6 +22,7 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
+import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type NodeWork, narrowToRoles } from "../node/node-work.ts";
 import { compareWithFacts, type NodeObservation, type ObservedNode, observeNode } from "../node/observe-node.ts";
@@ -42,6 +43,8 @@ export interface NodeSimulationInput {
   readonly left: readonly Marker[];
   /** Resources of the node's roles that already existed and were not created by rollcall. */
   readonly adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[];
+  /** The names of the roles to simulate, or null for all. */
+  readonly roles: ReadonlySet<string> | null;
 }
 
 interface Known {
@@ -75,7 +78,7 @@ export async function simulateNode(
   const before = baselineAssignments(simulated.node, simulated.grounds, input.sources);
   const owned = simulated.left.flatMap(leftBehind);
   const gone = classifyOwnedResources(owned, []).released.flatMap((entry) => entry.gone ?? []);
-  const after = [...assignmentsOf(node, input.head.state), { resources: gone }];
+  const after = [...assignmentsOf(node, input.head.state).filter(isSimulated(simulated)), { resources: gone }];
   const machine = input.simulator.assume(simulatedPrerequisites({ name: node.name, machineId }, before, after));
   seedSimulation(machine.node, before, after);
   // An older desired state may list the node under a former name.
@@ -107,7 +110,7 @@ export async function predictNode(simulated: NodeSimulationInput, input: Predict
   if (made === undefined) return prediction;
   const { node, run, known } = made;
   const exposedSecrets = [input.head, ...input.sources].flatMap(({ state }) => state.exposedSecrets);
-  const whole = { ...simulatedWork(input.head.state, node, null), exposedSecrets };
+  const whole = { ...simulatedWork(input.head.state, node, null, isSimulated(simulated)), exposedSecrets };
   /** The node's facts after the previous visit. */
   let facts: NodeFacts | null = null;
   for (const [index, { unit }] of simulated.visits.entries()) {
@@ -127,8 +130,12 @@ export async function predictNode(simulated: NodeSimulationInput, input: Predict
   return prediction;
 }
 
+export function isSimulated({ roles }: Pick<NodeSimulationInput, "roles">): (role: Assignment) => boolean {
+  return ({ name }) => roles?.has(name) ?? true;
+}
+
 /** Returns the managed resources listed in a marker whose version cannot be replayed. */
-function leftBehind({ unit, proved }: Marker): OwnedResource[] {
+export function leftBehind({ unit, proved }: Marker): OwnedResource[] {
   const role = ownerOf(unit);
   return (proved?.resources ?? []).flatMap(({ type, id, removal, on_release }) =>
     on_release === null ? [] : [{ role, type, id, removal, on_release }],
@@ -137,10 +144,11 @@ function leftBehind({ unit, proved }: Marker): OwnedResource[] {
 
 /** Applies each role's known version to the simulated node, and returns the differences that remain. */
 async function applyKnownVersions(
-  { node, grounds }: NodeSimulationInput,
+  simulated: NodeSimulationInput,
   { sources }: Pick<PredictionInput, "sources">,
   run: RunContext,
 ): Promise<ReadonlyMap<string, DriftEntry>> {
+  const { node, grounds } = simulated;
   const beyond = new Map<string, DriftEntry>();
   // Apply older states first, so that the most likely state wins where several declare the same resource.
   for (const index of [...sources.keys()].reverse()) {
@@ -148,7 +156,7 @@ async function applyKnownVersions(
     const declared = source?.nodes.get(node);
     const only = new Set(grounds.filter((baseline) => baseline.source === index).map(({ role }) => role));
     if (source === undefined || declared === undefined || only.size === 0) continue;
-    const work = enforced(simulatedWork(source.state, declared, only));
+    const work = enforced(simulatedWork(source.state, declared, only, isSimulated(simulated)));
     const applied = await applyAndObserve(await observeNode(work, run), run);
     // The roles were applied together, so a later one may have made a restart due in an earlier one.
     const isRestartDue = applied.kind === "observed" && applied.observed.facts.pending.size > 0;
@@ -161,8 +169,18 @@ async function applyKnownVersions(
 
 async function applyAndObserve(before: NodeObservation, run: RunContext): Promise<NodeObservation> {
   if (before.kind === "left") return before;
-  await convergeNode(before.observed, run);
-  return observeNode(before.observed.work, run);
+  const { work } = before.observed;
+  const { outcome } = await convergeNode(before.observed, run);
+  if (work.roles.length > 1 && outcome.outcome === "failed") await applyEachRole(work, run);
+  return observeNode(work, run);
+}
+
+/** A failed step skips those of all later roles, although the node has them. A role may also need a later one. */
+async function applyEachRole(work: NodeWork, run: RunContext): Promise<void> {
+  for (const { name } of [...work.roles, ...work.roles]) {
+    const observation = await observeNode(narrowToRoles(work, new Set([name])), run);
+    if (observation.kind === "observed") await convergeNode(observation.observed, run);
+  }
 }
 
 /** Switches every role to enforce mode, so that the simulation also recreates roles that were only observed. */

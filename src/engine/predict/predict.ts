@@ -1,38 +1,49 @@
+import { cached } from "../../kit/cached.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { type RoleBaseline, roleBaselines, validMarkers } from "./known-state.ts";
-import { type NodeSimulationInput, predictNode } from "./predict-node.ts";
+import { baselineAssignments, type RoleBaseline, roleBaselines, validMarkers } from "./known-state.ts";
+import { isSimulated, leftBehind, type NodeSimulationInput, predictNode } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
+import { relatedRoles } from "./related-roles.ts";
+
+/** Nodes whose simulations have the same input, apart from their names and addresses. */
+interface NodeKind {
+  readonly first: NodeSimulationInput;
+  readonly nodes: string[];
+}
 
 /**
  * Predicts the changes to nodes without contacting them. Each node is simulated in its last known state, and the real
- * apply logic runs against it. Nodes with identical inputs share one simulation.
+ * apply logic runs against it. A simulation has only the roles that matter to the visits, and nodes that agree on
+ * those share it.
  */
 export async function predictNodes(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   input: PredictionInput,
 ): Promise<ReadonlyMap<string, NodePrediction>> {
-  // Keep the input of only the first node in each group, because inputs are large and fleets have many nodes.
-  const kinds = new Map<string, { readonly first: NodeSimulationInput; readonly nodes: string[] }>();
-  for (const [node, expected] of visits) {
-    const { key, nodeSimulationInput: one } = nodeSimulationInput(node, expected, input);
-    const alike = kinds.get(key) ?? { first: one, nodes: [] };
-    alike.nodes.push(node);
-    kinds.set(key, alike);
+  // Keep the input of only the first node of each kind, because inputs are large and fleets have many nodes.
+  const [whole, narrow] = [new Map<string, NodeKind>(), new Map<string, NodeKind>()];
+  const kindOf = (kinds: Map<string, NodeKind>, first: NodeSimulationInput): NodeKind =>
+    cached(kinds, simulationKey(first, input), () => ({ first, nodes: [] }));
+  for (const [node, expected] of visits) kindOf(whole, wholeNodeInput(node, expected, input)).nodes.push(node);
+  for (const { first, nodes } of whole.values()) {
+    const kind = kindOf(narrow, withRelatedRoles(first, input));
+    for (const node of nodes) kind.nodes.push(node);
   }
   const predictions = new Map<string, NodePrediction>();
-  for (const { first, nodes } of kinds.values()) {
+  for (const { first, nodes } of narrow.values()) {
     const prediction = await predictNode(first, input);
     for (const node of nodes) predictions.set(node, prediction);
   }
   return predictions;
 }
 
-export function nodeSimulationInput(
+/** Returns the input for a simulation of all roles of a node. */
+export function wholeNodeInput(
   node: string,
   visits: readonly ExpectedVisit[],
-  { head, sources, observedState }: PredictionInput,
-): { readonly key: string; readonly nodeSimulationInput: NodeSimulationInput } {
+  { sources, observedState }: PredictionInput,
+): NodeSimulationInput {
   const grounds = roleBaselines(node, sources, observedState);
   const known = new Set(grounds.map(({ role }) => role));
   const markers = [...validMarkers(node, observedState).values()];
@@ -48,14 +59,30 @@ export function nodeSimulationInput(
   ))
     if (Array.isArray(action.params?.reasons) && action.params.reasons.includes("missing"))
       adopted.push({ role, ...resource });
+  return { node, visits, grounds, left, adopted, roles: null };
+}
+
+function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: PredictionInput): NodeSimulationInput {
+  const { node, visits, grounds, left, adopted } = whole;
   const declared = head.nodes.get(node);
-  const wanted =
-    declared === undefined
-      ? []
-      : assignmentsOf(declared, head.state).map(({ unitDigest, digest, anonymousDigest }) => [
-          unitDigest,
-          anonymousDigest ?? digest,
-        ]);
+  // What an unknown version left on the node may concern any role.
+  if (declared === undefined || left.some((marker) => leftBehind(marker).length > 0)) return whole;
+  const roles = relatedRoles({
+    before: baselineAssignments(node, grounds, sources),
+    after: assignmentsOf(declared, head.state),
+    visited: new Set(visits.map(({ unit }) => ownerOf(unit))),
+    drifted: new Set(grounds.flatMap(({ role, drift }) => (drift.length > 0 ? role : []))),
+  });
+  if (roles === null) return whole;
+  const isKept = ({ role }: { readonly role: string }): boolean => roles.has(role);
+  return { node, visits, grounds: grounds.filter(isKept), left: [], adopted: adopted.filter(isKept), roles };
+}
+
+function simulationKey(simulated: NodeSimulationInput, { head, sources }: PredictionInput): string {
+  const { node, visits, grounds, left, adopted } = simulated;
+  const declared = head.nodes.get(node);
+  const roles = declared === undefined ? [] : assignmentsOf(declared, head.state).filter(isSimulated(simulated));
+  const wanted = roles.map(({ unitDigest, digest, anonymousDigest }) => [unitDigest, anonymousDigest ?? digest]);
   // Nodes that differ by name and address alone share one simulation, unless the change is to their name or address.
   const moves = sources.map(({ nodes }) =>
     nodes.get(node)?.address === declared?.address && nodes.get(node)?.name === node ? "" : nodes.get(node)?.address,
@@ -63,8 +90,7 @@ export function nodeSimulationInput(
   const resources = left.map(({ unit, proved }) => [unit, proved?.resources]);
   // Plain JSON.stringify is stable here because each object is built in one place. Sorting keys for 10,000 nodes would
   // cost more than the plan itself.
-  const key = JSON.stringify([visits, wanted, moves, grounds.map(baselineKey), resources, adopted]);
-  return { key, nodeSimulationInput: { node, visits, grounds, left, adopted } };
+  return JSON.stringify([visits, wanted, moves, grounds.map(baselineKey), resources, adopted]);
 }
 
 /** Omits node names and timestamps, so that otherwise identical nodes get the same key. */

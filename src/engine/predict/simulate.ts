@@ -11,7 +11,7 @@ import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
 import { RunRecorder } from "../run/run-recorder.ts";
 import { startDueRounds } from "../run/start-rounds.ts";
 import { Visits } from "../visit/visits.ts";
-import { nodeSimulationInput } from "./predict.ts";
+import { wholeNodeInput } from "./predict.ts";
 import { simulateNode } from "./predict-node.ts";
 import type { PredictionInput } from "./prediction.ts";
 import { SIMULATED_SECRETS, simulatedRun } from "./simulated-run.ts";
@@ -63,11 +63,7 @@ async function simulatedFleet(input: SimulationInput): Promise<ReadonlyMap<strin
   for (const { name, machineId } of input.state.nodes) {
     const known =
       input.observedState.reports.get(name)?.machine_id ?? input.observedState.states.get(name)?.machine_id ?? null;
-    const made = await simulateNode(
-      nodeSimulationInput(name, [], input).nodeSimulationInput,
-      input,
-      machineId ?? known,
-    );
+    const made = await simulateNode(wholeNodeInput(name, [], input), input, machineId ?? known);
     if (made !== undefined) machines.set(name, made.machine);
   }
   return machines;

@@ -2,6 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
+import type { Assignment } from "../../units/contract.ts";
 import { type NodeWork, nodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 
@@ -31,7 +32,12 @@ export function simulatedRun(transport: RunContext["transport"], now: Date): Run
  * Builds the work for a simulated node. The OS and machine id checks are disabled, because they do not affect the
  * predicted changes.
  */
-export function simulatedWork(state: DesiredState, node: Node, only: ReadonlySet<string> | null): NodeWork {
+export function simulatedWork(
+  state: DesiredState,
+  node: Node,
+  only: ReadonlySet<string> | null,
+  isSimulated: (role: Assignment) => boolean,
+): NodeWork {
   const ready: Node = { ...node, os: "linux", machineId: null };
-  return { ...nodeWork(state, ready, only, SIMULATED_SECRETS), releasesDroppedRoles: true };
+  return { ...nodeWork(state, ready, only, SIMULATED_SECRETS, isSimulated), releasesDroppedRoles: true };
 }

@@ -113,13 +113,27 @@ function assumeParents(
   resources: readonly DeclaredResource[],
   among: readonly DeclaredResource[],
 ): void {
-  const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
-  for (const path of resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? [])) {
-    const nearest = directoriesAbove(path).findLast((above) => declared.has(above));
-    if (nearest === undefined || nearest === directoryOf(path)) continue;
-    if (node.files.get(nearest) === undefined) addToGroup(node.assumedDirectories, nearest, directoryOf(path));
-    else putDirectories(node, directoryOf(path));
+  for (const { nearest, parent } of undeclaredDirectories(resources, among)) {
+    if (node.files.get(nearest) === undefined) addToGroup(node.assumedDirectories, nearest, parent);
+    else putDirectories(node, parent);
   }
+}
+
+/** Returns whether a path lies in an undeclared directory that is itself inside a declared one. */
+export function hasUndeclaredDirectories(resources: readonly DeclaredResource[]): boolean {
+  return undeclaredDirectories(resources, resources).length > 0;
+}
+
+function undeclaredDirectories(
+  resources: readonly DeclaredResource[],
+  among: readonly DeclaredResource[],
+): readonly { readonly nearest: string; readonly parent: string }[] {
+  const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
+  const paths = resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? []);
+  return paths.flatMap((path) => {
+    const [nearest, parent] = [directoriesAbove(path).findLast((above) => declared.has(above)), directoryOf(path)];
+    return nearest === undefined || nearest === parent ? [] : { nearest, parent };
+  });
 }
 
 function claimsOf({ spec }: DeclaredResource): readonly string[] {
@@ -171,7 +185,7 @@ function undeclaredParents(
   const paths = resources.flatMap(({ spec }) => ["path", "unit_file"].map((key) => field(spec, key)).filter(isText));
   const parents = paths.map(directoryOf).filter((directory) => !declared.has(directory));
   // A directory inside a declared directory cannot exist before that one is created.
-  return parents.filter((directory) => ![...declared].some((other) => directory.startsWith(`${other}/`)));
+  return parents.filter((directory) => !directoriesAbove(directory).some((above) => declared.has(above)));
 }
 
 interface UnitSources {

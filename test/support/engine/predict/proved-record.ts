@@ -8,6 +8,7 @@ import type { ObservedState } from "../../../../src/observed/observed-state.ts";
 import { ownedResource } from "../../../../src/plan/drift/released.ts";
 import { unitsOf } from "../../../../src/units/index.ts";
 import { roleNodeDigest } from "../../../../src/units/node-digest.ts";
+import { roleOnNode } from "../../../../src/units/role.ts";
 
 export const COMMIT = "c".repeat(40);
 const RUN = "an-earlier-run";
@@ -35,7 +36,9 @@ export function provedRecord(
   const specs = new Map(unitsOf(state, NOTHING_OBSERVED).map(({ id, spec }) => [id, spec]));
   for (const node of state.nodes) {
     const machine = sha256Hex(node.name);
-    const roles = rolesOf(node, state).filter((role) => only(node.name, role.name));
+    const roles = rolesOf(node, state)
+      .filter((role) => only(node.name, role.name))
+      .map((role) => roleOnNode(role, node, state));
     const markers = roles
       .filter(({ mode }) => mode === "enforce")
       .map(

@@ -1,0 +1,44 @@
+import { BUILD_VERSION } from "../../kit/build-version.ts";
+import { cached } from "../../kit/cached.ts";
+import { sha256Hex } from "../../kit/digest.ts";
+import { addToGroup } from "../../kit/group-by.ts";
+import { contentText } from "../../model/text-content.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { FLEET_FILE, fileKind } from "../layout.ts";
+import { readYaml } from "../yaml/read-yaml.ts";
+
+const digests = new WeakMap<DesiredFiles, ReadonlyMap<string, string>>();
+
+/**
+ * Returns a digest for each role that covers all that its rendering and validation can read: its own files, all
+ * fleet files outside roles and parcels, the names of the other roles, and the version of rollcall.
+ */
+export function roleInputDigests(files: DesiredFiles): ReadonlyMap<string, string> {
+  return cached(digests, files, () => {
+    const shared = [BUILD_VERSION];
+    const own = new Map<string, string[]>();
+    for (const path of files.paths.filter((one) => !one.startsWith("parcels/"))) {
+      const role = roleOfFile(path);
+      if (role === undefined) shared.push(entryOf(path, files));
+      else addToGroup(own, role, entryOf(path, files));
+    }
+    const common = sha256Hex(JSON.stringify([shared, [...own.keys()]]));
+    return new Map([...own].map(([role, entries]) => [role, sha256Hex(JSON.stringify([common, entries]))]));
+  });
+}
+
+/** Returns the role whose manifest or shipped file has this path. */
+export function roleOfFile(path: string): string | undefined {
+  const file = fileKind(path);
+  if (file.kind === "role") return file.name;
+  return file.kind === "role-file" ? file.role : undefined;
+}
+
+function entryOf(path: string, files: DesiredFiles): string {
+  const content = files.read(path);
+  if (path !== FLEET_FILE || content === undefined) return `${path} ${content?.sha256}`;
+  // The generation changes with every merge, and no template can read it. The text counts beside the values, because
+  // quotes decide what is ambiguous.
+  const values = { ...readYaml(path, content).source?.value, generation: null };
+  return JSON.stringify([values, contentText(content).replace(/\b(generation"?: *"?)\d+/g, "$1")]);
+}
