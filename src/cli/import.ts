@@ -12,6 +12,7 @@ interface ImportFlags {
   readonly playbookDir?: readonly string[];
   readonly extraVars?: readonly string[];
   readonly vaultPasswordFile?: readonly string[];
+  readonly system?: readonly string[];
   readonly class?: readonly string[];
   readonly generation?: number | null;
 }
@@ -37,6 +38,11 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
       "a file with a vault password, to read the variable names of encrypted files (repeatable)",
       collectOption,
     )
+    .option(
+      "--system <name>",
+      "an operating system of the nodes, such as debian-12 or rocky; tasks for others are left out (repeatable)",
+      collectOption,
+    )
     .option("--class <group>", "a group that is a class (repeatable)", collectOption)
     .option(...GENERATION_OPTION)
     .action(
@@ -49,6 +55,9 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         if (paths[0] === undefined) return usage("specify a playbook or a role");
         if (missing !== undefined) return usage(`${missing} does not exist`);
         if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
+        const { DISTRIBUTION_NAMES, factsOfSystem } = await import("../importers/ansible/playbooks/systems.ts");
+        if (flags.system?.some((name) => factsOfSystem(name) === undefined))
+          return usage(`--system takes NAME or NAME-RELEASE, where NAME is one of ${DISTRIBUTION_NAMES.join(", ")}`);
         const { ansibleSource } = await import("../adapters/files/ansible-source.ts");
         const { readInventoryFiles } = await import("../adapters/files/inventory-files.ts");
         const { runImportPlaybooks } = await import("../commands/roster/import-playbooks.ts");
@@ -63,6 +72,7 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
           roles,
           inventory: readInventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
           extraVariables: Object.fromEntries(settings),
+          systems: flags.system ?? [],
           classes: flags.class ?? [],
           generation: flags.generation ?? null,
         });

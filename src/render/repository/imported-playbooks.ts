@@ -35,7 +35,9 @@ export function renderPlaybookImport(
     ...section("Translated with a difference:", having("partial").flatMap(explained)),
     ...section(
       "Not needed:",
-      having("not-needed").map(({ file, line, module }) => `${file}:${line}: ${module}`),
+      having("not-needed").map(
+        ({ file, line, module, reason }) => `${file}:${line}: ${module}${reason && `: ${reason}`}`,
+      ),
     ),
     ...section("Also check:", notes.flatMap(explained)),
     ...section(

@@ -1,8 +1,12 @@
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
+import type { SourcePlace, TranslationObstacle } from "./findings.ts";
 import type { ImportedResourceFields } from "./modules/module.ts";
+import { mergedAttributes } from "./modules/paths.ts";
+import { DAEMON_RELOAD } from "./modules/system.ts";
+import { unitCommand } from "./reactions.ts";
 import { readsLoopItem } from "./task-scope.ts";
 import type { TranslatedRole } from "./translate-role.ts";
-import type { TaskTranslation } from "./translate-step.ts";
+import { addCaveat, FOR_OTHER_SYSTEMS, needsAttention, type TaskTranslation } from "./translate-step.ts";
 import {
   ansibleList,
   availableName,
@@ -23,39 +27,113 @@ export interface ImportedRoleEntry {
   fields: ImportedResourceFields | null;
 }
 
+export type RoleNoteWriter = (place: SourcePlace, note: TranslationObstacle) => void;
+
 type Resource = ImportedRoleEntry & { fields: ImportedResourceFields };
 
 /**
  * Turns translated tasks into an ordered list of resources: merges duplicates, connects handlers, and moves systemd
  * units after their triggers.
  */
-export function arrangeRole(role: TranslatedRole): readonly ImportedRoleEntry[] {
+export function arrangeRole(role: TranslatedRole, note: RoleNoteWriter): readonly ImportedRoleEntry[] {
   const items: ImportedRoleEntry[] = [];
   for (const translation of role.translations) {
     const triggers = resourcesIn(items).filter(({ from }) => from.some((one) => translation.triggers?.includes(one)));
-    if (translation.triggers !== undefined && translation.resources.length > 0 && triggers.length === 0)
-      translation.obstacle ??= {
-        reason: "no task that triggers it was translated",
-        instead: "Add restarts, reloads or run_on when you write those.",
-      };
-    if (translation.obstacle !== null) {
+    reviewTriggers(translation, triggers, items);
+    if (translation.step.isForOtherSystems && needsAttention(translation)) omit(translation, FOR_OTHER_SYSTEMS);
+    if ((translation.obstacle ?? translation.omission) !== null) {
       items.push({ from: [translation], fields: null });
       continue;
     }
-    for (const fields of translation.resources) {
-      add(items, triggers.length === 0 ? { ...fields } : connect(fields, triggers, items), translation);
+    for (const fields of guardedResources(translation)) {
+      if (triggers.length === 0) add(items, fields, translation);
+      else if (fields.type !== "systemd_unit") add(items, triggeredCommand(fields, triggers, items), translation);
+      else if (role.commandRestarts.has(translation) || !addRestart(items, fields, triggers, translation, note))
+        add(items, triggeredCommand(unitCommand(fields), triggers, items), translation);
     }
   }
-  for (const unit of resourcesIn(items).filter(({ fields }) => fields.type === "systemd_unit")) {
-    const isLate = unit.from.some((one) => role.lateUnits.has(one));
-    const last = items.findLastIndex(
-      ({ fields }) =>
-        isLate || [...ansibleList(fields?.restarts), ...ansibleList(fields?.reloads)].includes(unit.fields.name ?? ""),
-    );
-    if (last > items.indexOf(unit)) items.splice(last, 0, ...items.splice(items.indexOf(unit), 1));
-  }
+  moveLateUnits(role, items);
   nameCommands(items);
   return items;
+}
+
+/** Returns a task's resources, switched off until the variables that they wait for are set. */
+function guardedResources({ resources, awaited }: TaskTranslation): readonly ImportedResourceFields[] {
+  const guards = [...awaited.keys()].map((name) => `${name} is defined`);
+  return resources.map((fields) => ({ ...fields, when: [...new Set([...guards, ...ansibleList(fields.when)])] }));
+}
+
+function moveLateUnits(role: TranslatedRole, items: ImportedRoleEntry[]): void {
+  for (const unit of resourcesIn(items).filter(({ from }) => from.some((one) => role.lateUnits.has(one)))) {
+    if (isUsedLater(unit, items))
+      for (const translation of unit.from)
+        addCaveat(translation, {
+          reason:
+            "the unit now starts after the commands that follow it, because it reads files that are declared later",
+          instead: "Move those files and the unit above the commands that need it.",
+        });
+    moveToEnd(unit, items);
+  }
+}
+
+function omit(translation: TaskTranslation, omission: TranslationObstacle): void {
+  Object.assign(translation, { omission, obstacle: null, resources: [], caveats: [], awaited: new Map() });
+}
+
+function reviewTriggers(
+  translation: TaskTranslation,
+  triggers: readonly Resource[],
+  items: readonly ImportedRoleEntry[],
+): void {
+  if (triggers.length > 0) reportSharedTriggers(translation, triggers, items);
+  else if (translation.triggers !== undefined) reportMissingTriggers(translation);
+}
+
+function reportMissingTriggers(translation: TaskTranslation): void {
+  const { triggers = [], resources, obstacle } = translation;
+  if (resources.length === 0 && obstacle === null) return;
+  if (triggers.every(({ omission }) => omission !== null))
+    omit(translation, triggers[0]?.omission ?? { reason: "no task can trigger it", instead: "" });
+  else
+    translation.obstacle ??= {
+      reason: "no task that triggers it was translated",
+      instead: "Add restarts, reloads or run_on when you write those.",
+    };
+}
+
+/** Two tasks for one path or package become one resource, whose changes cannot be told apart. */
+function reportSharedTriggers(
+  reaction: TaskTranslation,
+  triggers: readonly Resource[],
+  items: readonly ImportedRoleEntry[],
+): void {
+  const isShared = (trigger: Resource): boolean =>
+    resourcesIn(items).some(
+      ({ fields, from }) =>
+        from.some((one) => one.triggers === undefined && !reaction.triggers?.includes(one)) &&
+        fields.type === trigger.fields.type &&
+        fields.type !== "command" &&
+        identity(fields) === identity(trigger.fields) &&
+        (fields === trigger.fields || isSameJson({ ...fields, when: 0, id: 0 }, { ...trigger.fields, when: 0, id: 0 })),
+    );
+  if (triggers.some(isShared))
+    addCaveat(reaction, {
+      reason: "it also runs after changes by another task that has the same resource as its trigger",
+      instead: "Check that this does no harm.",
+    });
+}
+
+function moveToEnd(item: ImportedRoleEntry, items: ImportedRoleEntry[]): void {
+  items.push(...items.splice(items.indexOf(item), 1));
+}
+
+/** Returns whether a command of the project follows a unit, and so may need it to be running. */
+function isUsedLater(unit: Resource, items: readonly ImportedRoleEntry[]): boolean {
+  return resourcesIn(items.slice(items.indexOf(unit) + 1)).some(
+    ({ fields, from }) =>
+      fields.run !== DAEMON_RELOAD &&
+      from.some(({ task }) => /^(command|shell|get_url)$|^(mysql|postgresql)_/.test(task.module)),
+  );
 }
 
 function resourcesIn(items: readonly ImportedRoleEntry[]): Resource[] {
@@ -73,21 +151,27 @@ function identity({ type, path, name, names, run, match, line, for_each, cwd, us
 function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, translation: TaskTranslation): void {
   const stated = Object.entries(fields).filter(([key, value]) => value !== undefined && key !== "when");
   const isAdded = (key: string, earlier: ImportedResourceFields): boolean =>
-    (key === "authorized_keys" || key === "run_on" || (key === "groups" && fields.append === true)) &&
-    earlier[key] !== undefined;
+    key === "groups" && fields.append === true && earlier[key] !== undefined;
   const key = identity(fields);
+  const isPath = fields.path !== undefined;
   const earlier = resourcesIn(items).find(({ fields: other }) => {
     if (other.type !== fields.type || identity(other) !== key || fields.run_on !== undefined) return false;
     const isImplied =
       ansibleList(other.when).every((one) => ansibleList(fields.when).includes(one)) &&
-      stated.every(([name, value]) => isSameJson(other[name], value));
+      stated.every(([name, value]) => isSameJson(other[name], value)) &&
+      (fields.preserve !== undefined || other.preserve === undefined);
     const agrees = stated.every(
       ([name, value]) =>
-        isAdded(name, other) || /^(owner|group|mode)$/.test(name) || isSameJson(other[name] ?? value, value),
+        isAdded(name, other) ||
+        (isPath && /^(owner|group|mode|preserve)$/.test(name)) ||
+        isSameJson(other[name] ?? value, value),
     );
     const isReplaced =
       (other.state === "absent") !== (fields.state === "absent") ||
-      ((fields.content ?? fields.source) !== undefined && !isImplied);
+      ((fields.content ?? fields.source) !== undefined && !isImplied) ||
+      (other.create_only !== fields.create_only && fields.type === "file") ||
+      other.recurse !== fields.recurse ||
+      ([other, fields].some(({ preserve }) => typeof preserve === "string") && !isImplied);
     return !isReplaced && (isImplied || (agrees && isSameJson(ansibleList(other.when), ansibleList(fields.when))));
   });
   if (earlier === undefined) {
@@ -95,8 +179,17 @@ function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, transla
     return;
   }
   if (!earlier.from.includes(translation)) earlier.from.push(translation);
+  const attributes = isPath ? mergedAttributes(earlier.fields, fields) : {};
+  // The groups that a task appends complete an earlier list, which stays exact if it was.
+  const append =
+    earlier.fields.groups === undefined
+      ? fields.append
+      : fields.groups === undefined || fields.append
+        ? earlier.fields.append
+        : undefined;
   for (const [name, value] of stated)
     earlier.fields[name] = isAdded(name, earlier.fields) ? joined(earlier.fields[name] ?? [], value ?? []) : value;
+  Object.assign(earlier.fields, attributes, { append });
   // The groups that an account joins may have been created since its first task.
   if (fields.type === "user" && (fields.groups ?? fields.group) !== undefined) {
     const groups = resourcesIn(items.slice(items.indexOf(earlier))).filter((item) => item.fields.type === "group");
@@ -110,27 +203,55 @@ function joined(one: TemplateValue, other: TemplateValue): TemplateValue {
     : `{{ ${toJinjaExpression(one)} + ${toJinjaExpression(other)} }}`;
 }
 
-/** Links a handler to the resources that notify it, and returns the resource that replaces the handler. */
-function connect(
+function triggeredCommand(
   fields: ImportedResourceFields,
   triggers: readonly Resource[],
   items: readonly ImportedRoleEntry[],
 ): ImportedResourceFields {
+  const when = [...new Set([...anyDeclared(triggers), ...ansibleList(fields.when)])];
+  return { ...fields, when, run_on: triggers.map((trigger) => idOf(trigger, items)) };
+}
+
+/**
+ * Adds `restarts` or `reloads` to the triggers. A unit restarts at its own position, so it moves to the handler's.
+ * Returns false, and changes nothing, if the unit cannot move there.
+ */
+function addRestart(
+  items: ImportedRoleEntry[],
+  fields: ImportedResourceFields,
+  triggers: readonly Resource[],
+  translation: TaskTranslation,
+  note: RoleNoteWriter,
+): boolean {
+  const units = resourcesIn(items).filter((one) => one.fields.type === fields.type && one.fields.name === fields.name);
+  const isFixed = (unit: Resource): boolean =>
+    triggers.includes(unit) || unit.fields.for_each !== undefined || isUsedLater(unit, items) || isTrigger(unit, items);
+  if (units.some(isFixed)) return false;
   const own = ansibleList(fields.when).map(String);
-  const when = [...new Set([...anyDeclared(triggers), ...own])];
-  if (fields.type === "command")
-    return (fields.creates ?? fields.unless) === undefined
-      ? { ...fields, when, run_on: triggers.map((trigger) => idOf(trigger, items)) }
-      : { ...fields, when };
-  const key = { restarted: "restarts", reloaded: "reloads" }[String(fields.state)];
-  if (key === undefined) return { ...fields, when };
-  const units = [fields.name ?? ""];
-  for (const { fields: trigger } of triggers.filter((one) => identity(one.fields) !== identity(fields))) {
+  const key = fields.state === "restarted" ? "restarts" : "reloads";
+  const names = [fields.name ?? ""];
+  for (const { fields: trigger } of triggers) {
     const isCertain = own.every((condition) => ansibleList(trigger.when).includes(condition));
-    const value = isCertain ? units : `{{ ${toJinjaExpression(units)} if ${joinConditions(own)} else [] }}`;
+    const value = isCertain ? names : `{{ ${toJinjaExpression(names)} if ${joinConditions(own)} else [] }}`;
     trigger[key] = trigger[key] === undefined ? value : joined(trigger[key], value);
   }
-  return { ...fields, when, state: "started" };
+  for (const unit of units) moveToEnd(unit, items);
+  const started = units.find((unit) => unit.fields.state !== undefined);
+  if (started !== undefined) {
+    started.from.push(translation);
+    return true;
+  }
+  add(items, { ...fields, when: [...new Set([...anyDeclared(triggers), ...own])], state: "started" }, translation);
+  note(translation.task, {
+    reason: "the unit that this restarts is declared as started, so it is also started where nothing has changed",
+    instead: "If it must stay stopped on some nodes, restart it with a command that has run_on.",
+  });
+  return true;
+}
+
+/** Returns whether a later resource reacts to this one, and so has to stay below it. */
+function isTrigger({ from }: Resource, items: readonly ImportedRoleEntry[]): boolean {
+  return items.some((item) => item.from.some(({ triggers }) => triggers?.some((one) => from.includes(one))));
 }
 
 /** The conditions under which a node has at least one of these resources. Those that depend on a loop's item count as true. */

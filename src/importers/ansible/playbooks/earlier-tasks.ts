@@ -10,6 +10,14 @@ export const STANDARD_DIRECTORY =
 export class EarlierTasks {
   /** Primary groups by user name. */
   readonly groups = new Map<string, TemplateValue>();
+  /** The files whose whole content a task writes. */
+  readonly writtenFiles = new Set<string>();
+  /** The groups that tasks create. */
+  readonly createdGroups = new Set<string>();
+  /** The supplementary groups that the last task for each user has listed. */
+  readonly memberships = new Map<string, TemplateValue>();
+  /** The names of the packages that tasks install. */
+  readonly packages = new Set<string>();
   readonly #ofPlay = new Set<string>();
   readonly #ofRole = new Set<string>();
 

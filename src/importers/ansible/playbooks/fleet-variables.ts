@@ -21,6 +21,8 @@ export class FleetVariables {
   readonly names = new Set<string>();
   /** The variables that imported roles read. Ansible's built-in variables are written only if they are in this set. */
   readonly used = new Set<string>();
+  /** The variables that tasks of the plays read so far have set. */
+  readonly assignedNames = new Set<string>();
 
   constructor(project: AnsibleProject, inventory: ImportedInventory, plays: readonly Play[]) {
     this.inventory = inventory;

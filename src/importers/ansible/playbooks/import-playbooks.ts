@@ -16,6 +16,7 @@ import {
   TASK_STATUSES,
   type TaskReport,
   type TemplateReport,
+  type TranslationObstacle,
   Untranslatable,
 } from "./findings.ts";
 import { FleetVariables } from "./fleet-variables.ts";
@@ -25,9 +26,10 @@ import { type Play, PlaybookReader } from "./plays.ts";
 import { AnsibleProject } from "./project.ts";
 import { rosterFiles } from "./roster-files.ts";
 import { PlaySteps } from "./steps.ts";
+import { FleetSystems } from "./systems.ts";
 import type { AnsibleVariableLayers, VariableAssignment } from "./task-scope.ts";
 import { type TranslatedRole, translateRole } from "./translate-role.ts";
-import type { TaskTranslation } from "./translate-step.ts";
+import { FOR_OTHER_SYSTEMS, type TaskTranslation } from "./translate-step.ts";
 import { validatedRoles } from "./validated-roles.ts";
 import { availableName, isSameJson } from "./values.ts";
 
@@ -37,6 +39,8 @@ export interface PlaybookRequest {
   /** Directories of roles to import although no play uses them. */
   readonly roles: readonly string[];
   readonly extraVariables: TemplateValueMap;
+  /** The operating systems of the nodes, such as `debian-12`. If there are none, Debian and Ubuntu are assumed. */
+  readonly systems?: readonly string[];
 }
 
 export interface PlaybookReport {
@@ -54,7 +58,7 @@ export function importPlaybooks(
   inventory: ImportedInventory,
   files: DesiredFiles,
 ): { readonly writes: readonly FileWrite[]; readonly report: PlaybookReport } {
-  const project = new AnsibleProject(request.source);
+  const project = new AnsibleProject(request.source, new FleetSystems(request.systems ?? []));
   project.hasVaultFiles = inventory.unread.some(({ reason }) => reason === "encrypted");
   const nodes = new Set(inventory.nodes.filter(({ os }) => os === null).map(({ name }) => name));
   const extraVariables = project.secrets.mask(request.extraVariables, "the command line");
@@ -91,6 +95,12 @@ export function importPlaybooks(
     writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
   );
   const translations = fresh.flatMap((role) => role.translations);
+  if (!project.systems.areKnown)
+    for (const { task } of translations.filter(({ omission }) => omission === FOR_OTHER_SYSTEMS).slice(0, 1))
+      project.note(task, {
+        reason: "the nodes are assumed to run Debian or Ubuntu, so tasks such as this one have no TODO",
+        instead: FOR_OTHER_SYSTEMS.instead,
+      });
   const report = {
     roles: fresh.map(({ name }) => name),
     tasks: taskReports(translations),
@@ -116,6 +126,7 @@ function translatePlays(
     );
     const steps = new PlaySteps(project, play, { variables, parameters, assigned: carriedOver(play, assignments) });
     assignments.set(play, steps.assigned);
+    for (const name of steps.assigned.keys()) fleet.assignedNames.add(name);
     const earlier = new EarlierTasks();
     const translated = steps.sections.map((section) =>
       register(roles, translateRole(section, steps.handlers, { project, fleet, play, earlier })),
@@ -160,6 +171,11 @@ function carriedOver(
 
 const SETTINGS = [
   ["hash_behaviour", /merge/, "A later layer replaces a map; merge maps with the combine filter."],
+  ["jinja2_native", /^(true|yes|on|1)$/i, "Check the variables that set_fact sets to true, false, yes or no."],
+  ["private_role_vars", /^(true|yes|on|1)$/i, "Check that no role reads a default of another role."],
+  ["error_on_undefined_vars", /^(false|no|off|0)$/i, "Give each undefined variable a value."],
+  ["run", /./, "Remove the resources of the tasks that these tags do not select."],
+  ["skip", /./, "Remove the resources of the tasks that have these tags."],
   ["ansible_managed", /[{%]/, "Its placeholders are not filled in; set the variable to fixed text."],
 ] as const;
 
@@ -175,10 +191,11 @@ function noteSettings(project: AnsibleProject): void {
  */
 function register(roles: Map<string, TranslatedRole>, role: TranslatedRole): TranslatedRole {
   const shape = ({ translations }: TranslatedRole): unknown =>
-    translations.map(({ task, resources, files, obstacle }) => [
+    translations.map(({ task, resources, files, obstacle, caveats, awaited, triggers }) => [
       task.file,
       task.line,
-      obstacle === null && [resources, [...files]],
+      obstacle === null && [resources, [...files], caveats, [...awaited.keys()]],
+      triggers?.map((trigger) => translations.indexOf(trigger)),
     ]);
   const fits = (other: TranslatedRole): boolean =>
     [...role.variables].every(
@@ -210,8 +227,8 @@ function predecessors(byPlay: ReadonlyMap<Play, readonly string[]>): ReadonlyMap
   return new Map([...before].map(([name, others]) => [name, others.slice(-1)]));
 }
 
-function statusOf({ task, obstacle, resources, caveats }: TaskTranslation): TaskReport["status"] {
-  if (obstacle !== null) return "untranslated";
+function statusOf({ task, obstacle, resources, caveats, awaited }: TaskTranslation): TaskReport["status"] {
+  if (obstacle !== null || (awaited.size > 0 && resources.length > 0)) return "untranslated";
   if (resources.length === 0) return "not-needed";
   if (caveats.length > 0) return "partial";
   const isCommand =
@@ -222,6 +239,16 @@ function statusOf({ task, obstacle, resources, caveats }: TaskTranslation): Task
   return isCommand && !/^(command|shell)$/.test(task.module) ? "command" : "translated";
 }
 
+function findingOf({
+  obstacle,
+  omission,
+  awaited,
+  caveats,
+  resources,
+}: TaskTranslation): TranslationObstacle | undefined {
+  return obstacle ?? omission ?? (resources.length === 0 ? undefined : ([...awaited.values()][0] ?? caveats[0]));
+}
+
 function taskReports(translations: readonly TaskTranslation[]): readonly TaskReport[] {
   const reports = new Map<string, TaskReport>();
   for (const translation of translations) {
@@ -229,7 +256,7 @@ function taskReports(translations: readonly TaskTranslation[]): readonly TaskRep
     const status = statusOf(translation);
     const known = reports.get(`${file}:${line} ${module} ${name}`);
     if (known !== undefined && TASK_STATUSES.indexOf(known.status) >= TASK_STATUSES.indexOf(status)) continue;
-    const { reason = "", instead = "" } = translation.obstacle ?? translation.caveats[0] ?? {};
+    const { reason = "", instead = "" } = findingOf(translation) ?? {};
     reports.set(`${file}:${line} ${module} ${name}`, {
       file,
       line,

@@ -59,7 +59,8 @@ export function redactSecretLines(text: string): string {
   );
 }
 
-function untranslatedText({ task, obstacle }: TaskTranslation): string {
+function untranslatedText({ task, obstacle, omission }: TaskTranslation): string {
+  if (omission !== null) return comment(`Left out ${task.file}:${task.line}: ${omission.reason}.`);
   const shown = isConfidential(task)
     ? { name: task.name, [task.module]: "(withheld)" }
     : replaceSecrets(task.written, [], () => "(withheld)");
@@ -76,6 +77,9 @@ function resourceText(
   const named = from.filter(({ kind }, index) => kind === "task" || index === 0);
   const remarks = [
     ...named.map(({ task }) => redactSecretLines(task.name)),
+    ...from.flatMap(({ awaited }) =>
+      [...awaited.keys()].map((name) => `This is skipped until ${name} is set; see the variables above.`),
+    ),
     ...from.flatMap(({ caveats }) => caveats.map(({ reason, instead }) => `TODO: ${reason}. ${instead}`)),
   ];
   const resource = {
@@ -86,6 +90,20 @@ function resourceText(
     ...fields,
   };
   return [...[...new Set(remarks)].filter((remark) => remark !== "").map(comment), yamlText([resource])].join("\n");
+}
+
+/** Returns a TODO for each variable that the user has to supply, as the last lines of the role's `vars`. */
+function awaitedText({ vars }: ImportedResourceFields, items: readonly ImportedRoleEntry[]): string {
+  const todos = new Map<string, string>();
+  for (const { task, awaited } of items.flatMap(({ fields, from }) => (fields === null ? [] : from)))
+    for (const [name, { reason, instead }] of awaited)
+      if (!todos.has(name))
+        todos.set(
+          name,
+          comment(`TODO ${task.file}:${task.line}: ${redactSecretLines(reason)}.\n${instead}\n${name}: VALUE`),
+        );
+  if (todos.size === 0) return "";
+  return `${vars === undefined ? "# vars:\n" : ""}${[...todos.values()].join("\n").replace(/^/gm, "  ")}\n`;
 }
 
 export function renderImportedRole(keys: ImportedResourceFields, items: readonly ImportedRoleEntry[]): string {
@@ -101,5 +119,5 @@ export function renderImportedRole(keys: ImportedResourceFields, items: readonly
     /^mode: observe$/m,
     "# Change this to enforce when no TODO is left and rollcall check lists nothing for this role, also under set aside.\n$&",
   );
-  return `${head}resources:${items.some(({ fields }) => fields !== null) ? "" : " []"}\n${body.replace(/(?<=^|\n)(?=[^\n])/g, "  ")}`;
+  return `${head}${awaitedText(keys, items)}resources:${items.some(({ fields }) => fields !== null) ? "" : " []"}\n${body.replace(/(?<=^|\n)(?=[^\n])/g, "  ")}`;
 }

@@ -4,24 +4,17 @@ import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../
 import type { InventoryHost } from "../inventory/groups.ts";
 import { type SourcePlace, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import { matchHosts } from "./host-pattern.ts";
+import { replaceOutputTags } from "./jinja-tags.ts";
+import { inheritKeywords, isTaggedNever } from "./keywords.ts";
 import type { AnsibleProject } from "./project.ts";
-import { conditionsOf, TASK_KEYWORDS } from "./task.ts";
-import {
-  ansibleList,
-  ansibleMap,
-  baseName,
-  containsJinja,
-  isSameJson,
-  OUTPUT_TAG,
-  parentDirectoryOf,
-  slugify,
-} from "./values.ts";
+import { conditionsOf } from "./task.ts";
+import { ansibleList, ansibleMap, baseName, containsJinja, isSameJson, parentDirectoryOf, slugify } from "./values.ts";
 
 /** One use of an Ansible role in a play, with its parameters. */
 export interface RoleUse {
   readonly directory: string;
   readonly parameters: TemplateValueMap;
-  /** The task keywords applied to the role, such as `when` and `become_user`. */
+  /** The task keywords applied to the role, such as `when`, `vars` and `become_user`. */
   readonly keywords: TemplateValueMap;
 }
 
@@ -41,9 +34,16 @@ export interface Play extends SourcePlace {
   readonly written: TemplateValueMap;
 }
 
+/** The keys of a role entry that Ansible reads as keywords. All others are parameters of the role. */
+const ROLE_KEYWORDS: ReadonlySet<string> = new Set(
+  `any_errors_fatal become become_exe become_flags become_method become_user check_mode collections connection debugger
+  delegate_facts delegate_to diff environment ignore_errors ignore_unreachable module_defaults no_log port remote_user run_once
+  tags throttle timeout vars when`.split(/\s+/),
+);
+
 /** Substitutes each `{{ … }}` that can be evaluated with the given values, and leaves the others unchanged. */
 export function substituteKnownVariables(text: string, values: TemplateValueMap): string {
-  return text.replace(OUTPUT_TAG, (tag) => {
+  return replaceOutputTags(text, (tag) => {
     try {
       const result = new Template({ text: tag, file: "" }, { keepsType: false }).render(values);
       return "value" in result ? String(result.value) : tag;
@@ -68,17 +68,15 @@ export function resolveRoleDependencies(
     const directory = project.findRole(String(role ?? name), playbookDirectory, parent?.directory ?? null);
     if (parents.some((one) => one.directory === directory))
       untranslatable(`the role ${baseName(directory)} depends on itself`, "Remove the cycle.");
-    const parameters = Object.fromEntries(Object.entries(keys).filter(([key]) => !TASK_KEYWORDS.has(key)));
+    const entries = Object.entries(keys);
+    const parameters = Object.fromEntries(entries.filter(([key]) => !ROLE_KEYWORDS.has(key)));
+    const keywords = Object.fromEntries(entries.filter(([key]) => ROLE_KEYWORDS.has(key)));
     const use = {
       directory,
-      parameters: {
-        ...parent?.parameters,
-        ...project.inlineVariables([ansibleMap(keys.vars), parameters], project.placeOf(written)),
-      },
+      parameters: { ...parent?.parameters, ...project.inlineVariables(parameters, project.placeOf(written)) },
       keywords: {
-        ...parent?.keywords,
-        ...keys,
-        vars: null,
+        ...inheritKeywords(parent?.keywords ?? {}, keywords),
+        vars: { ...ansibleMap(parent?.keywords.vars), ...project.inlineVariables(keys.vars, project.placeOf(written)) },
         when: [...conditionsOf(parent?.keywords.when), ...conditionsOf(keys.when)],
       },
     };
@@ -115,7 +113,7 @@ export class PlaybookReader {
   }
 
   read(path: string, outer: TemplateValueMap = {}, chain: readonly string[] = []): readonly Play[] {
-    const key = JSON.stringify([path, ansibleMap(outer.vars), ansibleList(outer.when)]);
+    const key = JSON.stringify([path, ansibleMap(outer.vars), ansibleList(outer.when), ansibleList(outer.tags)]);
     if (this.#seen.has(key) || chain.includes(path)) return [];
     this.#seen.add(key);
     const project = this.#project;
@@ -126,7 +124,8 @@ export class PlaybookReader {
       return document.filter(isMap).flatMap((play) => {
         const place = project.placeOf(play);
         const vars = { ...project.inlineVariables(play.vars, place), ...ansibleMap(outer.vars) };
-        const written = { ...play, vars, when: [...conditionsOf(outer.when), ...conditionsOf(play.when)] };
+        const tags = [...ansibleList(outer.tags), ...ansibleList(play.tags)];
+        const written = { ...play, vars, tags, when: [...conditionsOf(outer.when), ...conditionsOf(play.when)] };
         const imported = play.import_playbook ?? play["ansible.builtin.import_playbook"] ?? play.include;
         if (imported === undefined) return this.#noting(place, () => [this.#play(written, place, path, chain[0])]);
         return this.read(project.source.resolve(parentDirectoryOf(path), String(imported)), written, [...chain, path]);
@@ -184,6 +183,7 @@ export class PlaybookReader {
     const roles = ansibleList(written.roles).flatMap((role) =>
       resolveRoleDependencies(project, role, directory, place),
     );
+    noteAmbiguousRoleVariables(project, roles, place);
     return {
       ...place,
       name: slugify(`${baseName(path).replace(/\.ya?ml$/, "")} ${pattern}`),
@@ -206,10 +206,27 @@ export class PlaybookReader {
   }
 }
 
-function isSameUse(one: RoleUse, other: RoleUse): boolean {
+/** Reports the `vars` of role entries whose precedence or reach changed with Ansible 2.15. */
+function noteAmbiguousRoleVariables(project: AnsibleProject, roles: readonly RoleUse[], place: SourcePlace): void {
+  const defines = ({ directory }: RoleUse, kind: string, name: string): boolean =>
+    Object.hasOwn(project.variables(project.roleFile(directory, `${kind}/main`)), name);
+  const sets = ({ keywords, parameters }: RoleUse, name: string): boolean =>
+    Object.hasOwn(ansibleMap(keywords.vars), name) || Object.hasOwn(parameters, name);
+  for (const use of roles)
+    for (const name of Object.keys(ansibleMap(use.keywords.vars)))
+      if (defines(use, "vars", name) || roles.some((other) => !sets(other, name) && defines(other, "defaults", name)))
+        project.note(place, {
+          reason: `${name} under the vars of a role entry applies to that entry alone, and overrides the role's vars`,
+          instead: "Check its value: older versions of Ansible rank it lower, and pass it to the play's other roles.",
+        });
+}
+
+export function isSameUse(one: RoleUse, other: RoleUse): boolean {
   return (
     one.directory === other.directory &&
     isSameJson(one.parameters, other.parameters) &&
-    isSameJson(one.keywords.when, other.keywords.when)
+    isSameJson(one.keywords.when, other.keywords.when) &&
+    isSameJson(one.keywords.vars, other.keywords.vars) &&
+    isTaggedNever(one.keywords) === isTaggedNever(other.keywords)
   );
 }

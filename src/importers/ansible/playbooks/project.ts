@@ -5,8 +5,10 @@ import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts
 import { isEncrypted } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";
 import { type ImportNote, type SourcePlace, type TranslationObstacle, untranslatable } from "./findings.ts";
+import { splitAtOutputTags } from "./jinja-tags.ts";
 import { SecretNames } from "./secrets.ts";
-import { ansibleMap, containsJinja, escapePattern, parentDirectoryOf } from "./values.ts";
+import type { FleetSystems } from "./systems.ts";
+import { ansibleMap, baseName, containsJinja, escapePattern, parentDirectoryOf } from "./values.ts";
 
 export interface FoundFile {
   /** The file's name as a task would refer to it. */
@@ -17,15 +19,18 @@ export interface FoundFile {
 /** Gives cached access to the files of an Ansible project, and collects the import's notes about them. */
 export class AnsibleProject {
   readonly source: AnsibleSource;
+  readonly systems: FleetSystems;
   readonly secrets = new SecretNames();
   readonly notes = new Map<string, ImportNote>();
   /** True if some files are encrypted, in which case a variable that seems undefined may be defined there. */
   hasVaultFiles = false;
   readonly #documents = new Map<string, TemplateValue>();
   readonly #variables = new Map<string, TemplateValueMap>();
+  readonly #ownModules = new Map<string, readonly string[]>();
   readonly #places = new Map<unknown, SourcePlace>();
 
-  constructor(source: AnsibleSource) {
+  constructor(source: AnsibleSource, systems: FleetSystems) {
+    this.systems = systems;
     this.source = source;
   }
 
@@ -103,6 +108,17 @@ export class AnsibleProject {
       .find((path) => this.source.kind(path) !== null);
   }
 
+  /** Returns whether a role or playbook directory has its own module or action of this name, which Ansible prefers. */
+  overridesModule(directories: readonly string[], module: string): boolean {
+    return [...directories, this.source.root].some((directory) =>
+      cached(this.#ownModules, directory, () =>
+        ["library", "action_plugins", ...(this.source.settings.get("library")?.split(":") ?? [])]
+          .flatMap((name) => this.source.list(this.source.resolve(directory, name)))
+          .map((file) => baseName(file).replace(/\.\w+$/, "")),
+      ).includes(module),
+    );
+  }
+
   findRole(name: string, playbookDirectory: string, from: string | null): string {
     const directories = [
       `${playbookDirectory}/roles`,
@@ -122,7 +138,7 @@ export class AnsibleProject {
   /** Returns the files that a name containing variables could match, from the first directory that has any. */
   candidates(directories: readonly string[], name: string): readonly FoundFile[] {
     if (!containsJinja(name)) return [this.find(directories, name) ?? []].flat().map((path) => ({ name, path }));
-    const fixed = name.split(/\{\{.*?\}\}/s);
+    const fixed = splitAtOutputTags(name).filter((_part, index) => index % 2 === 0);
     const prefix = (fixed[0] ?? "").replace(/[^/]*$/, "");
     const pattern = new RegExp(`^${fixed.map(escapePattern).join(".*")}$`);
     // Without a fixed directory, a wider search would match unrelated files.

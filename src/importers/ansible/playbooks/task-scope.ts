@@ -5,8 +5,9 @@ import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-s
 import { escapeJinjaTags } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";
-import { tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
+import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
+import { replaceJinjaTags, replaceOutputTags, wholeExpression } from "./jinja-tags.ts";
 import type { Play } from "./plays.ts";
 import type { AnsibleProject } from "./project.ts";
 import {
@@ -14,22 +15,29 @@ import {
   renameTemplateVariables,
   splitFirstKeyAccess,
   templateLocalNames,
+  variableNamesIn,
 } from "./rewrite-names.ts";
 import {
   availableName,
   baseName,
+  isAnsibleTrue,
   isSameJson,
   joinConditions,
   mapAnsibleTexts,
-  OUTPUT_TAG,
   parenthesize,
   toJinjaExpression,
 } from "./values.ts";
 
+export interface TaskCondition {
+  readonly text: string;
+  /** The variables at a dynamic include, which tests its condition once. Other conditions are tested at each task. */
+  readonly testedIn?: AnsibleVariableLayers;
+}
+
 /** A variable that `set_fact` or `include_vars` defines. */
 export interface VariableAssignment {
   readonly value: TemplateValue;
-  readonly when: readonly string[];
+  readonly when: readonly TaskCondition[];
   /** The variables that were in scope when the assignment ran. */
   readonly before: AnsibleVariableLayers;
   /** True for `set_fact`, which renders its value immediately. `include_vars` renders it on each use. */
@@ -44,6 +52,8 @@ export interface AnsibleVariableLayers {
   readonly variables: TemplateValueMap;
   readonly assigned: ReadonlyMap<string, VariableAssignment | Untranslatable>;
   readonly parameters: TemplateValueMap;
+  /** The parameters that are items of an include's loop, with the variables that were in scope at that include. */
+  readonly evaluatedIn: ReadonlyMap<string, AnsibleVariableLayers>;
   readonly loopVariable: string | null;
 }
 
@@ -52,6 +62,7 @@ export const NO_VARIABLES: AnsibleVariableLayers = {
   variables: {},
   assigned: new Map(),
   parameters: {},
+  evaluatedIn: new Map(),
   loopVariable: null,
 };
 
@@ -68,6 +79,8 @@ export interface ScopeContext {
   readonly reads: Set<string>;
   /** Collects the names that are read without a fallback and defined nowhere. */
   readonly missing: Set<string>;
+  /** Collects the variables whose values the user has to supply, each with the reason. Without it, they are obstacles. */
+  readonly awaited?: Map<string, TranslationObstacle> | undefined;
 }
 
 export function importedVariableName(name: string): string {
@@ -85,6 +98,7 @@ export class TaskScope {
   readonly #resolved = new Map<string, string | undefined>();
   readonly #pending = new Set<string>();
   readonly #earlier: Map<AnsibleVariableLayers, TaskScope>;
+  #strict: TaskScope | undefined;
 
   constructor(
     context: ScopeContext,
@@ -100,9 +114,25 @@ export class TaskScope {
     return mapAnsibleTexts(value, (text) => this.text(text));
   }
 
-  condition(condition: string): string {
-    if (hasJinja(condition)) untranslatable("a condition contains {{ … }}", "Write the condition without the braces.");
-    return this.text(`{{ ${condition} }}`).slice(3, -3);
+  condition({ text, testedIn }: TaskCondition): string {
+    if (hasJinja(text)) untranslatable("a condition contains {{ … }}", "Write the condition without the braces.");
+    return this.at(testedIn).text(`{{ ${text} }}`).slice(3, -3);
+  }
+
+  /** Returns whether anything that has been translated so far reads a secret. */
+  readsSecret(): boolean {
+    const { reads, roleVariables, fleet, play } = this.#context;
+    const valuesOf = (name: string): readonly unknown[] => [
+      roleVariables.get(name),
+      ...(play === null || !fleet.names.has(name) ? [] : fleet.definitions(name, play)),
+    ];
+    return [...reads].some((name) => JSON.stringify(valuesOf(name)).includes('{"secret_ref":'));
+  }
+
+  /** Returns the scope of an earlier point of the play, or this one if there is none. */
+  at(layers: AnsibleVariableLayers | undefined): TaskScope {
+    if (layers === undefined) return this;
+    return cached(this.#earlier, layers, () => new TaskScope(this.#context, layers, this.#earlier));
   }
 
   text(text: string, locals: readonly string[] = templateLocalNames(text)): string {
@@ -118,7 +148,7 @@ export class TaskScope {
       if (files.has(name)) return name + keys;
       if (!locals.includes(name)) return this.#reference(name, keys, isGuarded);
       // A template may read a variable before it sets one of the same name.
-      const outer = tryTranslate(() => this.#resolve(name));
+      const outer = this.#withoutAwaiting((scope) => scope.#resolve(name));
       return (
         (typeof outer === "string" && /^\w+$/.test(outer)
           ? outer
@@ -148,7 +178,7 @@ export class TaskScope {
   /** Returns the flattened form of these items if it is known without a `flatten` filter, and otherwise undefined. */
   flatList(items: readonly TemplateValue[]): TemplateValue | undefined {
     const isSingle = (item: TemplateValue): boolean =>
-      this.possibleValues(item).every((one) => !(Array.isArray(one) || /^\{\{[^}]*\}\}$/.test(String(one))));
+      this.possibleValues(item).every((one) => !(Array.isArray(one) || wholeExpression(one) !== undefined));
     if (items.every(isSingle)) return items;
     const [only = null] = items;
     return items.length === 1 && this.possibleValues(only).every((one) => Array.isArray(one) && one.every(isSingle))
@@ -158,12 +188,29 @@ export class TaskScope {
 
   /** Substitutes every variable in a text that has the same value on all hosts. */
   settled(text: string, depth = 0): string {
-    return text.replace(OUTPUT_TAG, (tag) => {
+    return replaceOutputTags(text, (tag) => {
       const [only = null, ...others] = this.possibleValues(tag);
       return others.length > 0 || typeof only === "object" || only === tag || depth > 5
         ? tag
         : this.settled(String(only), depth + 1);
     });
+  }
+
+  /** Translates something that the task may not need, so that a missing value is an obstacle rather than a TODO. */
+  #withoutAwaiting<Result>(translate: (scope: TaskScope) => Result): Result | Untranslatable {
+    const { awaited, ...context } = this.#context;
+    this.#strict ??= awaited === undefined ? this : new TaskScope(context, this.#environment);
+    const scope = this.#strict;
+    return tryTranslate(() => translate(scope));
+  }
+
+  /** Leaves a variable without a value, for the user to supply. */
+  #await(name: string, obstacle: Untranslatable): string {
+    const { awaited } = this.#context;
+    if (awaited === undefined) throw obstacle;
+    const chosen = this.#define(name, undefined);
+    awaited.set(chosen, obstacle);
+    return chosen;
   }
 
   #fileVariable(name: string): string | undefined {
@@ -192,12 +239,22 @@ export class TaskScope {
     if (resolved !== undefined) return resolved + keys;
     if (name === "ansible_managed")
       return this.#define(name, project.source.settings.get(name) ?? "Ansible managed") + keys;
-    const builtin = builtinVariable(name, keys);
+    const builtin = this.#builtin(name, keys);
     if (builtin !== undefined) return builtin;
     if (name === "item") return name + keys;
     if (play !== null && this.#mayBeInVault(name, isGuarded)) return this.#define(name, this.#vaultSecret(name)) + keys;
     if (!(isGuarded || fleet.names.has(name))) missing.add(name);
     return this.#define(name, undefined) + keys;
+  }
+
+  /** Translates a variable that Ansible defines. A fact without an equivalent becomes a variable to supply. */
+  #builtin(name: string, keys: string): string | undefined {
+    const builtin = tryTranslate(() => builtinVariable(name, keys));
+    if (!(builtin instanceof Untranslatable)) return builtin;
+    if (!name.startsWith("ansible_")) throw builtin;
+    const { key = "", rest } = splitFirstKeyAccess(keys);
+    const isKey = name === "ansible_facts" && /^\w+$/.test(key);
+    return isKey ? this.#await(`ansible_${key}`, builtin) + rest : this.#await(name, builtin) + keys;
   }
 
   #mayBeInVault(name: string, isGuarded: boolean): boolean {
@@ -234,6 +291,8 @@ export class TaskScope {
         "Use nodes('group:NAME'), whose items have vars and facts.",
       );
     if (host.expression === "node.name") return this.#reference(key, rest, isGuarded);
+    if (fleet.assignedNames.has(key))
+      untranslatable(`${key} is set on another host while the playbook runs`, "Make it a variable of that node.");
     const name = fleet.names.has("inventory_hostname") ? `${parenthesize(host.expression)} | lower` : host.expression;
     // The number of `nodes()` calls per template is limited, so a loop must not make one call per host.
     const node =
@@ -259,12 +318,15 @@ export class TaskScope {
   }
 
   #lookUp(name: string): string | undefined {
-    const { defaults, variables, assigned, parameters, loopVariable } = this.#environment;
-    const from = (layer: TemplateValueMap): string | undefined =>
-      Object.hasOwn(layer, name) ? this.#define(name, this.value(layer[name] ?? null)) : undefined;
+    const { defaults, variables, assigned, parameters, evaluatedIn, loopVariable } = this.#environment;
+    const from = (layer: TemplateValueMap, scope: TaskScope = this): string | undefined => {
+      if (!Object.hasOwn(layer, name)) return undefined;
+      const value = tryTranslate(() => scope.value(layer[name] ?? null));
+      return value instanceof Untranslatable ? this.#await(name, value) : this.#define(name, value);
+    };
     if (name === loopVariable) return "item";
     return (
-      from(parameters) ??
+      from(parameters, this.at(evaluatedIn.get(name))) ??
       this.#assigned(name, assigned.get(name)) ??
       from(variables) ??
       this.#fromFleet(name) ??
@@ -274,21 +336,36 @@ export class TaskScope {
 
   #assigned(name: string, assignment: VariableAssignment | Untranslatable | undefined): string | undefined {
     if (assignment === undefined) return undefined;
-    if (assignment instanceof Untranslatable) throw assignment;
-    const before = cached(
-      this.#earlier,
-      assignment.before,
-      () => new TaskScope(this.#context, assignment.before, this.#earlier),
-    );
-    if (assignment.when.length === 0)
-      return this.#define(name, (assignment.isEager ? before : this).value(assignment.value));
-    const condition = joinConditions(assignment.when.map((one) => before.condition(one)));
-    const otherwise = before.#resolve(name) ?? "not_set";
-    const value = (assignment.isEager ? before : this).value(assignment.value);
+    if (assignment instanceof Untranslatable) return this.#await(name, assignment);
+    // The user can supply an assigned value more easily than the results from which it is computed.
+    const result = this.#withoutAwaiting((scope) => scope.#assignedValue(name, assignment));
+    return result instanceof Untranslatable ? this.#await(name, result) : result;
+  }
+
+  #assignedValue(name: string, assignment: VariableAssignment): string {
+    const { when, isEager } = assignment;
+    const before = this.at(assignment.before);
+    const translate = (): TemplateValue =>
+      isEager ? before.#fact(name, assignment.value) : this.value(assignment.value);
+    if (when.length === 0) return this.#define(name, translate());
+    const otherwise = before.#resolve(name);
+    const isDefault = when.every(({ text }) => new RegExp(`^${name} is (not |un)defined$`).test(text));
+    if (isDefault && otherwise === undefined) return this.#define(name, translate());
+    const condition = joinConditions(when.map((one) => before.condition(one)));
+    const value = translate();
     const chosen = /^[^{\\]{0,60}$/.test(JSON.stringify(value))
       ? toJinjaExpression(value)
       : this.#define(`${name}_value`, value);
-    return this.#define(name, `{{ ${chosen} if ${condition} else ${otherwise} }}`);
+    return this.#define(name, `{{ ${chosen} if ${condition} else ${otherwise ?? "not_set"} }}`);
+  }
+
+  /** Translates a value of `set_fact`, which turns the texts true, false, yes and no into booleans. */
+  #fact(name: string, written: TemplateValue): TemplateValue {
+    if (typeof written !== "string") return this.value(written);
+    if (BOOLEAN_WORD.test(written)) return isAnsibleTrue(written);
+    if (!this.possibleValues(written).some(mayBeBooleanWord)) return this.value(written);
+    const text = this.#define(`${name}_text`, this.value(written));
+    return `{{ ${text} | bool if ${text} is string and ${text} | lower in ['true', 'false', 'yes', 'no'] else ${text} }}`;
   }
 
   #fromFleet(name: string): string | undefined {
@@ -305,7 +382,7 @@ export class TaskScope {
         "Give the two values different names.",
       );
     const shared = new TaskScope(
-      { ...this.#context, play: null, roleVariables: new Map(), missing: new Set() },
+      { ...this.#context, play: null, roleVariables: new Map(), missing: new Set(), awaited: undefined },
       NO_VARIABLES,
     );
     for (const definition of definitions) {
@@ -322,7 +399,7 @@ export class TaskScope {
     const given = this.#environment.defaults[name];
     const fallback = given === undefined && this.#mayBeInVault(name, true) ? this.#vaultSecret(name) : given;
     if (fallback === undefined) return written;
-    const value = tryTranslate(() => this.value(fallback));
+    const value = this.#withoutAwaiting((scope) => scope.value(fallback));
     if (
       !(value instanceof Untranslatable || readsLoopItem(value)) &&
       isSameJson(roleVariables.get(written) ?? value, value)
@@ -345,7 +422,20 @@ export class TaskScope {
   }
 }
 
+const BOOLEAN_WORD = /^(true|false|yes|no)$/i;
+
+function mayBeBooleanWord(value: TemplateValue): boolean {
+  if (typeof value !== "string" || !hasJinja(value)) return typeof value === "string" && BOOLEAN_WORD.test(value);
+  const fixedText = replaceJinjaTags(value, () => "");
+  const yieldsNoText = /^[^()]*\|\s*(list|int|bool|length|unique|sort|flatten|dict2items|items2dict|combine\([^|]*\))$/;
+  const code = wholeExpression(value) ?? "";
+  if (yieldsNoText.test(code) && !/\b(if|or|and)\b/.test(code)) return false;
+  return value.includes("{%") || /^[truefalsyno]*$/i.test(fixedText.trim());
+}
+
 export function readsLoopItem(value: TemplateValue): boolean {
-  const text = JSON.stringify(value);
-  return /\{[{%](?:(?![%}]\}).)*(?<![\w.'])item\b/.test(text) && !/\bfor item in\b/.test(text);
+  if (typeof value === "object")
+    return Object.values(value ?? {}).some((one) => one !== undefined && readsLoopItem(one));
+  if (typeof value !== "string" || !value.includes("item")) return false;
+  return variableNamesIn(value).includes("item") && !/\bfor item in\b/.test(value);
 }

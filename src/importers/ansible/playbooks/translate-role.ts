@@ -1,9 +1,12 @@
-import { cached } from "../../../kit/cached.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
+import { Untranslatable } from "./findings.ts";
 import { DAEMON_RELOAD } from "./modules/system.ts";
-import type { PlaySection, PlayStep } from "./steps.ts";
-import { type RoleContext, type TaskTranslation, translateStep } from "./translate-step.ts";
-import { ansibleList, isSameJson } from "./values.ts";
+import { changesOf, PendingHandlers } from "./notifications.ts";
+import { asReaction, isRestart } from "./reactions.ts";
+import { withStatGuard } from "./stat-guards.ts";
+import { isFlush, type PlaySection, type PlayStep } from "./steps.ts";
+import type { AnsibleVariableLayers } from "./task-scope.ts";
+import { addCaveat, type RoleContext, type TaskTranslation, translateStep } from "./translate-step.ts";
 
 export interface TranslatedRole {
   name: string;
@@ -14,46 +17,46 @@ export interface TranslatedRole {
   readonly missing: ReadonlySet<string>;
   /** The systemd unit tasks that must move to the end, because they read files that are declared after them. */
   readonly lateUnits: Set<TaskTranslation>;
+  /** The restarts and reloads that become commands, because their unit cannot be declared as started. */
+  readonly commandRestarts: Set<TaskTranslation>;
 }
 
 const CHANGED = /^\(?(\w+)(?:\.changed|\['changed'\]|\s+is\s+changed|\s*\|\s*changed)\)?$/;
-const MISSING = /^(?:not (\w+)\.stat\.exists|(\w+)\.stat\.exists\s*==\s*[Ff]alse)$/;
 const REACTS = /^(command|shell|service|systemd|systemd_service)$/;
 
 export function translateRole(
-  { name, origin, steps }: PlaySection,
+  { name, origin, steps, assignedAtFlush, isFlushedLater }: PlaySection,
   handlers: readonly PlayStep[],
   shared: Pick<RoleContext, "project" | "fleet" | "play" | "earlier">,
 ): TranslatedRole {
   shared.earlier.startRole();
   const context: RoleContext = { ...shared, roleVariables: new Map(), shipped: new Map(), missing: new Set() };
-  const registered = new Map<TemplateValue | undefined, TaskTranslation>();
-  const notified = new Map<PlayStep, TaskTranslation[]>();
-  const notify = (step: PlayStep, translation: TaskTranslation, triggers: readonly TaskTranslation[]): void => {
-    for (const topic of ansibleList(step.keywords.notify)) {
-      const found = handlersOf(String(topic), step, handlers);
-      for (const handler of found) cached(notified, handler, () => []).push(...triggers);
-      if (found.length === 0)
-        translation.caveats.push({
-          reason: `the handler ${String(topic)} was not found`,
-          instead: "Add restarts or reloads.",
-        });
-    }
-  };
-  const translations = steps.map((step) => {
-    const translation = translateTask(withCreates(step, registered), registered, context);
-    if (step.task.written.register) registered.set(step.task.written.register, translation);
-    notify(step, translation, translation.triggers ?? [translation]);
-    return translation;
-  });
-  // Iterating a map also visits the handlers that other handlers add to it.
-  const reactions = new Map<PlayStep, TaskTranslation>();
-  for (const [handler, triggers] of notified) {
-    const translation = triggered(translateStep(handler, "handler", context), triggers);
-    reactions.set(handler, translation);
-    notify(handler, translation, [...new Set(triggers)]);
+  const translations: TaskTranslation[] = [];
+  const pending = new PendingHandlers(handlers);
+  const flush = (assigned: AnsibleVariableLayers["assigned"]): readonly TaskTranslation[] =>
+    pending.flush((handler, triggers) => {
+      const step = { ...handler, environment: { ...handler.environment, assigned } };
+      return asReaction(translateStep(step, "handler", context), triggers);
+    });
+  for (const step of steps) {
+    const translation = translateTask(step, translations, context);
+    translations.push(translation);
+    if (!isFlush(step)) pending.notify(translation);
+    else if (flushesAll(step, pending.triggers)) translations.push(...flush(step.environment.assigned));
+    else if (step !== steps.at(-1))
+      translation.obstacle = {
+        reason: "it flushes handlers under a condition or in a loop, and they now run later",
+        instead: "Move the commands with run_on and the systemd units to this place if the order matters.",
+      };
   }
-  translations.push(...handlers.flatMap((handler) => reactions.get(handler) ?? []));
+  const last = flush(assignedAtFlush);
+  if (isFlushedLater && shared.play !== null && last.some(({ resources }) => resources.length > 0))
+    shared.project.note(shared.play, {
+      reason: "handlers now run at the end of each role that notifies them, and not after the play's later roles",
+      instead: "If a handler depends on a later role or must run only once, move it there.",
+    });
+  translations.push(...last);
+  reportReorderedLoops(translations);
   return {
     name,
     origin,
@@ -61,54 +64,48 @@ export function translateRole(
     variables: context.roleVariables,
     missing: context.missing,
     lateUnits: new Set(),
+    commandRestarts: new Set(),
   };
 }
 
-/**
- * Returns the handlers that a notification triggers: the last handler with that name, preferring the task's own role,
- * and all that `listen` to it.
- */
-function handlersOf(topic: string, step: PlayStep, handlers: readonly PlayStep[]): readonly PlayStep[] {
-  const named = handlers.filter(({ task }) => task.name === topic.replace(/^\S+ : /, ""));
-  const own = named.filter(({ directories }) => directories[0] === step.directories[0]);
-  const chosen =
-    own.findLast(({ environment }) => isSameJson(environment.parameters, step.environment.parameters)) ??
-    own.at(-1) ??
-    named.at(-1);
-  return handlers.filter((handler) => handler === chosen || ansibleList(handler.task.written.listen).includes(topic));
+/** Returns whether a flush runs, exactly once, on every node where one of the pending triggers has run. */
+function flushesAll({ when, loop, obstacle }: PlayStep, triggers: readonly TaskTranslation[]): boolean {
+  return triggers.every(
+    ({ step }) => (loop ?? obstacle) === undefined && when.every((condition) => step.when.includes(condition)),
+  );
 }
 
-/** Turns "stat the path, then act if it is missing" into `creates` or `force: false`. */
-function withCreates(step: PlayStep, registered: ReadonlyMap<unknown, TaskTranslation>): PlayStep {
-  const { task } = step;
-  for (const condition of step.when) {
-    const probe = registered.get(MISSING.exec(condition)?.slice(1).join(""))?.task;
-    const path = probe?.module === "stat" ? probe.args.path : undefined;
-    if (path === undefined) continue;
-    const when = step.when.filter((one) => one !== condition);
-    if (/^(copy|template|get_url)$/.test(task.module) && task.args.dest === path)
-      return { ...step, when, task: { ...task, args: { ...task.args, force: false } } };
-    const namesPath = JSON.stringify(task.args).includes(String(path));
-    if (/^(command|shell)$/.test(task.module) && namesPath)
-      return { ...step, when, task: { ...task, args: { creates: path, ...task.args } } };
-  }
-  return step;
+/** Each task of an include with a computed loop gets its own `for_each`, which changes the order between the tasks. */
+function reportReorderedLoops(translations: readonly TaskTranslation[]): void {
+  const ordered = translations.filter(
+    ({ step, resources }) =>
+      step.loop !== undefined &&
+      resources.length > 0 &&
+      /^(command|shell|lineinfile|blockinfile|replace)$/.test(step.task.module),
+  );
+  for (const [index, translation] of ordered.entries())
+    if (ordered[index - 1]?.step.loop === translation.step.loop)
+      addCaveat(translation, {
+        reason: "it now runs after the include's earlier tasks have run for all items",
+        instead: "Merge the tasks into one resource if the order matters.",
+      });
 }
 
-function translateTask(
-  step: PlayStep,
-  registered: ReadonlyMap<unknown, TaskTranslation>,
-  context: RoleContext,
-): TaskTranslation {
+function translateTask(written: PlayStep, earlier: readonly TaskTranslation[], context: RoleContext): TaskTranslation {
+  const { step, caveats } = withStatGuard(written, earlier);
+  const registered = (name: string | undefined): TaskTranslation | undefined =>
+    step.environment.assigned.get(name ?? "") instanceof Untranslatable
+      ? earlier.findLast(({ task }) => task.written.register === name)
+      : undefined;
   for (const condition of REACTS.test(step.task.module) ? step.when : []) {
-    const triggers = condition.split(/\s+or\s+/).map((part) => registered.get(CHANGED.exec(part)?.[1]));
-    if (triggers.every((one) => one !== undefined))
-      return triggered(
-        translateStep({ ...step, when: step.when.filter((one) => one !== condition) }, "task", context),
-        triggers,
-      );
+    const sources = condition.text.split(/\s+or\s+/).map((part) => registered(CHANGED.exec(part)?.[1]));
+    if (!sources.every((one) => one !== undefined)) continue;
+    const translation = translateStep({ ...step, when: step.when.filter((one) => one !== condition) }, "task", context);
+    for (const caveat of caveats) addCaveat(translation, caveat);
+    return asReaction(translation, sources.flatMap(changesOf));
   }
   const translation = translateStep(step, "task", context);
+  for (const caveat of caveats) addCaveat(translation, caveat);
   translation.resources = translation.resources.filter(({ run }) => run !== DAEMON_RELOAD);
   if (
     translation.resources.some(({ type, creates, unless }) => type === "command" && (creates ?? unless) === undefined)
@@ -117,27 +114,12 @@ function translateTask(
       reason: "nothing tells whether this command has to run",
       instead: "Write a command with creates, unless or run_on, or a parcel if it happens once.",
     };
-  for (const resource of translation.resources.filter(({ state }) => state === "restarted" || state === "reloaded")) {
-    translation.caveats.push({
+  for (const resource of translation.resources.filter(({ state }) => isRestart(state))) {
+    addCaveat(translation, {
       reason: `the unit is kept running, and no longer ${String(resource.state)} by every run`,
       instead: "Add restarts or reloads to the files that it reads.",
     });
     resource.state = "started";
   }
-  return translation;
-}
-
-function triggered(translation: TaskTranslation, triggers: readonly TaskTranslation[]): TaskTranslation {
-  translation.triggers = triggers;
-  const fits = ({ type, state, for_each }: TaskTranslation["resources"][number]): boolean =>
-    type === "command" ||
-    (type === "systemd_unit" &&
-      for_each === undefined &&
-      /^(restarted|reloaded|started|undefined)$/.test(String(state)));
-  if (!translation.resources.every(fits))
-    translation.obstacle = {
-      reason: "only restarts, reloads and commands can follow a change",
-      instead: "Write a command with run_on.",
-    };
   return translation;
 }

@@ -2,13 +2,15 @@ import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
-import { findModuleTranslator, READ_ONLY_MODULES } from "./modules/index.ts";
-import { type ImportedResourceFields, ModuleArguments } from "./modules/module.ts";
+import { replaceOutputTags } from "./jinja-tags.ts";
+import { FAILURE_IGNORED, isTaggedNever, keywordDifferences } from "./keywords.ts";
+import { findModuleTranslator, isInert } from "./modules/index.ts";
+import { type ImportedResourceFields, ModuleArguments, mayBeOmitted } from "./modules/module.ts";
 import { substituteKnownVariables } from "./plays.ts";
 import { isConfidential } from "./secrets.ts";
 import { ShippedFiles, type ShippedSource } from "./shipped-files.ts";
-import { loopVariableOf, NESTED_LOOP, type PlayStep } from "./steps.ts";
-import { type AnsibleTask, loopOf } from "./task.ts";
+import { NESTED_LOOP, type PlayStep } from "./steps.ts";
+import { type AnsibleTask, loopKeyOf, loopOf, loopVariableOf } from "./task.ts";
 import { readsLoopItem, type ScopeContext, TaskScope } from "./task-scope.ts";
 import {
   ansibleList,
@@ -18,7 +20,6 @@ import {
   isAnsibleTrue,
   isSameJson,
   mapAnsibleTexts,
-  OUTPUT_TAG,
   parentDirectoryOf,
   slugify,
   toJinjaExpression,
@@ -28,17 +29,46 @@ import {
 /** The result of translating one Ansible task or handler. */
 export interface TaskTranslation {
   readonly task: AnsibleTask;
+  readonly step: PlayStep;
   readonly kind: "task" | "handler";
   resources: ImportedResourceFields[];
   /** The reason why the task is kept as a comment, or null if it was translated. */
   obstacle: TranslationObstacle | null;
   readonly caveats: TranslationObstacle[];
+  /** The variables that the user has to supply. Until then, the resources are switched off by a condition. */
+  readonly awaited: Map<string, TranslationObstacle>;
+  /** The reason why the task is left out although it has an effect elsewhere, or null. */
+  omission: TranslationObstacle | null;
   readonly files: ReadonlyMap<string, ShippedSource>;
   readonly templates: ReadonlySet<string>;
   readonly reads: Set<string>;
   /** The tasks whose changes trigger this restart or command. */
   triggers?: readonly TaskTranslation[];
+  /** True if Ansible reports this restart or command as changed whenever it runs. */
+  changesWhenTriggered?: boolean;
 }
+
+/** Returns whether a task leaves a TODO in its role. */
+export function needsAttention({ obstacle, caveats, awaited, resources }: TaskTranslation): boolean {
+  return obstacle !== null || caveats.length > 0 || (awaited.size > 0 && resources.length > 0);
+}
+
+/** Reports a difference. A task without resources has nothing to attach it to, so it is kept as a comment. */
+export function addCaveat(translation: TaskTranslation, caveat: TranslationObstacle): void {
+  if (translation.omission !== null) return;
+  if (translation.resources.length === 0) translation.obstacle ??= caveat;
+  else if (!translation.caveats.some(({ reason }) => reason === caveat.reason)) translation.caveats.push(caveat);
+}
+
+const TAGGED_NEVER: TranslationObstacle = {
+  reason: "it is tagged never, so a normal run skips it",
+  instead: "Write a parcel when it is needed.",
+};
+
+export const FOR_OTHER_SYSTEMS: TranslationObstacle = {
+  reason: "it runs only on other operating systems",
+  instead: "If the fleet has such nodes, import again with --system for each of its systems.",
+};
 
 export interface RoleContext extends Omit<ScopeContext, "directories" | "reads"> {
   readonly earlier: EarlierTasks;
@@ -48,10 +78,11 @@ export interface RoleContext extends Omit<ScopeContext, "directories" | "reads">
 export function translateStep(step: PlayStep, kind: TaskTranslation["kind"], context: RoleContext): TaskTranslation {
   const { task, directories } = step;
   const reads = new Set<string>();
-  const hasLoop = Object.keys(task.written).some((key) => /^(loop$|with_)/.test(key));
+  const awaited = new Map<string, TranslationObstacle>();
+  const hasLoop = loopKeyOf(task) !== undefined;
   const environment = hasLoop ? { ...step.environment, loopVariable: loopVariableOf(task) } : step.environment;
   const scope = new TaskScope(
-    { ...context, reads, directories: directories.flatMap((directory) => [`${directory}/files`, directory]) },
+    { ...context, reads, awaited, directories: directories.flatMap((directory) => [`${directory}/files`, directory]) },
     environment,
   );
   const files = new ShippedFiles(
@@ -62,37 +93,39 @@ export function translateStep(step: PlayStep, kind: TaskTranslation["kind"], con
   );
   if (task.module === "template") files.find(String(task.args.src), "templates");
   const translator = new StepTranslator(step, context, scope, files);
-  const result = tryTranslate(() => translator.resources());
+  const omission = omissionOf(step, kind, context);
+  const result = omission === null ? tryTranslate(() => translator.resources()) : [];
   const failed = result instanceof Untranslatable;
-  return {
+  const translation = {
     task,
+    step,
     kind,
     resources: failed ? [] : result,
     obstacle: failed ? result : null,
-    caveats: translator.caveats,
+    caveats: [],
+    awaited,
+    omission,
     files: files.files,
     templates: files.templates,
     reads,
   };
+  for (const caveat of translator.caveats) addCaveat(translation, caveat);
+  return translation;
 }
 
-function checkKeywords({ task, keywords, obstacle }: PlayStep): void {
-  if (obstacle !== undefined) throw obstacle;
-  if (keywords.delegate_to || task.written.local_action || keywords.connection === "local")
-    untranslatable(
-      "it runs on another machine",
-      "Declare it in a role of that node, which can read the others with nodes().",
-    );
-  if (isAnsibleTrue(keywords.run_once))
-    untranslatable("it runs on only one of the hosts", "Name that node under only, or write a parcel.");
-  if (ansibleList(keywords.tags).includes("never"))
-    untranslatable("it is tagged never", "Write a parcel when it is needed.");
-  if (isAnsibleTrue(keywords.check_mode)) untranslatable("it only checks", "Declare it in a role with mode: observe.");
-  if (Object.keys(ansibleMap(keywords.module_defaults)).some((name) => name.endsWith(task.module)))
-    untranslatable("it has module_defaults", "Write the defaults into the task and import again.");
-  const { index_var: index } = ansibleMap(task.written.loop_control);
-  if (index !== undefined) untranslatable("the loop has an index", "Add the number to each item.");
+function omissionOf(
+  step: PlayStep,
+  kind: TaskTranslation["kind"],
+  { project }: RoleContext,
+): TranslationObstacle | null {
+  if (isInert(step.task) && step.keywords.notify === undefined && step.keywords.failed_when === undefined) return null;
+  // Tags do not select handlers.
+  if (kind === "task" && isTaggedNever(step.keywords)) return TAGGED_NEVER;
+  return step.isForOtherSystems && project.systems.areKnown ? FOR_OTHER_SYSTEMS : null;
 }
+
+/** The variables that make the programs which a module runs behave as they do under rollcall. */
+const NEUTRAL_ENVIRONMENT = /^(DEBIAN_FRONTEND|DEBCONF_NONINTERACTIVE_SEEN|LANG|LANGUAGE|LC_\w+)$/;
 
 class StepTranslator {
   readonly caveats: TranslationObstacle[] = [];
@@ -109,16 +142,51 @@ class StepTranslator {
   }
 
   resources(): ImportedResourceFields[] {
-    const { task } = this.#step;
-    if (READ_ONLY_MODULES.test(task.module) || (task.module === "meta" && !String(task.args._raw).startsWith("end_")))
+    const { task, keywords, obstacle, directories, scopedVariables } = this.#step;
+    const differences = keywordDifferences(keywords, task);
+    if (obstacle !== undefined && (!isInert(task) || /^(set_fact|include_vars)$/.test(task.module))) throw obstacle;
+    if (isInert(task)) {
+      // A task that changes nothing can still stop the play, or wait for something.
+      const { failed_when: failed, until } = keywords;
+      const stops = keywordDifferences({ failed_when: failed ?? null, until: until ?? null }, task);
+      this.caveats.push(...stops.filter((one) => one !== FAILURE_IGNORED));
       return [];
-    checkKeywords(this.#step);
+    }
+    for (const { reason, instead } of differences.filter(({ blocks }) => blocks)) untranslatable(reason, instead);
+    if (Object.keys(scopedVariables).some((name) => /^ansible_(connection|(ssh_)?host)$/.test(name)))
+      untranslatable("its vars change the connection", "Declare it in a role of the machine that it reaches.");
+    if (this.#context.project.overridesModule(directories, task.module) && task.written[task.module] !== undefined)
+      untranslatable(`the project has its own module ${task.module}`);
     findModuleTranslator(task.module);
-    if (isAnsibleTrue(task.written.ignore_errors) || task.written.failed_when !== undefined)
-      this.caveats.push({
-        reason: "a failure is no longer ignored, and fails the role",
-        instead: "Add a condition for the nodes where it would fail.",
-      });
+    const resources = this.#resources();
+    if (resources.length > 0) this.caveats.push(...differences, ...this.#environmentCaveats(resources));
+    return resources.map((fields) => this.#withReadableSecret(fields));
+  }
+
+  #environmentCaveats(resources: readonly ImportedResourceFields[]): readonly TranslationObstacle[] {
+    const layers = ansibleList(this.#step.keywords.environment);
+    const isNeutral = layers.every(
+      (layer) => isMap(layer) && Object.keys(layer).every((name) => NEUTRAL_ENVIRONMENT.test(name)),
+    );
+    const runsPrograms = resources.some(
+      ({ type, validate }) => /^(package|download|git)$/.test(String(type)) || validate,
+    );
+    if (isNeutral || !runsPrograms) return [];
+    return [
+      { reason: "its environment is not set", instead: "Configure the program on the node, such as a proxy for apt." },
+    ];
+  }
+
+  /** States Ansible's default mode for a file with a secret, which rollcall would make private. */
+  #withReadableSecret(fields: ImportedResourceFields): ImportedResourceFields {
+    if (fields.type !== "file" || fields.preserve === undefined) return fields;
+    if (!(this.#scope.readsSecret() || isMap(fields.content))) return fields;
+    if (!mayBeOmitted(fields.mode)) return { ...fields, mode: fields.mode ?? "0644" };
+    return { ...fields, mode: withJinjaFilters(fields.mode ?? null, "default('0644', true)") };
+  }
+
+  #resources(): ImportedResourceFields[] {
+    const { task } = this.#step;
     const args = this.#arguments();
     const loop = this.#loop();
     if (!isList(loop)) return this.#instance(args, loop);
@@ -165,8 +233,8 @@ class StepTranslator {
   #loop(): TemplateValue | undefined {
     const { task, loop } = this.#step;
     const { project } = this.#context;
-    const key = Object.keys(task.written).find((one) => /^(loop$|with_)/.test(one));
-    if (key === undefined) return loop;
+    const key = loopKeyOf(task);
+    if (key === undefined) return loop?.items;
     if (loop !== undefined) throw NESTED_LOOP;
     const written = project.inlineVariables({ [key]: task.written[key] ?? [] }, task);
     if (key === "with_items") return this.#scope.flatList(ansibleList(written[key])) ?? loopOf({ ...task, written });
@@ -184,7 +252,7 @@ class StepTranslator {
   #unrolled(args: TemplateValueMap, item: TemplateValue): ImportedResourceFields[] {
     const variable = loopVariableOf(this.#step.task);
     const fill = (text: string): string =>
-      text.replace(OUTPUT_TAG, (tag, code: string) => {
+      replaceOutputTags(text, (tag, code) => {
         const names = code.replace(/'[^']*'|"[^"]*"|[.|]\s*\w+/g, "").match(/[A-Za-z_]\w*/g);
         if (!names?.every((name) => name === variable) || (containsJinja(item) && /[|(]/.test(code))) return tag;
         const filled = substituteKnownVariables(tag, { [variable]: item });
@@ -193,8 +261,8 @@ class StepTranslator {
     const resources = this.#instance(ansibleMap(mapAnsibleTexts(args, fill)), [item]);
     return resources.map((resource) => {
       const parts = [
-        JSON.stringify(resource),
-        `{{ ${String(resource.when)} }}`,
+        ...Object.values(resource).flatMap((value) => (value === undefined ? [] : [value])),
+        ...ansibleList(resource.when).map((condition) => `{{ ${String(condition)} }}`),
         ...(resource.template ? [...this.#files.files.values()].flatMap((one) => ("text" in one ? one.text : [])) : []),
       ];
       return parts.some(readsLoopItem) ? resource : { ...resource, for_each: undefined };
@@ -204,7 +272,8 @@ class StepTranslator {
   #instance(written: TemplateValueMap, loop: TemplateValue | undefined): ImportedResourceFields[] {
     const { task, when } = this.#step;
     const scope = this.#scope;
-    const items = scope
+    const loopScope = scope.at(this.#step.loop?.environment);
+    const items = loopScope
       .possibleValues(loop ?? null)
       .filter(isList)
       .flat();
@@ -224,7 +293,7 @@ class StepTranslator {
     this.caveats.push(...args.caveats);
     return resources.map(({ type, when: own, ...fields }) => ({
       type,
-      for_each: loop === undefined ? undefined : scope.value(loop),
+      for_each: loop === undefined ? undefined : loopScope.value(loop),
       when: [...new Set([...when.map((condition) => scope.condition(condition)), ...ansibleList(own)])],
       ...fields,
       env: type === "command" ? this.#environment() : undefined,
@@ -237,7 +306,19 @@ class StepTranslator {
     const scope = this.#scope;
     const variable = (name: string): string | undefined =>
       scope.possibleValues(`{{ ${name} }}`).includes(`{{ ${name} }}`) ? undefined : `{{ ${name} }}`;
-    const become = scope.settled(variable("ansible_become") ?? String(keywords.become ?? true));
+    const stated = variable("ansible_become") ?? keywords.become ?? this.#context.project.source.settings.get("become");
+    const become = scope.settled(String(stated ?? true));
+    const [target, login] = [keywords.become_user ?? "root", variable("ansible_user") ?? "root"];
+    if (containsJinja(become) && scope.settled(String(target)) !== scope.settled(login))
+      this.caveats.push({
+        reason: "become depends on a variable, and is taken to be true",
+        instead: "Set owner or user for the nodes where it is false.",
+      });
+    if (stated === undefined && this.#context.play?.pattern !== "" && scope.settled(String(target)) !== "root")
+      this.caveats.push({
+        reason: "become_user is applied, although it has no effect without become",
+        instead: "Remove owner, group or user, unless you run Ansible with --become.",
+      });
     const user =
       isAnsibleTrue(become) || containsJinja(become)
         ? (variable("ansible_become_user") ?? keywords.become_user ?? "root")

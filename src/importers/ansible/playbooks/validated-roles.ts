@@ -8,6 +8,7 @@ import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { arrangeRole, type ImportedRoleEntry } from "./arrange-role.ts";
+import type { ImportNote } from "./findings.ts";
 import { preserveScalarTypes, renderImportedRole } from "./manifest-text.ts";
 import type { AnsibleProject } from "./project.ts";
 import type { TranslatedRole } from "./translate-role.ts";
@@ -35,6 +36,7 @@ interface WrittenRole {
   readonly role: TranslatedRole;
   readonly items: readonly ImportedRoleEntry[];
   readonly writes: readonly FileWrite[];
+  readonly notes: readonly ImportNote[];
 }
 
 /**
@@ -88,12 +90,14 @@ export function validatedRoles(
       );
     }
   }
+  for (const note of [...written.values()].flatMap(({ notes }) => notes)) project.note(note, note);
   return [...written.values()].flatMap(({ writes }) => writes);
 }
 
 function writeRole(project: AnsibleProject, role: TranslatedRole, requires: readonly string[]): WrittenRole {
-  const items = arrangeRole(role);
-  const kept = role.translations.filter(({ obstacle }) => obstacle === null);
+  const notes: ImportNote[] = [];
+  const items = arrangeRole(role, ({ file, line }, note) => notes.push({ file, line, ...note }));
+  const kept = role.translations.filter(({ obstacle, omission }) => (obstacle ?? omission) === null);
   const variables = [...role.variables].flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   );
@@ -113,6 +117,7 @@ function writeRole(project: AnsibleProject, role: TranslatedRole, requires: read
   return {
     role,
     items,
+    notes,
     writes: [{ path: roleManifestPath(role.name), text: renderImportedRole(keys, items) }, ...shipped],
   };
 }
@@ -132,13 +137,27 @@ function repair(
     )) {
       if (translation.obstacle !== null || moved.has(translation)) continue;
       changed.add(role);
-      if (error.code === "trigger-after-unit" && !role.lateUnits.has(translation)) {
-        role.lateUnits.add(translation);
-        moved.add(translation);
-      } else translation.obstacle = { reason: `the result is not valid: ${error.message}`, instead: error.hint };
+      if (adjust(role, translation, error)) moved.add(translation);
+      else translation.obstacle = { reason: `the result is not valid: ${error.message}`, instead: error.hint };
     }
   }
   return changed.size === 0 ? null : changed;
+}
+
+/** Tries a form of the task that may avoid the error. Returns false if there is none left. */
+function adjust(role: TranslatedRole, translation: TaskTranslation, error: Diagnostic): boolean {
+  const { triggers, resources, reads, awaited } = translation;
+  const words: readonly string[] = error.code === "undefined-variable" ? (error.message.match(/^\w+/) ?? []) : [];
+  const [name] = words.filter((one) => reads.has(one) && role.variables.get(one) === undefined && !awaited.has(one));
+  if (name !== undefined) {
+    awaited.set(name, { reason: error.message, instead: "Set it here, or for the nodes or groups that lack it." });
+    return true;
+  }
+  const isRestart = triggers !== undefined && resources.some(({ type }) => type === "systemd_unit");
+  const tried = isRestart ? role.commandRestarts : error.code === "trigger-after-unit" ? role.lateUnits : null;
+  if (tried === null || tried.has(translation)) return false;
+  tried.add(translation);
+  return true;
 }
 
 function causesOf({ key }: Diagnostic, { role, items }: WrittenRole): readonly TaskTranslation[] {

@@ -1,6 +1,7 @@
 import { hasJinja } from "../../../templates/jinja/template.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { untranslatable } from "./findings.ts";
+import { maskJinjaTags, splitAtOutputTags } from "./jinja-tags.ts";
 
 export function ansibleList(value: TemplateValue | undefined): readonly TemplateValue[] {
   if (value === undefined || value === null) return [];
@@ -14,6 +15,10 @@ export function ansibleMap(value: TemplateValue | undefined): TemplateValueMap {
 
 export function isAnsibleTrue(value: TemplateValue | undefined): boolean {
   return /^(true|yes|on|y|1)$/i.test(String(value));
+}
+
+export function isAnsibleFalse(value: TemplateValue | undefined): boolean {
+  return /^(false|no|off|n|0)$/i.test(String(value));
 }
 
 export function containsJinja(value: TemplateValue | undefined): boolean {
@@ -32,8 +37,6 @@ export function mapAnsibleTexts(value: TemplateValue, convert: (text: string) =>
   return typeof value === "string" ? convert(value) : value;
 }
 
-export const OUTPUT_TAG = /\{\{-?\s*((?:'[^']*'|"[^"]*"|[^'"])*?)\s*-?\}\}(?!\})/g;
-
 /** Converts a YAML value to a Jinja expression to which a filter can be appended. */
 export function toJinjaExpression(value: TemplateValue): string {
   if (isList(value)) return `[${value.map(toJinjaExpression).join(", ")}]`;
@@ -45,7 +48,7 @@ export function toJinjaExpression(value: TemplateValue): string {
       .join(", ")} }`;
   }
   if (typeof value !== "string") return String(value ?? "none");
-  const parts = value.split(OUTPUT_TAG).flatMap((part, index) => {
+  const parts = splitAtOutputTags(value).flatMap((part, index) => {
     if (index % 2 === 1) return parenthesize(part);
     return part === "" ? [] : stringLiteral(part);
   });
@@ -73,7 +76,8 @@ export function withJinjaFilters(value: TemplateValue, filters: string): string 
 
 /** Splits text at whitespace that is outside quotes and Jinja tags. */
 export function splitWords(text: string): readonly string[] {
-  return text.match(/(?:\{\{.*?\}\}|\{%.*?%\}|"(?:\\.|[^"\\])*"|'[^']*'|\\.|\S)+/gs) ?? [];
+  const { masked, unmask } = maskJinjaTags(text);
+  return (masked.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|\S)+/gs) ?? []).map(unmask);
 }
 
 export function slugify(text: string): string {

@@ -4,60 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
-import { ansibleSource } from "../../../../src/adapters/files/ansible-source.ts";
 import { vaultReader } from "../../../../src/adapters/files/ansible-vault.ts";
-import { readInventoryFiles } from "../../../../src/adapters/files/inventory-files.ts";
-import { readDraft } from "../../../../src/desired/draft.ts";
-import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
-import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
-import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
-import { inventoryWithVaultNames, variableNames } from "../../../../src/importers/ansible/inventory/vault-names.ts";
-import { importPlaybooks } from "../../../../src/importers/ansible/playbooks/import-playbooks.ts";
-import { writeFiles } from "../../../slow/ansible/ansible.ts";
-import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
-
-/** Imports the role `app` with these tasks, and expects a valid repository. */
-function imported(tasks: readonly string[], more: Readonly<Record<string, string>> = {}) {
-  const outer = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
-  const directory = join(outer, "project");
-  onTestFinished(() => rmSync(outer, { recursive: true }));
-  writeFiles(directory, {
-    hosts: "[web]\nb\na\n",
-    "site.yml": "- { hosts: web, become: yes, roles: [app] }",
-    "roles/app/tasks/main.yml": tasks.map((task) => `- ${task}\n`).join(""),
-    ...more,
-  });
-  const before = textFiles({ "roster/fleet.yaml": FLEET });
-  const passwordFiles = Object.keys(more).filter((name) => name.endsWith(".password"));
-  const readVault = vaultReader(
-    passwordFiles.map((name) => join(directory, name)),
-    variableNames,
-  );
-  const inventory = importInventory(
-    inventoryWithVaultNames(readInventoryFiles([join(directory, "hosts")], []).files, readVault),
-    {},
-    [],
-  );
-  const request = {
-    source: { ...ansibleSource(directory, []), readVault },
-    playbooks: [join(directory, "site.yml")],
-    roles: [],
-    extraVariables: {},
-  };
-  const { writes, report } = importPlaybooks(request, inventory, before);
-  const files = overlayWrites(before, writes);
-  expect(loadDesired(files).diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
-  const variants = [...expandRoles(readDraft(files)).variants.values()];
-  return {
-    ...report,
-    text: writes.map(({ text }) => Buffer.from(text).toString()).join(""),
-    on: (node: string) =>
-      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared.spec),
-    node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
-    again: () => importPlaybooks(request, inventory, files).writes,
-  };
-}
+import { variableNames } from "../../../../src/importers/ansible/inventory/vault-names.ts";
+import { imported } from "./imported.ts";
 
 it.each([
   ["frobnicate: { level: 1 }", /module frobnicate/],
@@ -225,7 +174,7 @@ it("playbook import translates later tasks and roles that extend an existing use
     },
   );
   expect(tasks.filter(({ status }) => status !== "translated")).toEqual([]);
-  expect(on("a").map(({ type }) => type)).toEqual(["command", "group", "user", "user"]);
+  expect(on("a").map(({ type }) => type)).toEqual(["command", "group", "user", "command", "command", "user"]);
 });
 
 it("playbook import turns `when: x.changed` into run_on, and declares a repeated package once", () => {
@@ -246,7 +195,7 @@ it("playbook import turns `when: x.changed` into run_on, and declares a repeated
 
 it("playbook import honours default(omit) for groups, and keeps looped commands distinct", () => {
   const { on } = imported([
-    `{ user: { name: "{{ item.n }}", groups: "{{ item.g | default(omit) }}" }, loop: [{ n: a }, { n: b, g: [adm] }] }`,
+    `{ user: { name: "{{ item.n }}", shell: /bin/sh, groups: "{{ item.g | default(omit) }}" }, loop: [{ n: a }, { n: b, g: [adm] }] }`,
     `{ cron: { name: "${"long ".repeat(12)}{{ item }}", job: "{{ item }}" }, loop: [a, b] }`,
   ]);
   expect(on("a").map((spec) => spec.groups ?? spec.type)).toEqual(["user", ["adm"], "command", "command"]);
@@ -268,10 +217,13 @@ it.each([
 });
 
 it("playbook import splits a variable with comma-separated group or package names", () => {
-  const { on } = imported(["user: { name: ana, groups: '{{ teams }}' }", "apt: { name: '{{ tools }}' }"], {
-    "roles/app/defaults/main.yml": "{ teams: 'adm, users', tools: 'curl,git' }",
-    "host_vars/a.yml": "{ teams: [staff], tools: vim }",
-  });
+  const { on } = imported(
+    ["user: { name: ana, shell: /bin/sh, groups: '{{ teams }}' }", "apt: { name: '{{ tools }}' }"],
+    {
+      "roles/app/defaults/main.yml": "{ teams: 'adm, users', tools: 'curl,git' }",
+      "host_vars/a.yml": "{ teams: [staff], tools: vim }",
+    },
+  );
   expect(on("a")).toMatchObject([{ groups: ["staff"] }, { id: "package:vim" }]);
   expect(on("b")).toMatchObject([{ groups: ["adm", "users"] }, { id: "package:curl" }, { id: "package:git" }]);
 });

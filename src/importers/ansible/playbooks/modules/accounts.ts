@@ -1,6 +1,6 @@
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { containsJinja, isAnsibleTrue, toJinjaExpression, withJinjaFilters } from "../values.ts";
+import { containsJinja, isAnsibleTrue, isSameJson, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import {
   guardedCommandResource,
   type ImportedResourceFields,
@@ -13,12 +13,14 @@ import {
 } from "./module.ts";
 
 /**
- * Returns a `useradd` command for a system account without `shell`. A `user` resource would give it no login shell, and
- * declaring Ansible's default would change existing accounts.
+ * Returns a `useradd` command where a `user` resource would give a new account another shell or primary group than
+ * Ansible does. Declaring Ansible's default instead would change existing accounts.
  */
 function creation(args: ModuleArguments, name: string): readonly ImportedResourceFields[] {
-  if (!args.flag("system") || args.raw("shell") !== undefined) return [];
-  const group = args.value("group");
+  const [group, shell] = [args.value("group"), args.value("shell")];
+  const names = args.everyText("name", "user");
+  const hasNamesake = group === undefined && names.some((one) => args.earlier.createdGroups.has(one));
+  if (shell !== undefined && !mayBeOmitted(shell) && !hasNamesake) return [];
   const choose = (value: TemplateValue, on: string, off: string): string =>
     containsJinja(value)
       ? withJinjaFilters(value, `bool | ternary('${on}', '${off}')`)
@@ -28,7 +30,7 @@ function creation(args: ModuleArguments, name: string): readonly ImportedResourc
   const options =
     choose(args.valueOr(false, "system"), " -r", "") +
     choose(args.valueOr(true, "create_home", "createhome"), " -m", " -M") +
-    shellOptions({ "-u": args.value("uid"), "-g": group, "-d": args.value("home") });
+    shellOptions({ "-u": args.value("uid"), "-g": group, "-d": args.value("home"), "-s": shell });
   // Without -N, useradd fails if a group has the account's name.
   const existingGroup = group === undefined || mayBeOmitted(group) ? sh` $(getent group ${name} | sed 's/.*/-N/')` : "";
   return [
@@ -42,27 +44,65 @@ function creation(args: ModuleArguments, name: string): readonly ImportedResourc
 function rememberGroups(args: ModuleArguments): void {
   const groups = args.everyText("group");
   for (const [index, name] of args.everyText("name", "user").entries()) {
-    const group = groups[index] || String(args.earlier.groups.get(name) ?? name);
+    const usual = args.earlier.createdGroups.has(name) ? "users" : name;
+    const group = groups[index] || String(args.earlier.groups.get(name) ?? usual);
     if (!containsJinja(group)) args.earlier.groups.set(name, group);
   }
+}
+
+/** Reports a list of groups that replaces an earlier one, because rollcall merges the lists of several roles. */
+function rememberMemberships(args: ModuleArguments, groups: TemplateValue): void {
+  for (const name of args.everyText("name", "user").filter((one) => !one.includes("item"))) {
+    if (args.flag("append") !== true && !isSameJson(args.earlier.memberships.get(name) ?? groups, groups))
+      args.caveat("the account keeps the groups that an earlier task gives it", "List its groups in one place.");
+    args.earlier.memberships.set(name, groups);
+  }
+}
+
+/** Returns the commands for a password that locks the account, and for `password_lock`. Hashes are only reported. */
+function passwordCommands(args: ModuleArguments, name: string): readonly ImportedResourceFields[] {
+  const stored = sh`getent shadow ${name} | cut -d: -f2`;
+  const password = args.raw("password") === undefined ? undefined : (args.settled("password") ?? "");
+  const isOnCreate = args.choice("update_password", ["always", "on_create"]) === "on_create";
+  const isLocked = args.raw("password_lock") === undefined ? undefined : args.isOn("password_lock");
+  if (isLocked === false) untranslatable("password_lock: false has no equivalent");
+  const lock = isLocked ? [guardedCommandResource(sh`usermod -L ${name}`, `${stored} | grep -q '^!'`)] : [];
+  // A new account has no password, so a lock that applies only to new accounts needs nothing.
+  if (password === undefined || (/^[!*]+$/.test(password) && isOnCreate)) return lock;
+  if (!/^[!*]+$/.test(password)) {
+    args.caveat("the password is not managed", "Set it with a command that has the hash as a secret in env.");
+    return lock;
+  }
+  const wanted = isLocked && !password.startsWith("!") ? `!${password}` : password;
+  return [guardedCommandResource(sh`usermod -p ${wanted} ${name}`, stored + sh` | grep -qxF ${wanted}`)];
+}
+
+function group(args: ModuleArguments): readonly ImportedResourceFields[] {
+  const state = args.presence();
+  if (state !== "absent") for (const name of args.everyText("name")) args.earlier.createdGroups.add(name);
+  return [
+    { type: "group", name: args.text("name"), gid: args.value("gid"), system: args.flag("system") || undefined, state },
+  ];
 }
 
 function user(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = args.text("name", "user");
   const state = args.presence();
   args.allow({ move_home: false, generate_ssh_key: false, local: false });
-  args.ignore("update_password", "force");
+  args.ignore("force");
   if (args.flag("remove") && state !== undefined)
     args.caveat("the home directory of a removed account is kept", "Declare the directory absent, with purge.");
-  if (state === "absent") return [{ type: "user", name, state }];
-  if (!/^[!*]+$/.test(String(args.raw("password") ?? "!")))
-    args.caveat("the password is not managed", "Set it with a command that has the hash as a secret in env.");
+  if (state === "absent") {
+    args.ignore("update_password", "password", "password_lock", "shell", "comment", "uid", "group", "groups", "append");
+    return [{ type: "user", name, state }];
+  }
   const [system, home, groups] = [args.flag("system"), args.value("home"), args.list("groups")];
   const hasHome = args.valueOr(true, "create_home", "createhome");
   const append = args.flag("append");
   const [group, comment] = [args.value("group"), args.value("comment")];
   const when = state === undefined ? [] : [`${toJinjaExpression(state)} != 'absent'`];
   rememberGroups(args);
+  if (groups !== undefined) rememberMemberships(args, groups);
   return [
     ...creation(args, name).map((one) => ({ ...one, when })),
     {
@@ -83,6 +123,7 @@ function user(args: ModuleArguments): readonly ImportedResourceFields[] {
       append: groups && (append || undefined),
       state,
     },
+    ...passwordCommands(args, name).map((one) => ({ ...one, when })),
   ];
 }
 
@@ -131,14 +172,6 @@ mkdir -p "$HOME/.ssh" && touch "$file" &&
 
 export const ACCOUNT_MODULES: ModuleTranslators = {
   authorized_key: authorizedKey,
-  group: (args) => [
-    {
-      type: "group",
-      name: args.text("name"),
-      gid: args.value("gid"),
-      system: args.flag("system") || undefined,
-      state: args.presence(),
-    },
-  ],
+  group,
   user,
 };

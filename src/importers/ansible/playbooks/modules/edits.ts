@@ -1,5 +1,6 @@
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
+import { maskJinjaTags } from "../jinja-tags.ts";
 import { containsJinja, slugify, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import { inlineContent } from "./files.ts";
 import {
@@ -28,11 +29,12 @@ function perlPattern(args: ModuleArguments, ...names: readonly string[]): string
  */
 function perlReplacement(text: string): string {
   const escapes = String.raw`string | replace('\\', '\x5c') | regex_replace('([$@/]|\\(?![1-9nrt]|x5c))', '\\\1') | regex_replace('\\([1-9])', '$' ~ '{\1}')`;
-  return text.replace(/\{\{.*?\}\}|\\g<(\w+)>|\\([1-9]\d?)|\\[0afnrt\\]|[\\$@/]/g, (part, name, number) => {
+  const { masked, unmask } = maskJinjaTags(text);
+  return masked.replace(/\uE010\d+\uE011|\\g<(\w+)>|\\([1-9]\d?)|\\[0afnrt\\]|[\\$@/]/g, (part, name, number) => {
     const group = name ?? number;
     if (group === "0") return "$&";
     if (group !== undefined) return /^\d/.test(group) ? `\${${group}}` : `$+{${group}}`;
-    if (part.startsWith("{{")) return withJinjaFilters(part, escapes);
+    if (unmask(part) !== part) return withJinjaFilters(unmask(part), escapes);
     return part.length === 1 ? `\\${part}` : part;
   });
 }
@@ -44,6 +46,8 @@ function perlReplacement(text: string): string {
 function perlEdit(args: ModuleArguments, program: string): readonly ImportedResourceFields[] {
   args.ignore("backup");
   const path = args.path(...PATH_ARGUMENT_NAMES);
+  if (args.everyPath(...PATH_ARGUMENT_NAMES).some((one) => args.earlier.writtenFiles.has(one)))
+    untranslatable("it edits a file whose whole content an earlier task writes", "Make the edit in that content.");
   return [
     guardedCommandResource(
       sh`perl -0777 -pi -e ${program} "$(readlink -f ${path})"`,

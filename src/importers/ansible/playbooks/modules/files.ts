@@ -1,7 +1,7 @@
 import { isList, isMap, type TemplateValue } from "../../../../templates/jinja/value.ts";
 import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
 import { untranslatable } from "../findings.ts";
-import { baseName, containsJinja, toJinjaExpression } from "../values.ts";
+import { baseName, containsJinja, isSameJson, parentDirectoryOf, toJinjaExpression } from "../values.ts";
 import {
   guardedCommandResource,
   type ImportedResourceFields,
@@ -13,6 +13,7 @@ import {
 import {
   attributeOnlyResources,
   directoryCheck,
+  FILE_ATTRIBUTES,
   fileModeOf,
   newFileAttributes,
   PATH_ARGUMENT_NAMES,
@@ -58,6 +59,7 @@ function createdDestination(args: ModuleArguments): readonly ImportedResourceFie
 
 function wholeFile(args: ModuleArguments, content: ImportedResourceFields): readonly ImportedResourceFields[] {
   args.ignore("backup", "unsafe_writes");
+  for (const path of args.isOn("force", true) ? args.everyPath("dest") : []) args.earlier.writtenFiles.add(path);
   args.allow({ follow: false, decrypt: true, trim_blocks: true, lstrip_blocks: false });
   return [
     ...createdDestination(args),
@@ -96,19 +98,49 @@ function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
   const source = String(args.raw("src"));
   if (!args.files.isDirectory(source))
     return wholeFile(args, args.files.ship(source, "files", /0$/.test(args.settled("mode") ?? "")));
-  args.allow({ force: true });
-  const { mode, ...owners } = newFileAttributes(args);
+  return copiedTree(args, source);
+}
+
+const MAX_LISTED_FILES = 30;
+
+/** Translates the copy of a directory. Ansible applies the attributes to all files, but only to directories that it creates. */
+function copiedTree(args: ModuleArguments, source: string): readonly ImportedResourceFields[] {
+  args.allow({ force: true, follow: false });
+  args.ignore("backup");
+  const attributes = newFileAttributes(args);
+  const { mode, ...owners } = attributes;
   const path = args.path("dest") + (source.endsWith("/") ? "" : `/${baseName(source)}`);
+  const directory = {
+    type: "directory",
+    path,
+    parents: true,
+    ...owners,
+    mode: fileModeOf(args, "directory_mode", true),
+  };
+  const shipped = args.files.ship(source, "files");
+  const names = [...args.files.files.keys()].flatMap((name) =>
+    name.startsWith(`${String(shipped.source)}/`) ? name.slice(String(shipped.source).length) : [],
+  );
+  const statesNothing = isSameJson(attributes.preserve, FILE_ATTRIBUTES);
+  if (!statesNothing && names.length > MAX_LISTED_FILES)
+    args.caveat(
+      "the owner and mode of directories that exist are now managed too",
+      "Check that the destination and its subdirectories may get them.",
+    );
+  if (statesNothing || names.length > MAX_LISTED_FILES) return [{ ...directory, ...shipped, file_mode: mode }];
   return [
-    {
-      type: "directory",
-      path,
-      parents: true,
-      ...args.files.ship(source, "files"),
-      ...owners,
-      mode: fileModeOf(args, "directory_mode", true),
-      file_mode: mode,
-    },
+    ...[...new Set(["", ...names.map(parentDirectoryOf)])].map((name) => ({
+      ...directory,
+      path: path + name,
+      preserve: FILE_ATTRIBUTES,
+    })),
+    ...names.map((name) => ({
+      type: "file",
+      path: path + name,
+      source: String(shipped.source) + name,
+      template: name.endsWith(".j2") ? false : undefined,
+      ...attributes,
+    })),
   ];
 }
 
@@ -116,24 +148,12 @@ function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
 const FILE_EXTENSION =
   /\.(conf|cfg|cnf|ini|json|ya?ml|list|repo|service|socket|timer|txt|html|log|sh|t?gz|zip|deb|pem|crt)$/;
 
-/** Returns the owner and group for a home directory, which would otherwise default to root. */
-function homeOwners(args: ModuleArguments): ImportedResourceFields {
-  const name = /^\/home\/([^/]+)$/.exec(args.path(...PATH_ARGUMENT_NAMES))?.[1];
-  const groups = args.everyPath(...PATH_ARGUMENT_NAMES).map((path) => args.earlier.groups.get(baseName(path)));
-  if (name === undefined || groups.includes(undefined)) return {};
-  return {
-    owner: args.value("owner") ?? name,
-    group: args.value("group") ?? (new Set(groups).size === 1 ? groups[0] : name),
-  };
-}
-
 function directory(args: ModuleArguments, path: string, recurse: boolean): readonly ImportedResourceFields[] {
   args.earlier.addDirectories(args.everyPath(...PATH_ARGUMENT_NAMES));
   const stated = taskFileAttributes(args, true);
   const statesNothing = Object.values(stated).every((value) => value === undefined);
   if (statesNothing && args.everyPath(...PATH_ARGUMENT_NAMES).every((one) => STANDARD_DIRECTORY.test(one))) return [];
-  if (!recurse || statesNothing)
-    return [{ type: "directory", path, parents: true, ...newFileAttributes(args, true), ...homeOwners(args) }];
+  if (!recurse || statesNothing) return [{ type: "directory", path, parents: true, ...newFileAttributes(args, true) }];
   return [{ type: "directory", path, parents: true, ...taskFileAttributes(args), recurse }];
 }
 
@@ -141,7 +161,9 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
   const path = args.path(...PATH_ARGUMENT_NAMES);
   const recurse = args.isOn("recurse");
   const force = args.flag("force");
-  args.ignore("follow", "modification_time", "access_time");
+  args.ignore("follow");
+  for (const name of ["modification_time", "access_time"])
+    args.choice(name, args.settled("state") === "touch" ? ["preserve", "now"] : ["preserve"]);
   const isDirectory = args
     .everyText(...PATH_ARGUMENT_NAMES)
     .every((one) => one.endsWith("/") || args.earlier.isDirectory(one));

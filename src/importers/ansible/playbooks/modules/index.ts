@@ -1,4 +1,5 @@
 import { untranslatable } from "../findings.ts";
+import type { AnsibleTask } from "../task.ts";
 import { ACCOUNT_MODULES } from "./accounts.ts";
 import { DOWNLOAD_MODULES } from "./downloads.ts";
 import { EDIT_MODULES } from "./edits.ts";
@@ -18,9 +19,14 @@ const MODULES: ReadonlyMap<string, ModuleTranslator> = new Map(
   }),
 );
 
-/** Matches the modules that change nothing. They are dropped, and any task that uses their result is reported. */
-export const READ_ONLY_MODULES =
-  /^(debug|ping|setup|stat|slurp|find|getent|wait_for_connection|(gather|package|service)_facts)$/;
+const INERT_MODULES =
+  /^(debug|ping|setup|stat|slurp|find|getent|wait_for_connection|(gather|package|service)_facts|set_fact|include_vars)$/;
+const INERT_META = /^(flush_handlers|noop|refresh_inventory|reset_connection|clear_host_errors)$/;
+
+/** Returns whether a task changes nothing on the node. It is dropped, and any task that uses its result is reported. */
+export function isInert({ module, args }: AnsibleTask): boolean {
+  return INERT_MODULES.test(module) || (module === "meta" && INERT_META.test(String(args._raw)));
+}
 
 const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
   [/^(rpm_key|yum_repository|deb822_repository)$/, "Write a package_repository with its key."],

@@ -2,6 +2,7 @@ import { quote } from "../../../../shell/text.ts";
 import { isList, type TemplateValue, type TemplateValueMap } from "../../../../templates/jinja/value.ts";
 import type { EarlierTasks } from "../earlier-tasks.ts";
 import { type TranslationObstacle, untranslatable } from "../findings.ts";
+import { wholeExpression } from "../jinja-tags.ts";
 import { substituteKnownVariables } from "../plays.ts";
 import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
@@ -130,7 +131,7 @@ export class ModuleArguments {
    */
   list(...names: readonly string[]): TemplateValue | undefined {
     const value = this.value(...names);
-    if (value === undefined || (isList(value) && !value.some((item) => /^\{\{[^}]*\}\}$/.test(String(item)))))
+    if (value === undefined || (isList(value) && !value.some((item) => wholeExpression(item) !== undefined)))
       return value;
     if (containsJinja(value)) {
       if (

@@ -14,6 +14,17 @@ import {
 
 const NAME = ["name", "pkg", "package"];
 
+function rejectEvents(args: ModuleArguments): void {
+  const hasName = args.raw(...NAME) !== undefined;
+  for (const option of ["force", "autoremove"])
+    if (hasName && args.isOn(option))
+      args.caveat(`${option} is not passed to the package manager`, "Add a command if it is needed.");
+  if (!hasName && args.isOn("autoremove"))
+    untranslatable("removing unused packages is an event and not a state", "Write a parcel that runs it.");
+  if (args.raw("upgrade") || args.raw(...NAME) === "*")
+    untranslatable("upgrading everything is an event and not a state", "Write a parcel of kind: patch.");
+}
+
 function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore(
     "update_cache",
@@ -24,11 +35,7 @@ function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
     "allow_downgrade",
     "update_cache_retries",
   );
-  for (const option of ["force", "autoremove"])
-    if (args.raw(...NAME) !== undefined && args.isOn(option))
-      args.caveat(`${option} is not passed to the package manager`, "Add a command if it is needed.");
-  if (args.raw("upgrade") || args.raw(...NAME) === "*")
-    untranslatable("upgrading everything is an event and not a state", "Write a parcel of kind: patch.");
+  rejectEvents(args);
   const written = args.value(...NAME);
   const names = /^\{\{\s*item[\w.]*\s*\}\}$|^\w[^,]*\{\{[^,]*$/.test(String(written))
     ? ansibleList(written)
@@ -43,6 +50,9 @@ function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
       "Pin a version, or upgrade with a parcel of kind: patch.",
     );
   const state = containsJinja(wanted) ? wanted : /absent|removed/.test(wanted) ? "absent" : undefined;
+  if (state !== "absent")
+    for (const name of args.everyText(...NAME).flatMap((one) => one.split(",")))
+      args.earlier.packages.add(name.replace(/=.*/, "").trim());
   const purge = args.flag("purge");
   const options = {
     state,
@@ -201,15 +211,23 @@ function debconf(args: ModuleArguments): readonly ImportedResourceFields[] {
   ];
 }
 
+/** Translates `dpkg_selections`. A `package` resource also installs, so it is used only if an earlier task does that. */
+function selection(args: ModuleArguments): readonly ImportedResourceFields[] {
+  const name = args.text("name");
+  const hold = args.choice("selection", ["hold", "install"]) === "hold";
+  if (args.everyText("name").every((one) => args.earlier.packages.has(one))) return [{ type: "package", name, hold }];
+  const isHeld = sh`dpkg --get-selections ${name} | grep -w hold$`;
+  const run = sh`echo ${name} ${hold ? "hold" : "install"} | dpkg --set-selections`;
+  return [guardedCommandResource(run, hold ? isHeld : `! ${isHeld}`)];
+}
+
 export const PACKAGE_MODULES: ModuleTranslators = {
   apt: packages,
   apt_key: aptKey,
   apt_repository: aptRepository,
   debconf,
   dnf: packages,
-  dpkg_selections: (args) => [
-    { type: "package", name: args.text("name"), hold: args.choice("selection", ["hold", "install"]) === "hold" },
-  ],
+  dpkg_selections: selection,
   package: packages,
   pip,
   yum: packages,

@@ -1,7 +1,20 @@
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { baseName, containsJinja, parentDirectoryOf, withJinjaFilters } from "../values.ts";
-import { guardedCommandResource, type ImportedResourceFields, type ModuleArguments, sh } from "./module.ts";
+import {
+  ansibleList,
+  baseName,
+  containsJinja,
+  parentDirectoryOf,
+  toJinjaExpression,
+  withJinjaFilters,
+} from "../values.ts";
+import {
+  guardedCommandResource,
+  type ImportedResourceFields,
+  type ModuleArguments,
+  mayBeOmitted,
+  sh,
+} from "./module.ts";
 
 export const PATH_ARGUMENT_NAMES = ["path", "dest", "destfile", "name"];
 
@@ -35,12 +48,44 @@ export function taskFileAttributes(args: ModuleArguments, isDirectory = false): 
   return { owner: args.value("owner"), group: args.value("group"), mode: fileModeOf(args, "mode", isDirectory) };
 }
 
+export const FILE_ATTRIBUTES = ["owner", "group", "mode"] as const;
+
 /**
- * Returns the owner, group and mode of a path that a task creates. Ownership defaults to the user who runs the task.
+ * Returns the owner, group and mode of a path that a task writes. As in Ansible, an existing path keeps those that the
+ * task does not state, and a new one belongs to the user who runs the task.
  */
 export function newFileAttributes(args: ModuleArguments, isDirectory = false): ImportedResourceFields {
-  const { owner = args.user, group = args.group, mode } = taskFileAttributes(args, isDirectory);
-  return { owner: owner === "root" ? undefined : owner, group: group === "root" ? undefined : group, mode };
+  const stated = taskFileAttributes(args, isDirectory);
+  const owner = args.user === undefined ? stated.owner : args.valueOr(args.user, "owner");
+  const group = args.group === undefined ? stated.group : args.valueOr(args.group, "group");
+  const kept = FILE_ATTRIBUTES.filter((key) => stated[key] === undefined);
+  const optional = FILE_ATTRIBUTES.filter((key) => mayBeOmitted(stated[key])).map(
+    (key) => ` + (['${key}'] if ${toJinjaExpression(stated[key] ?? null)} is none else [])`,
+  );
+  const fixed = kept.length === 0 ? undefined : kept;
+  return {
+    owner: owner === "root" ? undefined : owner,
+    group: group === "root" ? undefined : group,
+    mode: stated.mode,
+    preserve: optional.length === 0 ? fixed : `{{ ${toJinjaExpression(kept)}${optional.join("")} }}`,
+  };
+}
+
+/** Returns the attributes of a resource that two tasks manage. The later task decides those that it states. */
+export function mergedAttributes(
+  earlier: ImportedResourceFields,
+  later: ImportedResourceFields,
+): ImportedResourceFields {
+  if (typeof earlier.preserve === "string") return {};
+  const states = (fields: ImportedResourceFields, key: string): boolean => {
+    const hasDefaults = fields.type === "file" ? (fields.content ?? fields.source) !== undefined : !fields.recurse;
+    return hasDefaults ? !ansibleList(fields.preserve).includes(key) : fields[key] !== undefined;
+  };
+  const preserve = ansibleList(earlier.preserve).filter((key) => !states(later, String(key)));
+  return {
+    ...Object.fromEntries(FILE_ATTRIBUTES.map((key) => [key, (states(later, key) ? later : earlier)[key]])),
+    preserve: preserve.length === 0 ? undefined : preserve,
+  };
 }
 
 export function attributeOnlyResources(args: ModuleArguments, path: string): readonly ImportedResourceFields[] {

@@ -1,4 +1,5 @@
 import { untranslatable } from "../findings.ts";
+import { maskJinjaTags, wholeExpression } from "../jinja-tags.ts";
 import {
   ansibleList,
   containsJinja,
@@ -23,7 +24,7 @@ export const DAEMON_RELOAD = "systemctl daemon-reload";
 
 function unitName(name: string, settled: string): string {
   if (new RegExp(`\\.(${UNIT_TYPES})$`).test(settled)) return name;
-  return /^\{\{[^}]*\}\}$/.test(settled)
+  return wholeExpression(settled) !== undefined
     ? `${name}{{ '' if ${toJinjaExpression(name)} is search('[.](${UNIT_TYPES})$') else '.service' }}`
     : `${name}.service`;
 }
@@ -59,6 +60,8 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
     return cwd === undefined || /^[/{~]/.test(args.text(name)) ? args.path(name) : `${cwd}/${args.text(name)}`;
   };
   const [creates, removes] = [path("creates"), path("removes")];
+  if (removes !== undefined && args.everyPath("removes").some((one) => args.earlier.writtenFiles.has(one)))
+    untranslatable("it removes a file that an earlier task writes", "Let the command write that file itself.");
   if (removes === undefined) return [{ type: "command", run, creates, cwd, user: args.user }];
   return [
     {
@@ -75,20 +78,19 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
 /** Escapes the text of a `command` task for the shell, because that module treats operators and wildcards literally. */
 function withoutShell(args: ModuleArguments): string {
   const line = args.text("cmd", "_raw");
-  const operators = (text: string): number => text.replace(/\{\{.*?\}\}/gs, "").match(/[|&;<>()*?`#[\n]/g)?.length ?? 0;
+  const operators = (text: string): number => maskJinjaTags(text).masked.match(/[|&;<>()*?`#[\n]/g)?.length ?? 0;
   // The operators in a variable cannot be escaped here. xargs splits words and reads quotes without being a shell.
   if (args.everyText("cmd", "_raw").some((text) => operators(text) > operators(line)))
     return sh`printf %s ${line} | xargs -x env`;
   const escapeSpecial = (part: string, special: string | undefined): string => (special ? `\\${part}` : part);
   const escapeWord = (word: string): string =>
-    word.replace(
-      /\{\{.*?\}\}|\{%.*?%\}|"(?:\\.|[^"\\])*"|'[^']*'|\\.|([|&;<>()*?`#[]|\$(?![a-z_{]))/gis,
-      (part, special) =>
-        part.startsWith('"')
-          ? part.replace(/\{\{.*?\}\}|\{%.*?%\}|\\["\\]|([`\\]|\$(?![a-z_{]))/gis, escapeSpecial)
-          : escapeSpecial(part, special),
+    word.replace(/"(?:\\.|[^"\\])*"|'[^']*'|\\.|([|&;<>()*?`#[]|\$(?![a-z_{]))/gis, (part, special) =>
+      part.startsWith('"')
+        ? part.replace(/\\["\\]|([`\\]|\$(?![a-z_{]))/gis, escapeSpecial)
+        : escapeSpecial(part, special),
     );
-  return splitWords(line).map(escapeWord).join(" ");
+  const { masked, unmask } = maskJinjaTags(line);
+  return unmask(splitWords(masked).map(escapeWord).join(" "));
 }
 
 function shell(args: ModuleArguments): readonly ImportedResourceFields[] {
