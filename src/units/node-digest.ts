@@ -5,7 +5,7 @@ import { cached } from "../kit/cached.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
-import type { DeclaredResource, SecretValues } from "../resources/contract.ts";
+import type { DeclaredResource, ResourceSpec, SecretValues } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
 import { bindResource } from "../resources/marked-secrets.ts";
 import { nodeTemplateScope } from "../templates/node-scope.ts";
@@ -57,19 +57,22 @@ function anonymousPart({ spec, content }: DeclaredResource, node: Node): string 
 /** A part of a digest: text that is the same on every node, or a simple-syntax template that is rendered per node. */
 type Part = string | DeclaredResource;
 
-const partsCache = new WeakMap<DeclaredResource, readonly Part[]>();
+const fieldsCache = new WeakMap<ResourceSpec, string>();
+const contentFieldsCache = new WeakMap<ResourceSpec, string>();
 
 function partsOf(resource: DeclaredResource): readonly Part[] {
-  return cached(partsCache, resource, () => {
-    const { spec, content } = resource;
-    const fields = { ...specForDigest(spec), reason: undefined };
-    if (content === null) return [stableJson(fields)];
-    const isTemplate = "template" in spec && spec.template === true;
-    return [
-      stableJson({ ...fields, content: undefined, source: undefined, template: undefined }),
-      isTemplate ? resource : content.sha256,
-    ];
-  });
+  const { spec, content } = resource;
+  if (content === null) return [cached(fieldsCache, spec, () => fieldsOf(spec, {}))];
+  const isTemplate = "template" in spec && spec.template === true;
+  const withoutContent = { content: undefined, source: undefined, template: undefined };
+  return [
+    cached(contentFieldsCache, spec, () => fieldsOf(spec, withoutContent)),
+    isTemplate ? resource : content.sha256,
+  ];
+}
+
+function fieldsOf(spec: ResourceSpec, omitted: Readonly<Record<string, undefined>>): string {
+  return stableJson({ ...specForDigest(spec), reason: undefined, ...omitted });
 }
 
 interface RoleDigests {

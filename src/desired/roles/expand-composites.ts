@@ -1,6 +1,7 @@
+import { cached } from "../../kit/cached.ts";
 import { addToGroup } from "../../kit/group-by.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { ResourceSpec } from "../../resources/contract.ts";
+import type { ResourceSpec, WrittenResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
@@ -35,26 +36,41 @@ export function expandComposites<Placed extends { readonly spec: ResourceSpec }>
     const parts = resourceType(resource.spec.type).expand?.(resource.spec, list) ?? null;
     if (parts === null) return resource;
     return parts.flatMap((part) => {
-      const { data, error } = resourceType(part.type).schema.safeParse(stated(part));
-      if (data === undefined) {
+      const spec = parsePart(part, resource.spec);
+      if (typeof spec === "string") {
         report(resource, {
           code: "invalid-value",
-          message: `${JSON.stringify(part.path)} ${error?.issues[0]?.message}`,
+          message: `${JSON.stringify(part.path)} ${spec}`,
           hint: "Rename it.",
         });
         return [];
       }
-      const { id, confirm, restarts, reloads } = resource.spec;
-      addToGroup(partsOf, id, data.id);
-      return { ...resource, spec: { ...data, ...stated({ confirm, restarts, reloads }) } };
+      addToGroup(partsOf, resource.spec.id, spec.id);
+      return { ...resource, spec };
     });
   });
   if (partsOf.size === 0) return expanded;
   return expanded.map((resource) => {
+    if (!REFERENCES.some((key) => key in resource.spec)) return resource;
     const references = Object.entries(resource.spec)
       .filter(([key]) => REFERENCES.includes(key))
       .map(([key, ids]) => [key, (ids as readonly string[]).flatMap((id) => partsOf.get(id) ?? id)]);
     return { ...resource, spec: { ...resource.spec, ...Object.fromEntries(references) } };
+  });
+}
+
+const MAX_PARSED_PARTS = 50_000;
+
+/** Two versions of a large tree have nearly the same parts. Sharing them also shares all that is derived from them. */
+const parsedParts = new Map<string, ResourceSpec | string>();
+
+/** Returns the declaration of a part, or why it is invalid. */
+function parsePart(part: WrittenResource, { confirm, restarts, reloads }: ResourceSpec): ResourceSpec | string {
+  if (parsedParts.size > MAX_PARSED_PARTS) parsedParts.clear();
+  const common = { confirm, restarts, reloads };
+  return cached(parsedParts, JSON.stringify([part, common]), () => {
+    const { data, error } = resourceType(part.type).schema.safeParse(stated(part));
+    return data === undefined ? String(error?.issues[0]?.message) : { ...data, ...stated(common) };
   });
 }
 
