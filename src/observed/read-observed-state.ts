@@ -1,6 +1,6 @@
 import { compareText } from "../kit/compare-text.ts";
 import { parseJson } from "../kit/parse-json.ts";
-import { markerId, type Proof } from "../model/observed/marker.ts";
+import { markerId } from "../model/observed/marker.ts";
 import {
   formatOnlySchema,
   type Heartbeat,
@@ -28,6 +28,7 @@ import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";
 import { describeSchemaError, type Schema } from "./schema-fault.ts";
+import { readStateWithSharedResources, type SharedResources } from "./shared-resources.ts";
 
 type Damage = ObservedState["damaged"][number];
 
@@ -44,7 +45,7 @@ export function readObservedState(
     ...foreignCommits("the observed state", observed),
     ...foreignCommits(HEARTBEATS_FILE, live),
   ];
-  const reading = { damaged, before, shared: new Map<string, Resources>() };
+  const reading = { damaged, before, shared: new Map() };
   const states = readEach(observed, STATE, reading);
   const newest = readEach(live, LIVE_REPORT, reading);
   const isOfNow = ([node, report]: [string, NodeReport]) => matches(report, states.get(node)) === null;
@@ -100,21 +101,7 @@ function matches({ against, digests }: NodeReport, state: NodeState | undefined)
 interface Reading {
   readonly damaged: Damage[];
   readonly before: ParseCache | null;
-  /** Resource lists keyed by their JSON, so that the many nodes with identical lists share one value. */
-  readonly shared: Map<string, Resources>;
-}
-
-type Resources = Proof["resources"];
-
-function withShared(state: NodeState, shared: Map<string, Resources>): NodeState {
-  const markers = state.markers.map((marker) => {
-    if (marker.proved === null || marker.proved.resources.length === 0) return marker;
-    const text = JSON.stringify(marker.proved.resources);
-    const resources = shared.get(text) ?? marker.proved.resources;
-    shared.set(text, resources);
-    return { ...marker, proved: { ...marker.proved, resources } };
-  });
-  return { ...state, markers };
+  readonly shared: SharedResources;
 }
 
 /** Describes a kind of per-node file: its paths and its schema. */
@@ -123,7 +110,8 @@ interface NodeFileKind<Value extends { readonly node: string }> {
   readonly pathOf: (node: string) => string;
   readonly schema: Schema<Value>;
   readonly fault: (value: Value) => string | null;
-  readonly shared?: (value: Value, shared: Reading["shared"]) => Value;
+  /** A faster way to read a file that is as rollcall writes it. */
+  readonly readShared?: (text: string, shared: SharedResources) => Value | null;
 }
 
 const STATE: NodeFileKind<NodeState> = {
@@ -134,7 +122,7 @@ const STATE: NodeFileKind<NodeState> = {
     const units = new Set(markers.map(({ unit }) => unit));
     return units.size === markers.length ? null : "it has two markers of one unit";
   },
-  shared: withShared,
+  readShared: readStateWithSharedResources,
 };
 
 const REPORT: NodeFileKind<NodeReport> = {
@@ -162,8 +150,8 @@ function readEach<Value extends { readonly node: string }>(
     const [, node] = kind.path.exec(path) ?? [];
     if (node === undefined || known.has(node)) continue;
     const read = parseCached(reading.before, path, files.read(path), (text) => {
-      const own = ofNode(node, path, kind, readBy(text, kind.schema));
-      return "value" in own && kind.shared !== undefined ? { value: kind.shared(own.value, reading.shared) } : own;
+      const value = text === undefined ? null : kind.readShared?.(text, reading.shared);
+      return ofNode(node, path, kind, value ? { value } : readBy(text, kind.schema));
     });
     if ("value" in read) values.set(node, read.value);
     else reading.damaged.push({ path, ...read });

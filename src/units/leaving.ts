@@ -1,6 +1,7 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import { addressOf } from "../desired/node-address.ts";
 import { roleNamesOf } from "../desired/roles/roles-of.ts";
+import { cached } from "../kit/cached.ts";
 import { compareText } from "../kit/compare-text.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import type { Marker } from "../model/observed/marker.ts";
@@ -73,13 +74,14 @@ function leavingByUnit(
 /** Returns a fast test for the common case that a node has nothing except its assigned roles. */
 function rolesAlone({ roles }: DesiredState, { states, reports }: NodeMarkersAndReports): (node: Node) => boolean {
   /** Caches the unit ids for each list of roles, which many nodes share. */
-  const asked = new Map<readonly string[], ReadonlySet<string>>();
+  const asked = new Map<string, ReadonlySet<string>>();
   return (node) => {
     if (node.os !== "linux") return false;
-    const units =
-      asked.get(node.roles) ??
-      new Set(roleNamesOf(node, roles).flatMap((role) => (roles.has(role) ? unitId("role", role) : [])));
-    asked.set(node.roles, units);
+    const units = cached(
+      asked,
+      node.roles.join(),
+      () => new Set(roleNamesOf(node, roles).flatMap((role) => (roles.has(role) ? unitId("role", role) : []))),
+    );
     const markers = states.get(node.name)?.markers ?? [];
     return markers.every(({ unit }) => units.has(unit)) && leftovers(reports.get(node.name)).length === 0;
   };

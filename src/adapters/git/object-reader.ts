@@ -71,7 +71,13 @@ class GitObjectReader {
     return new Promise((resolve, reject) => {
       if (this.#waiting.length === 0) this.#hold(true);
       this.#waiting.push({ query, resolve, reject });
-      this.#child.stdin.write(`${query} ${name}\n`);
+      const { stdin } = this.#child;
+      // The thousands of queries for a large tree are sent together.
+      if (stdin.writableCorked === 0) {
+        stdin.cork();
+        process.nextTick(() => stdin.uncork());
+      }
+      stdin.write(`${query} ${name}\n`);
     });
   }
 

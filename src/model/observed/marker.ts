@@ -21,6 +21,17 @@ export const MARKER_RESULTS = ["begun", "converged", "differs", "released"] as c
 /** The address, port and jump host at which a node answered. */
 export const nodeAddress = z.string().max(400);
 
+export const provedResourcesSchema = z.array(
+  z.strictObject({
+    type: storedTypeName,
+    id: z.string().min(1).max(4200),
+    /** The fields needed to remove the resource, or null if it cannot be removed. See `OwnedResource`. */
+    removal: z.record(z.string().max(64), z.string().max(4200)).nullable(),
+    /** Whether the resource is kept or removed once undeclared, or null if it existed before rollcall managed it. */
+    on_release: z.enum(ON_RELEASE).nullable(),
+  }),
+);
+
 /** The verified state of one unit on a node, as read after the last step of a visit. */
 const proofSchema = z.strictObject({
   /** The digest of what was applied to this node. For a role, it covers the rendered resources. */
@@ -43,16 +54,7 @@ const proofSchema = z.strictObject({
   /** The package lists of a patch parcel with `only_tested`. */
   patch: patchResultSchema.optional(),
   /** The role's resources at that time, so that a later plan can list those that are removed. */
-  resources: z.array(
-    z.strictObject({
-      type: storedTypeName,
-      id: z.string().min(1).max(4200),
-      /** The fields needed to remove the resource, or null if it cannot be removed. See `OwnedResource`. */
-      removal: z.record(z.string().max(64), z.string().max(4200)).nullable(),
-      /** Whether the resource is kept or removed once undeclared, or null if it existed before rollcall managed it. */
-      on_release: z.enum(ON_RELEASE).nullable(),
-    }),
-  ),
+  resources: provedResourcesSchema,
 });
 export type Proof = z.output<typeof proofSchema>;
 

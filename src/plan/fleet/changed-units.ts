@@ -22,8 +22,10 @@ export function unitDigestsOf(state: DesiredState): UnitDigests {
 
 /** Returns the units that a change affects, in run order. A node that leaves the roster affects none. */
 export function changedUnits(before: UnitDigests, after: UnitDigests): readonly string[] {
+  const staying = new Set(after.nodes);
   return [...new Set([...after.units.keys(), ...before.units.keys()])].filter((unit) => {
     const [old, now] = [before.units.get(unit), after.units.get(unit)];
-    return old?.digest !== now?.digest || after.nodes.some((node) => old?.targets.get(node) !== now?.targets.get(node));
+    const differs = (node: string): boolean => staying.has(node) && old?.targets.get(node) !== now?.targets.get(node);
+    return old?.digest !== now?.digest || [old, now].some((side) => [...(side?.targets.keys() ?? [])].some(differs));
   });
 }
