@@ -1,4 +1,5 @@
 // Wall time of the same work with several tools on the same real nodes. docs/benchmarks.md has the method.
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +7,9 @@ import { expect, test } from "vitest";
 import { startFleet } from "../fleet/fleet.ts";
 import { serviceResources } from "../fleet/resources/two-services.ts";
 import { withLatency } from "./latency.ts";
+import { median, RUNS } from "./measured-fleet.ts";
 import { ansibleTools } from "./tools/ansible.ts";
+import { pyinfraTools } from "./tools/pyinfra.ts";
 import { rollcallTool } from "./tools/rollcall.ts";
 import { scriptTool } from "./tools/script.ts";
 
@@ -52,22 +55,29 @@ async function measure(tool, nodes) {
   const checks = [await seconds(tool.check)];
   while (checks[0] < 5 && checks.length < 5) checks.push(await seconds(tool.check));
   expect(await processes()).toEqual(restarted);
-  return [first, change, checks.sort((a, b) => a - b)[Math.floor(checks.length / 2)]];
+  return [first, change, median(checks)];
 }
 
-test("time of rollcall, Ansible and a shell script for a first apply, a change and a check", {
+test("time of rollcall, pyinfra, Ansible and a shell script for a first apply, a change and a check", {
   timeout: 7_200_000,
 }, async () => {
   const direct = await startFleet({ id: "bench", nodes: NODES, extraPackages: ["python3"] });
   const directory = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
   const fleet = LATENCY_MS === 0 ? direct : await withLatency(direct, LATENCY_MS, directory);
-  const tools = [scriptTool(fleet), rollcallTool(fleet), ...ansibleTools(fleet, directory)];
+  const tools = [
+    scriptTool(fleet),
+    rollcallTool(fleet),
+    ...pyinfraTools(fleet, directory),
+    ...ansibleTools(fleet, directory),
+  ];
   try {
     console.log(
       `| ${NODES} nodes, ${SERVICES.length} roles, ${LATENCY_MS} ms | First apply | Change with restart | No change |`,
     );
     for (const tool of tools.filter(({ name }) => TOOLS.test(name))) {
-      const times = await measure(tool, direct.nodes);
+      const runs = [];
+      for (let run = 0; run < RUNS; run++) runs.push(await measure(tool, direct.nodes));
+      const times = runs[0].map((_, column) => median(runs.map((one) => one[column])));
       console.log(`| ${tool.name} | ${times.map((time) => `${time.toFixed(2)} s`).join(" | ")} |`);
     }
   } finally {

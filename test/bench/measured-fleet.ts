@@ -33,9 +33,12 @@ export interface Usage {
   readonly memory: number;
 }
 
+export function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
+}
+
 export function medianUsage(usages: readonly Usage[]): Usage {
-  const median = (name) => usages.map((one) => one[name]).toSorted((a, b) => a - b)[Math.floor(usages.length / 2)];
-  return { cpu: median("cpu"), memory: median("memory") };
+  return { cpu: median(usages.map(({ cpu }) => cpu)), memory: median(usages.map(({ memory }) => memory)) };
 }
 
 /** Runs a program of rollcall in a new process, and returns what it used. */

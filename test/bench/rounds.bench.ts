@@ -5,6 +5,7 @@ import { MAIN } from "../fleet/command-line.ts";
 import { gitFleet } from "../support/desired/git-fleet.ts";
 import { pushedCommits } from "../support/git-remote/pushed-commits.ts";
 import { RecurringDesk } from "../support/units/recurring-desk.ts";
+import { median } from "./measured-fleet.ts";
 
 const NAMES = Array.from({ length: 100 }, (_, index) => `n${index + 1}`);
 const ROUNDS = 500;
@@ -70,7 +71,6 @@ test(`time of board on ${NAMES.length} nodes after one round and after ${ROUNDS}
   const [first, last] = [await repositoryAfter(1), await repositoryAfter(ROUNDS)];
   const times = Array.from({ length: RUNS }, () => ({ first: timeBoard(first, 1), last: timeBoard(last, ROUNDS) }));
   for (const name of ["first", "last"] as const) {
-    const median = times.map((one) => one[name]).toSorted((a, b) => a - b)[Math.floor(RUNS / 2)];
-    console.log(`${name}: ${median?.toFixed(0)} ms`);
+    console.log(`${name}: ${median(times.map((one) => one[name])).toFixed(0)} ms`);
   }
 });
