@@ -1,10 +1,11 @@
 import { execFile } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { FleetRepository, MAIN } from "../fleet/command-line.ts";
 import { startFleet } from "../fleet/fleet.ts";
 import type { FleetNode } from "../fleet/fleet-node.ts";
+import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
 
 const MEGABYTES = Number(process.env.BENCH_FILE_MB ?? 100);
 const ROLE = "role: big\nversion: 1\ndescription: Big.\nresources:\n  - { type: file, path: /srv/big, source: big }\n";
@@ -15,13 +16,8 @@ const SAMPLE_NODE = `until [ -e /run/done ]; do
   sleep 0.05
 done | sort -n | tail -n 1`;
 
-test(`memory that shipping a ${MEGABYTES} MB file takes`, { timeout: 900_000 }, async () => {
-  const fleet = await startFleet({ id: "large-file-bench", nodes: 1, light: true });
-  const repository = new FleetRepository(fleet);
-  onTestFinished(async () => {
-    repository.remove();
-    await fleet.stop();
-  });
+/** Ships the file to a new node, and returns the peak memory in KiB of each command and of the node. */
+async function measure(fleet, repository) {
   const node = fleet.nodes[0] as FleetNode;
   const content = randomBytes(MEGABYTES * 1_000_000);
   repository.writeFleet({ big: ROLE });
@@ -33,12 +29,29 @@ test(`memory that shipping a ${MEGABYTES} MB file takes`, { timeout: 900_000 }, 
 
   const sampled = node.exec(SAMPLE_NODE, { timeoutMs: 900_000 });
   const env = { ...process.env, ROLLCALL_SSH_KEY_FILE: fleet.keyFile };
+  const peaks = {};
   for (const command of ["validate", "plan", "reconcile", "board"]) {
-    const words = ["-f", "%M KiB, %e s", process.execPath, MAIN, "-C", repository.directory, command];
+    const words = ["-f", "%M", process.execPath, MAIN, "-C", repository.directory, command];
     const { stderr } = await promisify(execFile)("/usr/bin/time", words, { env });
-    console.log(`${command}: ${stderr.trim().split("\n").at(-1)}`);
+    peaks[command] = Number(stderr.trim().split("\n").at(-1));
   }
   await node.exec("touch /run/done");
-  console.log(`node: ${(await sampled).stdout.trim()} KiB`);
   expect((await node.exec("sha256sum </srv/big")).stdout).toContain(createHash("sha256").update(content).digest("hex"));
+  return { ...peaks, node: Number((await sampled).stdout) };
+}
+
+test(`memory that shipping a ${MEGABYTES} MB file takes`, { timeout: BENCH_TIMEOUT_MS }, async () => {
+  const runs = [];
+  for (let run = 0; run < RUNS; run++) {
+    const fleet = await startFleet({ id: "large-file-bench", nodes: 1, light: true });
+    const repository = new FleetRepository(fleet);
+    try {
+      runs.push(await measure(fleet, repository));
+    } finally {
+      repository.remove();
+      await fleet.stop();
+    }
+  }
+  for (const name of Object.keys(runs[0]))
+    console.log(`${name}: ${(median(runs.map((one) => one[name])) / 1024).toFixed(0)} MB`);
 });

@@ -5,6 +5,7 @@ import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { buildNodeListCommand } from "../../plan/fleet/unit-status.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";
+import { shortTimestamp } from "../text/format-timestamp.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
 import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../text/node-groups.ts";
 import { formatNodeNames } from "../text/node-names.ts";
@@ -259,9 +260,4 @@ export function describePending({ reason, detail }: Pick<PendingNode, "reason" |
 /** Removes a leading `reason: ` from a detail message, so that the reason is not shown twice. */
 export function stripReasonPrefix(reason: string, detail: string): string {
   return detail.startsWith(`${reason}: `) ? detail.slice(reason.length + 2) : detail;
-}
-
-/** Removes fractional seconds from a timestamp. */
-export function shortTimestamp(moment: string): string {
-  return moment.replace(/(:\d{2})\.\d+/, "$1");
 }

@@ -1,6 +1,7 @@
 import type { Board } from "../../model/document/board.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
+import { shortTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { clipToWidth } from "../text/wrap.ts";
 import {
@@ -9,7 +10,6 @@ import {
   boardBlock,
   boardSummary,
   describeUnreachable,
-  shortTimestamp,
   unlistedUnreachableNodes,
 } from "./board-view.ts";
 

@@ -3,3 +3,8 @@ export function formatTimestamp(at: string): string {
   const time = Date.parse(at);
   return Number.isNaN(time) ? at : `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
+
+/** Removes fractional seconds from a timestamp. */
+export function shortTimestamp(moment: string): string {
+  return moment.replace(/(:\d{2})\.\d+/, "$1");
+}
