@@ -14,7 +14,7 @@ test(`one changed file in a tree of ${FILES}`, { timeout: BENCH_TIMEOUT_MS }, as
   onTestFinished(async () => {
     repository.remove();
     await fleet.stop();
-  });
+  }, BENCH_TIMEOUT_MS);
   const environment = { ROLLCALL_SSH_KEY_FILE: fleet.keyFile };
   const run = (command: string) => usageOf(MAIN, repository.directory, [command], { environment });
   const resources = [{ type: "directory", path: "/srv/site", source: "tree", purge: true }];
