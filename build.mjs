@@ -25,7 +25,7 @@ const shared = {
   platform: "node",
   target: "node20.19",
   legalComments: "none",
-  loader: { ".sh": "text" },
+  loader: { ".sh": "text", ".py": "text" },
   // Half of what a short verb takes is reading its own code.
   minify: simulatedTransport === undefined,
   logLevel: "warning",

@@ -1,5 +1,6 @@
 // The types that a role may declare. Schemas, docs and the contract test follow from this list.
 
+export { ansibleRole } from "./ansible-role/ansible-role.ts";
 export { block } from "./block/block.ts";
 export { command } from "./command/command.ts";
 export { cron } from "./cron/cron.ts";

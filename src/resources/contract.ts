@@ -34,6 +34,8 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly spec: R;
   /** The content to write, or null if the type has no content or the resource is absent. */
   readonly content: FileContent | null;
+  /** The files that {@link ResourceType.pack} collected. */
+  readonly files?: ShippedFiles;
   /** Selectors for the nodes that get the resource. If omitted, all nodes with the role get it. */
   readonly only?: readonly string[];
   /** The secret values of the current run, set by {@link ResourceType.bind}. */
@@ -52,6 +54,16 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly retryMs?: number;
   /** Returns the drift code for a finding, if this kind of unit has its own codes. */
   readonly codeOf?: (finding: ResourceFinding) => string;
+}
+
+/** Files of the repository, by their relative names. */
+export type ShippedFiles = readonly { readonly name: string; readonly content: FileContent }[];
+
+export interface PackedResource<R extends ResourceSpec> {
+  readonly spec: R;
+  /** Stands for the files and values in digests and diffs. It may contain secret marks. */
+  readonly content: FileContent;
+  readonly files: ShippedFiles;
 }
 
 /** Access to the secret values that are available in one run. */
@@ -188,6 +200,10 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * node.
    */
   readonly appliesOnce?: true;
+  /** If true, a plan cannot list what the resource does, so it may interrupt any service of the node. */
+  readonly hasUnknownEffects?: true;
+  /** The keys whose values keep the types that variables have. They need `syntax: jinja`, and `vars` also gets `inherit_vars`. */
+  readonly typedKeys?: readonly string[];
   /** If true, the output of the resource's check appears in reports, and is withheld when it may contain a secret. */
   readonly reportsOutput?: true;
   /** If true, the type needs neither systemd nor GNU tools, and so works on macOS. */
@@ -278,6 +294,10 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * source directory.
    */
   expand?(spec: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
+  /** Returns the directories below the role's `files/` that {@link pack} reads. */
+  sources?(spec: R): readonly string[];
+  /** Combines whole directories into one resource. `read` returns the same list for the same directory. */
+  pack?(spec: R, role: string, read: (source: string) => ShippedFiles): PackedResource<R>;
   /** Returns whether the resource fills its directory with files that the repository does not list. */
   fillsPath?(spec: R): boolean;
   /** If true, the type changes part of a file that it does not own. */
@@ -301,7 +321,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   shownContent?(resource: DeclaredResource<R>, facts: NodeFacts): FileContent | null;
   /** Returns the user-written shell commands that every check runs, by manifest key. */
   auditChecks?(spec: R): Readonly<Record<string, string>>;
-  queries(spec: R, secrets?: SecretValues): NodeQueries;
+  /** `bound` is given when the queries will be sent to a node. */
+  queries(spec: R, secrets?: SecretValues, bound?: DeclaredResource<R>): NodeQueries;
   /**
    * Extracts the resource's observed state from the node's facts, or returns null if the resource does not exist there.
    */
@@ -343,6 +364,10 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * state was read back.
    */
   evidence?(resource: DeclaredResource<R>, facts: NodeFacts): string;
+  /** Returns why the node cannot verify the resource, or null if it can. Its unit is then claimed there, and not applied. */
+  whyUnverified?(resource: DeclaredResource<R>, facts: NodeFacts): string | null;
+  /** Predicts {@link whyUnverified} from the declaration, for plans. */
+  whyProbablyUnverified?(resource: DeclaredResource<R>): string | null;
   /** Returns the package lists to store in the marker after a successful check, or null if there are none. */
   patchResult?(resource: DeclaredResource<R>, facts: NodeFacts): PatchResult | null;
   /**

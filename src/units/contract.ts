@@ -121,8 +121,10 @@ export interface Unit {
   readonly pace: RolloutPace;
   /** Set if the unit may be applied in one visit together with other new independent units. */
   readonly independent?: true;
-  /** Whether rollcall can verify the unit on a node. Roles always can be, but some parcels cannot. */
+  /** Whether rollcall can verify the unit on a node. Some parcels cannot be verified. */
   readonly provable: boolean;
+  /** Set for a role of which only each node can tell whether it is verified. `doubt` says why it probably is not. */
+  readonly verifiability?: { readonly doubt: string | null };
   /** False for a one-time change, which no run repeats automatically on a machine where it was verified. */
   readonly repeats: boolean;
   /**

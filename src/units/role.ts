@@ -152,6 +152,7 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
       interrupts: mayInterruptServices(role),
     },
     ...CONTINUOUS_UNIT_DEFAULTS,
+    ...verifiabilityOf(role),
     reboot: role.reboot,
     onFailure: role.rollout.onFailure ?? rollout.onFailure,
     confirmWaitMs: defaults.confirmWaitMs,
@@ -160,13 +161,25 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
   };
 }
 
+function verifiabilityOf({ resources }: Role): Pick<Unit, "verifiability"> {
+  const doubtful = resources.filter(({ spec }) => resourceType(spec.type).whyUnverified !== undefined);
+  if (doubtful.length === 0) return {};
+  const [doubt = null] = doubtful.flatMap((one) => resourceType(one.spec.type).whyProbablyUnverified?.(one) ?? []);
+  return { verifiability: { doubt } };
+}
+
 function secretsOf({ resources }: Role): readonly string[] {
   return [...new Set(resources.flatMap(secretRefsOf))].sort();
 }
 
 /** Returns whether applying a role may briefly interrupt a node's services. */
 function mayInterruptServices({ resources, reboot }: Role): boolean {
-  return reboot !== "never" || resources.some(({ spec }) => resourceType(spec.type).unit !== undefined);
+  return (
+    reboot !== "never" ||
+    resources.some(
+      ({ spec }) => resourceType(spec.type).unit !== undefined || resourceType(spec.type).hasUnknownEffects,
+    )
+  );
 }
 
 function nodesByRole(state: DesiredState): ReadonlyMap<string, readonly Node[]> {

@@ -305,7 +305,8 @@ function unopenedFailure(unopened: UnopenedSession, target: NodeTarget): NodeFai
 
 /** Returns the time limit for checking a node. Custom checks extend it, and payload uploads remove it. */
 function longestCheckMs({ checks, payloads }: NodeQueries): number {
-  return payloads.length > 0 ? Number.POSITIVE_INFINITY : 60_000 + checks.length * 1000 * CHECK_TIMEOUT_SECONDS;
+  const seconds = checks.reduce((sum, { timeoutSeconds = CHECK_TIMEOUT_SECONDS }) => sum + timeoutSeconds, 60);
+  return payloads.length > 0 ? Number.POSITIVE_INFINITY : 1000 * seconds;
 }
 
 /**

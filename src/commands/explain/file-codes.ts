@@ -65,6 +65,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "other-version": "A group asks for another version than its upgrade leads to. Correct one of them.",
   "two-checksums":
     "The address of an image holds its digest, and target_checksum names another one. Remove target_checksum.",
+  "ansible-consent": "A part of an Ansible role really runs in check mode, and so in every audit. List it under allow.",
+  "ansible-unsupported": "An Ansible role needs another machine or a vault password, so it cannot run on a node alone.",
   "role-name": "role: differs from the file's name. They must be the same.",
   "role-version": "The role changed, and its version did not. rollcall generation bump increments both.",
   "source-missing": "source: names a file that is not in the role's files directory.",

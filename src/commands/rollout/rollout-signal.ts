@@ -163,7 +163,7 @@ function verdictOn(
     signal: signal.say,
     nodes: signal.nodes,
     acceptAlreadyTrue: signal.acceptAlreadyTrue,
-    mayBeClaimed: declared?.provable === false,
+    mayBeClaimed: declared?.provable === false || declared?.verifiability !== undefined,
   });
   if (answer.allowed && rollout !== null) return { kind: "say", rollout };
   if (answer.allowed) return { kind: "refused", refusal: noRolloutRefusal(unit) };

@@ -203,6 +203,7 @@ export class ResourceTemplate {
         : value,
     );
     const type = RESOURCE_CATALOGUE.find((one) => one.type === fields.type);
+    if (type?.typedKeys !== undefined) this.#inheritVariables(fields, scope);
     if (fields.id === null) fields.id = type?.loopId?.(fields, this.alias) ?? null;
     const misread = type?.misreadInsertion?.(this.#fields, fields) ?? null;
     if (misread !== null) scope.noteAmbiguousUse(childOrigin(this.#origin, misread.key), "inserted", misread);
@@ -214,9 +215,23 @@ export class ResourceTemplate {
       const text = this.#isTemplate && content === null ? this.#renderedFile(resource.declared, scope, item) : null;
       return cached(this.#rendered, this.#identities.keyOf([resource, text]), () => {
         const declared = text === null ? resource.declared : { ...resource.declared, content: textContent(text) };
-        return { ...resource, declared: withSecretMarks(declared, text ?? "", (fields.mode ?? null) !== null) };
+        const packed = declared.files && declared.content ? new TextDecoder().decode(declared.content.bytes()) : "";
+        return { ...resource, declared: withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null) };
       });
     });
+  }
+
+  /** Adds to `vars` those variables of `inherit_vars` that the node has. */
+  #inheritVariables(fields: Record<string, TemplateValue>, scope: VariableScope): void {
+    const { inherit_vars: names, vars } = fields;
+    const own = vars ?? {};
+    if (!isList(names) || !isMap(own)) return;
+    const inherited = names.flatMap((name) => {
+      const value = Object.hasOwn(own, String(name)) ? undefined : scope.variable(String(name));
+      if (value instanceof ExpansionError) throw value;
+      return value === undefined ? [] : [[name, value]];
+    });
+    fields.vars = this.#renderer.shared({ ...Object.fromEntries(inherited), ...own });
   }
 
   #inlineContent(scope: VariableScope, item: TemplateValue | undefined): TemplateValue {

@@ -1,6 +1,7 @@
 import { containsSecret, secretMark, secretMisuseError, secretReferences } from "../../templates/jinja/secret-marks.ts";
 import type { TemplateValue } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
+import { typedKeysOf } from "../roles/typed-keys.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { childOrigin, expansionErrorAt, type SourceOrigin } from "./expansion-error.ts";
 
@@ -19,8 +20,11 @@ export function toSchemaInput(value: TemplateValue, origin: SourceOrigin, keys: 
     // A value of `None` omits the key, like Ansible's `omit`.
     const entries = Object.entries(value).filter(([, member]) => member !== null);
     if (entries.some(([key]) => containsSecret(key))) throw expansionErrorAt(origin, secretMisuseError("a key"));
+    const typed = keys.length === 0 ? typedKeysOf(value) : [];
     return mapValues(Object.fromEntries(entries), (member, key) =>
-      toSchemaInput(member, childOrigin(origin, key), [...keys, key]),
+      typed.includes(key)
+        ? asTyped(member, childOrigin(origin, key))
+        : toSchemaInput(member, childOrigin(origin, key), [...keys, key]),
     );
   }
   const text = String(value ?? "");
@@ -29,4 +33,15 @@ export function toSchemaInput(value: TemplateValue, origin: SourceOrigin, keys: 
   if (reference === undefined || TEXT_KEYS.has(key)) return text;
   if (!ENVIRONMENT_KEYS.has(key)) throw expansionErrorAt(origin, secretMisuseError(`used in ${key}`));
   return text === secretMark(reference) ? { secret_ref: reference } : text;
+}
+
+/** A typed value is passed on as it is. Its secrets stay marks, which may not be in a key. */
+function asTyped(value: TemplateValue, origin: SourceOrigin): YamlValue {
+  if (hasSecretKey(value)) throw expansionErrorAt(origin, secretMisuseError("a key"));
+  return value as YamlValue;
+}
+
+function hasSecretKey(value: TemplateValue): boolean {
+  if (typeof value !== "object" || value === null || !containsSecret(value)) return false;
+  return Object.entries(value).some(([key, member]) => containsSecret(key) || hasSecretKey(member));
 }

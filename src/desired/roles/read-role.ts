@@ -15,6 +15,8 @@ import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
 import { expandComposites } from "./expand-composites.ts";
+import { packResource } from "./pack-resource.ts";
+import { typedKeysOf, untypedKeyProblems } from "./typed-keys.ts";
 
 /** A parsed role manifest, with the content of the files that its resources use. */
 export interface RoleFile extends Omit<RoleKeys, "resources"> {
@@ -56,7 +58,8 @@ export function readManifest(source: YamlSource): ValidationResult<RoleManifest>
   const written = source.value.resources;
   const list: readonly YamlValue[] = Array.isArray(written) ? written : [];
   const resources = list.flatMap((value, index) => {
-    const read = readResource(source, index, value);
+    const untyped = untypedKeyProblems(source, index, value);
+    const read = untyped.length > 0 ? { value: null, diagnostics: untyped } : readResource(source, index, value);
     diagnostics.push(...read.diagnostics.map(withJinjaHint));
     return read.value ?? [];
   });
@@ -75,7 +78,9 @@ function readJinjaManifest(source: YamlSource): ValidationResult<RoleManifest> {
   if (diagnostics.length > 0) return { value: null, diagnostics };
   const resources = read.map(({ value }, index) =>
     mapValues(value as TemplateValueMap, (field, key) =>
-      key === "for_each" ? inferScalarTypes(field, source, ["resources", index, key]) : field,
+      key === "for_each" || typedKeysOf(value).includes(key)
+        ? inferScalarTypes(field, source, ["resources", index, key])
+        : field,
     ),
   );
   return { value: { ...top.value, resources: [], complete: false, unexpanded: { resources, health } }, diagnostics };
@@ -159,9 +164,9 @@ function shippedResources(
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
   );
   const resources = expanded.flatMap(({ index, spec, only }): IndexedResource[] => {
-    const { content, problem } = readResourceContent(spec, role, files);
+    const { problem, ...shipped } = packResource(spec, role, files) ?? readResourceContent(spec, role, files);
     if (problem === null)
-      return [{ index, declared: { role, spec, content, ...(only === undefined ? {} : { only }) } }];
+      return [{ index, declared: { role, spec, ...shipped, ...(only === undefined ? {} : { only }) } }];
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem));
     return [];
   });

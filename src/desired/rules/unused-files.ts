@@ -43,6 +43,9 @@ export const checkUnusedFiles = (
   });
 };
 
+const SOURCE_KEYS = ["source", "dependencies", "playbook_dir"];
+
 function sources(role: string, records: readonly object[]): Set<string> {
-  return new Set(records.map((spec) => `${roleFilesDirectory(role)}${"source" in spec ? spec.source : ""}`));
+  const named = records.flatMap((spec) => SOURCE_KEYS.flatMap((key) => Reflect.get(spec, key) ?? []));
+  return new Set(named.map((source) => `${roleFilesDirectory(role)}${source}`));
 }

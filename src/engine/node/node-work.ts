@@ -108,7 +108,7 @@ export function nodeWork(
   const roles = everyRole.map((role) => bind(role, { secrets, scope: role.scope ?? nodeTemplateScope(node) }));
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const queries = roles.flatMap((role) =>
-    role.resources.map(({ spec }) => resourceType(spec.type).queries(spec, secrets)),
+    role.resources.map((resource) => resourceType(resource.spec.type).queries(resource.spec, secrets, resource)),
   );
   const whole = {
     node,

@@ -26,6 +26,7 @@ import { showableOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { EarlierPasses } from "./passes.ts";
 import { describeBrokenDependent, describeFailedHealthCheck, errorSummary } from "./service-failures.ts";
+import { describeUnverifiedResources } from "./unverified-resources.ts";
 
 /** The steps that a run applied to a node, with their results and the node's state before and after. */
 export interface AppliedStepResults {
@@ -77,7 +78,11 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   return outcome(
     after,
     "converged",
-    [...rotatedSecrets(before.entries.map(({ item }) => item)).map(describeSecretChange), describeNodeWarnings(after)]
+    [
+      ...rotatedSecrets(before.entries.map(({ item }) => item)).map(describeSecretChange),
+      describeClaim(after),
+      describeNodeWarnings(after),
+    ]
       .filter((words) => words !== "")
       .join("; "),
   );
@@ -112,6 +117,11 @@ export function describeNodeWarnings(observed: ObservedNode): string {
   ]
     .filter((words) => words !== "")
     .join("; ");
+}
+
+function describeClaim(observed: ObservedNode): string {
+  const why = describeUnverifiedResources(observed);
+  return why === "" ? "" : `only claimed: ${why}`;
 }
 
 function describeWithheld({ entries }: ObservedNode): string {

@@ -17,6 +17,7 @@ import type { Unit } from "../../units/contract.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ApplyCompanion } from "./companion-visit.ts";
+import { describeUnverifiedResources } from "./unverified-resources.ts";
 
 /** The context of one attempt to apply a unit to a node. */
 export interface ApplyAttemptContext {
@@ -105,6 +106,7 @@ function provedMarker(
   { grade, commit }: Proved,
 ): Marker {
   const { unit, target, at, run } = visited;
+  const unverified = run.secrets.redact(describeUnverifiedResources(observed));
   const proof: Proof = {
     digest: target.digest,
     unit_digest: unit.digest,
@@ -115,6 +117,7 @@ function provedMarker(
     commit,
     grade,
     evidence: run.secrets.redact(evidenceOf(observed)),
+    ...(unverified === "" ? {} : { unverified }),
     ...patchResultOf(observed),
     resources: resourcesOf(observed),
   };
@@ -192,7 +195,12 @@ function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {
 
 /** Returns whether two proofs are for the same version. If so, the earlier one is kept with its time and grade. */
 function isSameProof(known: Proof, proof: Proof): boolean {
-  return known.digest === proof.digest && known.unit_digest === proof.unit_digest && known.spec === proof.spec;
+  return (
+    known.unverified === proof.unverified &&
+    known.digest === proof.digest &&
+    known.unit_digest === proof.unit_digest &&
+    known.spec === proof.spec
+  );
 }
 
 /** The details of a finished visit. */

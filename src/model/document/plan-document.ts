@@ -193,6 +193,8 @@ const plannedUnit = z.strictObject({
   /** False if the unit is only observed and never applied. */
   enforced: z.boolean(),
   provable: z.boolean(),
+  /** Why a role will probably be only claimed. */
+  why_unprovable: z.string().optional(),
   /** For a recurring parcel, the number of the round. It runs because of its schedule, and not because of this change. */
   round: count.optional(),
   next,

@@ -49,6 +49,8 @@ export interface CheckQuery {
   readonly step: StepText;
   /** Set for a role's health check, which a simulated node passes by default. */
   readonly isHealth?: true;
+  /** Replaces {@link CHECK_TIMEOUT_SECONDS}. */
+  readonly timeoutSeconds?: number;
 }
 
 /** The timeout for one check, in seconds. */

@@ -1,5 +1,6 @@
 // Generated from src/resources/ by `npm run schemas`.
 export const RESOURCE_TYPES = [
+  "ansible_role",
   "block",
   "command",
   "cron",

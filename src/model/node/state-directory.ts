@@ -16,6 +16,7 @@
  *     written           checksums of the files that rollcall wrote (functions/written-files.sh)
  *     saved/<run>/      copies of manual edits that a run overwrote, under their own paths
  *     undo/<unit>/      the rollback of a unit's last visit (undo/undo-folder.ts)
+ *     ansible/<role>/   the last version of an Ansible role, and what its last run left (resources/ansible-role/runner.py)
  *     pending/<unit>    restarts and reloads that are due (pending-record.ts)
  */
 export const STATE_DIRECTORY = "/var/lib/rollcall";

@@ -51,6 +51,8 @@ const proofSchema = z.strictObject({
   grade: z.enum(VERIFICATION_GRADES),
   /** A short summary of what was verified, with secrets masked. */
   evidence: storedMessage,
+  /** Why the node could not verify a resource of the role, which is then only claimed. */
+  unverified: storedMessage.optional(),
   /** The package lists of a patch parcel with `only_tested`. */
   patch: patchResultSchema.optional(),
   /** The role's resources at that time, so that a later plan can list those that are removed. */

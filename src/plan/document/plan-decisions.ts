@@ -111,7 +111,7 @@ function overrideDecisions({ unit, escapes: all }: PlannedUnit): PlanDecision[] 
   }));
 }
 
-function unprovable({ unit, provable }: PlannedUnit): PlanDecision[] {
+function unprovable({ unit, provable, why_unprovable: why }: PlannedUnit): PlanDecision[] {
   if (provable) return [];
   return [
     {
@@ -119,7 +119,10 @@ function unprovable({ unit, provable }: PlannedUnit): PlanDecision[] {
       unit,
       subject: unit,
       nodes: [],
-      text: "no command can verify it; someone must confirm it by hand",
+      text:
+        why === undefined
+          ? "no command can verify it; someone must confirm it by hand"
+          : `it will probably be only claimed, because of ${why}`,
     },
   ];
 }

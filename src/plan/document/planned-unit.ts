@@ -82,6 +82,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     ...exampleNotes(groups),
     ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
   ];
+  const doubt = unit.verifiability?.doubt ?? null;
   return {
     unit: unit.id,
     kind: unit.kind,
@@ -91,7 +92,8 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     risk: unit.risk,
     strategy: next.kind === "start" ? next.strategy : (rollout?.strategy ?? unit.strategy),
     enforced: unit.enforced,
-    provable: unit.provable,
+    provable: unit.provable && doubt === null,
+    ...(doubt === null ? {} : { why_unprovable: doubt }),
     ...(unit.recurrence?.round && { round: unit.recurrence.round.number }),
     next: nextOf(next, plan),
     waves,

@@ -37,7 +37,7 @@ export function comparableContents(
     const resource = bound.shown ?? bound;
     const type = resourceType(resource.spec.type);
     const path = type.shownPath?.(resource.spec);
-    if (path === undefined || !["write", "remove"].includes(finding.verb)) return [];
+    if (path === undefined || !changesContent(resource, finding)) return [];
     const found = facts.paths.get(path)?.found ?? null;
     if (found !== null && found.type !== "file") return [];
     const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
@@ -53,6 +53,11 @@ export function comparableContents(
       hidden: isSimulated || found === null ? null : whyHidden(isConfidential, found.mode, resource),
     };
   });
+}
+
+/** A resource that runs packed files also replaces their listing on the node. */
+function changesContent({ files }: DeclaredResource, { verb }: DriftEntry["finding"]): boolean {
+  return verb === "write" || verb === "remove" || (verb === "run" && files !== undefined);
 }
 
 function editedPart(role: string, resource: DeclaredResource, path: string): ComparableContent[] {

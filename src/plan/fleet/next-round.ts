@@ -5,9 +5,10 @@ import type { HoldReason, NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { describeFailure, describeRollback } from "../rollout/fold-rollout.ts";
-import { unblockCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
+import { unblockCommand } from "../rollout/fold-rollout-signal.ts";
 import { recoveryCommands } from "../rollout/rolled-back.ts";
 import type { Rollout, RolloutFailure } from "../rollout/rollout.ts";
+import { claimedCanary, type UnverifiedNode, withApprovedClaims } from "./claimed-canary.ts";
 import { unprovenCohorts, withCohortCanaries } from "./cohorts.ts";
 import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
@@ -17,6 +18,8 @@ export interface NextRoundInput extends Pick<UnitPlan, "unit" | "cells" | "rollo
   /** The due targets that no other unit or missing secret blocks. */
   readonly due: readonly DueTarget[];
   readonly leftOut: readonly LeftOutTarget[];
+  /** The nodes that have this exact version of a role, but could not verify it. */
+  readonly unverified?: readonly UnverifiedNode[];
   /** The nodes that have released this exact version. */
   readonly released: readonly NodeTraits[];
   /** The nodes already visited in this run, which are left for the next run. */
@@ -38,7 +41,7 @@ type Start = Extract<NextUnitAction, { kind: "start" }>;
  * failures.
  */
 export function planNextRound(given: NextRoundInput): NextUnitAction {
-  const situation = withApprovedClaims(given);
+  const situation = { ...given, proved: withApprovedClaims(given) };
   const { unit, rollout, held, visited } = situation;
   if (!unit.enforced) return { kind: "observe" };
   const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
@@ -130,39 +133,6 @@ function startInHours(
   const now = opens === null ? able : able.filter(({ isOpen }) => isOpen);
   if (opens === null || now.length > 0) return start(situation, due, now);
   return { kind: "out-of-hours", opens, nodes: able.map(({ candidate: { node } }) => node) };
-}
-
-/**
- * Treats claims that an operator approved as verified canaries when waves are formed. They still never count as
- * applied.
- */
-function withApprovedClaims(situation: NextRoundInput): NextRoundInput {
-  const { unit, rollout } = situation;
-  if (unit.provable || rollout === null) return situation;
-  const accepted = unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes;
-  return { ...situation, proved: targetsByName(unit, [...accepted]) };
-}
-
-/**
- * Looks up targets by name. A node that has left the roster still counts, since removing the canary must not open the
- * next wave.
- */
-function targetsByName({ targets }: Unit, names: readonly string[]): readonly NodeTraits[] {
-  const byName = new Map(targets.map((target) => [target.node, target]));
-  return names.map((node) => byName.get(node) ?? { node, class: "", os: "" });
-}
-
-/**
- * Pauses the rollout at a canary that is only claimed, wherever a failed one would, until an operator has checked it.
- */
-function claimedCanary({ unit, rollout, proved, due, atOnce }: NextRoundInput): NextUnitAction | null {
-  if (unit.provable || rollout === null || rollout.forced || atOnce) return null;
-  if (due.every(({ candidate }) => rollout.succeeded.has(candidate.node))) return null;
-  const claimed = [...rollout.succeeded.keys()].filter((node) => !rollout.approvedNodes.has(node));
-  if (strategy(unit.strategy).holds(targetsByName(unit, claimed), proved, unit.policy) !== "unproved") return null;
-  const detail = `the canary ${abbreviateList(claimed)} is only claimed, because the parcel cannot be verified; check it by hand before the next wave`;
-  const commands = [`rollcall rollout approve-canary ${unit.id}`, withdrawCommand(unit.id)];
-  return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
 }
 
 /**

@@ -34,6 +34,7 @@ import {
 import { type NodeReachability, nodeReachability } from "../status/reachability.ts";
 import { boardCellsOf, proofStatusesOf, type StatusContext, summarizeObservedNodes } from "../status/status.ts";
 import { BlockedUnits, type BlockersByNode, delayRemovals, unitsRequiring } from "./blocked-units.ts";
+import { unverifiedNodes } from "./claimed-canary.ts";
 import { findHeldRotations, type HeldRotations } from "./companions.ts";
 import { type DueOptions, type DueTarget, dueTarget, excludedTarget, verifiedDigests } from "./due-targets.ts";
 import type { FleetPlan, NextUnitAction, PlanOptions, UnitPlan } from "./fleet-plan.ts";
@@ -218,6 +219,7 @@ function planUnit(declared: Unit, context: Context, earlier: BlockersByNode = ne
       held,
       due,
       proved,
+      unverified: unverifiedNodes(unit, proofs),
       released: releasedOn(due, unit, context),
       leftOut: cells.flatMap((cell) => excludedTarget(cell) ?? []),
       visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),

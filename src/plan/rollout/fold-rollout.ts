@@ -98,6 +98,7 @@ type CarriedOver = Pick<
   | "failures"
   | "openVisits"
   | "begun"
+  | "succeededDigests"
 >;
 
 function carriedOver(before: RolloutDraft | null): CarriedOver {
@@ -113,6 +114,7 @@ function carriedOver(before: RolloutDraft | null): CarriedOver {
     failures: before?.failures ?? new Map(),
     openVisits: before?.openVisits ?? new Map(),
     begun: before?.begun ?? new Map(),
+    succeededDigests: before?.succeededDigests ?? new Map(),
   };
 }
 
@@ -123,13 +125,12 @@ function untouched(node: string, wave: number): RolloutNode {
 function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { event: "drift-found" }>): void {
   switch (event.event) {
     case "signal": {
-      // The log does not say whether a parcel is verifiable. The command checked that before it wrote the signal.
-      const mayBeClaimed = !isContinuousUnit(draft.unit);
+      // The log does not say whether a unit is verifiable. The command checked that before it wrote the signal.
       const wanted = {
         signal: event.signal,
         nodes: event.nodes,
         acceptAlreadyTrue: event.accept_already_true,
-        mayBeClaimed,
+        mayBeClaimed: true,
       };
       const answer = checkSignal({ ...draft, ...rolloutState(draft, draft.supersededBy) }, wanted);
       const isMute = needsReason(wanted) && (event.reason ?? "").trim() === "";
@@ -203,6 +204,11 @@ function markSucceeded(draft: RolloutDraft, node: string, address: string | null
     if (name === node || (address !== null && failure.address === address)) draft.failures.delete(name);
   draft.due.delete(node);
   draft.succeeded.set(node, address);
+  // New values of a role's variables arrive in the same rollout, and an earlier approval does not cover them.
+  const digest = draft.digests.get(node) ?? "";
+  if (draft.approvedNodes.has(node) && draft.succeededDigests.get(node) !== digest && isContinuousUnit(draft.unit))
+    draft.approvedNodes = new Set([...draft.approvedNodes].filter((other) => other !== node));
+  draft.succeededDigests.set(node, digest);
 }
 
 /** Returns whether an event settles an unfinished visit. A later run that cannot reach the node does not settle it. */

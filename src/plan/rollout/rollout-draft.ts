@@ -4,6 +4,8 @@ import type { OpenVisit, Rollout, RolloutFailure, RolloutNode } from "./rollout.
 export type RolloutDraft = { -readonly [Key in keyof Rollout]: Rollout[Key] } & {
   skipped: Set<string>;
   succeeded: Map<string, string | null>;
+  /** The digest with which each node last succeeded. */
+  succeededDigests: Map<string, string>;
   failures: Map<string, RolloutFailure>;
   openVisits: Map<string, OpenVisit>;
   /** The run and address of each node's last visit. */

@@ -164,6 +164,7 @@ export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boole
     const path = declaredPath(resource);
     const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), resourceType(spec.type).unit?.(spec).name];
     return (
+      resourceType(spec.type).hasUnknownEffects === true ||
       services.some((name) => named.includes(name)) ||
       isUnitFile(path) ||
       (path !== null && unitFiles.includes(`${path}\n`))

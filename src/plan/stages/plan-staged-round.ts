@@ -50,6 +50,7 @@ export function planStagedRound(
         cells: cells.filter(isOwn),
         due,
         proved: situation.proved.filter(isOwn),
+        unverified: situation.unverified?.filter(isOwn) ?? [],
         released: situation.released.filter(isOwn),
       }),
     );

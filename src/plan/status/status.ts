@@ -89,7 +89,7 @@ export function summarizeObservedNodes({
 }
 
 function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: StatusContext): BoardCell {
-  if (proof.kind === "valid" && unit.provable && target.action === "converge") {
+  if (proof.kind === "valid" && unit.provable && proof.proof.unverified === undefined && target.action === "converge") {
     const { grade, at } = proof.proof;
     return { node: target.node, unit: unit.id, state: "applied", grade, at, lastRead: proof.lastRead };
   }
@@ -102,10 +102,10 @@ function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: Sta
   // A claim covers one digest only, and not later versions.
   const claim = node.claims.find((one) => one.unit === unit.id && unit.digest.startsWith(one.digest));
   if (claim !== undefined) return { ...of, state: "claimed", note: claim.note, by: claim.by, at: claim.at };
-  // A successful run of an unverifiable parcel counts only as a claim.
+  // A successful run of an unverifiable parcel or role counts only as a claim.
   if (proof.kind === "valid") {
-    const { evidence, run_id, at } = proof.proof;
-    return { ...of, state: "claimed", note: evidence, by: run_id, at };
+    const { evidence, unverified, run_id, at } = proof.proof;
+    return { ...of, state: "claimed", note: unverified ?? evidence, by: run_id, at };
   }
   return pendingCell(unit, target, node, proof, context);
 }

@@ -25,8 +25,8 @@ export function renderChecks(checks: readonly CheckQuery[], payloads: readonly P
 
 const REMOVE = '[ "$rc_my_said" = /dev/null ] || rm -f -- "$rc_my_said"';
 
-function renderCheck({ step }: CheckQuery, index: number): string {
-  const run = `{ ${renderStepCall(step, String(CHECK_TIMEOUT_SECONDS))}
+function renderCheck({ step, timeoutSeconds = CHECK_TIMEOUT_SECONDS }: CheckQuery, index: number): string {
+  const run = `{ ${renderStepCall(step, String(timeoutSeconds))}
 } >"$rc_my_said" 2>&1
 printf 'check ${index} %s\\n' "$?"
 head -c ${MAX_CHECK_OUTPUT_BYTES} "$rc_my_said" | sed 's/^/ /'

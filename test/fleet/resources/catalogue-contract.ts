@@ -33,10 +33,12 @@ interface ContractCase {
   readonly removalIsFinal?: "true";
   /** rollcall does not own the result, so `on_release: remove` leaves it. */
   readonly adopts?: "true";
+  /** No change can be rolled back, so the case would keep the others from being rolled back. It runs apart from them. */
+  readonly isFinal?: "true";
 }
 
 /** What the nodes of the contract test need besides the base image. */
-export const CONTRACT_PACKAGES = ["git", "cron", "unzip", "zip"];
+export const CONTRACT_PACKAGES = ["git", "cron", "unzip", "zip", "ansible-core", "python3-apt"];
 
 type Case = ContractCase & { readonly type: string };
 
@@ -66,7 +68,7 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
   const step = (name: string, test: () => Promise<void>): void => it(name, test, 300_000);
 
   step("a failed first apply leaves nothing behind for any resource type", async () => {
-    for (const one of contractCases(manager)) cases.push(await prepared(host(), one));
+    for (const one of contractCases(manager)) if (!one.isFinal) cases.push(await prepared(host(), one));
     const { repository } = host().fleet;
     repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true }\n` });
     initial = await look();
@@ -136,6 +138,34 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
     await runsAsPlanned(host());
     expect(await look()).toEqual(removed());
   });
+}
+
+/** Tests the lifecycle of the cases without a rollback. The plan must say so, and a failed change must stay. */
+export function finalCasesContract(host: () => RoleFleet): void {
+  it.each(contractCases("apt").filter(({ isFinal }) => isFinal))(
+    "$type is created, changed, repaired and released as planned, and is never rolled back",
+    async (written) => {
+      const one = await prepared(host(), written);
+      const { repository } = host().fleet;
+      const settings = repository.read("roster/fleet.yaml");
+      if (!settings.includes("heal")) repository.write({ "roster/fleet.yaml": `${settings}drift: { heal: true }\n` });
+      const look = async (): Promise<string> => (await host().sh(one.look)).replace(/\s+/g, " ");
+      host().merge([...one.create, FAILING]);
+      expect((await plan(host())).units[0]?.rollback).toMatchObject({ automatic: false });
+      expect(await host().rollcall("reconcile")).toMatchObject({ code: 1 });
+      expect(await look()).toBe(one.created);
+      host().merge(one.change);
+      await runsAsPlanned(host());
+      expect(await look()).toBe(one.changed);
+      await host().sh(one.tamper);
+      expect(await host().rollcall("audit")).toMatchObject({ code: 1 });
+      await runsAsPlanned(host());
+      expect(await look()).toBe(one.changed);
+      await host().applies(removal(one));
+      expect(await look()).toBe(one.removed);
+    },
+    300_000,
+  );
 }
 
 function removal({ remove, create }: Case): Resources {

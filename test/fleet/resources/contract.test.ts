@@ -1,6 +1,6 @@
 import { afterAll, beforeAll } from "vitest";
 import { RoleFleet } from "../role-fleet.ts";
-import { CONTRACT_PACKAGES, catalogueContract } from "./catalogue-contract.ts";
+import { CONTRACT_PACKAGES, catalogueContract, finalCasesContract } from "./catalogue-contract.ts";
 
 let host: RoleFleet;
 
@@ -10,3 +10,4 @@ beforeAll(async () => {
 afterAll(() => host?.fleet.stop());
 
 catalogueContract(() => host);
+finalCasesContract(() => host);

@@ -20,7 +20,7 @@ export async function load(url, context, next) {
   const isPackage = file.pathname.includes("/node_modules/");
   if (!isPackage && file.pathname.endsWith(".ts"))
     return { format: "module", source: await withoutTypes(readFileSync(file, "utf8")), shortCircuit: true };
-  if (file.pathname.endsWith(".sh") || file.search === "?text" || file.search === "?base64")
+  if (/\.(sh|py)$/.test(file.pathname) || file.search === "?text" || file.search === "?base64")
     return {
       format: "module",
       source: `export default ${JSON.stringify(readFileSync(file, file.search === "?base64" ? "base64" : "utf8"))}`,

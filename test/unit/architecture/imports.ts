@@ -45,7 +45,7 @@ const SEES_ADAPTERS = ["cli", "migration"];
  */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   zod: ["model", "resources", "desired", "importers", "commands"],
-  yaml: ["templates", "desired", "importers", "commands"],
+  yaml: ["templates", "resources", "desired", "importers", "commands"],
   "@noble/hashes": ["kit", "templates"],
   "ipaddr.js": ["templates"],
   "minijinja-js": ["templates"],

@@ -77,7 +77,10 @@ export function includesEarlierChange({ carries, stages = [] }: PlannedUnit, nod
 /** A whole new role is summarized instead, and a cron job is shown as the command that it runs. */
 function isShownAsDiff({ item }: Effect): boolean {
   const isEdit = diffOf(item) !== null && item.kind !== "remove" && item.basis !== "unknown";
-  return isEdit && item.runs.every(({ step }) => step !== "apply");
+  return (
+    isEdit &&
+    (item.verb === "run" ? !item.reasons.includes("has-not-run") : item.runs.every(({ step }) => step !== "apply"))
+  );
 }
 
 function diffOf({ content }: PlannedItem): string | null {

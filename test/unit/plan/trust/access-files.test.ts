@@ -60,7 +60,9 @@ describe("every resource type", () => {
   ];
 
   it("has a case here, unless it cannot write a path of the author's choice", () => {
-    expect([...Object.keys({ ...declarable, ...generated }), ...others].sort()).toEqual([...TYPE_NAMES].sort());
+    expect([...Object.keys({ ...declarable, ...generated }), ...others, "ansible_role"].sort()).toEqual(
+      [...TYPE_NAMES].sort(),
+    );
     const withPath = RESOURCE_CATALOGUE.filter(({ docs }) => /^ {2}path:/m.test(docs.example ?? ""));
     expect(withPath.length).toBeGreaterThan(5);
     expect(withPath.filter(({ type }) => others.includes(type))).toEqual([]);
@@ -77,6 +79,13 @@ describe("every resource type", () => {
     const unit = { unit: "parcel:p", registeredAt: "2026-01-01T00:00:00Z", resources };
     const found = findAccessFiles(revision([]).state.nodes[0], [unit]).get(SUDOERS);
     expect(found?.statements.map(({ text }) => text)).toContain(RULE);
+  });
+
+  it("names the Ansible role whose task writes a sudoers file", () => {
+    const files = [{ name: "a/tasks/main.yml", content: textContent(`- copy: { dest: ${SUDOERS}, content: x }`) }];
+    const resources = [{ role: "web", spec: { type: "ansible_role", id: "legacy" }, content, files }];
+    const found = findAccessFiles(revision([]).state.nodes[0], [{ unit: "role:web", registeredAt: null, resources }]);
+    expect(found.get(SUDOERS)?.statements[0].text).toContain("the commands of legacy");
   });
 
   it.each([

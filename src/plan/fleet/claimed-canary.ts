@@ -1,0 +1,71 @@
+import { abbreviateList } from "../../kit/text.ts";
+import type { NodeTraits } from "../../strategies/contract.ts";
+import { strategy } from "../../strategies/index.ts";
+import type { Unit } from "../../units/contract.ts";
+import { withdrawCommand } from "../rollout/fold-rollout-signal.ts";
+import type { ProofStatus } from "../status/proof-status.ts";
+import type { DueTarget } from "./due-targets.ts";
+import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
+
+export interface UnverifiedNode extends NodeTraits {
+  readonly why: string;
+}
+
+interface CanaryInput extends Pick<UnitPlan, "unit" | "rollout" | "proved"> {
+  readonly due: readonly DueTarget[];
+  readonly unverified?: readonly UnverifiedNode[];
+  readonly atOnce: boolean;
+}
+
+/** Returns the nodes that have this exact version of a role, but could not verify it. */
+export function unverifiedNodes(
+  { targets, spec, verifiability }: Unit,
+  proofs: readonly ProofStatus[],
+): readonly UnverifiedNode[] {
+  if (verifiability === undefined) return [];
+  return targets.flatMap((target, index) => {
+    const status = proofs[index];
+    const why = status?.kind === "valid" && status.proof.spec === spec ? status.proof.unverified : undefined;
+    return why === undefined || target.action !== "converge" ? [] : { ...target, why };
+  });
+}
+
+/**
+ * Returns the nodes that count as canaries when waves are formed: the verified ones, and the claims that an operator
+ * approved. Those still never count as applied.
+ */
+export function withApprovedClaims({ unit, rollout, proved, unverified = [] }: CanaryInput): readonly NodeTraits[] {
+  if (rollout === null || (unit.provable && unverified.length === 0)) return proved;
+  const accepted = new Set(unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes);
+  if (!unit.provable) return targetsByName(unit, [...accepted]);
+  return [...proved, ...unverified.filter(({ node }) => accepted.has(node))];
+}
+
+/**
+ * Looks up targets by name. A node that has left the roster still counts, since removing the canary must not open the
+ * next wave.
+ */
+function targetsByName({ targets }: Unit, names: readonly string[]): readonly NodeTraits[] {
+  const byName = new Map(targets.map((target) => [target.node, target]));
+  return names.map((node) => byName.get(node) ?? { node, class: "", os: "" });
+}
+
+/**
+ * Pauses the rollout at a canary that is only claimed, wherever a failed one would, until an operator has checked it.
+ */
+export function claimedCanary(input: CanaryInput): NextUnitAction | null {
+  const { unit, rollout, proved, due, atOnce, unverified = [] } = input;
+  if (rollout === null || rollout.forced || atOnce || (unit.provable && unverified.length === 0)) return null;
+  const isRepeat = ({ isOwn, because, candidate }: DueTarget): boolean =>
+    unit.provable ? isOwn || because === "leaving" : rollout.succeeded.has(candidate.node);
+  if (due.every(isRepeat)) return null;
+  const all = unit.provable ? unverified.map(({ node }) => node) : [...rollout.succeeded.keys()];
+  const claimed = all.filter((node) => rollout.succeeded.has(node) && !rollout.approvedNodes.has(node));
+  if (strategy(unit.strategy).holds(targetsByName(unit, claimed), proved, unit.policy) !== "unproved") return null;
+  const why = unit.provable
+    ? `of ${unverified.find(({ node }) => claimed.includes(node))?.why}`
+    : "the parcel cannot be verified";
+  const detail = `the canary ${abbreviateList(claimed)} is only claimed, because ${why}; check it by hand before the next wave`;
+  const commands = [`rollcall rollout approve-canary ${unit.id}`, ...(unit.provable ? [] : [withdrawCommand(unit.id)])];
+  return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
+}

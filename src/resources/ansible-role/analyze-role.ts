@@ -1,0 +1,267 @@
+import { cached } from "../../kit/cached.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
+import type { ShippedFiles } from "../contract.ts";
+import { asMap, isLiterally, type RoleTask, readAnsibleDocument, shortModuleName } from "./role-tasks.ts";
+import type { Unverifiable } from "./unverifiable.ts";
+
+/** What can be told about a role without running it. Files are named `ROLE/tasks/main.yml`, or `./PATH` beside the playbook. */
+export interface RoleAnalysis {
+  /** What keeps the role from running on a node alone. */
+  readonly obstacles: readonly string[];
+  /** What check mode would really run, in the form of the resource's `allow`. */
+  readonly consents: Consents;
+  /** The roles that it depends on or includes. */
+  readonly roles: readonly string[];
+  /** The modules that it cannot run without, and those that only some nodes may load. */
+  readonly modules: { readonly required: readonly string[]; readonly optional: readonly string[] };
+  /** The tasks that check mode probably cannot verify. Only a node can tell for certain. */
+  readonly unverifiable: readonly Unverifiable[];
+  /** The Jinja of all its files. */
+  readonly expressions: string;
+  /** The text of its task files. */
+  readonly taskText: string;
+}
+
+export type Consents = Readonly<Record<"tasks" | "lookups" | "plugins", readonly string[]>>;
+
+export interface PlacedTask extends RoleTask {
+  readonly file: string;
+}
+
+const analyses = new WeakMap<ShippedFiles, RoleAnalysis>();
+
+/** Analyzes the files of a role and of the roles that it uses. The role's own files come first. */
+export function analyzeRole(files: ShippedFiles): RoleAnalysis {
+  return cached(analyses, files, () => {
+    const texts = new Map(files.map((file) => [file.name, textOf(file)]));
+    const tasks = roleTasks(files);
+    const expressions = files.map((file) => expressionsOf(file, texts.get(file.name) ?? "")).join("\n");
+    const loops = tasks.flatMap(({ keywords }) =>
+      Object.keys(keywords).flatMap((key) => /^with_(.+)/.exec(key)?.[1] ?? []),
+    );
+    const uses = usedRoles(files, tasks);
+    return {
+      obstacles: [
+        ...withoutIdleHandlers(tasks).flatMap(taskObstacles),
+        ...files.flatMap((file) => fileObstacles(file, texts.get(file.name) ?? "")),
+      ],
+      consents: {
+        tasks: distinct(tasks.filter(escapesCheckMode).map(consentName)),
+        lookups: distinct([...lookupsIn(expressions), ...loops.filter(needsConsent).map(withoutBuiltin)]),
+        plugins: files.map(({ name }) => name).filter((name) => PLUGIN_FILE.test(name)),
+      },
+      roles: uses,
+      modules: modulesOf(files, tasks),
+      unverifiable: tasks.filter(({ file }) => !isHandlerFile(file)).flatMap(predictUnverifiable),
+      expressions,
+      taskText: distinct(tasks.map(({ file }) => file))
+        .map((file) => texts.get(file))
+        .join("\n"),
+    };
+  });
+}
+
+function distinct(names: readonly string[]): readonly string[] {
+  return [...new Set(names)];
+}
+
+/** Returns a file's text, or an empty string for a binary file. Large files that a role only copies are not read. */
+export function textOf({ name, content }: ShippedFiles[number]): string {
+  if (content.size > MAX_TEXT_BYTES && /^[^/]+\/files\//.test(name)) return "";
+  const bytes = content.bytes();
+  return bytes.includes(0) ? "" : new TextDecoder().decode(bytes);
+}
+
+const TASK_FILE = /^[^/]+\/(tasks|handlers)\//;
+const YAML_FILE = /^[^/]+\/(tasks|handlers|vars|defaults|meta)\//;
+const PLUGIN_FILE = /^[^/]+\/(library|module_utils|\w+_plugins|collections)\//;
+
+function isHandlerFile(name: string): boolean {
+  return /^[^/]+\/handlers\//.test(name);
+}
+
+/** Lists the tasks and handlers of all files, whether or not anything includes them. */
+export function roleTasks(files: ShippedFiles): readonly PlacedTask[] {
+  return files
+    .filter(
+      ({ name }) => TASK_FILE.test(name) || /^(\.\/(?!(vars|files|templates)\/).*|[^/]+\/[^/]+)\.ya?ml$/.test(name),
+    )
+    .flatMap(({ name, content }) =>
+      (readAnsibleDocument(content)?.tasks ?? []).map((task) => ({ ...task, file: name })),
+    );
+}
+
+/** YAML is searched after parsing, so that comments do not count and escapes hide nothing. */
+function expressionsOf({ name, content }: ShippedFiles[number], text: string): string {
+  const document = YAML_FILE.test(name) || /\.ya?ml$/.test(name) ? readAnsibleDocument(content) : null;
+  return (document === null ? jinjaTags(text) : expressionsInValue(document.value)).join("\n");
+}
+
+const BARE_EXPRESSION_KEYS = new Set(["when", "changed_when", "failed_when", "until", "that", "var"]);
+
+export function expressionsInValue(value: unknown, key = ""): readonly string[] {
+  if (typeof value === "string") return BARE_EXPRESSION_KEYS.has(key) ? [value] : jinjaTags(value);
+  if (Array.isArray(value)) return value.flatMap((item) => expressionsInValue(item, key));
+  return Object.entries(asMap(value)).flatMap(([name, member]) => expressionsInValue(member, name));
+}
+
+/** A tag is taken up to the last closing mark of its line, because braces can also close a map inside it. */
+function jinjaTags(text: string): readonly string[] {
+  return text.match(/\{[{%][\s\S]*?(?:[}%]\}(?:.*[}%]\})?|$)/g) ?? [];
+}
+
+/** The lookups that only read files and variables. */
+const READING_LOOKUPS: ReadonlySet<string> = new Set(
+  `config csvfile dict env file fileglob first_found indexed_items ini inventory_hostnames items list nested random_choice
+  sequence subelements template together varnames vars cartesian flattened filetree community.general.cartesian
+  community.general.flattened community.general.filetree`.split(/\s+/),
+);
+
+function withoutBuiltin(name: string): string {
+  return name.replace(/^ansible\.(builtin|legacy)\./, "");
+}
+
+function needsConsent(lookup: string): boolean {
+  return !READING_LOOKUPS.has(withoutBuiltin(lookup));
+}
+
+/** Returns the lookups that can run a program, write a file or reach the network. A computed name is `*`. */
+export function lookupsIn(expressions: string): readonly string[] {
+  return [...expressions.matchAll(/(?<![\w.])(?:lookup|query|q)\s*\(\s*(?:(["'])([\w.]+)\1\s*[,)])?/g)]
+    .map(([, , name = "*"]) => withoutBuiltin(name))
+    .filter(needsConsent);
+}
+
+function escapesCheckMode({ keywords, args }: RoleTask): boolean {
+  return [keywords.check_mode, asMap(args.apply).check_mode].some(
+    (value) => value !== undefined && !isLiterally(value, true),
+  );
+}
+
+function consentName({ name, file, line }: PlacedTask): string {
+  return name === "" ? `${file}:${line}` : name.replace(/\s+/g, " ");
+}
+
+export function describeTask(task: PlacedTask): string {
+  return `"${(task.name || shortModuleName(task)).replace(/\s+/g, " ").slice(0, 70)}" (${task.file}:${task.line})`;
+}
+
+const OTHER_MACHINE_MODULES = new Set(["fetch", "synchronize", "add_host", "reboot"]);
+
+/** Leaves out the handlers that nothing notifies, such as those that a dependency offers to other roles. */
+function withoutIdleHandlers(tasks: readonly PlacedTask[]): readonly PlacedTask[] {
+  const notified = tasks.flatMap(({ keywords }) => [keywords.notify ?? []].flat().map(String));
+  if (notified.some((topic) => topic.includes("{"))) return tasks;
+  return tasks.filter(({ file, name, keywords }) => {
+    const topics = [name, ...[keywords.listen ?? []].flat().map(String)];
+    const isNotified = topics.some((topic) => topic.includes("{") || notified.some((one) => one.endsWith(topic)));
+    return isNotified || !/^[^/]+\/handlers\/main\.ya?ml$/.test(file);
+  });
+}
+
+function taskObstacles(task: PlacedTask): readonly string[] {
+  const {
+    delegate_to: target,
+    local_action: local,
+    run_once: once,
+    connection,
+  } = { ...task.keywords, ...asMap(task.args.apply) };
+  const module = shortModuleName(task);
+  const uses = [
+    ...(target === undefined || /^\{\{\s*inventory_hostname\s*\}\}$/.test(String(target)) ? [] : ["delegate_to"]),
+    ...(local === undefined ? [] : ["local_action"]),
+    ...(connection === undefined ? [] : ["connection"]),
+    ...(once === undefined || isLiterally(once, false) ? [] : ["run_once"]),
+    ...(OTHER_MACHINE_MODULES.has(module) ? [module] : []),
+  ];
+  return uses.map((what) => `the task ${describeTask(task)} uses ${what}, which needs a controller or another host`);
+}
+
+function fileObstacles({ name, content }: ShippedFiles[number], text: string): readonly string[] {
+  if (/^\s*\$ANSIBLE_VAULT;\d/m.test(text)) return [`${name} is encrypted with Ansible Vault`];
+  const isMain = YAML_FILE.test(name) && /^[^/]+\/\w+\/main\.ya?ml$/.test(name);
+  if (isMain && readAnsibleDocument(content) === null) return [`${name} is not valid YAML`];
+  const delegated = dependenciesIn({ name, content }).some(
+    (one) => "delegate_to" in asMap(one) || "run_once" in asMap(one),
+  );
+  return delegated ? [`${name} delegates a dependency to another machine`] : [];
+}
+
+function dependenciesIn({ name, content }: ShippedFiles[number]): readonly unknown[] {
+  if (!/^[^/]+\/meta\/main(\.ya?ml)?$/.test(name)) return [];
+  const { dependencies } = asMap(readAnsibleDocument(content)?.value);
+  return Array.isArray(dependencies) ? dependencies : [];
+}
+
+function dependencyName(written: unknown): string {
+  return String(typeof written === "string" ? written : (asMap(written).role ?? asMap(written).name));
+}
+
+/** Roles of collections, which have two dots in their names, come from the node. Computed names cannot be known. */
+function usedRoles(files: ShippedFiles, tasks: readonly PlacedTask[]): readonly string[] {
+  const included = tasks.flatMap((task) =>
+    /^(include|import)_role$/.test(shortModuleName(task)) ? String(task.args.name) : [],
+  );
+  return distinct([...files.flatMap(dependenciesIn).map(dependencyName), ...included]).filter(
+    (name) => !name.includes("{") && !/^\w+\.\w+\.\w+$/.test(name),
+  );
+}
+
+const STRUCTURAL_MODULE = /^(meta|include(_tasks|_role)?|import_(tasks|role))$/;
+
+function modulesOf(files: ShippedFiles, tasks: readonly PlacedTask[]): RoleAnalysis["modules"] {
+  const own = new Set(
+    files.flatMap(({ name }) => /^[^/]+\/(?:library|action_plugins)\/(?:.*\/)?([^/.]+)/.exec(name)?.[1] ?? []),
+  );
+  const namesOf = (some: readonly PlacedTask[]): readonly string[] =>
+    distinct(some.map(({ module }) => module)).filter(
+      (name) => /^[\w.]+$/.test(name) && !STRUCTURAL_MODULE.test(withoutBuiltin(name)) && !own.has(name),
+    );
+  // The keyword `collections` changes how short names are resolved, which only Ansible can follow.
+  const hasSearchPath = files.some((file) => YAML_FILE.test(file.name) && /^\s*collections:/m.test(textOf(file)));
+  const loaded = alwaysLoadedFiles(files, tasks);
+  const required = namesOf(
+    tasks.filter(({ file, module }) => loaded.has(file) && (!hasSearchPath || module.includes("."))),
+  );
+  return { required, optional: namesOf(tasks).filter((name) => !required.includes(name)) };
+}
+
+/** Returns the task files that Ansible loads on every node: imported ones, and those included without a condition. */
+function alwaysLoadedFiles(files: ShippedFiles, tasks: readonly PlacedTask[]): ReadonlySet<string> {
+  const mainFiles = (role: string): readonly string[] => [
+    ...files
+      .filter(({ name }) => name.startsWith(`${role}/`))
+      .flatMap(dependenciesIn)
+      .map(dependencyName)
+      .map((other) => `${other}/tasks/main.yml`),
+    ...["tasks", "handlers"].flatMap((part) => [`${role}/${part}/main.yml`, `${role}/${part}/main.yaml`]),
+  ];
+  const loaded = new Set(mainFiles(files[0]?.name.split("/")[0] ?? ""));
+  for (const file of loaded)
+    for (const task of tasks.filter((one) => one.file === file)) {
+      const module = shortModuleName(task);
+      const isCertain =
+        module === "import_tasks" || (/^include(_tasks)?$/.test(module) && task.keywords.when === undefined);
+      if (isCertain) loaded.add(`${file.split("/", 2).join("/")}/${String(task.args.file ?? task.args._raw)}`);
+    }
+  return loaded;
+}
+
+const SKIPPED_MODULES = new Set(["command", "shell", "script", "raw", "uri", "wait_for", "tempfile", "expect"]);
+
+/** A command under a condition is taken to be guarded by it, which is the usual reason for one. */
+function predictUnverifiable(task: PlacedTask): readonly Unverifiable[] {
+  const { args, keywords } = task;
+  const module = shortModuleName(task);
+  const of = (kind: Unverifiable["kind"]): readonly Unverifiable[] => [{ kind, task: describeTask(task) }];
+  const conditions = JSON.stringify(keywords.when ?? "");
+  if (conditions.includes("ansible_check_mode")) return of("excluded");
+  if (/\bchanged\b/.test(conditions)) return [];
+  if (SKIPPED_MODULES.has(module)) {
+    if (escapesCheckMode(task)) return keywords.changed_when === undefined && module !== "uri" ? of("changed") : [];
+    const isGuarded = (args.creates ?? args.removes) !== undefined || /\b(stat|rc|stdout|exists)\b/.test(conditions);
+    return isGuarded ? [] : of("skipped");
+  }
+  const alwaysChanges = /^(restarted|reloaded|touch)$/.test(String(args.state)) && args.modification_time === undefined;
+  return alwaysChanges ? of("changed") : [];
+}

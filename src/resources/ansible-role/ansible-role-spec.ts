@@ -1,0 +1,93 @@
+import * as z from "zod";
+import { duration } from "../../model/scalar.ts";
+import { commonKeys, sourcePath } from "../common-keys.ts";
+import type { ResourceSpec } from "../contract.ts";
+
+const variables = z.record(z.string().regex(/^[A-Za-z_]\w*$/, "must be a variable name"), z.unknown());
+
+const names = z.array(z.string().min(1)).optional();
+
+const host = z.looseObject({
+  name: z.string().min(1),
+  address: z.string().optional(),
+  groups: z.array(z.string()).optional(),
+  facts: z.record(z.string(), z.unknown()).optional(),
+  vars: z.record(z.string(), z.unknown()).optional(),
+});
+
+export type InventoryNode = z.output<typeof host>;
+
+export const ansibleRoleSchema = z
+  .strictObject({
+    type: z.literal("ansible_role"),
+    ...commonKeys,
+    source: sourcePath.describe(
+      "The Ansible role's directory, below `host-roles/<role>/files/`. Its files reach Ansible unrendered.",
+    ),
+    dependencies: z
+      .array(sourcePath)
+      .optional()
+      .describe("The directories of the roles that it depends on or includes. Ansible finds each by its last name."),
+    playbook_dir: sourcePath
+      .optional()
+      .describe("A directory whose files are placed beside the playbook, for a role that reads files from there."),
+    vars: variables
+      .optional()
+      .describe(
+        "Variables of the host, which override the role's `defaults/`. They keep their types, and may hold secrets.",
+      ),
+    inherit_vars: z
+      .array(z.string().regex(/^[A-Za-z_]\w*$/, "must be a variable name"))
+      .optional()
+      .describe(
+        "Names of the node's variables to add to `vars`. One that the node lacks is left to the role's defaults.",
+      ),
+    params: variables.optional().describe("Parameters of the role, which also override its `vars/`."),
+    hosts: z
+      .array(host)
+      .optional()
+      .describe(
+        "The nodes in `groups` and `hostvars`, such as `\"{{ nodes('all') }}\"`. Default: only the node itself.",
+      ),
+    allow: z
+      .strictObject({
+        tasks: names.describe("The names of the tasks with `check_mode: false`."),
+        lookups: names.describe("The lookups that do more than read, such as `pipe` or `password`."),
+        plugins: names.describe("The files of the role's own modules and plugins."),
+      })
+      .optional()
+      .describe(
+        "Consent to what really runs in check mode, and so in every `check` and `audit`. `validate` names each entry.",
+      ),
+    timeout: duration
+      .refine((milliseconds) => milliseconds >= 1000, "must be at least 1s")
+      .prefault("10m")
+      .describe("The time limit for each run of Ansible, including a check."),
+  })
+  .transform((written): AnsibleRoleSpec => {
+    const name = lastName(written.source);
+    return { ...written, name, id: written.id ?? `ansible_role:${name}` };
+  });
+
+export interface AnsibleRoleSpec extends ResourceSpec {
+  readonly type: "ansible_role";
+  /** The name by which Ansible knows the role. */
+  readonly name: string;
+  readonly source: string;
+  readonly dependencies?: readonly string[] | undefined;
+  readonly playbook_dir?: string | undefined;
+  /** Packing moves `vars`, `params` and `hosts` into the resource's content, so that reports do not repeat them. */
+  readonly vars?: Readonly<Record<string, unknown>> | undefined;
+  readonly params?: Readonly<Record<string, unknown>> | undefined;
+  readonly hosts?: readonly InventoryNode[] | undefined;
+  readonly allow?: Partial<Record<"tasks" | "lookups" | "plugins", readonly string[] | undefined>> | undefined;
+  readonly timeout: number;
+  /** The digest of the role's files, which packing adds. */
+  readonly sha256?: string;
+  /** The name of its directory on a node, which packing adds. */
+  readonly directory?: string;
+}
+
+export function lastName(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
+}

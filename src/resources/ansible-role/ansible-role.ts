@@ -1,0 +1,171 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { putDirectories } from "../../simulation/files/file-operations.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType, ReviewableScript } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
+import { warningFinding } from "../not-in-force.ts";
+import { scriptWrites } from "../script-writes.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { analyzeRole } from "./analyze-role.ts";
+import { ANSIBLE_ROLE_DOCS } from "./ansible-role-docs.ts";
+import { type AnsibleRoleSpec, ansibleRoleSchema } from "./ansible-role-spec.ts";
+import { largeFiles, packRole, sourcesOf } from "./pack-role.ts";
+import { roleProblems } from "./role-problems.ts";
+import {
+  applyTimeoutMs,
+  type BoundRole,
+  checkKeyOf,
+  checkQueryOf,
+  ROLES_DIRECTORY,
+  runRoleOperation,
+  stateDirectoryOf,
+} from "./run-ansible.ts";
+import { describeUnverifiable, isUnverifiableKind, type Unverifiable } from "./unverifiable.ts";
+
+/** The `ansible_role` resource type, which runs an unmodified Ansible role on the node and reads it back in check mode. */
+export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
+  type: "ansible_role",
+  summary: "An unmodified Ansible role, which runs on the node and is read back in check mode.",
+  query: "sha256sum of the role that last ran; if that is the declared one, `ansible-playbook --check`",
+  docs: ANSIBLE_ROLE_DOCS,
+  schema: ansibleRoleSchema,
+  guards: true,
+  hasSideEffects: true,
+  hasUnknownEffects: true,
+  typedKeys: ["vars", "params", "hosts"],
+  sources: sourcesOf,
+  pack: packRole,
+  problems: roleProblems,
+  bind: (resource, { scope }): BoundRole => ({
+    ...resource,
+    node: { name: scope.get("node.name") ?? "", address: scope.get("node.address") ?? "" },
+  }),
+  claims: (spec) => [`ansible-role:${spec.directory}`],
+  stands: () => true,
+  removal: () => "stays",
+  readsEarlier: () => true,
+  runs,
+  // A template or a variable decides what a task writes, so every change of the role counts for the paths that it names.
+  writes: ({ files = [], content }) =>
+    scriptWrites(`${content?.sha256}\n${analyzeRole(files).taskText.replaceAll(",", " ")}`),
+  shownPath: listingPath,
+  shownContent: ({ content }) => content,
+  describe: () => "an Ansible role: its effects, including changes of access, are not listed and cannot be rolled back",
+  seed: (node) => putDirectories(node, ROLES_DIRECTORY),
+  replay: (node, declared) => {
+    node.saying.set(checkKeyOf(declared as unknown as AnsibleRoleSpec), "drift 0");
+  },
+  queries: (spec, _secrets, resource = { role: "", spec, content: null }) => ({
+    ...NO_QUERIES,
+    paths: [{ path: listingPath(spec), hash: true, entries: false }],
+    checks: [checkQueryOf(resource)],
+  }),
+  observe: ({ spec }, facts) => ({ check: readCheck(spec, facts).status }),
+  compare,
+  actions: (resource, finding) => [
+    { name: finding.verb, operations: operations(resource), timeoutMs: applyTimeoutMs(resource.spec), undo: null },
+  ],
+  whyUnverified: ({ spec }, facts) => {
+    const { status, tasks, count } = readCheck(spec, facts);
+    return status === "claimed" ? `${spec.id}: ${describeUnverifiable(tasks, count)}` : null;
+  },
+  whyProbablyUnverified: ({ spec, files = [] }) => {
+    const tasks = analyzeRole(files).unverifiable;
+    return tasks.length === 0 ? null : `${spec.id}: ${describeUnverifiable(tasks, tasks.length)}`;
+  },
+};
+
+function listingPath(spec: AnsibleRoleSpec): string {
+  return `${stateDirectoryOf(spec)}/role`;
+}
+
+/** The digest makes each version of the role another command, which a review must have seen. */
+function runs({ name, sha256 = "", allow = {} }: AnsibleRoleSpec): readonly ReviewableScript[] {
+  const consents = Object.entries(allow).flatMap(([kind, names = []]) =>
+    names.map((one) => `# Check mode really runs the ${kind.slice(0, -1)} ${JSON.stringify(one)}.`),
+  );
+  const role = `the role ${name} (sha256:${sha256.slice(0, 12)})`;
+  return [
+    {
+      step: "apply",
+      text: `ansible-playbook # ${role}; its effects, including changes of access, are not listed`,
+      as: "root",
+    },
+    {
+      step: "verify",
+      text: [`ansible-playbook --check # ${role}, also in every audit`, ...consents].join("\n"),
+      as: "root",
+    },
+  ];
+}
+
+interface CheckReport {
+  readonly status: string;
+  readonly detail: string;
+  /** Some of the `count` tasks that the status is about. */
+  readonly tasks: readonly Unverifiable[];
+  readonly count: number;
+}
+
+const STATUS =
+  /^(verified|claimed|drift|role-changed|unfinished|ansible-missing|collection-missing|timed-out)(?: (.*))?$/;
+
+function readCheck(spec: AnsibleRoleSpec, facts: NodeFacts): CheckReport {
+  const result = facts.checks.get(checkKeyOf(spec));
+  const without = (status: string): CheckReport => ({ status, detail: "", tasks: [], count: 0 });
+  if (result?.kind !== "ran") return without("not-observed");
+  if (result.exit === 124) return without("timed-out");
+  // This is how a simulated node answers before the role has run.
+  if (result.output === "" && result.exit === 1) return without("unfinished");
+  const lines = result.output.split("\n");
+  const [, status, detail = ""] = lines.map((line) => STATUS.exec(line)).find((match) => match !== null) ?? [];
+  if (status === undefined || result.exit !== 0) return without("ansible-broken");
+  const tasks = lines.flatMap((line) => {
+    const [kind = "", task] = line.split("\t");
+    return task !== undefined && isUnverifiableKind(kind) ? { kind, task } : [];
+  });
+  return { status, detail, tasks, count: Number(detail) || 0 };
+}
+
+function compare(
+  { spec, content }: DeclaredResource<AnsibleRoleSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const { status, detail, tasks, count } = readCheck(spec, facts);
+  const isMissing = status === "ansible-missing" || status === "collection-missing";
+  if (isMissing && !mayInstallAnsible(context)) return unsatisfiableFinding(status, ...(detail === "" ? [] : [detail]));
+  if (status === "ansible-broken") return unsatisfiableFinding(status);
+  const listing = facts.paths.get(listingPath(spec))?.found ?? null;
+  if (listing === null) return driftFinding("run", ["has-not-run"]);
+  if (listing.sha256 !== content?.sha256 || status === "role-changed") return driftFinding("run", ["role-changed"]);
+  if (status === "verified") return null;
+  if (status === "claimed") return warningFinding("not-verifiable", describeUnverifiable(tasks, count));
+  if (status === "drift") return driftFinding("run", ["tasks-differ", ...tasks.map(({ task }) => task)]);
+  if (status === "unfinished" || isMissing) return driftFinding("run", ["has-not-run"]);
+  return unsatisfiableFinding(status, ...(detail === "" ? [] : [detail]));
+}
+
+/** Returns whether an earlier package, archive or command is about to change, and so may bring what is missing. */
+function mayInstallAnsible({ changing, changingIds, siblings }: CompareContext): boolean {
+  return (
+    [...changing].some((claim) => /^(package|unpacked|created):/.test(claim)) ||
+    siblings.some(({ spec }) => changingIds.has(spec.id) && ("run" in spec || "url" in spec))
+  );
+}
+
+function operations(resource: BoundRole): readonly NodeOperation[] {
+  const { spec, content, files = [] } = resource;
+  if (content === null) throw new Error(`${spec.id} of role ${resource.role} was not packed`);
+  const directory = stateDirectoryOf(spec);
+  const owned = { owner: "root", group: "root" };
+  const large = new Map(largeFiles(files).map((file) => [`${directory}/${file.content.sha256}`, file.content]));
+  return [
+    ...[ROLES_DIRECTORY, directory].map((path) => ({ do: "make-directory", path, mode: "0700", ...owned }) as const),
+    ...[...large, [listingPath(spec), content] as const].map(
+      ([path, written]) => ({ do: "write-file", path, content: written, mode: "0600", ...owned }) as const,
+    ),
+    runRoleOperation(resource),
+  ];
+}

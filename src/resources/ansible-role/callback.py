@@ -1,0 +1,112 @@
+"""An Ansible callback that records each task whose result is not a plain "ok"."""
+
+import json
+import os
+import signal
+
+from ansible.executor import task_result
+from ansible.playbook.handler import Handler
+from ansible.plugins.callback import CallbackBase
+
+PACKAGE_MODULES = {"apt", "dnf", "yum", "package"}
+PACKAGE_ARGUMENTS = {"name", "pkg", "package", "deb", "upgrade", "autoremove"}
+WRITING_MODULES = {"copy", "template", "file", "lineinfile", "blockinfile", "replace", "user", "service", "systemd"}
+
+# With no_log, Ansible also hides why it skipped a task. If this list is ever gone, such a task counts as unverifiable.
+task_result._PRESERVE = (*getattr(task_result, "_PRESERVE", ()), "skip_reason")
+
+
+def append(path, value):
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600), "w") as file:
+        file.write(json.dumps(value) + "\n")
+
+
+def module_of(task):
+    return str(task.action).rsplit(".", 1)[-1]
+
+
+def label_of(task):
+    """The name is taken as written, because a rendered one may contain a secret."""
+    written = task._ds if isinstance(task._ds, dict) else {}
+    name = " ".join(str(written.get("name") or module_of(task)).split())[:70]
+    place = task.get_path().replace(os.environ["ROLLCALL_PLAY"], "").removeprefix("roles/")
+    return f'"{name}" ({place[-90:]})'
+
+
+def only_refreshes_packages(task):
+    return module_of(task) in PACKAGE_MODULES and not PACKAGE_ARGUMENTS & set(task.args)
+
+
+def hides_changes(task, fields):
+    if module_of(task) in WRITING_MODULES:
+        return str(task.changed_when).strip("[']").lower() in ("false", "no")
+    return "would have run" in str(fields.get("msg"))
+
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "stdout"
+    CALLBACK_NAME = "rollcall"
+
+    def __init__(self):
+        super().__init__()
+        # Results carry a copy of their task, whose keywords are already rendered.
+        self.tasks = {}
+
+    def record(self, kind, task, message=""):
+        task = self.tasks.get(task._uuid, task)
+        # A handler runs only after a change, which is recorded already.
+        if kind in ("started", "failed", "unapproved") or not isinstance(task, Handler):
+            append(os.environ["ROLLCALL_RESULTS"], {"kind": kind, "task": label_of(task), "message": message})
+
+    def v2_playbook_on_task_start(self, task, is_conditional=False):
+        self.tasks[task._uuid] = task
+        self.record("started", task)
+        # Validation finds these in the role's own files, but not in a file that the role includes from the node.
+        if os.environ["ROLLCALL_STRICT"] and task.check_mode is False:
+            self.record("unapproved", task)
+            os.kill(os.getpid(), signal.SIGKILL)
+
+    v2_playbook_on_handler_task_start = v2_playbook_on_task_start
+
+    def note_notifications(self, result):
+        notified = result._task_fields.get("notify") or []
+        for name in [notified] if isinstance(notified, str) else notified:
+            if os.environ["ROLLCALL_HANDLERS"] and result._result.get("changed") and "{{" not in name:
+                append(os.environ["ROLLCALL_HANDLERS"], str(name))
+
+    def v2_runner_on_ok(self, result):
+        task = self.tasks.get(result._task._uuid, result._task)
+        self.note_notifications(result)
+        if result._result.get("changed"):
+            if not only_refreshes_packages(task):
+                self.record("changed", task)
+        elif hides_changes(task, result._result):
+            self.record("hidden", task)
+
+    def v2_runner_item_on_ok(self, result):
+        self.note_notifications(result)
+
+    def v2_runner_on_skipped(self, result):
+        task = self.tasks.get(result._task._uuid, result._task)
+        # The items of a loop are reported one by one.
+        if task.loop is None and task.loop_with is None:
+            self.v2_runner_item_on_skipped(result)
+
+    def v2_runner_item_on_skipped(self, result):
+        task = self.tasks.get(result._task._uuid, result._task)
+        if "ansible_check_mode" in str(task.when):
+            self.record("excluded", task)
+        elif "skip_reason" not in result._result:
+            self.record("skipped", task)
+
+    def v2_runner_on_failed(self, result, ignore_errors=False):
+        task = self.tasks.get(result._task._uuid, result._task)
+        if ignore_errors and "ansible_check_mode" not in str(task.ignore_errors):
+            return
+        fields = result._result
+        fields = next((item for item in fields.get("results", []) if item.get("failed")), fields)
+        details = [fields.get("censored") or fields.get("msg"), str(fields.get("stderr") or "").strip().split("\n")[-1]]
+        self.record("failed", task, ": ".join(str(part) for part in details if part))
+
+    v2_runner_on_unreachable = v2_runner_on_failed

@@ -1,0 +1,139 @@
+import type { DeclaredResource, ResourceProblem } from "../contract.ts";
+import { resourceError } from "../paths/path-problems.ts";
+import { analyzeRole, type Consents, expressionsInValue, lookupsIn } from "./analyze-role.ts";
+import { type AnsibleRoleSpec, lastName } from "./ansible-role-spec.ts";
+import { readSettings } from "./pack-role.ts";
+import { asMap } from "./role-tasks.ts";
+
+const MAX_ROLE_BYTES = 64 * 1024 * 1024;
+
+export function roleProblems({
+  spec,
+  content,
+  files = [],
+}: DeclaredResource<AnsibleRoleSpec>): readonly ResourceProblem[] {
+  if (content === null || files.length === 0) return [];
+  if (files.reduce((sum, file) => sum + file.content.size, 0) > MAX_ROLE_BYTES)
+    return [
+      resourceError(
+        "limit-exceeded",
+        "source",
+        "the Ansible role has more than 64 MiB",
+        "ship large files with a file or download resource",
+      ),
+    ];
+  const analysis = analyzeRole(files);
+  const settings = readSettings(content);
+  const expressions = expressionsInValue([settings.vars, settings.params, settings.hosts]).join("\n");
+  const consents = {
+    ...analysis.consents,
+    lookups: [...new Set([...analysis.consents.lookups, ...lookupsIn(expressions)])],
+  };
+  return [
+    ...(files.some(
+      ({ name }) => name.startsWith(`${spec.name}/tasks/main`) || name.startsWith(`${spec.name}/meta/main`),
+    )
+      ? []
+      : [
+          resourceError(
+            "source-missing",
+            "source",
+            `${spec.source} has no tasks/main.yml`,
+            "name the directory of an Ansible role",
+          ),
+        ]),
+    ...analysis.obstacles.map((message) =>
+      resourceError(
+        "ansible-unsupported",
+        "source",
+        message,
+        "the role runs on each node alone and without a vault password; replace that part with resources or secrets",
+      ),
+    ),
+    ...dependencyProblems(spec, analysis.roles),
+    ...consentProblems(spec, consents),
+    ...inventoryProblems(`${analysis.expressions}\n${expressions}`, settings),
+    ...reservedParameters(settings),
+  ];
+}
+
+function dependencyProblems(
+  { source, dependencies = [] }: AnsibleRoleSpec,
+  used: readonly string[],
+): readonly ResourceProblem[] {
+  const shipped = [source, ...dependencies].map(lastName);
+  const repeated = shipped.find((name, index) => shipped.indexOf(name) !== index);
+  if (repeated !== undefined)
+    return [resourceError("invalid-value", "dependencies", `two roles are named ${repeated}`, "list each role once")];
+  return used
+    .filter((name) => !shipped.includes(name))
+    .map((name) =>
+      resourceError(
+        "source-missing",
+        "source",
+        `the Ansible role uses the role ${name}, which is not shipped`,
+        "copy it beside the role, and list its directory under dependencies",
+      ),
+    );
+}
+
+const WHAT_RUNS: Readonly<Record<keyof Consents, (name: string) => string>> = {
+  tasks: (name) => `the task ${JSON.stringify(name)} has check_mode: false`,
+  lookups: (name) => (name === "*" ? "the role computes the name of a lookup" : `the role uses the lookup ${name}`),
+  plugins: (name) => `${name} is a module or plugin`,
+};
+
+function consentProblems({ allow = {} }: AnsibleRoleSpec, needed: Consents): readonly ResourceProblem[] {
+  return (["tasks", "lookups", "plugins"] as const).flatMap((kind) =>
+    needed[kind]
+      .filter((name) => !allow[kind]?.includes(name))
+      .map((name) =>
+        resourceError(
+          "ansible-consent",
+          "source",
+          `${WHAT_RUNS[kind](name)}, so every check and audit would really run it`,
+          `read it, and if it may run then, add ${JSON.stringify(name)} to allow.${kind}`,
+        ),
+      ),
+  );
+}
+
+/** Returns which parts of Ansible's inventory some Jinja reads. */
+export function inventoryReads(expressions: string): { readonly groups: boolean; readonly hostvars: boolean } {
+  const code = expressions.replace(/"[^"\n]*"|'[^'\n]*'/g, '""');
+  return {
+    groups: /(?<![\w.])(groups|group_names)\b(?!\s*=[^=])/.test(code),
+    hostvars: /(?<![\w.])hostvars\b(?!\[inventory_hostname\])/.test(code),
+  };
+}
+
+function inventoryProblems(
+  expressions: string,
+  { hosts, vars }: Readonly<Record<string, unknown>>,
+): readonly ResourceProblem[] {
+  const reads = inventoryReads(expressions);
+  if (hosts !== undefined || !(reads.hostvars || (reads.groups && asMap(vars).groups === undefined))) return [];
+  const message = `the Ansible role reads ${reads.hostvars ? "hostvars" : "groups"}, but gets no inventory`;
+  return [resourceError("missing-key", "source", message, `add hosts: "{{ nodes('all') }}"`)];
+}
+
+/** Ansible reads these keys of a role's entry as keywords, which would bypass the validation of the role's tasks. */
+const ROLE_KEYWORDS =
+  /^(role|name|when|tags|vars|become\w*|check_mode|connection|delegate_\w+|run_once|environment|ignore_\w+|no_log|port|remote_user|timeout|throttle|diff|debugger|collections|module_defaults|any_errors_fatal)$/;
+
+export function isRoleKeyword(name: string): boolean {
+  return ROLE_KEYWORDS.test(name);
+}
+
+function reservedParameters({ params }: Readonly<Record<string, unknown>>): readonly ResourceProblem[] {
+  return Object.keys(asMap(params))
+    .filter((name) => isRoleKeyword(name))
+    .map((name) =>
+      resourceError(
+        "invalid-key",
+        `params.${name}`,
+        `Ansible reads ${name} as a keyword, not as a parameter`,
+        "move it to vars",
+      ),
+    );
+}

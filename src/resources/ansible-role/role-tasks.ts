@@ -1,0 +1,112 @@
+import { isMap, isScalar, isSeq, LineCounter, parseDocument, type YAMLMap } from "yaml";
+import { cached } from "../../kit/cached.ts";
+import type { FileContent } from "../../model/file-content.ts";
+
+/** A task or handler of an Ansible role, as it is written. */
+export interface RoleTask {
+  readonly line: number;
+  /** The task's name, or an empty string. */
+  readonly name: string;
+  /** The module as written, such as `apt` or `community.general.ufw`. */
+  readonly module: string;
+  /** The module's arguments. Free-form text is under `_raw`, and its `key=value` words are also split out. */
+  readonly args: Readonly<Record<string, unknown>>;
+  /** The task's keywords, including those of the blocks around it. */
+  readonly keywords: Readonly<Record<string, unknown>>;
+}
+
+export interface AnsibleDocument {
+  readonly value: unknown;
+  /** The tasks, if the document is a list of them. */
+  readonly tasks: readonly RoleTask[];
+}
+
+const KEYWORDS: ReadonlySet<string> = new Set(
+  `action always any_errors_fatal args async become become_exe become_flags become_method become_user changed_when check_mode
+  collections connection debugger delay delegate_facts delegate_to diff environment failed_when ignore_errors ignore_unreachable
+  listen local_action loop loop_control module_defaults name no_log notify poll port register remote_user rescue retries run_once
+  static tags throttle timeout until vars when block`.split(/\s+/),
+);
+
+const BLOCK_PARTS = ["block", "rescue", "always"];
+
+const documents = new WeakMap<FileContent, AnsibleDocument | null>();
+
+/** Parses a YAML file of a role as Ansible does. Returns null if it is not YAML. */
+export function readAnsibleDocument(content: FileContent): AnsibleDocument | null {
+  return cached(documents, content, () => {
+    const lineCounter = new LineCounter();
+    const text = new TextDecoder().decode(content.bytes());
+    const document = parseDocument(text, { version: "1.1", uniqueKeys: false, logLevel: "silent", lineCounter });
+    if (document.errors.length > 0) return null;
+    try {
+      const value: unknown = document.toJS();
+      const lineOf = (node: YAMLMap | undefined): number => lineCounter.linePos(node?.range?.[0] ?? 0).line;
+      return { value, tasks: tasksIn(value, document.contents, {}, lineOf) };
+    } catch {
+      // The library throws for an alias that has no anchor or expands too far.
+      return null;
+    }
+  });
+}
+
+/** Tasks are read from the values, in which aliases are resolved. `node` only supplies their lines. */
+function tasksIn(
+  list: unknown,
+  node: unknown,
+  outer: RoleTask["keywords"],
+  lineOf: (node: YAMLMap | undefined) => number,
+): readonly RoleTask[] {
+  if (!Array.isArray(list)) return [];
+  return list.flatMap((item: unknown, index): readonly RoleTask[] => {
+    const written = asMap(item);
+    const source = isSeq(node) ? node.items[index] : undefined;
+    const map = isMap(source) ? source : undefined;
+    const own = Object.entries(written).filter(([key]) => isKeyword(key) && !BLOCK_PARTS.includes(key));
+    const keywords = { ...outer, ...Object.fromEntries(own) };
+    if (BLOCK_PARTS.some((part) => part in written))
+      return BLOCK_PARTS.flatMap((part) => {
+        const inner = map?.items.find(({ key }) => isScalar(key) && key.value === part)?.value;
+        return tasksIn(written[part], inner, keywords, lineOf);
+      });
+    const [module, given] = moduleOf(written);
+    if (module === "") return [];
+    const args = { ...asMap(written.args), ...(typeof given === "string" ? freeForm(given) : asMap(given)) };
+    return [{ line: lineOf(map), name: String(written.name ?? "").trim(), module, args, keywords }];
+  });
+}
+
+function isKeyword(key: string): boolean {
+  return KEYWORDS.has(key) || key.startsWith("with_");
+}
+
+function moduleOf(written: Readonly<Record<string, unknown>>): readonly [module: string, given: unknown] {
+  const key = Object.keys(written).find((one) => !isKeyword(one));
+  if (key !== undefined) return [key, written[key]];
+  const action = written.action ?? written.local_action ?? "";
+  if (typeof action !== "string") return [String(asMap(action).module ?? ""), action];
+  const [, module = "", rest = ""] = /^\s*(\{\{.*?\}\}|\S*)(.*)$/s.exec(action) ?? [];
+  return [module, rest.trim()];
+}
+
+function freeForm(text: string): Readonly<Record<string, string>> {
+  const pairs = [...text.matchAll(/(?:^|\s)(\w+)=((?:\{\{.*?\}\}|"[^"]*"|'[^']*'|\S)+)/g)];
+  return {
+    ...Object.fromEntries(pairs.map(([, key, value = ""]) => [key, value.replace(/^(["'])(.*)\1$/s, "$2")])),
+    _raw: text,
+  };
+}
+
+export function asMap(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
+}
+
+/** Returns a module's name without its collection. */
+export function shortModuleName({ module }: RoleTask): string {
+  return module.slice(module.lastIndexOf(".") + 1);
+}
+
+/** Returns whether Ansible reads a keyword's value as this boolean, whatever the variables are. */
+export function isLiterally(value: unknown, wanted: boolean): boolean {
+  return (wanted ? /^(true|yes|on|1)$/i : /^(false|no|off|0)$/i).test(String(value));
+}

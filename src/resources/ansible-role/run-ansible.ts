@@ -1,0 +1,98 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
+import type { CheckQuery } from "../../model/node/node-query.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
+import type { StepText } from "../../model/node/step.ts";
+import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { simulateCommand } from "../../simulation/commands.ts";
+import type { DeclaredResource } from "../contract.ts";
+import { analyzeRole } from "./analyze-role.ts";
+import type { AnsibleRoleSpec } from "./ansible-role-spec.ts";
+import callback from "./callback.py";
+import runner from "./runner.py";
+import type { Unverifiable } from "./unverifiable.ts";
+
+/** A role together with the node that it runs on. */
+export interface BoundRole extends DeclaredResource<AnsibleRoleSpec> {
+  readonly node?: { readonly name: string; readonly address: string };
+}
+
+export const ROLES_DIRECTORY = `${STATE_DIRECTORY}/ansible`;
+
+/** Returns the directory on the node that holds the role's listing, and what its last run left behind. */
+export function stateDirectoryOf({ directory }: AnsibleRoleSpec): string {
+  return `${ROLES_DIRECTORY}/${directory}`;
+}
+
+/** The time that starting and stopping Ansible may take beyond the role's own limit. */
+const MARGIN_MS = 30_000;
+
+export function checkKeyOf(spec: AnsibleRoleSpec): string {
+  return `ansible_role:${spec.directory}`;
+}
+
+export function checkQueryOf(resource: BoundRole): CheckQuery {
+  const timeoutSeconds = Math.ceil((resource.spec.timeout + MARGIN_MS) / 1000);
+  return { key: checkKeyOf(resource.spec), step: runnerStep(resource, "check"), timeoutSeconds };
+}
+
+/** A change runs Ansible up to three times: to find missing collections, to apply, and to see what check mode can verify. */
+export function applyTimeoutMs({ timeout }: AnsibleRoleSpec): number {
+  return 3 * timeout + MARGIN_MS;
+}
+
+/** The program is read from standard input, so that neither it nor the checksum of its secrets is in a process list. */
+function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check" | "apply"): StepText {
+  const { modules } = analyzeRole(files);
+  const request = {
+    mode,
+    directory: stateDirectoryOf(spec),
+    sha256: content?.sha256 ?? "",
+    node: node?.name ?? "",
+    address: node?.address ?? "",
+    required_modules: modules.required,
+    optional_modules: modules.optional,
+  };
+  const program = `CALLBACK = ${JSON.stringify(callback)}\nREQUEST = ${JSON.stringify(request)}\n${runner}`;
+  const end = `RC_${sha256Hex(program).slice(0, 16)}`;
+  // The first line of ansible-playbook names the Python that has Ansible's library.
+  const run = `program=$(command -v ansible-playbook) || { echo ansible-missing; exit ${mode === "check" ? 0 : 1}; }
+python=$(sed -n '1s/^#! *\\([^ ]*python[0-9.]*\\).*/\\1/p' "$program")
+LC_ALL=C.UTF-8 exec "\${python:-python3}" -B - "$program" <<'${end}'
+${program}
+${end}`;
+  return { run, shell: "sh", runAs: null, parcel: "none", node: "", payload: null };
+}
+
+const runRole = defineOperation<{
+  readonly step: StepText;
+  readonly check: string;
+  readonly name: string;
+  readonly predicted: readonly Unverifiable[];
+}>("run-ansible-role", {
+  shell: ({ step }) => `${renderStepCall(step, '"$rc_timeout"')}
+set -- $?
+[ "$1" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"
+return "$1"`,
+  functions: [STEP_FUNCTIONS],
+  simulate: (node, { check, name, predicted }) => {
+    const failure = simulateCommand(node, name, null);
+    const tasks = predicted.map(({ kind, task }) => `${kind}\t${task}`);
+    const report = tasks.length === 0 ? "verified 0" : [`claimed ${tasks.length}`, ...tasks].join("\n");
+    node.saying.set(check, failure === null ? report : "unfinished");
+    return failure;
+  },
+  inverse: () => "runs an Ansible role, whose effects cannot be rolled back",
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+export function runRoleOperation(resource: BoundRole): NodeOperation {
+  return runRole({
+    step: runnerStep(resource, "apply"),
+    check: checkKeyOf(resource.spec),
+    name: resource.spec.id,
+    predicted: analyzeRole(resource.files ?? []).unverifiable,
+  });
+}

@@ -1,0 +1,147 @@
+import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { RoleFleet } from "../role-fleet.ts";
+import { compareSnapshots, snapshot } from "../snapshot.ts";
+import { CONTRACT_PACKAGES } from "./catalogue-contract.ts";
+
+const SECRET = `s3cr3t"{{ 7 * 7 }}\\`;
+const JINJA = { syntax: "jinja", vars: { token: { secret_ref: "env:TOKEN" }, port: 8080 } };
+
+let host: RoleFleet;
+
+beforeAll(async () => {
+  host = await RoleFleet.start("ansible-role", CONTRACT_PACKAGES);
+  const { repository, environment } = host.fleet;
+  environment.TOKEN = SECRET;
+  repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}secrets: { env: [TOKEN] }\n` });
+}, 600_000);
+afterAll(() => host?.fleet.stop());
+// While a node may hold the secret of a removed resource, rollcall withholds the output of its programs.
+beforeEach(() => host.sh("rm -f /var/lib/rollcall/secrets-*"));
+
+/** Replaces all shipped files with those of one Ansible role, and returns its resource. */
+function role(name: string, files: Record<string, string>, keys: object = {}): object {
+  const { repository } = host.fleet;
+  repository.git("rm", "-rqf", "--ignore-unmatch", "host-roles/host/files");
+  for (const [path, text] of Object.entries(files))
+    repository.write({ [`host-roles/host/files/${name}/${path}`]: text });
+  return { type: "ansible_role", source: name, ...keys };
+}
+
+const WEB = {
+  "defaults/main.yml": "port: 80\ngreeting: hello\n",
+  "templates/site.j2":
+    "{{ greeting }} {{ port + 1 }} {{ 'on' if tls else 'off' }} {{ token }} {{ inventory_hostname }} {{ groups.all | join(',') }}\n",
+  "files/logo": "\0binary",
+  "tasks/main.yml": `
+- apt: { update_cache: true }
+  failed_when: false
+- name: Write the site
+  template: { src: site.j2, dest: /srv/site, mode: "0600" }
+- copy: { src: logo, dest: /var/tmp/logo, mode: "0644" }
+  become_user: deploy
+- shell: ps axeww >/srv/processes
+  args: { creates: /srv/processes }
+- command: /bin/false
+  when: tls
+  no_log: true
+`,
+};
+
+it("a role gets typed variables and a secret, is verified, changes nothing in a check, and is repaired", async () => {
+  const keys = { inherit_vars: ["port", "greeting", "token"], vars: { tls: false }, hosts: "{{ nodes('all') }}" };
+  await host.applies([role("web", WEB, keys)], JINJA);
+  const site = `hello 8081 off ${SECRET} ${host.node.name} ${host.node.name}`;
+  expect(await host.sh("cat /srv/site")).toBe(site);
+  expect(await host.sh("stat -c %U /var/tmp/logo; od -An -c /var/tmp/logo | tr -d ' '")).toBe("deploy\n\\0binary");
+  expect(await host.sh("grep -c ansible-playbook /srv/processes")).not.toBe("0");
+  expect(await host.sh("grep -c s3cr3t /srv/processes || true")).toBe("0");
+
+  await host.sh("echo edited >/srv/site; rm /srv/processes");
+  const listRun = "ls -A /run /dev/shm";
+  const [before, runBefore] = [await snapshot(host.node), await host.sh(listRun)];
+  const audit = await host.rollcall("audit");
+  // Every check of a node creates and removes one temporary file, which only changes the times of /tmp.
+  expect(
+    compareSnapshots(before, await snapshot(host.node)).filter((line) => !line.startsWith("changed /tmp:")),
+  ).toEqual([]);
+  expect(await host.sh(listRun)).toBe(runBefore);
+  expect(audit.code, audit.text).toBe(1);
+  expect(audit.text).toContain('"Write the site" (web/tasks/main.yml:4)');
+
+  const repair = await host.rollcall("apply");
+  expect(repair.code, repair.text).toBe(0);
+  expect(await host.sh("cat /srv/site")).toBe(site);
+  expect(audit.text + repair.text + host.fleet.repository.git("log", "-p", "--all")).not.toContain("s3cr3t");
+  expect(await host.sh("journalctl -a | grep -c s3cr3t || true")).toBe("0");
+}, 300_000);
+
+it("a task that check mode cannot verify makes the role claimed, and the other tasks still show drift", async () => {
+  const tasks = `
+- name: Count runs
+  shell: echo run >>/srv/runs
+- name: Touch it
+  file: { path: /srv/touched, state: touch }
+- name: Write the motto
+  copy: { dest: /srv/motto, content: fine, mode: "0644" }
+- name: Read the version
+  shell: echo read >>/srv/reads
+  check_mode: false
+  changed_when: false
+`;
+  host.merge([role("legacy", { "tasks/main.yml": tasks }, { allow: { tasks: ["Read the version"] } })]);
+  const { text } = await host.rollcall("reconcile");
+  expect(text).toMatch(
+    /only claimed: .*skips the task "Count runs" \(legacy\/tasks\/main.yml:2\); add creates.*1 more task/,
+  );
+  const board = JSON.parse((await host.fleet.repository.rollcall("board", "--json")).stdout);
+  expect(board.units).toMatchObject([{ applied: [], claimed: [host.node.name] }]);
+
+  await host.sh("rm /srv/motto /srv/reads");
+  const audit = await host.rollcall("audit");
+  expect(audit.text).toContain('"Write the motto"');
+  expect(await host.sh("cat /srv/runs /srv/reads")).toBe("run\nread");
+}, 300_000);
+
+it("a failed run names its task without the secret, and the next run still calls the handler", async () => {
+  const files = {
+    "tasks/main.yml": `
+- copy: { dest: /srv/settings, content: new, mode: "0644" }
+  notify: Reload
+- name: Needs the gate
+  shell: 'cat /srv/gate || { cat >&2; exit 1; }; touch /srv/passed'
+  args: { creates: /srv/passed, stdin: "said {{ token }}" }
+`,
+    "handlers/main.yml": "- name: Reload\n  shell: echo reloaded >>/srv/reloads\n",
+  };
+  host.merge([role("gated", files, { inherit_vars: ["token"] })], JINJA);
+  const failed = await host.rollcall("reconcile");
+  expect(failed.text).toMatch(/"Needs the gate" \(gated\/tasks\/main.yml:4\): .*said <secret>/);
+  expect(failed.text).toContain("cannot be rolled back");
+  await host.sh("test ! -e /srv/reloads; touch /srv/gate");
+  await host.rollcall("rollout", "retry", "role:host");
+  const retried = await host.rollcall("reconcile");
+  expect(retried.code, retried.text).toBe(0);
+  expect(await host.sh("cat /srv/reloads")).toBe("reloaded");
+}, 300_000);
+
+it("a missing Ansible or collection stops the role before any of its resources is applied", async () => {
+  const first = { type: "file", path: "/srv/first", content: "x" };
+  const tasks = "- file: { path: /srv/second, state: directory }\n- acme.tools.widget: { name: a }\n";
+  const resources = [first, role("needy", { "tasks/main.yml": tasks })];
+  await host.fails(resources, /collection-missing, acme.tools.widget/);
+  await host.sh("mv /usr/bin/ansible-playbook /srv/");
+  await host
+    .fails(resources, /ansible-missing .*declare the package ansible-core/)
+    .finally(() => host.sh("mv /srv/ansible-playbook /usr/bin/"));
+  await host.sh("test ! -e /srv/first && test ! -e /srv/second");
+}, 300_000);
+
+it("a role that exceeds its time limit is stopped, and leaves no process or temporary file", async () => {
+  const resource = role("slow", { "tasks/main.yml": "- command: sleep 4321\n" }, { timeout: "4s" });
+  await host.fails([resource], /timed-out after 4 seconds/);
+  expect(
+    await host.sh(
+      "pgrep -f '[s]leep 4321'; ls -d /run/rollcall-ansible-* /var/tmp/rollcall-ansible-* 2>/dev/null; true",
+    ),
+  ).toBe("");
+}, 300_000);

@@ -1,0 +1,166 @@
+import { describe, expect, it } from "vitest";
+import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+
+const NAMES = ["n1", "n2", "n3"];
+const COPY = "- name: Write the site\n  copy: { dest: /srv/site, content: one }\n";
+const UNGUARDED = "- name: Migrate\n  command: /opt/migrate\n";
+
+/** A fleet whose role `web` runs the Ansible role `legacy`, which has these files. */
+function files(version, roleFiles, keys = {}, roleKeys = {}) {
+  const resources = [{ type: "ansible_role", source: "legacy", ...keys }];
+  const shipped = Object.entries(roleFiles).map(([name, text]) => [`host-roles/web/files/legacy/${name}`, text]);
+  return {
+    ...fleetFiles(NAMES, version, "", { syntax: "jinja", resources, ...roleKeys }),
+    ...Object.fromEntries(shipped),
+  };
+}
+
+function withFleetKeys(all, keys) {
+  return { ...all, "roster/fleet.yaml": JSON.stringify({ ...JSON.parse(all["roster/fleet.yaml"]), ...keys }) };
+}
+
+const ranOn = (desk, text = "") =>
+  [...desk.nodes].flatMap(([name, node]) => {
+    const listing = node.files.get("/var/lib/rollcall/ansible/web+legacy/role");
+    return listing !== undefined && new TextDecoder().decode(listing.content.bytes()).includes(text) ? name : [];
+  });
+
+const flat = ({ text }) => text.replace(/\s+/g, " ");
+
+async function planText(roleFiles, keys, roleKeys) {
+  const plan = await new FleetDesk(NAMES, files(1, roleFiles, keys, roleKeys)).plan();
+  return `exit ${plan.exit}: ${flat(plan)}`;
+}
+
+describe("validation of an Ansible role", () => {
+  it.each([
+    ["- ping:\n  delegate_to: db1\n", "uses delegate_to"],
+    [
+      "- delegate_to: localhost\n  block: [{ name: Inner, ping: }]\n",
+      '"Inner" (legacy/tasks/main.yml:2) uses delegate_to',
+    ],
+    ["- local_action: command true\n", "uses local_action"],
+    ["- ping:\n  run_once: yes\n", "uses run_once"],
+    ["- include_tasks: { file: a.yml, apply: { delegate_to: db1 } }\n", "uses delegate_to"],
+    ["- ansible.posix.synchronize: { src: a, dest: b }\n", "uses synchronize"],
+    ["- include_role: { name: other }\n", "uses the role other, which is not shipped"],
+    ["- debug: { msg: '{{ groups.db }}' }\n", "reads groups, but gets no inventory"],
+    ["- ping: [\n", "is not valid YAML"],
+  ])("refuses %j", async (tasks, message) => {
+    expect(await planText({ "tasks/main.yml": tasks })).toContain(message);
+  });
+
+  it.each([
+    [{ "tasks/more.yml": "- name: Probe\n  command: id\n  check_mode: no\n" }, "tasks", "Probe"],
+    [
+      { "tasks/more.yml": "- check_mode: '{{ x }}'\n  block:\n    - command: id\n" },
+      "tasks",
+      "legacy/tasks/more.yml:3",
+    ],
+    [{ "handlers/main.yml": "- name: Probe\n  command: id\n  check_mode: false\n" }, "tasks", "Probe"],
+    [{ "templates/a.j2": "{{ {'a': {'b': 1}} ~ lookup('ansible.builtin.pipe', 'id') }}" }, "lookups", "pipe"],
+    [{ "defaults/main.yml": 'a: "{{ q(\\"password\\", \\"/x\\") }}"\n' }, "lookups", "password"],
+    [{ "tasks/more.yml": "- ping:\n  when: lookup('pi' ~ 'pe', 'id')\n" }, "lookups", "*"],
+    [{ "tasks/more.yml": "- ping:\n  with_lines: id\n" }, "lookups", "lines"],
+    [{ "filter_plugins/own.py": "" }, "plugins", "legacy/filter_plugins/own.py"],
+  ])("%j needs consent under allow.%s for %s", async (more, kind, name) => {
+    const roleFiles = { "tasks/main.yml": COPY, ...more };
+    expect(await planText(roleFiles)).toContain(`add "${name}" to allow.${kind}`);
+    expect(await planText(roleFiles, { allow: { [kind]: [name] } })).toMatch(/^exit 0/);
+  });
+
+  it("needs consent for a lookup that arrives in a variable", async () => {
+    const vars = { a: "{% raw %}{{ lookup('pipe', 'id') }}{% endraw %}" };
+    expect(await planText({ "tasks/main.yml": COPY }, { vars })).toContain('add "pipe" to allow.lookups');
+  });
+
+  it("refuses variables without syntax: jinja, where false would arrive as text", async () => {
+    const text = await planText({ "tasks/main.yml": COPY }, { vars: { tls: false } }, { syntax: undefined });
+    expect(text).toContain("vars needs syntax: jinja");
+  });
+});
+
+describe("the plan of an Ansible role", () => {
+  it("shows the diff of its files and variables, a command, and that nothing is rolled back", async () => {
+    const keys = { inherit_vars: ["port", "absent"] };
+    const desk = new FleetDesk(NAMES, files(1, { "tasks/main.yml": COPY }, keys, { vars: { port: 80 } }));
+    await desk.reconcile();
+    desk.merge(files(2, { "tasks/main.yml": COPY.replace("one", "'{{ two }}'") }, keys, { vars: { port: 81 } }));
+    const [unit] = (await desk.plan()).document.units;
+    const [item, ...others] = unit.groups[0].items;
+    expect(others).toEqual([]);
+    expect(item.content.diff.split("\n").filter((line) => /^\+[^+]/.test(line))).toEqual([
+      '+settings|     "port": 81',
+      "+legacy/tasks/main.yml|   copy: { dest: /srv/site, content: '{{ two }}' }",
+    ]);
+    expect(item.runs.map(({ step }) => step)).toEqual(["apply", "verify"]);
+    expect(item.detail).toContain("including changes of access, are not listed");
+    expect(unit).toMatchObject({ provable: true, rollback: { automatic: false } });
+  });
+
+  it("names the task that check mode will skip", async () => {
+    expect(await planText({ "tasks/main.yml": UNGUARDED })).toMatch(/probably be only claimed.*"Migrate".*add creates/);
+  });
+
+  it("lists a trust change if a task names a file that grants access", async () => {
+    const tasks = "- copy: { dest: /etc/sudoers.d/app, content: x }\n";
+    const plan = await new FleetDesk(NAMES, files(1, { "tasks/main.yml": tasks })).plan();
+    expect(JSON.stringify(plan.document.trust)).toContain("/etc/sudoers.d/app");
+  });
+});
+
+describe("the rollout of an Ansible role", () => {
+  it("reaches every node without an approval if check mode verifies the role", async () => {
+    const desk = new FleetDesk(NAMES, files(1, { "tasks/main.yml": COPY }));
+    expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+    expect(ranOn(desk)).toEqual(NAMES);
+  });
+
+  it("waits for approve-canary after a claimed canary, and again when a variable changes", async () => {
+    const version = (generation, port) =>
+      withFleetKeys(files(1, { "tasks/main.yml": UNGUARDED }, { inherit_vars: ["port"] }), {
+        generation,
+        vars: { port },
+      });
+    const desk = new FleetDesk(NAMES, version(1, 8001));
+    for (const port of [8001, 8002]) {
+      if (port === 8002) desk.merge(version(2, port));
+      await desk.reconcile();
+      const run = await desk.reconcile();
+      expect(ranOn(desk, String(port))).toHaveLength(1);
+      expect(flat(run)).toMatch(/is only claimed, because of .*"Migrate".*approve-canary role:web/);
+      expect(await desk.signal("approve-canary", "role:web")).toMatchObject({ exit: 0 });
+      await desk.reconcile();
+      expect(ranOn(desk, String(port))).toEqual(NAMES);
+      expect((await desk.board()).document.units).toMatchObject([{ applied: [], claimed: NAMES }]);
+    }
+  });
+
+  it("keeps a later stage waiting behind a claimed one until it is promoted with a reason", async () => {
+    const stages = [{ name: "staging", match: ["n1"] }, { name: "production" }];
+    const desk = new FleetDesk(NAMES, withFleetKeys(files(1, { "tasks/main.yml": UNGUARDED }), { stages }));
+    expect(flat(await desk.reconcile())).toContain("n1 (only claimed)");
+    expect(ranOn(desk)).toEqual(["n1"]);
+    expect(await desk.signal("promote", "role:web", { reason: "checked by hand" })).toMatchObject({ exit: 0 });
+    await desk.reconcile();
+    expect(ranOn(desk)).toHaveLength(2);
+  });
+
+  it("applies a role that requires a claimed one", async () => {
+    const after = {
+      role: "after",
+      version: "1",
+      description: "Test.",
+      requires: ["web"],
+      resources: [{ type: "file", path: "/etc/after", content: "x" }],
+    };
+    const node = { name: "n1", class: "server", address: "n1.example.org", roles: ["web", "after"] };
+    const desk = new FleetDesk(NAMES, {
+      ...files(1, { "tasks/main.yml": UNGUARDED }, {}, { risk: "safe" }),
+      "host-roles/after.yaml": JSON.stringify(after),
+      "roster/nodes/n1.yaml": JSON.stringify(node),
+    });
+    await desk.reconcile();
+    expect(desk.nodes.get("n1").files.get("/etc/after")).toBeDefined();
+  });
+});
