@@ -14,6 +14,7 @@ interface ImportFlags {
   readonly vaultPasswordFile?: readonly string[];
   readonly system?: readonly string[];
   readonly class?: readonly string[];
+  readonly bridge?: boolean;
   readonly generation?: number | null;
 }
 
@@ -43,6 +44,7 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
       "an operating system of the nodes, such as debian-12 or rocky; tasks for others are left out (repeatable)",
       collectOption,
     )
+    .option("--bridge", "run each role that would have a TODO with Ansible on the node, instead of translating it")
     .option("--class <group>", "a group that is a class (repeatable)", collectOption)
     .option(...GENERATION_OPTION)
     .action(
@@ -73,6 +75,7 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
           inventory: readInventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
           extraVariables: Object.fromEntries(settings),
           systems: flags.system ?? [],
+          bridge: flags.bridge === true,
           classes: flags.class ?? [],
           generation: flags.generation ?? null,
         });

@@ -50,6 +50,10 @@ export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest
 function reportJson(report: PlaybookReport): JsonObject {
   return {
     roles: report.roles,
+    bridge: report.isBridged,
+    role_outcomes: report.outcomes.map((outcome) =>
+      pickJsonFields(outcome, "role", "status", "todos", "reason", "instead", "consents", "tasks"),
+    ),
     tasks: report.tasks.map((task) =>
       pickJsonFields(task, "name", "module", "kind", "status", "file", "line", "reason", "instead"),
     ),

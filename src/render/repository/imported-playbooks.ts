@@ -5,13 +5,12 @@ import { plural } from "../../kit/text.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
+import { bridgeSections, bridgeSummary, translatedTasks } from "./bridged-roles.ts";
 import { COPY_HOST_KEYS } from "./inventory.ts";
 
-export function renderPlaybookImport(
-  { roles, tasks, secrets, notes }: PlaybookReport,
-  changed: readonly string[],
-  paint: Paint,
-): string {
+export function renderPlaybookImport(report: PlaybookReport, changed: readonly string[], paint: Paint): string {
+  const { roles, secrets, notes } = report;
+  const tasks = translatedTasks(report);
   const having = (...statuses: TaskReport["status"][]): readonly TaskReport[] =>
     tasks.filter(({ status }) => statuses.includes(status));
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
@@ -24,6 +23,7 @@ export function renderPlaybookImport(
   const summary = [
     `${paint.green("wrote")} ${plural(roles.length, "role")} in mode: observe, and ${plural(nodes, "node")}`,
     `tasks and handlers: ${having("translated", "command").length} translated, ${having("partial").length} with a difference, ${having("untranslated").length} not translated, ${having("not-needed").length} not needed`,
+    ...bridgeSummary(report),
     "",
     ...nextSteps(
       nodes === 0 ? ["rollcall validate"] : [COPY_HOST_KEYS, "rollcall node facts --write", "rollcall check --diff"],
@@ -39,6 +39,7 @@ export function renderPlaybookImport(
         ({ file, line, module, reason }) => `${file}:${line}: ${module}${reason && `: ${reason}`}`,
       ),
     ),
+    ...bridgeSections(report).flatMap(([heading, lines]) => section(heading, lines)),
     ...section("Also check:", notes.flatMap(explained)),
     ...section(
       "Secrets to fill in with rollcall secret set NAME:",

@@ -1,4 +1,3 @@
-import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { roleManifestPath } from "../../../desired/layout.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import { cached } from "../../../kit/cached.ts";
@@ -7,6 +6,8 @@ import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { toValidName } from "../../machine/node-text.ts";
+import { type RoleOutcome, writeRoles } from "../bridge/bridge-roles.ts";
+import type { RoleOccurrence } from "../bridge/role-occurrence.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { ImportedInventory } from "../inventory/import-inventory.ts";
 import { EarlierTasks } from "./earlier-tasks.ts";
@@ -30,7 +31,6 @@ import { FleetSystems } from "./systems.ts";
 import type { AnsibleVariableLayers, VariableAssignment } from "./task-scope.ts";
 import { type TranslatedRole, translateRole } from "./translate-role.ts";
 import { FOR_OTHER_SYSTEMS, type TaskTranslation } from "./translate-step.ts";
-import { validatedRoles } from "./validated-roles.ts";
 import { availableName, isSameJson } from "./values.ts";
 
 export interface PlaybookRequest {
@@ -41,10 +41,14 @@ export interface PlaybookRequest {
   readonly extraVariables: TemplateValueMap;
   /** The operating systems of the nodes, such as `debian-12`. If there are none, Debian and Ubuntu are assumed. */
   readonly systems?: readonly string[];
+  /** Whether a role whose translation has a TODO runs with Ansible instead. */
+  readonly bridge?: boolean;
 }
 
 export interface PlaybookReport {
   readonly roles: readonly string[];
+  readonly isBridged: boolean;
+  readonly outcomes: readonly RoleOutcome[];
   readonly tasks: readonly TaskReport[];
   readonly templates: readonly TemplateReport[];
   readonly secrets: readonly SecretReport[];
@@ -74,7 +78,7 @@ export function importPlaybooks(
   );
   noteSettings(project);
   const fleet = new FleetVariables(project, inventory, plays);
-  const { roles, byPlay } = translatePlays(project, fleet, plays, extraVariables);
+  const { roles, byPlay, occurrences } = translatePlays(project, fleet, plays, extraVariables);
   const isNew = (file: string): boolean => {
     if (files.read(file) === undefined) return true;
     project.note(
@@ -83,14 +87,16 @@ export function importPlaybooks(
     );
     return false;
   };
-  const roster =
+  const roster = (): readonly FileWrite[] =>
     plays.length === 0
       ? []
       : rosterFiles(project, fleet, nodesWithLogins(project, fleet, extraVariables), byPlay).filter(({ path }) =>
           isNew(path),
         );
   const fresh = roles.filter(({ name }) => isNew(roleManifestPath(name)));
-  const writes = [...roster, ...validatedRoles(project, overlayWrites(files, roster), fresh, predecessors(byPlay))];
+  const isWanted = request.bridge === true;
+  const context = { project, fleet, extraVariables, occurrences, requires: predecessors(byPlay) };
+  const { writes, outcomes } = writeRoles({ ...context, isWanted, files, roles: fresh, roster });
   const referenced = new Set(
     writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
   );
@@ -103,6 +109,8 @@ export function importPlaybooks(
       });
   const report = {
     roles: fresh.map(({ name }) => name),
+    isBridged: isWanted,
+    outcomes,
     tasks: taskReports(translations),
     templates: templateReports(project, translations),
     secrets: project.secrets.all.filter(({ name }) => referenced.has(name)),
@@ -116,7 +124,12 @@ function translatePlays(
   fleet: FleetVariables,
   plays: readonly Play[],
   parameters: TemplateValueMap,
-): { roles: readonly TranslatedRole[]; byPlay: ReadonlyMap<Play, readonly string[]> } {
+): {
+  roles: readonly TranslatedRole[];
+  byPlay: ReadonlyMap<Play, readonly string[]>;
+  occurrences: readonly RoleOccurrence[];
+} {
+  const occurrences: RoleOccurrence[] = [];
   const roles = new Map<string, TranslatedRole>();
   const byPlay = new Map<Play, readonly string[]>();
   const assignments = new Map<Play, AnsibleVariableLayers["assigned"]>();
@@ -128,9 +141,11 @@ function translatePlays(
     assignments.set(play, steps.assigned);
     for (const name of steps.assigned.keys()) fleet.assignedNames.add(name);
     const earlier = new EarlierTasks();
-    const translated = steps.sections.map((section) =>
-      register(roles, translateRole(section, steps.handlers, { project, fleet, play, earlier })),
-    );
+    const translated = steps.sections.map((section) => {
+      const role = register(roles, translateRole(section, steps.handlers, { project, fleet, play, earlier }));
+      occurrences.push({ role: role.name, play, section, handlers: steps.handlers });
+      return role;
+    });
     byPlay.set(play, [...new Set(translated.map(({ name }) => name))]);
     for (const { name, missing } of play.hosts.length === 0 ? translated : [])
       if (missing.size > 0)
@@ -142,7 +157,7 @@ function translatePlays(
           },
         );
   }
-  return { roles: [...roles.values()], byPlay };
+  return { roles: [...roles.values()], byPlay, occurrences };
 }
 
 /**

@@ -41,6 +41,8 @@ export interface PlayStep extends Inherited {
 export interface PlaySection {
   readonly name: string;
   readonly origin: string;
+  /** The role entry, or the key of the task list. */
+  readonly source: RoleUse | string;
   readonly steps: readonly PlayStep[];
   /** The assigned variables at the point where Ansible runs the handlers that are pending after these steps. */
   readonly assignedAtFlush: AnsibleVariableLayers["assigned"];
@@ -48,7 +50,7 @@ export interface PlaySection {
   readonly isFlushedLater: boolean;
 }
 
-type SectionSteps = Pick<PlaySection, "name" | "origin" | "steps">;
+type SectionSteps = Pick<PlaySection, "name" | "origin" | "source" | "steps">;
 
 /** The arguments of includes that are reproduced. A bare `include` takes any other argument as a variable. */
 const INCLUDE_ARGUMENTS: ReadonlyMap<string, RegExp> = new Map([
@@ -107,11 +109,13 @@ export class PlaySteps {
     const inline = (key: string): SectionSteps => ({
       name: `${play.name.slice(0, 46)}-${key.replace("_", "-")}`,
       origin: `the ${key} of ${play.file}`,
+      source: key,
       steps: this.#tasks(play.written[key], top),
     });
     const role = (use: RoleUse): SectionSteps => ({
       name: baseName(use.directory),
       origin: `the Ansible role ${baseName(use.directory)}`,
+      source: use,
       steps: this.#role(use, top, {}),
     });
     this.sections = [

@@ -21,6 +21,7 @@ export function imported(
   tasks: readonly string[],
   more: Readonly<Record<string, string>> = {},
   systems: string[] = [],
+  bridge = false,
 ) {
   const outer = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
   const directory = join(outer, "project");
@@ -48,6 +49,7 @@ export function imported(
     roles: [],
     extraVariables: {},
     systems,
+    bridge,
   };
   const { writes, report } = importPlaybooks(request, inventory, before);
   const files = overlayWrites(before, writes);
@@ -58,6 +60,10 @@ export function imported(
     text: writes.map(({ text }) => Buffer.from(text).toString()).join(""),
     on: (node: string) =>
       variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared.spec),
+    file: (wanted: string) =>
+      writes.flatMap(({ path, text }) => (path === wanted ? Buffer.from(text).toString() : []))[0],
+    declared: (node: string) =>
+      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared),
     node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
     again: () => importPlaybooks(request, inventory, files).writes,
   };

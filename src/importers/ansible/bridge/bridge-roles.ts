@@ -1,0 +1,131 @@
+import { readDraft } from "../../../desired/draft.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import { roleManifestPath } from "../../../desired/layout.ts";
+import { validateDraft } from "../../../desired/load-desired.ts";
+import { cached } from "../../../kit/cached.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { tryTranslate, Untranslatable } from "../playbooks/findings.ts";
+import { remoteUser } from "../playbooks/logins.ts";
+import { redactSecretLines } from "../playbooks/manifest-text.ts";
+import type { TranslatedRole } from "../playbooks/translate-role.ts";
+import { validatedRoles } from "../playbooks/validated-roles.ts";
+import { isAnsibleTrue } from "../playbooks/values.ts";
+import { type BridgeContext, type BridgedManifest, bridgedManifest } from "./bridged-manifest.ts";
+
+/** How a whole role moves. Without `--bridge`, the two `bridged` statuses say what the flag would give. */
+export interface RoleOutcome {
+  readonly role: string;
+  readonly status: "translated" | "bridged-verified" | "bridged-claimed" | "left-over";
+  /** The number of TODOs in its translation. */
+  readonly todos: number;
+  /** Why it is left over or will probably be claimed, and what helps. */
+  readonly reason: string;
+  readonly instead: string;
+  readonly consents: readonly string[];
+  /** The places of its tasks and handlers, as `FILE:LINE`. */
+  readonly tasks: readonly string[];
+}
+
+export interface BridgeInput extends BridgeContext {
+  readonly isWanted: boolean;
+  readonly files: DesiredFiles;
+  readonly roles: readonly TranslatedRole[];
+  /** The roster's files, which depend on the variables that roles use. */
+  readonly roster: () => readonly FileWrite[];
+}
+
+/** Writes the roster and the roles. If the bridge is wanted, it replaces each translation that has a TODO. */
+export function writeRoles(input: BridgeInput): {
+  readonly writes: readonly FileWrite[];
+  readonly outcomes: readonly RoleOutcome[];
+} {
+  const { project, roles, requires, files, isWanted } = input;
+  const manifests = new Map<string, BridgedManifest | Untranslatable>();
+  const todos = new Map<string, number>();
+  const bridged = (): readonly BridgedManifest[] => (isWanted ? [...manifests.values()].filter(isManifest) : []);
+  let writes: readonly FileWrite[] = [];
+  // A translation can depend on a role that is now bridged, and then gets a TODO of its own.
+  for (let known = -1; known !== bridged().length; ) {
+    known = bridged().length;
+    for (const name of bridged().flatMap(({ inherited }) => inherited)) input.fleet.used.add(name);
+    const given = [...input.roster(), ...bridged().flatMap((one) => one.writes)];
+    const rest = roles.filter(({ name }) => !(isWanted && isManifest(manifests.get(name))));
+    writes = [...given, ...validatedRoles(project, overlayWrites(files, given), rest, requires)];
+    const invalid =
+      known === 0 ? [] : invalidRoles(overlayWrites(files, writes)).filter(([name]) => isManifest(manifests.get(name)));
+    for (const [name, problem] of invalid) manifests.set(name, problem);
+    if (invalid.length > 0) known = -1;
+    for (const { name, origin } of rest) {
+      todos.set(name, countTodos(writes, name));
+      if (todos.get(name) !== 0)
+        cached(manifests, name, () => tryTranslate(() => bridgedManifest(name, origin, input)));
+    }
+  }
+  if (isWanted) noteTasksWithoutBecome(input, manifests);
+  return {
+    writes,
+    outcomes: roles.map((role) => outcomeOf(role, todos.get(role.name) ?? 0, manifests.get(role.name))),
+  };
+}
+
+function isManifest(result: BridgedManifest | Untranslatable | undefined): result is BridgedManifest {
+  return result !== undefined && !(result instanceof Untranslatable);
+}
+
+function countTodos(writes: readonly FileWrite[], role: string): number {
+  const text = writes.find(({ path }) => path === roleManifestPath(role))?.text;
+  return String(text).match(/^\s*# TODO\b/gm)?.length ?? 0;
+}
+
+function invalidRoles(files: DesiredFiles): readonly (readonly [string, Untranslatable])[] {
+  return validateDraft(readDraft(files)).diagnostics.flatMap(({ severity, file, message, hint }) => {
+    const role = /^host-roles\/([^/]+?)(\.yaml$|\/)/.exec(file)?.[1];
+    return severity === "error" && role !== undefined
+      ? [[role, new Untranslatable(`the result is not valid: ${message}`, hint)] as const]
+      : [];
+  });
+}
+
+function outcomeOf(
+  { name, translations }: TranslatedRole,
+  todos: number,
+  result: BridgedManifest | Untranslatable | undefined,
+): RoleOutcome {
+  const tasks = [...new Set(translations.map(({ task }) => `${task.file}:${task.line}`))];
+  const common = { role: name, todos, reason: "", instead: "", consents: [], tasks };
+  if (result === undefined) return { ...common, status: "translated" };
+  if (!isManifest(result))
+    return { ...common, status: "left-over", reason: redactSecretLines(result.reason), instead: result.instead };
+  const { doubt, consents } = result;
+  return {
+    ...common,
+    consents,
+    status: doubt === null ? "bridged-verified" : "bridged-claimed",
+    reason: redactSecretLines(doubt ?? ""),
+  };
+}
+
+/** The bridge runs every task as root, where Ansible ran a task without `become` as the account that logged in. */
+function noteTasksWithoutBecome(
+  { project, fleet, occurrences }: BridgeContext,
+  manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>,
+): void {
+  for (const { role, play, section } of occurrences) {
+    const logins = [...fleet.definitions("ansible_user", play)].map((user) => user ?? remoteUser(project, play));
+    const becomes =
+      isAnsibleTrue(project.source.settings.get("become")) ||
+      [...fleet.definitions("ansible_become", play)].every(isAnsibleTrue);
+    if (!isManifest(manifests.get(role)) || logins.every((user) => user === "root")) continue;
+    const step = section.steps.find(
+      ({ keywords, task }) =>
+        !isAnsibleTrue(keywords.become ?? becomes) &&
+        !/^(set_fact|debug|assert|fail|meta|include_vars)$/.test(task.module),
+    );
+    if (step !== undefined)
+      project.note(step.task, {
+        reason: `the bridged role ${role} runs this task as root, although it has no become`,
+        instead: "Give it become: true and become_user if it must run as another account.",
+      });
+  }
+}

@@ -1,0 +1,168 @@
+import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
+import { sha256Hex } from "../../../kit/digest.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import {
+  analyzeRole,
+  expressionsInValue,
+  lookupsIn,
+  roleTasks,
+  textOf,
+} from "../../../resources/ansible-role/analyze-role.ts";
+import { inventoryReads, isRoleKeyword } from "../../../resources/ansible-role/role-problems.ts";
+import { describeUnverifiable } from "../../../resources/ansible-role/unverifiable.ts";
+import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
+import type { FleetVariables } from "../playbooks/fleet-variables.ts";
+import { yamlText } from "../playbooks/manifest-text.ts";
+import type { AnsibleProject } from "../playbooks/project.ts";
+import { cannotBridge } from "./bridged-files.ts";
+import { type BridgedRun, bridgedRun, refuseControllerValues } from "./bridged-run.ts";
+import { type HostVariables, unrenderedVariables, variablesOn } from "./bridged-variables.ts";
+import { needsCollections } from "./builtin-modules.ts";
+import type { RoleOccurrence } from "./role-occurrence.ts";
+
+export interface BridgeContext {
+  readonly project: AnsibleProject;
+  readonly fleet: FleetVariables;
+  readonly extraVariables: TemplateValueMap;
+  readonly occurrences: readonly RoleOccurrence[];
+  readonly requires: ReadonlyMap<string, readonly string[]>;
+}
+
+export interface BridgedManifest {
+  readonly writes: readonly FileWrite[];
+  /** Why check mode probably cannot verify the role, or null. */
+  readonly doubt: string | null;
+  /** What the manifest allows check mode to really run. */
+  readonly consents: readonly string[];
+  /** The variables that the roster must have. */
+  readonly inherited: readonly string[];
+}
+
+/** One run of a role with one set of variables, on these nodes. */
+interface Variant {
+  readonly run: BridgedRun;
+  readonly filesKey: string;
+  readonly variables: HostVariables;
+  readonly nodes: readonly string[];
+}
+
+/** Writes an imported role as `ansible_role` resources, or throws `Untranslatable` if it cannot be bridged. */
+export function bridgedManifest(name: string, origin: string, context: BridgeContext): BridgedManifest {
+  const occurrences = context.occurrences.filter(({ role }) => role === name);
+  const found = occurrences.flatMap((occurrence) => variantsOf(occurrence, context));
+  const variants = [
+    ...groupBy(found, ({ filesKey, variables: { vars, params } }) => JSON.stringify([filesKey, vars, params])).values(),
+  ];
+  const fileSets = [...new Map(found.map(({ filesKey, run }) => [filesKey, run]))];
+  const prefixOf = (key: string): string =>
+    fileSets.length === 1 ? "" : `${fileSets.findIndex(([one]) => one === key) + 1}/`;
+  const resources = variants.flatMap((same, index) => {
+    const [first] = same;
+    if (first === undefined) return [];
+    const inherited = [...new Set(same.flatMap(({ variables }) => variables.inherited))].sort();
+    const place =
+      variants.length === 1
+        ? {}
+        : { id: `${name}-${index + 1}`, only: [...new Set(same.flatMap(({ nodes }) => nodes))] };
+    return {
+      type: "ansible_role",
+      ...place,
+      ...resourceKeys(first.run, { ...first.variables, inherited }, prefixOf(first.filesKey)),
+    };
+  });
+  const needsAll = occurrences.some(({ section }) =>
+    needsCollections(section.steps, fileSets.map(([, { files }]) => analyzeRole(files).expressions).join("\n")),
+  );
+  const requires = context.requires.get(name) ?? [];
+  const head = yamlText({
+    role: name,
+    version: 1,
+    description: `Runs ${origin} with Ansible.`,
+    syntax: "jinja",
+    mode: "observe",
+    requires: requires.length === 0 ? undefined : requires,
+    resources: [{ type: "package", name: needsAll ? "ansible" : "ansible-core" }, ...resources],
+  });
+  const text = head
+    .replace(
+      /^mode: observe$/m,
+      "# Nothing runs until you change this to enforce. A plan cannot list what the Ansible role then does.\n$&",
+    )
+    .replace(
+      /^( +)allow:$/gm,
+      "$1# These really run in every check and audit. Read them before you enforce the role.\n$&",
+    );
+  const shipped = fileSets.flatMap(([key, { files }]) =>
+    files.map(({ name: file, content }) => ({
+      path: `${roleFilesDirectory(name)}${prefixOf(key)}${file.replace(/^\.\//, `${PLAYBOOK_FILES}/`)}`,
+      text: content.bytes(),
+    })),
+  );
+  const doubts = fileSets.flatMap(([, { files }]) => analyzeRole(files).unverifiable);
+  return {
+    writes: [{ path: roleManifestPath(name), text }, ...shipped],
+    doubt: doubts.length === 0 ? null : describeUnverifiable(doubts, doubts.length),
+    consents: [...new Set(resources.flatMap(({ allow = {} }) => Object.values(allow).flat()))],
+    inherited: found.flatMap(({ variables }) => variables.inherited),
+  };
+}
+
+const PLAYBOOK_FILES = "beside-playbook";
+
+function variantsOf(occurrence: RoleOccurrence, { project, fleet, extraVariables }: BridgeContext): readonly Variant[] {
+  const { play } = occurrence;
+  const run = bridgedRun(project, occurrence);
+  const filesKey = sha256Hex(run.files.map(({ name, content }) => `${content.sha256} ${name}`).join("\n"));
+  const { expressions } = analyzeRole(run.files);
+  const loops = roleTasks(run.files).flatMap(({ keywords }) =>
+    Object.entries(keywords).flatMap(([key, value]) =>
+      key.startsWith("with_") && typeof value === "string" ? value : [],
+    ),
+  );
+  const words = new Set([expressions, ...loops].join(" ").match(/\w+/g));
+  // Ansible derives these from the inventory, which the roster keeps as variables.
+  if (words.has("group_names")) words.add("groups");
+  words.add("inventory_hostname");
+  // The lookup vars and the variable of that name read variables by computed names.
+  if (/["']vars["']|\bvars\s*\[|\bvarnames\b|\bhostvars\s*\[inventory_hostname\]\s*\[\s*[^"'\s]/.test(expressions))
+    for (const name of [...fleet.names, ...Object.keys(run.parameters)]) words.add(name);
+  if (!inventoryReads(expressions).groups) words.delete("groups");
+  if (!run.files.some((file) => textOf(file).includes("ansible_managed"))) words.delete("ansible_managed");
+  const sources = { ...run, project, fleet, play, parameters: { ...run.parameters, ...extraVariables } };
+  return (play.hosts.length === 0 ? [null] : play.hosts).map((host) => ({
+    run,
+    filesKey,
+    variables: variablesOn(host, words, sources),
+    nodes: host === null ? [] : [fleet.inventory.nodeNames.get(host.name) ?? host.name],
+  }));
+}
+
+function resourceKeys(
+  { roles: [source, ...dependencies], files }: BridgedRun,
+  { inherited, vars, params }: HostVariables,
+  prefix: string,
+) {
+  const analysis = analyzeRole(files);
+  const inValues = expressionsInValue([vars, params]).join("\n");
+  refuseControllerValues(inValues);
+  const lookups = [...new Set([...analysis.consents.lookups, ...lookupsIn(inValues)])];
+  if (lookups.length > 0 && lookups.some((name) => /pipe|lines|password/.test(name)))
+    cannotBridge(
+      `it uses the lookup ${lookups.join(", ")}, which would run on the node instead of the controller`,
+      "If that is fine, write the ansible_role resource yourself, with allow.lookups.",
+    );
+  const allowed = Object.entries({ ...analysis.consents, lookups }).filter(([, names]) => names.length > 0);
+  const reads = inventoryReads(`${analysis.expressions}\n${inValues}`);
+  const asVariables = Object.entries(params).filter(([name]) => isRoleKeyword(name));
+  return {
+    source: `${prefix}${source}`,
+    dependencies: dependencies.length === 0 ? undefined : dependencies.map((name) => prefix + name),
+    playbook_dir: files.some(({ name }) => name.startsWith("./")) ? prefix + PLAYBOOK_FILES : undefined,
+    inherit_vars: inherited.length === 0 ? undefined : inherited,
+    vars: unrenderedVariables({ ...vars, ...Object.fromEntries(asVariables) }),
+    params: unrenderedVariables(Object.fromEntries(Object.entries(params).filter(([name]) => !isRoleKeyword(name)))),
+    hosts: reads.hostvars || (reads.groups && !inherited.includes("groups")) ? "{{ nodes('all') }}" : undefined,
+    allow: allowed.length === 0 ? undefined : Object.fromEntries(allowed),
+  };
+}

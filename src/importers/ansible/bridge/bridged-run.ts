@@ -1,0 +1,240 @@
+import { analyzeRole, expressionsInValue, roleTasks, textOf } from "../../../resources/ansible-role/analyze-role.ts";
+import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
+import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
+import type { RoleUse } from "../playbooks/plays.ts";
+import type { AnsibleProject } from "../playbooks/project.ts";
+import { ansibleList, ansibleMap, baseName, parentDirectoryOf } from "../playbooks/values.ts";
+import {
+  type CopiedRole,
+  cannotBridge,
+  copyRole,
+  generatedFile,
+  playbookFiles,
+  projectPlugins,
+} from "./bridged-files.ts";
+import type { RoleOccurrence } from "./role-occurrence.ts";
+
+/** Everything that Ansible needs to run one section of a play on its own, except the hosts' variables. */
+export interface BridgedRun {
+  /** The role to run, followed by the roles that it uses. */
+  readonly roles: readonly string[];
+  readonly files: ShippedFiles;
+  readonly parameters: TemplateValueMap;
+  readonly secretDefaults: TemplateValueMap;
+  readonly ownDefaults: ReadonlySet<string>;
+  readonly ownVars: ReadonlySet<string>;
+}
+
+/** The keywords of a play or a role entry that change what its tasks do. */
+const ENCLOSING_KEYWORDS = `when become_user become_flags environment module_defaults ignore_errors no_log check_mode
+  delegate_to run_once collections`.split(/\s+/);
+
+/** Collects the files of a section, or throws `Untranslatable` if it cannot run without the rest of its play. */
+export function bridgedRun(project: AnsibleProject, occurrence: RoleOccurrence): BridgedRun {
+  const { play, section } = occurrence;
+  const use = typeof section.source === "string" ? null : section.source;
+  const keywords = enclosingKeywords(occurrence, use);
+  const wrapper = use === null ? "tasks" : `${baseName(use.directory)}-in-play`;
+  const wrapped =
+    use === null ? play.written[String(section.source)] : [{ import_role: { name: baseName(use.directory) } }];
+  const tasks = generatedFile(
+    `${wrapper}/tasks/main.yml`,
+    Object.keys(keywords).length === 0 ? wrapped : [{ ...keywords, block: wrapped }],
+  );
+
+  const roles = new UsedRoles(project, occurrence);
+  if (use !== null) roles.add(use.directory, false);
+  let beside: ShippedFiles = [];
+  let generated: ShippedFiles = [];
+  // Handlers and included files may use further roles, and those further handlers and files.
+  for (let known = -1; known < roles.files.length + beside.length + generated.length; ) {
+    known = roles.files.length + beside.length + generated.length;
+    const handlers = foreignHandlers(occurrence, [tasks, ...generated, ...roles.files, ...beside], roles.files);
+    const needsWrapper = use === null || Object.keys(keywords).length > 0 || handlers.length > 0;
+    generated = needsWrapper
+      ? [tasks, ...(handlers.length === 0 ? [] : [generatedFile(`${wrapper}/handlers/main.yml`, handlers)])]
+      : [];
+    beside = playbookFiles(project, play.directory, roles.directories, [...generated, ...roles.files]);
+    roles.addUsedBy([...generated, ...beside]);
+  }
+  const own = [...generated, ...roles.files, ...beside];
+  const files = [...own, ...projectPlugins(project, play.directory, own)];
+  for (const file of generated)
+    if (findSuspectedSecretLine(textOf(file)) !== null)
+      cannotBridge(`a task of ${play.file} seems to hold a secret`, "Move the value into a variable and import again.");
+  refuseOutsideState(occurrence, files);
+  const definedIn = (part: string): ReadonlySet<string> =>
+    new Set(
+      [...roles.directories.values()].flatMap((directory) =>
+        Object.keys(project.variables(project.roleFile(directory, `${part}/main`))),
+      ),
+    );
+  return {
+    roles: [...(generated.length === 0 ? [] : [wrapper]), ...roles.directories.keys()],
+    files,
+    parameters: { ...ansibleMap(roles.copies.map(({ secrets }) => secrets.vars)), ...use?.parameters },
+    secretDefaults: ansibleMap(roles.copies.map(({ secrets }) => secrets.defaults).toReversed()),
+    ownDefaults: definedIn("defaults"),
+    ownVars: definedIn("vars"),
+  };
+}
+
+function enclosingKeywords({ play, section }: RoleOccurrence, use: RoleUse | null): TemplateValueMap {
+  const written: TemplateValueMap = { ...play.written, ...use?.keywords };
+  if (/^(localhost|127\.0\.0\.1)$/.test(play.pattern) || /local/.test(String(written.connection)))
+    cannotBridge("its play runs on the controller");
+  if ([play.written.tags, use?.keywords.tags].flatMap(ansibleList).includes("never"))
+    cannotBridge(`${section.origin} is tagged never`);
+  if (play.computedFiles.length > 0)
+    cannotBridge(
+      `the play reads ${play.computedFiles[0]}, whose name depends on the host`,
+      "Move its variables into group_vars and import again.",
+    );
+  const joined = (key: string): readonly TemplateValue[] => [
+    ...ansibleList(play.written[key]),
+    ...ansibleList(use?.keywords[key]),
+  ];
+  const all: TemplateValueMap = { ...written, when: joined("when"), environment: joined("environment") };
+  const stated = ENCLOSING_KEYWORDS.filter(
+    (key) => ansibleList(all[key]).length > 0 && !(key === "become_user" && all[key] === "root"),
+  );
+  return Object.fromEntries(stated.map((key) => [key, all[key] ?? null]));
+}
+
+/** The roles that a section needs. A dependency is imported as a role of its own, so its tasks are left out here. */
+class UsedRoles {
+  readonly directories = new Map<string, string>();
+  readonly #copies = new Map<string, CopiedRole & { readonly withoutTasks: boolean }>();
+  readonly #project: AnsibleProject;
+  readonly #occurrence: RoleOccurrence;
+
+  constructor(project: AnsibleProject, occurrence: RoleOccurrence) {
+    this.#project = project;
+    this.#occurrence = occurrence;
+  }
+
+  get copies(): readonly CopiedRole[] {
+    return [...this.#copies.values()];
+  }
+
+  get files(): ShippedFiles {
+    return this.copies.flatMap(({ files }) => files);
+  }
+
+  add(directory: string, withoutTasks: boolean): void {
+    const name = baseName(directory);
+    const known = this.#copies.get(name);
+    if (known !== undefined && (withoutTasks || !known.withoutTasks)) return;
+    const copy = copyRole(this.#project, directory, withoutTasks);
+    const isTop = this.directories.size === 0 || withoutTasks;
+    this.directories.set(name, directory);
+    // Ansible does not accept a role without any file.
+    const files = copy.files.length > 0 ? copy.files : [generatedFile(`${name}/meta/main.yml`, { dependencies: [] })];
+    this.#copies.set(name, { ...copy, files, withoutTasks });
+    this.addUsedBy(files, directory, isTop);
+  }
+
+  addUsedBy(files: ShippedFiles, from: string | null = null, hasOwnDependencies = false): void {
+    const { play } = this.#occurrence;
+    const included = roleTasks(files).flatMap((task) =>
+      /^(include|import)_role$/.test(shortModuleName(task)) ? String(task.args.name) : [],
+    );
+    const computed = included.find((name) => name.includes("{"));
+    if (computed !== undefined) cannotBridge(`it includes the role ${computed}, whose name is computed`);
+    for (const name of analyzeRole(files).roles) {
+      const directory = this.#project.findRole(name, play.directory, from);
+      if (name !== baseName(directory))
+        cannotBridge(
+          `it names the role ${name} by its path`,
+          `Add ${this.#project.shown(parentDirectoryOf(directory))} to roles_path, use the name alone, and import again.`,
+        );
+      const isImported =
+        hasOwnDependencies && !included.includes(name) && play.roles.some((use) => use.directory === directory);
+      this.add(directory, isImported && !this.#setsVariables(directory));
+    }
+  }
+
+  /** The tasks of a dependency must run again if the role reads what they set. */
+  #setsVariables(directory: string): boolean {
+    const words = new Set(analyzeRole(this.copies[0]?.files ?? []).expressions.match(/\w+/g));
+    const tasks = this.#project.source
+      .list(`${directory}/tasks`)
+      .map((name) => this.#project.text(`${directory}/tasks/${name}`));
+    const read = assignedBefore(this.#occurrence).filter((name) => words.has(name));
+    return tasks.some(
+      (text) =>
+        /set_fact|register|include_vars/.test(text) &&
+        read.some((name) => text.includes(name) || text.includes("include_vars")),
+    );
+  }
+}
+
+function assignedBefore({ section }: RoleOccurrence): readonly string[] {
+  return [...(section.steps[0]?.environment.assigned.keys() ?? [])];
+}
+
+/** Returns the handlers of the play or its other roles that these files notify. */
+function foreignHandlers(
+  { handlers }: RoleOccurrence,
+  files: ShippedFiles,
+  roleFiles: ShippedFiles,
+): readonly TemplateValueMap[] {
+  const notified = new Set(roleTasks(files).flatMap(({ keywords }) => [keywords.notify ?? []].flat().map(String)));
+  const own = new Set(
+    roleTasks(roleFiles)
+      .filter(({ file }) => /^[^/]+\/handlers\//.test(file))
+      .map(({ name, module }) => `${name} ${module}`),
+  );
+  const ownNames = new Set([...own].map((key) => key.slice(0, key.lastIndexOf(" "))));
+  const wanted = handlers.filter(({ task: { name, written } }) => {
+    const isOwn = name === "" ? Object.keys(written).some((key) => own.has(` ${key}`)) : ownNames.has(name);
+    return !isOwn && [name, ...ansibleList(written.listen)].some((topic) => notified.has(String(topic)));
+  });
+  return [...new Map(wanted.map(({ task }) => [JSON.stringify(task.written), task.written])).values()];
+}
+
+const CONTROLLER_VALUE =
+  /\b(inventory_dir|inventory_file|(ansible_)?play_hosts\w*|ansible_play_batch)\b|\(\s*["'](ansible\.builtin\.)?(env)["']/;
+
+/** Refuses Jinja that reads the controller or the other hosts of the run, which the node would answer differently. */
+export function refuseControllerValues(expressions: string): void {
+  const [, name, , , lookup] = CONTROLLER_VALUE.exec(expressions) ?? [];
+  if (name !== undefined || lookup !== undefined)
+    cannotBridge(
+      `it reads ${name ?? "the lookup env"}, which belongs to the controller`,
+      "Put the value into a variable or a secret, and import again.",
+    );
+}
+
+/** Refuses a section that reads what earlier sections computed while they ran. */
+function refuseOutsideState(occurrence: RoleOccurrence, files: ShippedFiles): void {
+  const { expressions, obstacles } = analyzeRole(files);
+  if (obstacles[0] !== undefined) cannotBridge(obstacles[0]);
+  refuseControllerValues(expressions);
+  const tasks = roleTasks(files);
+  const words = new Set(
+    [expressions, ...expressionsInValue(occurrence.section.source)]
+      .join(" ")
+      .replace(/\.\w+|"[^"\n]*"|'[^'\n]*'/g, " ")
+      .match(/\w+/g),
+  );
+  const loadsVariables = tasks.some((task) => shortModuleName(task) === "include_vars");
+  const defined = new Set([
+    ...tasks.flatMap((task) => [
+      String(task.keywords.register),
+      ...(shortModuleName(task) === "set_fact" ? Object.keys(task.args) : []),
+    ]),
+    ...(loadsVariables
+      ? files.flatMap((file) => (file.name.includes("/vars/") ? (textOf(file).match(/^\w+(?=:)/gm) ?? []) : []))
+      : []),
+    ...tasks.flatMap((task) => /^(package|service)_facts$/.exec(shortModuleName(task))?.[1]?.concat("s") ?? []),
+  ]);
+  const outside = assignedBefore(occurrence).find((name) => words.has(name) && !defined.has(name));
+  if (outside !== undefined)
+    cannotBridge(
+      `it reads ${outside}, which an earlier task of the play sets`,
+      "Set that variable in the inventory or in the role, and import again.",
+    );
+}
