@@ -12,6 +12,7 @@ import { addNodeCommands } from "./nodes.ts";
 import { type ActionWrapper, printFailure, printResult } from "./output.ts";
 import { addParcelCommands, addProofCommand } from "./parcel.ts";
 import { addPlanCommands } from "./plan.ts";
+import { addRehearse } from "./rehearse.ts";
 import { addExplain, addGeneratedCommands, addInit, addValidate } from "./repository.ts";
 import { addRestartCommands } from "./restart.ts";
 import { addRolloutCommands } from "./rollout.ts";
@@ -94,6 +95,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
       "vars",
       "secret",
       "plan",
+      "rehearse",
       "reconcile",
       "apply",
       "restart",
@@ -125,6 +127,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addValidate(program, run);
   addNodeCommands(program, run);
   addPlanCommands(program, run);
+  addRehearse(program, run);
   addRolloutCommands(program, run);
   addRestartCommands(program, run);
   addRosterCommands(program, run);

@@ -4,6 +4,7 @@ import type { NotificationType } from "../model/document/cloud-event.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Facts } from "../model/node/declared-facts.ts";
 import type { NodeTarget, NodeTransport } from "../model/node/node.ts";
+import type { RehearsalSettings } from "../model/rehearsal/settings.ts";
 import type { AllowedSecretSources } from "../model/secret/secret-ref.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import type { TemplateValueMap } from "../templates/jinja/value.ts";
@@ -37,6 +38,7 @@ export interface Fleet {
   readonly identity: FleetIdentity | null;
   readonly observedBranch: string;
   readonly stages: readonly Stage[];
+  readonly rehearsal?: RehearsalSettings;
   readonly vars: TemplateValueMap;
   readonly defaults: {
     readonly user: string;

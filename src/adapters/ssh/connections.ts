@@ -4,7 +4,7 @@ import type { NodeTarget } from "../../model/node/node.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
 import { type PrivateKeys, readPrivateKeys, type SshKeyProblem } from "./keys/private-keys.ts";
 import { type KnownHosts, lookUpHostIdentity, parseKnownHosts } from "./known-hosts.ts";
-import { ssh2Connections } from "./ssh2/connect.ts";
+import { type Dial, ssh2Connections } from "./ssh2/connect.ts";
 
 export interface ConnectionOptions {
   /** The path of `roster/known_hosts`. A missing file is treated as empty. */
@@ -15,6 +15,8 @@ export interface ConnectionOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** The SSH keepalive interval, 5,000 ms by default. A connection counts as dead after about seven intervals. */
   readonly keepaliveIntervalMs?: number;
+  /** Replaces this machine's network. The OpenSSH client cannot use it, and is then never started. */
+  readonly dial?: Dial;
 }
 
 export interface Connections {
@@ -31,10 +33,10 @@ export async function openConnections(options: ConnectionOptions): Promise<Conne
   const given = options.knownHosts;
   const knownHosts = given === undefined ? await readKnownHosts(options.knownHostsFile) : parseKnownHosts(given);
   const setting = { knownHosts, keys, keepaliveIntervalMs, configFile: environment.ROLLCALL_SSH_CONFIG || null };
-  const own = ssh2Connections(setting);
+  const own = ssh2Connections(setting, options.dial);
   let program: Promise<ConnectionPool> | undefined;
   const poolFor = (target: NodeTarget): ConnectionPool | Promise<ConnectionPool> => {
-    if (!needsProgram(target, keys, knownHosts)) return own;
+    if (options.dial !== undefined || !needsProgram(target, keys, knownHosts)) return own;
     program ??= import("./openssh/connect.ts").then(({ opensshConnections }) => opensshConnections(setting));
     return program;
   };

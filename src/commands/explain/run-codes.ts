@@ -10,6 +10,15 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "restart and reboot work as comments only if github.allow_comments in roster/fleet.yaml lists them.",
   "request-expired":
     "The comment that asked for a restart or reboot is too old, or its request has ended. Write a new one.",
+  "no-container-engine": "A rehearsal needs Podman or Docker. Install one, or start the one that is installed.",
+  "container-engine-failed": "Podman or Docker could not provide the machines of a rehearsal; the message says why.",
+  "rehearsal-untrusted":
+    "A malicious change could escape its container here. Use rootless Podman or a GitHub-hosted job without keys, or pass --trust.",
+  "rehearsal-running": "Another rehearsal is using the kept machines of this fleet. Wait until it has ended.",
+  "nothing-to-rehearse": "The fleet has no Linux node for which there is a container image.",
+  "invalid-base": "The commit that a rehearsal starts from does not pass validation. Name another with --base.",
+  "machine-not-kept": "No rehearsal has left a machine for this node. Run rollcall rehearse --keep --node NAME.",
+  "dummy-secret-failed": "A rehearsal needs openssl for dummy certificates and password hashes.",
   key: "The controller's key cannot be used; the message says why.",
   "keep-nothing": "The node has no such difference. rollcall check NODE lists the items that differ.",
   "keep-secret":

@@ -16,6 +16,7 @@ import {
 import { secretRef, secretRefText, secretVariable } from "../../model/secret/secret-ref.ts";
 import type { Fleet } from "../desired-state.ts";
 import { parcelId } from "./parcel.ts";
+import { rehearsalSchema } from "./rehearsal.ts";
 import { fleetRolloutSchema } from "./rollout.ts";
 import { stagesSchema } from "./stages.ts";
 import { variablesSchema } from "./variables.ts";
@@ -179,6 +180,7 @@ const fleetKeys = z.strictObject({
     .meta({ readOnly: true })
     .describe("Written by `rollcall migrate`, and needed to read older commits and nodes. Do not edit it."),
   stages: stagesSchema,
+  rehearsal: rehearsalSchema,
   vars: variablesSchema.describe("[Variables](variables.md) of all nodes. They replace the defaults of roles."),
   withdrawn: z
     .array(z.strictObject({ parcel: parcelId, reason: text, by: text, at: moment }))
@@ -220,6 +222,7 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
     withdrawn: keys.withdrawn,
     vars: keys.vars,
     stages: keys.stages,
+    ...(keys.rehearsal && { rehearsal: keys.rehearsal }),
     ...(keys.migrated !== undefined && { removeOnRelease: keys.migrated.remove_on_release }),
   };
 }

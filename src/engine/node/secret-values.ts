@@ -42,7 +42,8 @@ function namesIn({ nodes, roles, parcels, profiles }: DesiredState): readonly st
   return [...ofNodes, ...roles.keys(), ...parcels.keys(), ...profiles.keys()];
 }
 
-function referencesOf(state: DesiredState): ReadonlySet<string> {
+/** Returns the references of all secrets that the fleet's units use. */
+export function referencesOf(state: DesiredState): ReadonlySet<string> {
   const resources = [...declarationsOf(state).values()].flatMap((unit) => unit.resources);
   return new Set(resources.flatMap(secretRefsOf));
 }

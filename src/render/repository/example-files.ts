@@ -25,6 +25,13 @@ ssh_signer: https://ca.example.org/1.0/ssh/sign
 shard_size: 10000
 notify: { url: { secret_ref: "env:HOOK_URL" }, on: [paused, failed, incident], format: slack }
 github: { statuses: true, deployments: false, allow_comments: [restart] }
+rehearsal:
+  image: "debian:12"
+  max_machines: 8
+  hosts: [pypi.org]
+  controller_address: 192.0.2.5
+  secrets: { "age:site_key": tls-key, "env:HOOK_URL": { value: "http://localhost/" } }
+  certificates: [host-roles/lb/files/site.crt]
 vars: { domain: example.org }
 stages:
   - { name: staging, match: ["label:env=staging"], soak: 30m }

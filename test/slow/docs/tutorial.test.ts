@@ -5,28 +5,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { MAIN } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
-import { type CodeBlock, codeBlocks } from "../../support/docs/code-blocks.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
-
-const END_OF_BLOCK = "--- end of block ---";
-
-/** Turns a code block into what a reader would run. A command must exit 0 unless its comment names another code. */
-function asShell({ language, text, path }: CodeBlock): string {
-  if (language === "yaml") return `cat >${path} <<'YAML'\n${text}YAML`;
-  if (language !== "sh") return "";
-  return text.replace(/^(.*?) +# exits (\d).*$/gm, "status=0; $1 || status=$?; test $status = $2");
-}
-
-/** An ellipsis in the printed output stands for any text. */
-function asPattern(output: string): RegExp {
-  const parts = output.split("…").map((part) =>
-    part
-      .trim()
-      .replace(/[.*+?^${}()|[\]\\]/g, "\\$&")
-      .replace(/\s+/g, "\\s+"),
-  );
-  return new RegExp(parts.join(".*"), "s");
-}
+import { asPattern, asShell, END_OF_BLOCK, tutorialBlocks } from "./tutorial-blocks.ts";
 
 it("the tutorial's commands work on real nodes and print what it shows", async () => {
   const fleet = await startFleet({ id: "tutorial", nodes: 2 });
@@ -37,7 +17,7 @@ it("the tutorial's commands work on real nodes and print what it shows", async (
   symlinkSync(MAIN, join(home, "rollcall"));
 
   // The first block holds the values that readers replace with their own.
-  const [values, ...blocks] = codeBlocks("docs/tutorial.md");
+  const [values, ...blocks] = tutorialBlocks().onMachines;
   expect(values.text).toMatch(/^WEB1=/);
   const [first, second] = fleet.nodes;
   const script = [

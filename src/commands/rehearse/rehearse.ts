@@ -1,0 +1,132 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { dummyValuesOf } from "../../engine/rehearsal/dummy-values.ts";
+import { machinesOf, Rehearsal, type RehearsalContext } from "../../engine/rehearsal/rehearsal.ts";
+import { sha256Hex } from "../../kit/digest.ts";
+import type { Machine } from "../../model/rehearsal/machine.ts";
+import { type RehearsalReport, type RehearsalResult, resultOfPhases } from "../../model/rehearsal/report.ts";
+import { isOfficialImage } from "../../plan/rehearsal/machine-layout.ts";
+import { planRehearsal, type RehearsalPlan } from "../../plan/rehearsal/plan-rehearsal.ts";
+import type { DummySecrets, KeptMachines } from "../../ports/rehearsal.ts";
+import { renderRehearsal } from "../../render/rehearsal/rehearsal-text.ts";
+import { rehearsalJson } from "../json/rehearsal.ts";
+import { type CommandResult, didYouMeanHint, EXIT, refused } from "../result.ts";
+import type { RehearsalSources } from "./load-rehearsal.ts";
+
+export interface RehearseOptions {
+  readonly keep: boolean;
+  readonly fromScratch: boolean;
+  readonly trust: boolean;
+  /** The nodes to boot even if a similar one is booted. */
+  readonly nodes: readonly string[];
+  /** The version of rollcall. Another version may install the base differently. */
+  readonly version: string;
+}
+
+export type RehearsePorts = Omit<RehearsalContext, "dummies" | "prepare"> & { readonly dummyOf: DummySecrets };
+
+export interface RehearsalCommandResult extends CommandResult {
+  readonly report?: RehearsalReport;
+}
+
+const EXIT_CODES: Readonly<Record<RehearsalResult, number>> = {
+  passed: EXIT.ok,
+  failed: EXIT.failed,
+  inconclusive: EXIT.notObserved,
+};
+
+/** A cached base is built again after this time at the latest, so that it has current packages. */
+const BASE_LIFETIME_MS = 7 * 24 * 3_600_000;
+
+/** Runs `rehearse`, which tries the working tree on throwaway machines. It exits with 1 if the change fails, and with 4 if that is unclear. */
+export async function runRehearse(
+  ports: RehearsePorts,
+  sources: RehearsalSources,
+  options: RehearseOptions,
+): Promise<RehearsalCommandResult> {
+  const { nodes } = sources.head;
+  const named = options.nodes.map((one) => nodes.find(({ name, aliases }) => [name, ...aliases].includes(one))?.name);
+  const unknown = options.nodes[named.indexOf(undefined)];
+  if (unknown !== undefined) {
+    const names = nodes.map(({ name }) => name);
+    const hint = didYouMeanHint(unknown, names, "rollcall node list");
+    return refused({ code: "unknown-node", message: `there is no node ${unknown}`, hint }, EXIT.usage);
+  }
+  const wanted = named.filter((name) => name !== undefined);
+  const { plan, kept } = await planWithKeptMachines(ports, sources, wanted, options);
+  if (plan.head.nodes.length === 0) {
+    const message = ["no node can be booted.", ...plan.notes].join(" ");
+    const hint = "add a Linux node with rollcall node add, or set rehearsal.image in roster/fleet.yaml";
+    return refused({ code: "nothing-to-rehearse", message, hint }, EXIT.notObserved);
+  }
+
+  const shapes = sources.real.fleet.rehearsal?.secrets ?? {};
+  const dummiesOf = async (state: DesiredState | null) =>
+    state === null ? [] : [...(await dummyValuesOf(state, shapes, ports.dummyOf))];
+  const baseDummies = await dummiesOf(plan.base);
+  const rehearsal = new Rehearsal(plan, {
+    ...ports,
+    dummies: new Map([...baseDummies, ...(await dummiesOf(plan.head))]),
+    prepare: () => prepareBase(ports, sources, { plan, dummies: baseDummies }, options),
+  });
+  await (options.keep ? rehearsal.runAndKeep(kept, options) : rehearsal.runAll(options));
+
+  const report: RehearsalReport = {
+    result: resultOfPhases(rehearsal.phases),
+    machines: plan.machines.map(({ names }) => names[0]),
+    alike: plan.alike,
+    leftOut: plan.leftOut,
+    phases: rehearsal.phases,
+    notes: [...plan.notes, ...rehearsal.notes],
+  };
+  return {
+    exitCode: EXIT_CODES[report.result],
+    document: { ...rehearsalJson(report), kept: rehearsal.isKept },
+    text: (paint) => renderRehearsal(report, { isKept: rehearsal.isKept }, paint),
+    report,
+  };
+}
+
+/** Uses the kept machines if they still fit the fleet, and otherwise removes them. */
+async function planWithKeptMachines(
+  { provider, clock, announce }: RehearsePorts,
+  sources: RehearsalSources,
+  wanted: readonly string[],
+  { keep, fromScratch }: RehearseOptions,
+): Promise<{ readonly plan: RehearsalPlan; readonly kept: KeptMachines | null }> {
+  const planFor = (names: readonly string[]) => planRehearsal({ ...sources, named: new Set(names), now: clock.now() });
+  const kept = keep && !fromScratch ? await provider.findKept() : null;
+  if (kept !== null) {
+    const plan = planFor([...wanted, ...kept.machines.map(({ names }) => names[0])]);
+    if (plan.machines.every((machine) => kept.machines.some((one) => canStandFor(one, machine)))) return { plan, kept };
+    announce("base", "the kept machines no longer fit the roster, and are replaced");
+  }
+  if (keep) await provider.removeKept();
+  return { plan: planFor(wanted), kept: null };
+}
+
+function canStandFor(kept: Machine, wanted: Machine): boolean {
+  const lists = ["names", "addresses", "hostNames", "sshPorts", "logins", "sysctls"] as const;
+  const hasAll = (have: readonly unknown[], want: readonly unknown[]) => want.every((one) => have.includes(one));
+  return kept.image === wanted.image && lists.every((list) => hasAll(kept[list], wanted[list]));
+}
+
+/** Prepares the images, and returns a digest of everything that the disks of the base depend on. */
+async function prepareBase(
+  { provider, clock }: RehearsePorts,
+  { baseFiles, main, real }: RehearsalSources,
+  { plan, dummies }: { readonly plan: RehearsalPlan; readonly dummies: unknown },
+  { trust, version }: RehearseOptions,
+): Promise<string> {
+  const mayInstall = (image: string): boolean =>
+    trust || isOfficialImage(image) || main?.fleet.rehearsal?.image === image;
+  const images = await provider.prepareImages(
+    plan.machines.map(({ image }) => image),
+    mayInstall,
+  );
+  const files = baseFiles?.paths.map((path) => [path, baseFiles.read(path)?.sha256]);
+  // Kernel settings are covered at each boot, and leave no trace on a disk.
+  const machines = plan.base && machinesOf(plan.base, plan.machines).map((one) => ({ ...one, sysctls: [] }));
+  const period = Math.floor(clock.now().getTime() / BASE_LIFETIME_MS);
+  const certificates = real.fleet.rehearsal?.certificates ?? [];
+  return sha256Hex(JSON.stringify([version, period, images, files, machines, dummies, certificates])).slice(0, 20);
+}

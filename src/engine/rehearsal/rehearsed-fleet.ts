@@ -1,0 +1,109 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { nodeOfFile } from "../../model/observed/observed-layout.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { NO_FILES } from "../../ports/no-files.ts";
+import type { ObservedFiles } from "../../ports/observed-store.ts";
+import type { Progress } from "../../ports/progress.ts";
+import type { MachineHistory, MachineSet } from "../../ports/rehearsal.ts";
+import type { Simulator } from "../../ports/simulator.ts";
+import type { SecretValues } from "../../resources/contract.ts";
+import { nodeWork } from "../node/node-work.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
+import { RunRecorder } from "../run/run-recorder.ts";
+import { Visits } from "../visit/visits.ts";
+import { type Difference, findDifferences } from "./differences.ts";
+import { dummyRunSecrets } from "./dummy-values.ts";
+
+export const NO_HISTORY: MachineHistory = { observed: {}, secrets: [] };
+
+export interface RehearsalRuns {
+  readonly clock: Clock;
+  readonly progress: Progress;
+  readonly newRunId: () => string;
+  /** Provides the store in memory that takes the place of the observed branches. */
+  readonly simulator: Pick<Simulator, "store">;
+  /** The dummy value of each secret reference. */
+  readonly dummies: ReadonlyMap<string, string>;
+}
+
+export interface ApplyOptions {
+  /** Checks every machine first, and repairs what differs. */
+  readonly heal?: boolean;
+  readonly unit?: string;
+}
+
+/** Runs the engine against a set of throwaway machines, with observed state that is kept in memory. */
+export class RehearsedFleet {
+  readonly machines: MachineSet;
+  readonly #runs: RehearsalRuns;
+  #history: MachineHistory;
+
+  constructor(machines: MachineSet, history: MachineHistory, runs: RehearsalRuns) {
+    this.machines = machines;
+    this.#history = history;
+    this.#runs = runs;
+  }
+
+  get history(): MachineHistory {
+    return this.#history;
+  }
+
+  /** Reconciles the machines as the run after a merge would. */
+  apply(state: DesiredState, { heal = false, unit }: ApplyOptions = {}): Promise<ReconcileResult> {
+    return this.#overSsh(async (run, secrets) => {
+      const { clock, runId } = run;
+      const store = this.#runs.simulator.store(observedFiles(this.#history), NO_FILES, clock);
+      const actor = "rehearsal";
+      const context = { runId, actor, clock, secrets: run.secrets, lock: null, nodes: state.nodes, isMain: true };
+      const recorder = await RunRecorder.open(store, context);
+      const request = {
+        state,
+        commit: null,
+        actor,
+        recorder,
+        visits: new Visits({ state, secrets, observedState: recorder.observedState, now: clock.now() }),
+        budgetMs: null,
+        options: { heal, ...(unit !== undefined && { units: new Set([unit]) }) },
+        checkFirst: state.nodes.map(({ name }) => name),
+        missingSecrets: new Set<string>(),
+        marksReconciled: false,
+      };
+      const result = await reconcile(request, run);
+      this.#history = { observed: nodeFiles((await store.read()).observed), secrets: secrets.earlier?.known ?? [] };
+      return result;
+    });
+  }
+
+  /** Reads every machine over new connections, and returns what differs from `state`. */
+  check(state: DesiredState): Promise<readonly Difference[]> {
+    return this.#overSsh((run, secrets) => {
+      const works = state.nodes.map((node) => nodeWork(state, node, null, secrets));
+      const quiet = { ...run, progress: { event: () => {}, end: () => {} } };
+      return findDifferences(works, state, quiet);
+    });
+  }
+
+  async #overSsh<Result>(work: (run: RunContext, secrets: SecretValues) => Promise<Result>): Promise<Result> {
+    const { clock, progress, newRunId, dummies } = this.#runs;
+    const secrets = dummyRunSecrets(dummies, this.#history.secrets);
+    const transport = await this.machines.connect();
+    try {
+      // There is neither `download` nor `webhook`, because those would connect from this machine.
+      return await work({ runId: newRunId(), transport, secrets, clock, progress, parallel: 50 }, secrets);
+    } finally {
+      progress.end();
+      await transport.close();
+    }
+  }
+}
+
+function observedFiles({ observed }: MachineHistory): ObservedFiles {
+  return { commit: null, paths: Object.keys(observed).sort(), read: (path) => observed[path] };
+}
+
+/** The logs of rollouts are dropped, so that a failed one does not stop the next attempt at the same version. */
+function nodeFiles(files: ObservedFiles): MachineHistory["observed"] {
+  const paths = files.paths.filter((path) => nodeOfFile(path) !== undefined);
+  return Object.fromEntries(paths.map((path) => [path, files.read(path) ?? ""]));
+}

@@ -1,0 +1,53 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { type Endpoint, endpointsOfUrl, type NetworkRules } from "../../model/rehearsal/machine.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { isLocalHost } from "./machine-layout.ts";
+import { type FleetChange, identifiersOf, type NodeVersions, resourcesOfNode } from "./node-versions.ts";
+
+/** The fields in which resource types name a server to download from. */
+const URL_FIELDS = ["url", "repo", "proxy"];
+
+/** GitHub answers downloads with a redirect to one of these hosts. */
+const GITHUB_DOWNLOADS = [
+  "codeload.github.com",
+  "objects.githubusercontent.com",
+  "raw.githubusercontent.com",
+  "release-assets.githubusercontent.com",
+];
+
+/**
+ * Lets the machines reach the servers that their resources and the settings name. `main` is the reviewed fleet, which
+ * alone can open private addresses, and whose nodes stay protected even if the change removes them.
+ */
+export function networkRulesOf(
+  { base, head }: FleetChange,
+  main: DesiredState | null,
+  booted: readonly NodeVersions[],
+): NetworkRules {
+  const states = [base, head, main].filter((state) => state !== null);
+  const named = booted.flatMap(resourcesOfNode).flatMap(endpointsOfResource);
+  const redirects = named.some(({ host }) => host === "github.com") ? GITHUB_DOWNLOADS : [];
+  const listed = [...states.flatMap(listedHosts), ...redirects].flatMap(parseHost);
+  const roster = states.flatMap(({ nodes }) => nodes.flatMap((node) => identifiersOf({ ...node, name: node.address })));
+  return {
+    allowed: [...named, ...listed].filter(({ host }) => !isLocalHost(host)),
+    mayBePrivate: (main === null ? [] : listedHosts(main)).flatMap(parseHost).map(({ host }) => host),
+    roster: [...new Set(roster)],
+    controllerAddress: head.fleet.rehearsal?.controllerAddress ?? null,
+  };
+}
+
+function listedHosts({ fleet }: DesiredState): readonly string[] {
+  return fleet.rehearsal?.hosts ?? [];
+}
+
+function parseHost(written: string): readonly Endpoint[] {
+  const [host = "", port] = written.split(":");
+  return (port === undefined ? [80, 443] : [Number(port)]).map((one) => ({ host, port: one }));
+}
+
+function endpointsOfResource({ spec }: DeclaredResource): readonly Endpoint[] {
+  return Object.entries(spec).flatMap(([field, value]) =>
+    URL_FIELDS.includes(field) && typeof value === "string" ? endpointsOfUrl(value) : [],
+  );
+}

@@ -1,0 +1,67 @@
+import { selectorMatchesNode } from "../../desired/selectors.ts";
+import { stageOf } from "../../desired/stage-of.ts";
+import { cached } from "../../kit/cached.ts";
+import { addToGroup } from "../../kit/group-by.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { isLocalHost } from "./machine-layout.ts";
+import { identifiersOf, type NodeVersion, type NodeVersions, resourcesOfNode } from "./node-versions.ts";
+
+/** Finds the nodes that a node works with. */
+export class NodePeers {
+  readonly #nodes: readonly NodeVersions[];
+  readonly #byIdentifier = new Map<string, NodeVersions[]>();
+  readonly #mentions = new Map<DeclaredResource, readonly NodeVersions[]>();
+
+  constructor(nodes: readonly NodeVersions[]) {
+    this.#nodes = nodes;
+    for (const one of nodes)
+      for (const identifier of new Set(one.all.flatMap(({ node }) => identifiersOf(node))))
+        if (!isLocalHost(identifier)) addToGroup(this.#byIdentifier, identifier, one);
+  }
+
+  /** Returns the nodes that no similar node can replace: its jump host, and the other members of its clusters. */
+  required(one: NodeVersions): readonly NodeVersions[] {
+    return one.all.flatMap((version) => {
+      const { node, units, state } = version;
+      const clusters = units.filter(({ name }) => state.roles.get(name)?.rollout.firstInstall !== undefined);
+      const members = clusters.flatMap(({ unit }) => this.#inSameStage(version, [unit]));
+      return [...this.#nodes.filter(({ all }) => all.some((other) => other.node.name === node.jump)), ...members];
+    });
+  }
+
+  /** Returns the nodes that its resources name, that drain it, or whose roles go before its own. */
+  used(one: NodeVersions): readonly NodeVersions[] {
+    const byRollout = one.all.flatMap((version) =>
+      version.units.flatMap(({ name }) => {
+        const role = version.state.roles.get(name);
+        const selectors = [role?.drain?.on ?? [], ...(role?.rollout.after ?? []).map((unit) => [unit])];
+        return selectors.flatMap((all) => (all.length === 0 ? [] : this.#inSameStage(version, all).slice(0, 1)));
+      }),
+    );
+    return [...new Set([...this.named(one), ...byRollout])];
+  }
+
+  /** Returns the nodes whose name or address appears in its resources. */
+  named(one: NodeVersions): readonly NodeVersions[] {
+    return resourcesOfNode(one).flatMap((resource) =>
+      cached(this.#mentions, resource, () => wordsOf(resource).flatMap((word) => this.#byIdentifier.get(word) ?? [])),
+    );
+  }
+
+  #inSameStage({ node, state }: NodeVersion, selectors: readonly string[]): readonly NodeVersions[] {
+    const { roles, fleet } = state;
+    const stage = stageOf(node, fleet.stages, roles);
+    const fits = (other: NodeVersion): boolean =>
+      other.state === state &&
+      selectors.every((selector) => selectorMatchesNode(selector, other.node, roles)) &&
+      stageOf(other.node, fleet.stages, roles) === stage;
+    return this.#nodes.filter(({ all }) => all.some(fits));
+  }
+}
+
+function wordsOf({ spec, content }: DeclaredResource): readonly string[] {
+  const body = content === null || content.size > MAX_TEXT_BYTES ? "" : new TextDecoder().decode(content.bytes());
+  const text = `${JSON.stringify(spec).replaceAll("\\n", " ")} ${body}`.toLowerCase();
+  return [...new Set([...(text.match(/[a-z0-9][\w.-]*/g) ?? []), ...(text.match(/[0-9a-f:]{3,39}/g) ?? [])])];
+}

@@ -1,0 +1,120 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import type { Machine, NetworkRules } from "../../model/rehearsal/machine.ts";
+import { DEFAULT_REHEARSAL } from "../../model/rehearsal/settings.ts";
+import type { Assignment } from "../../units/contract.ts";
+import { assignmentsOf, unitsOf } from "../../units/index.ts";
+import { imageForFacts, layOutMachines } from "./machine-layout.ts";
+import { networkRulesOf } from "./network-rules.ts";
+import { changedUnits, type FleetChange, type NodeVersions, pairNodeVersions } from "./node-versions.ts";
+import { selectRehearsedParcels } from "./rehearsed-parcels.ts";
+import { rehearsedState } from "./rehearsed-state.ts";
+import { type NodeSelection, selectBootedNodes } from "./select-nodes.ts";
+
+export interface RehearsalRequest extends FleetChange {
+  /** The change as real nodes get it, without the variable `rehearsal`. */
+  readonly real: DesiredState;
+  /** The fleet whose settings may open private addresses, or null if there is none. */
+  readonly main: DesiredState | null;
+  /** The names of nodes that must be booted. */
+  readonly named: ReadonlySet<string>;
+  readonly now: Date;
+}
+
+/** What a rehearsal boots and applies. `base` and `head` have only the booted nodes. */
+export interface RehearsalPlan extends FleetChange {
+  readonly machines: readonly Machine[];
+  readonly network: NetworkRules;
+  /** The units that the change alters, in run order, each with the booted nodes of the base that it alters. */
+  readonly changes: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
+  /** The roles that run containers, which usually cannot start inside a container. */
+  readonly containerRoles: ReadonlySet<string>;
+  readonly alike: number;
+  readonly leftOut: readonly string[];
+  readonly notes: readonly string[];
+}
+
+export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
+  const { real, main, named, now } = request;
+  const settings = real.fleet.rehearsal ?? DEFAULT_REHEARSAL;
+  const { parcels, notes } = selectRehearsedParcels(request.base, request.head, now);
+  const base = request.base && withoutAgents({ ...request.base, parcels: new Map() });
+  const head = withoutAgents({ ...request.head, parcels });
+  const imageOf = ({ all: [{ node }] }: NodeVersions): string | null =>
+    node.os === "linux" ? (settings.image ?? imageForFacts(node)) : null;
+  const nodes = pairNodeVersions({ base, head });
+  const selection = selectBootedNodes(nodes, { maxMachines: settings.maxMachines, named, imageOf });
+  const { booted, alike, leftOut } = selection;
+  const bootedIn = (version: "before" | "after") => new Set(booted.flatMap((one) => one[version]?.node.name ?? []));
+  const rehearsed = rehearsedState(head, bootedIn("after"));
+  const units = booted.flatMap(({ after }) => after?.units ?? []);
+  const containerRoles = new Set(units.filter(runsContainers).map(({ unit }) => unit));
+  return {
+    base: base === null || bootedIn("before").size === 0 ? null : rehearsedState(base, bootedIn("before")),
+    head: rehearsed,
+    machines: layOutMachines(booted, imageOf),
+    network: networkRulesOf(request, main, booted),
+    changes: changesOf(rehearsed, booted),
+    containerRoles,
+    alike,
+    leftOut: leftOut.map(({ name }) => name),
+    notes: [
+      ...describeSelection(selection, settings.maxMachines, imageOf),
+      ...notes,
+      ...describeSkipped(real, booted),
+      ...[...containerRoles].map((unit) => `${unit} runs containers, which usually cannot start inside a container.`),
+    ],
+  };
+}
+
+/** An agent is a program that acts on its own, and a rehearsal must not start one. */
+function withoutAgents(state: DesiredState): DesiredState {
+  return { ...state, nodes: state.nodes.map((node) => (node.agents.length === 0 ? node : { ...node, agents: [] })) };
+}
+
+function changesOf(head: DesiredState, booted: readonly NodeVersions[]): RehearsalPlan["changes"] {
+  const existing = booted.filter(({ before }) => before !== null);
+  return unitsOf(head, { states: new Map(), reports: new Map() }).flatMap(({ id }) => {
+    const isAltered = (node: NodeVersions): boolean => changedUnits(node).some(({ unit }) => unit === id);
+    return booted.some(isAltered) ? [{ unit: id, nodes: existing.filter(isAltered).map(({ name }) => name) }] : [];
+  });
+}
+
+const CONTAINER_ENGINE = /^(package|systemd_unit):(docker|containerd|podman|moby-engine|k3s)([.-]|$)/;
+
+function runsContainers({ resources }: Assignment): boolean {
+  return resources.some(({ spec }) => CONTAINER_ENGINE.test(spec.id));
+}
+
+function describeSelection(
+  { leftOut, missingPeers }: NodeSelection,
+  maxMachines: number,
+  imageOf: (node: NodeVersions) => string | null,
+): readonly string[] {
+  const sentence = (nodes: readonly NodeVersions[], rest: string): readonly string[] =>
+    nodes.length === 0 ? [] : [`${abbreviateList(nodes.map(({ name }) => name))}: ${rest}`];
+  const withImage = leftOut.filter((node) => imageOf(node) !== null);
+  const withoutImage = leftOut.filter((node) => imageOf(node) === null);
+  return [
+    ...sentence(withImage, `changed, but left out, because rehearsal.max_machines is ${maxMachines}.`),
+    ...sentence(withoutImage, "changed, but left out, because no image fits. For Linux, set rehearsal.image."),
+    ...sentence(missingPeers, "not booted, although booted nodes work with them."),
+  ];
+}
+
+/** Describes what real nodes get and the machines do not. */
+function describeSkipped(real: DesiredState, booted: readonly NodeVersions[]): readonly string[] {
+  const nodes = real.nodes.filter(({ name }) => booted.some((one) => one.name === name));
+  const skipped = nodes.flatMap((node) => {
+    const units = booted.find(({ name }) => name === node.name)?.after?.units ?? [];
+    return assignmentsOf(node, real).flatMap(({ unit, resources }) => {
+      const rehearsed = units.find((one) => one.unit === unit)?.resources ?? resources;
+      const ids = new Set(rehearsed.map(({ spec }) => spec.id));
+      return resources.flatMap(({ spec }) => (ids.has(spec.id) ? [] : spec.id));
+    });
+  });
+  return [
+    ...(skipped.length === 0 ? [] : [`The roles skip ${abbreviateList([...new Set(skipped)], 8)} in a rehearsal.`]),
+    ...(nodes.some(({ agents }) => agents.length > 0) ? ["Terminal agents were not started."] : []),
+  ];
+}
