@@ -2,7 +2,7 @@ name: rollcall
 description: Runs one rollcall command on a fleet repository that is already checked out.
 inputs:
   command:
-    description: 'The command of "rollcall ci": pull-request, reconcile, audit or comment.'
+    description: 'The command of "rollcall ci": pull-request, rehearse, reconcile, audit or comment.'
     required: true
   directory:
     description: Folder of the fleet repository in the workspace.

@@ -1,10 +1,13 @@
 import { join } from "node:path";
 import type { Command } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
+import type { RehearsalSummary } from "../model/rehearsal/summary.ts";
 import { deprecatedVariable } from "./deprecated.ts";
 import type { FleetContext } from "./fleet.ts";
 import { BUDGET_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
+import type { RehearseFlags } from "./rehearsal-machines.ts";
+import { engineOption } from "./rehearse.ts";
 
 const SCHEDULE = [
   "--schedule <duration>",
@@ -34,12 +37,27 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
     ci.command(name).description(description).option("--output <dir>", "directory for the full documents");
   verb("pull-request", "post the plan of a merge to its pull request; contacts no node")
     .option("--from-run", "post for a pull request run that could not write the comment", false)
+    .option("--rehearsal <dir>", "with --from-run: add the result that a rehearsal's run left in this directory")
     .option(...SCHEDULE)
     .action(
-      run(async (fleet, options: { fromRun: boolean; schedule?: number }, command: Command) => {
+      run(async (fleet, options: { fromRun: boolean; schedule?: number; rehearsal?: string }, command: Command) => {
         const { runCiPullRequest } = await import("../commands/ci/plan/pull-request.ts");
         const { fromRun, schedule = null } = options;
-        return runCiPullRequest(await inWorkflow(fleet, command), { fromRun, scheduleMs: schedule });
+        const rehearsal = options.rehearsal === undefined ? {} : { rehearsal: await readRehearsal(options.rehearsal) };
+        return runCiPullRequest(await inWorkflow(fleet, command), { fromRun, scheduleMs: schedule, ...rehearsal });
+      }),
+    );
+  verb("rehearse", "try a pull request on throwaway machines, in a job without keys")
+    .addOption(engineOption())
+    .action(
+      run(async (fleet, { engine }: Pick<RehearseFlags, "engine">, command: Command) => {
+        const { runCiRehearse } = await import("../commands/ci/rehearse.ts");
+        const { rehearseInContainers } = await import("./rehearsal-machines.ts");
+        const ports = await inWorkflow(fleet, command);
+        const flags = { keep: false, fromScratch: false, trust: false, ...(engine && { engine }) };
+        return runCiRehearse(ports, (base) =>
+          rehearseInContainers(ports, { ...flags, ...(base !== null && { base }) }, program.version() ?? ""),
+        );
       }),
     );
   verb("reconcile", "the merge run: compare with the reviewed plan, apply, report on GitHub")
@@ -121,6 +139,15 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
         return ports.overNodes((open) => runCiLiveComment({ ...ports, open }));
       }),
     );
+}
+
+async function readRehearsal(directory: string): Promise<RehearsalSummary> {
+  const { readTextUpTo } = await import("../adapters/files/job-artifacts.ts");
+  const summaries = await import("../model/rehearsal/summary.ts");
+  const text = await readTextUpTo(join(directory, summaries.REHEARSAL_FILE), summaries.MAX_SUMMARY_BYTES);
+  return (
+    summaries.parseRehearsalSummary(text) ?? summaries.summaryWithoutPhases("The job left no result that can be read.")
+  );
 }
 
 /** Loads the input of a finished wave and the result that each shard job reported. */

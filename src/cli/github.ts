@@ -14,14 +14,15 @@ declare const __ROLLCALL_ACTION__: string;
 export function addWorkflows(program: Command, run: ActionWrapper): void {
   program
     .command("workflows")
-    .description("show the fleet repository's four GitHub workflows, for this version of rollcall")
+    .description("show the fleet repository's GitHub workflows, for this version of rollcall")
     .option("--write", "write them into .github/workflows, keeping your changes", false)
+    .option("--rehearse", "add the workflows that rehearse each pull request; later calls keep them", false)
     .option(
       "--action <action>",
       "OWNER/rollcall@COMMIT to use (default: this version's release, or else a copy pushed to your repository)",
     )
     .action(
-      run(async (fleet, options: { write: boolean; action?: string }) => {
+      run(async (fleet, options: { write: boolean; rehearse: boolean; action?: string }) => {
         const { runWorkflows } = await import("../commands/repository/workflows.ts");
         const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
         const { repositoryPrefixOf, workTreeOf } = await import("../adapters/git/git-directory.ts");
@@ -33,6 +34,7 @@ export function addWorkflows(program: Command, run: ActionWrapper): void {
         return runWorkflows(fleet, {
           version,
           named: options.action ?? null,
+          rehearses: options.rehearse,
           released: bundled?.action ?? __ROLLCALL_ACTION__,
           branch: await defaultBranch(fleet, options.write && bundled !== null),
           directory: repositoryPrefixOf(directory).slice(0, -1),

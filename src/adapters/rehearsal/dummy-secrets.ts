@@ -48,6 +48,10 @@ async function openssl(words: readonly string[]): Promise<string> {
     return (await promisify(execFile)("openssl", words)).stdout;
   } catch (error) {
     const message = `openssl could not make a dummy secret: ${(error as Error).message.split("\n")[0]}`;
-    throw new ExpectedError(message, { code: "dummy-secret-failed", hint: "install OpenSSL 1.1.1 or later" });
+    throw new ExpectedError(message, {
+      code: "dummy-secret-failed",
+      hint: "install OpenSSL 1.1.1 or later",
+      cause: error,
+    });
   }
 }

@@ -3,6 +3,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
 import type { WorkflowSetup } from "../../render/workflows/parts.ts";
+import { REHEARSAL_WORKFLOW } from "../../render/workflows/rehearsal.ts";
 import { HOURLY, type ScheduleInterval } from "../../render/workflows/schedule.ts";
 import {
   isUneditedWorkflow,
@@ -17,7 +18,7 @@ import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import type { WorkflowFile } from "./workflow-findings.ts";
 
-interface Options extends Pick<WorkflowSetup, "branch" | "directory"> {
+interface Options extends Pick<WorkflowSetup, "branch" | "directory" | "rehearses"> {
   /** Pushes what the workflows need to the remote before any file is written, and returns one line per action taken. */
   readonly publish?: (observedBranch: string) => Promise<readonly string[]>;
   readonly version: string;
@@ -38,7 +39,7 @@ const REPORTS = ["deployments", "statuses"] as const;
  */
 export async function runWorkflows(
   { repository, history }: Pick<Ports, "repository" | "history">,
-  { version, named, released, present, write, publish, branch = "main", directory = "" }: Options,
+  { version, named, released, present, write, publish, rehearses = false, branch = "main", directory = "" }: Options,
 ): Promise<CommandResult> {
   const action = named ?? released;
   if (!/^[\w.-]+(\/[\w.-]+)+@[0-9a-f]{40}$/.test(action)) return noAction(action);
@@ -60,6 +61,8 @@ export async function runWorkflows(
     directory,
     reports,
     schedule: neededSchedule(state),
+    rehearses:
+      rehearses || present.some(({ file, text }) => file === REHEARSAL_WORKFLOW && readVersionStamp(text) !== null),
   };
   for (const [file, text] of workflowTexts(setup)) {
     const before = present.find((one) => one.file === file)?.text ?? null;
@@ -76,7 +79,7 @@ export async function runWorkflows(
     published.push(...((await publish?.(state.fleet.observedBranch)) ?? []));
     await writeChanged(changes, write);
   }
-  const again = `rollcall workflows --write${named === null ? "" : ` --action ${named}`}`;
+  const again = `rollcall workflows --write${rehearses ? " --rehearse" : ""}${named === null ? "" : ` --action ${named}`}`;
   const asked = { write: write !== null, again, inSubdirectory: directory !== "" };
   return {
     exitCode: stuck ? EXIT.failed : EXIT.ok,
@@ -109,7 +112,7 @@ async function withTheirChanges(
   const [stamp, oldSetup] = [readVersionStamp(mine), setupIn(mine)];
   if (stamp === null || oldSetup === null) return { after: null, isNewer: true };
   const textOf = (from: WorkflowSetup, schedule: ScheduleInterval): string =>
-    workflowTexts({ ...from, schedule }).get(file) ?? "";
+    workflowTexts({ ...from, schedule, rehearses: true }).get(file) ?? "";
   // The user may have edited the schedule, so the digest decides which one was generated.
   const oldSchedule = workflowDigestOf(textOf(oldSetup, "6h")) === stamp.digest ? "6h" : HOURLY;
   const base = textOf(oldSetup, oldSchedule);

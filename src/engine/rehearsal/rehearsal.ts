@@ -143,7 +143,7 @@ export class Rehearsal {
   async #proveRollbacks(base: DesiredState): Promise<Findings> {
     const restored = await this.#restoreBase(base, "rollback");
     if (!hasPassed(restored)) return withDoubt(restored, "the base did not come up a second time");
-    this.#context.announce("rollback", "applying the change with a health check that must fail");
+    this.#context.announce("rollback", "applying the change with a last step that must fail");
     const settle = (check: () => Promise<Findings>) => this.#retry(this.#plan.head, check);
     const proof = await proveRollbacks(this.#running, { ...this.#plan, base }, settle);
     this.notes.push(...proof.notes);

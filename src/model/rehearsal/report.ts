@@ -35,7 +35,7 @@ export interface RehearsalReport {
   readonly notes: readonly string[];
 }
 
-export function resultOfPhases(phases: readonly PhaseReport[]): RehearsalResult {
+export function resultOfPhases(phases: readonly Pick<PhaseReport, "result">[]): RehearsalResult {
   if (phases.some(({ result }) => result === "failed")) return "failed";
   return phases.length > 0 && phases.every(({ result }) => result === "passed") ? "passed" : "inconclusive";
 }

@@ -1,10 +1,13 @@
 import type { DesiredState, Role } from "../../desired/desired-state.ts";
 import type { Parcel } from "../../desired/parcels/parcel.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { healthSpec } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import { roleOnNode } from "../../units/role.ts";
 
 const FAILING_CHECK = "test -e /run/rollcall-rehearsal-forces-a-rollback";
+
+/** A failing health check would be retried until its timeout. A command that has no effect fails the visit at once. */
+const FAILING_COMMAND = { type: "command", id: "forced-failure", run: "true", undo: "true", unless: FAILING_CHECK };
 
 /**
  * Returns the fleet with a check that makes the unit fail on these nodes after all its steps, so that its real rollback
@@ -25,9 +28,9 @@ function failingRole(role: Role, failing: readonly string[], state: DesiredState
   const { maxUnavailable: _limit, ...declared } = role.rollout;
   const settings = {
     drain: undefined,
-    rollout: { ...declared, healthTimeoutMs: 1000, onFailure: "rollback" },
+    rollout: { ...declared, onFailure: "rollback" },
   } as const;
-  const check = { role: role.name, spec: healthSpec(FAILING_CHECK), content: null };
+  const check = { role: role.name, spec: resourceType("command").schema.parse(FAILING_COMMAND), content: null };
   const variants = state.nodes.map((node): [string, Role] => {
     const variant = roleOnNode(role, node, state);
     const resources = failing.includes(node.name) ? [...variant.resources, check] : variant.resources;

@@ -1,3 +1,4 @@
+import type { RehearsalSummary } from "../../model/rehearsal/summary.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import type { EarlierChanges } from "./overview/other-changes.ts";
 import type { PlanMark } from "./plan-mark.ts";
@@ -17,6 +18,7 @@ export interface PlanCommentContext {
   readonly earlier?: EarlierChanges;
   /** Set if the change is merged already, and waits for `/rollcall accept`. */
   readonly isMerged?: true;
+  readonly rehearsal?: RehearsalSummary | undefined;
 }
 
 /** How the current plan compares with the one that the comment showed before. */

@@ -1,6 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { PlanDocument, PlannedNode } from "../../model/document/plan-document.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
+import { NO_REHEARSAL_SECTION, type RehearsalSection, rehearsalSection } from "../rehearsal/rehearsal-comment.ts";
 import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
@@ -23,18 +24,31 @@ import { trustSection } from "./trust-words.ts";
  */
 export function planComment(document: PlanDocument, frame: PlanCommentContext, limit: number): string {
   const overview = planOverview(document, triggersOf(frame), frame.earlier);
-  const [all, ...less] = DETAIL_LEVELS.map((detail) => () => withDetail(document, overview, frame, detail));
-  const whole = all?.() ?? "";
-  if (whole.length <= limit) return whole;
+  const render = (detail: DetailLevel, rehearsal = NO_REHEARSAL_SECTION): string =>
+    withDetail(document, overview, frame, detail, rehearsal);
+  const { detail, text } = mostDetailedWithin(limit, render);
+  if (frame.rehearsal === undefined) return text;
+  // A rehearsal gets only the room that is left, so that a forged result cannot displace any part of the plan.
+  const sections = [frame.rehearsal, { ...frame.rehearsal, lines: [] }].map(rehearsalSection);
+  return sections.map((section) => render(detail, section)).find(({ length }) => length <= limit) ?? text;
+}
+
+function mostDetailedWithin(
+  limit: number,
+  render: (detail: DetailLevel) => string,
+): { readonly detail: DetailLevel; readonly text: string } {
+  const [all, ...less] = DETAIL_LEVELS.map((detail) => () => ({ detail, text: render(detail) }));
+  const whole = all?.();
+  if (whole !== undefined && whole.text.length <= limit) return whole;
   // A binary search is used because each level is shorter than the one before, and rendering a large plan is slow.
-  let fitting: string | null = null;
+  let fitting: typeof whole;
   for (let [from, to] = [0, less.length - 1]; from <= to; ) {
     const middle = Math.floor((from + to) / 2);
-    const text = less[middle]?.() ?? "";
-    if (text.length > limit) from = middle + 1;
-    else [fitting, to] = [text, middle - 1];
+    const rendered = less[middle]?.();
+    if (rendered === undefined || rendered.text.length > limit) from = middle + 1;
+    else [fitting, to] = [rendered, middle - 1];
   }
-  if (fitting === null) throw new Error(`no stage of the plan comment fits into ${limit} characters`);
+  if (fitting === undefined) throw new Error(`no stage of the plan comment fits into ${limit} characters`);
   return fitting;
 }
 
@@ -50,6 +64,7 @@ function withDetail(
   overview: PlanOverview,
   frame: PlanCommentContext,
   detail: DetailLevel,
+  rehearsal: RehearsalSection,
 ): string {
   const causes = causeSection(overview.causes, detail);
   const trust = trustLines(document, overview, detail);
@@ -63,12 +78,15 @@ function withDetail(
     ...dangerLines(overview.dangers, frame, detail),
     ...commandSection(overview.commands.filter(({ isRoutine }) => !isRoutine)).lines,
     ...causes.lines,
+    ...rehearsal.line,
     ...courseLines(overview, detail),
     ...warningLines(document, frame, detail),
     ...previousPlanLines(frame.previous, detail),
     ...trust.folded,
+    ...rehearsal.details,
     ...detailLines(document, overview, detail, causes.shownDiffs),
     ...footer(document, overview, frame, detail),
+    ...rehearsal.mark,
     "",
   ].join("\n");
 }

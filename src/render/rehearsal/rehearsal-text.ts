@@ -21,7 +21,7 @@ export function renderRehearsal(
       ...problemLines(phase.problems).map((line) => `  ${escapeUnprintable(line)}`),
     ]),
     ...notes.map((note) => `note: ${escapeUnprintable(note)}`),
-    `rehearsal ${painted(result)}: ${describeRehearsal(report)}`,
+    `rehearsal ${painted(result)}: ${describeRehearsal(result, phases)}`,
     ...nextSteps(report, isKept).map((line) => paint.dim(`next: ${line}`)),
     "",
   ].join("\n");

@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import type { RehearsalPhase, RehearsalProblem, RehearsalReport } from "../../model/rehearsal/report.ts";
+import type { PhaseReport, RehearsalPhase, RehearsalProblem, RehearsalResult } from "../../model/rehearsal/report.ts";
 
 const FAILURES: Readonly<Record<RehearsalPhase, string>> = {
   base: "the base does not come up",
@@ -21,10 +21,13 @@ const STEPS: Readonly<Record<RehearsalPhase, string>> = {
 };
 
 /** Sums up a rehearsal in fixed words, so that no text from a machine gets into the line. */
-export function describeRehearsal({ result, phases }: Pick<RehearsalReport, "result" | "phases">): string {
+export function describeRehearsal(
+  result: RehearsalResult,
+  phases: readonly Pick<PhaseReport, "phase" | "result">[],
+): string {
   const last = phases.find((phase) => phase.result === result)?.phase;
   if (result === "passed") return phases.flatMap(({ phase }) => (phase === "base" ? [] : STEPS[phase])).join(", ");
-  if (last === undefined) return "it could not start";
+  if (last === undefined) return "there is no result";
   return result === "failed" || last === "base" ? FAILURES[last] : `the ${STEPS[last]} could not be judged`;
 }
 

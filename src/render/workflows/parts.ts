@@ -17,6 +17,8 @@ export interface WorkflowSetup {
   readonly shardSize: number | null;
   /** How often reconcile.yml runs by itself. The default is hourly. */
   readonly schedule?: ScheduleInterval;
+  /** Whether pull requests are rehearsed, which takes two more workflows. */
+  readonly rehearses?: boolean;
 }
 
 export type ActionSource =
@@ -183,6 +185,18 @@ export const downloadArtifactsStep = (pattern: string): string =>
     "  with:",
     `    pattern: ${pattern}`,
     "    merge-multiple: true",
+    `    path: ${ARTIFACT_DIRECTORY}`,
+  );
+
+/** Renders the step that downloads an artifact of the run that started this workflow. That run may have left none. */
+export const downloadFromRunStep = (name: string): string =>
+  lines(
+    `- uses: ${DOWNLOAD}`,
+    "  continue-on-error: true",
+    "  with:",
+    `    name: ${name}`,
+    `    run-id: ${githubExpression("github.event.workflow_run.id")}`,
+    `    github-token: ${githubExpression("github.token")}`,
     `    path: ${ARTIFACT_DIRECTORY}`,
   );
 

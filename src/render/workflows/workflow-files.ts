@@ -3,16 +3,21 @@ import { commentWorkflow } from "./comment.ts";
 import type { WorkflowSetup } from "./parts.ts";
 import { pullRequestWorkflow } from "./pull-request.ts";
 import { reconcileWorkflow } from "./reconcile.ts";
+import { REHEARSAL_WORKFLOW, rehearsalCommentWorkflow, rehearsalWorkflow } from "./rehearsal.ts";
 
 /**
  * Generates a fleet's workflows, keyed by file name. The names matter, because comment.yml starts reconcile.yml by
  * name.
  */
 export function workflowTexts(setup: WorkflowSetup): ReadonlyMap<string, string> {
-  return new Map([
+  const texts = new Map([
     ["pull-request.yml", pullRequestWorkflow(setup)],
     ["reconcile.yml", reconcileWorkflow(setup)],
     ["audit.yml", auditWorkflow(setup)],
     ["comment.yml", commentWorkflow(setup)],
   ]);
+  if (!setup.rehearses) return texts;
+  return texts
+    .set(REHEARSAL_WORKFLOW, rehearsalWorkflow(setup))
+    .set("rehearsal-comment.yml", rehearsalCommentWorkflow(setup));
 }

@@ -30,5 +30,5 @@ for (const node of [10, 11, 12, 20])
     });
     await listen(listener, port, `203.0.113.${node}`);
   }
-console.log("ready");
+process.stdout.write("ready\n");
 process.stdin.on("end", () => process.exit()).resume();

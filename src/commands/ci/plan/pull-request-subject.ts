@@ -34,12 +34,16 @@ export type SubjectPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem
 
 /**
  * Determines what to plan from the workflow event. `fromRun` is set in the follow-up run for a pull request whose own
- * run cannot write.
+ * run cannot write. With `isForAny`, the follow-up run also posts for other pull requests.
  */
-export async function resolvePlanSubject(ports: SubjectPorts, fromRun: boolean): Promise<PlanSubjectResult> {
+export async function resolvePlanSubject(
+  ports: SubjectPorts,
+  fromRun: boolean,
+  isForAny = false,
+): Promise<PlanSubjectResult> {
   const { event } = ports;
   if (fromRun) {
-    if (event.name === "workflow_run") return afterRun(event.payload.workflow_run, ports);
+    if (event.name === "workflow_run") return afterRun(event.payload.workflow_run, ports, isForAny);
     return refusedAs(event, "workflow_run");
   }
   if (event.name === "pull_request") return ownRun(event.payload, ports);
@@ -116,6 +120,7 @@ async function mergeGroup(
 async function afterRun(
   run: WorkflowPayload<"workflow_run">["workflow_run"],
   ports: SubjectPorts,
+  isForAny: boolean,
 ): Promise<PlanSubjectResult> {
   const { forge } = ports;
   if (forge === null) return noForge(ports);
@@ -128,7 +133,7 @@ async function afterRun(
   if (pull === undefined) {
     return { kind: "nothing", why: `no open pull request has ${head.slice(0, 7)} as its newest commit` };
   }
-  if (!pull.fromFork && pull.authorType !== "bot") {
+  if (!isForAny && !pull.fromFork && pull.authorType !== "bot") {
     return { kind: "nothing", why: `pull request ${pull.number} gets its comment from its own run` };
   }
   return trialMergeSubject(pull, ports.commits);

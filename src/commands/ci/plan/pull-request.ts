@@ -3,7 +3,8 @@ import { loadDesired } from "../../../desired/load-desired.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlanDocument, PlanFinding } from "../../../model/document/plan-document.ts";
-import { FORGE_BODY_LIMIT, type ForgeComment } from "../../../model/github/forge.ts";
+import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
+import type { RehearsalSummary } from "../../../model/rehearsal/summary.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
@@ -14,6 +15,7 @@ import { BUMP_FIXABLE_CODES } from "../../../render/plan/plan-comment-decisions.
 import type { PlanCommentContext, PreviousPlan } from "../../../render/plan/plan-comment-frame.ts";
 import { PLAN_COMMENT_MARKER, type PlanMark, readPlanMark } from "../../../render/plan/plan-mark.ts";
 import { planSummary } from "../../../render/plan/plan-summary.ts";
+import { readRehearsalMark } from "../../../render/rehearsal/rehearsal-comment.ts";
 import { PLAIN } from "../../../render/text/colour.ts";
 import { escapeUnprintable } from "../../../render/text/printable.ts";
 import { pickJsonFields } from "../../json/fields.ts";
@@ -42,6 +44,8 @@ export interface PullRequestRequest {
   readonly fromRun: boolean;
   /** The interval between scheduled runs in milliseconds, or null if it is unknown. */
   readonly scheduleMs: number | null;
+  /** The result of the rehearsal whose run started this one. */
+  readonly rehearsal?: RehearsalSummary;
 }
 
 /** The maximum number of open pull requests to check for conflicts. */
@@ -53,7 +57,7 @@ const MAX_OTHERS = 30;
  */
 export async function runCiPullRequest(ports: PullRequestPorts, request: PullRequestRequest): Promise<CommandResult> {
   const { run } = ports;
-  const answer = await resolvePlanSubject(ports, request.fromRun);
+  const answer = await resolvePlanSubject(ports, request.fromRun, request.rehearsal !== undefined);
   if (answer.kind === "refused")
     return withErrorAnnotation(run, refused(answer.refusal, exitOf(answer.refusal)), answer.refusal.message);
   if (answer.kind === "nothing") return nothing(answer.why);
@@ -73,7 +77,7 @@ export async function planAndReport(
   const { document, notes } = await comparedWithOthers(ports, subject, planned.document);
   const earlier = await findEarlierMerges(ports, subject, document);
   const frame = { ...frameOf(ports, subject, document), notes: [...subject.notes, ...notes], earlier };
-  const posting = await reportToPullRequest(ports, subject, document, frame);
+  const posting = await reportToPullRequest(ports, subject, document, { ...frame, rehearsal: request.rehearsal });
   if (posting.kind === "failed") run.annotate({ level: "warning", text: `the plan comment: ${posting.problem}` });
   const problems = [
     ...notes,
@@ -186,34 +190,50 @@ async function reportToPullRequest(
   if (known.kind === "failed") return failedPosting(known);
   const { mark } = frame;
   const before = known.value === null ? undefined : readPlanMark(known.value.body);
-  if (mark !== null && before?.digest === mark.digest && before.head === mark.head) {
+  const isShown = mark !== null && before?.digest === mark.digest && before.head === mark.head;
+  if (isShown && frame.rehearsal === undefined) {
     await keepPlan(ports, forge, mark);
     return { kind: "left", why: "it is up to date" };
   }
-  const previous = await previousPlanOf(ports, known.value, document, frame);
-  const body = planComment(document, { ...frame, previous }, FORGE_BODY_LIMIT);
+  // Adding a rehearsal must not lose the comparison that the comment shows.
+  const replaces = isShown ? await replacedCommit(forge, mark) : known.value && (before?.head ?? head);
+  const previous = await previousPlanOf(ports, replaces, document, frame);
+  // A rehearsal holds for its commit, however often that is planned again.
+  const shown = known.value !== null && before?.head === head ? readRehearsalMark(known.value.body) : null;
+  const rehearsal = frame.rehearsal ?? shown ?? undefined;
+  const body = planComment(document, { ...frame, previous, rehearsal }, FORGE_BODY_LIMIT);
   await run.document("comment.md", body);
   const posting = await postPlan(forge, number, body, known.value);
-  if (mark !== null && posting.kind !== "failed") await keepPlan(ports, forge, mark);
+  if (mark !== null && posting.kind !== "failed") await keepPlan(ports, forge, mark, replaces);
   return posting;
 }
 
 /** Stores the posted plan on the commit. Without it, the merge run treats the change as unreviewed. */
-async function keepPlan({ run }: ReportingPorts, forge: Forge, mark: PlanMark): Promise<void> {
-  const kept = await storePlan(forge, mark);
+async function keepPlan(
+  { run }: ReportingPorts,
+  forge: Forge,
+  mark: PlanMark,
+  replaces: string | null = null,
+): Promise<void> {
+  const kept = await storePlan(forge, mark, replaces);
   if (kept.kind === "ok") return;
   const text = `the plan could not be saved, so the merge will count as not reviewed: ${kept.code}: ${kept.message}`;
   run.annotate({ level: "warning", text });
 }
 
+async function replacedCommit(forge: Forge, { head, digest }: PlanMark): Promise<string | null> {
+  const stored = await storedPlans(forge, head);
+  return (stored.kind === "ok" && stored.value.find(({ mark }) => mark.digest === digest)?.replaces) || null;
+}
+
+/** Compares the plan with the last one of the commit `named`, which is null for the first plan of a pull request. */
 async function previousPlanOf(
   ports: ReportingPorts,
-  known: ForgeComment | null,
+  named: string | null,
   document: PlanDocument,
   { mark }: PlanCommentContext,
 ): Promise<PreviousPlan> {
-  if (known === null || mark === null) return { kind: "first" };
-  const named = readPlanMark(known.body)?.head ?? mark.head;
+  if (named === null || mark === null) return { kind: "first" };
   const kept = ports.forge === null ? null : await storedPlans(ports.forge, named);
   const before = kept?.kind === "ok" ? kept.value.find(({ mark: { digest } }) => digest !== mark.digest) : undefined;
   if (before === undefined) return { kind: "gone", head: named, why: "the previous plan was not kept" };

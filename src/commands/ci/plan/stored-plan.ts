@@ -11,6 +11,8 @@ const WORDS =
 export interface StoredPlan {
   readonly mark: PlanMark;
   readonly at: string;
+  /** The commit whose plan this one replaced in the comment, or null if it was the first. */
+  readonly replaces: string | null;
 }
 
 /**
@@ -25,15 +27,24 @@ export async function storedPlans(
   if (found.kind === "failed") return found;
   const plans = found.value.flatMap(({ text, completedAt: at }) => {
     const mark = readPlanMark(text);
-    return mark?.head === head ? [{ mark, at }] : [];
+    const replaces = /^It replaced the plan of ([0-9a-f]{40,64})\.$/m.exec(text)?.[1] ?? null;
+    return mark?.head === head ? [{ mark, at, replaces }] : [];
   });
   return { kind: "ok", value: plans };
 }
 
 /** Stores a plan's marker in a check run, unless it is already the newest one stored. */
-export async function storePlan(forge: Forge, mark: PlanMark): Promise<ForgeAnswer<null>> {
+export async function storePlan(
+  forge: Forge,
+  mark: PlanMark,
+  replaces: string | null = null,
+): Promise<ForgeAnswer<null>> {
   const known = await storedPlans(forge, mark.head);
   if (known.kind === "ok" && known.value[0]?.mark.digest === mark.digest) return { kind: "ok", value: null };
-  const text = [...planMarkLines(mark), WORDS].join("\n");
+  const text = [
+    ...planMarkLines(mark),
+    WORDS,
+    ...(replaces === null ? [] : [`It replaced the plan of ${replaces}.`]),
+  ].join("\n");
   return forge.createCheck({ commit: mark.head, name: CHECK, title: "Kept for the merge", text });
 }

@@ -5,7 +5,11 @@ import { remoteCommits } from "../../../../../src/adapters/observed/remote-commi
 import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
 import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
 import { openFleetRepository } from "../../../../../src/cli/fleet-repository.ts";
-import { type PullRequestPorts, runCiPullRequest } from "../../../../../src/commands/ci/plan/pull-request.ts";
+import {
+  type PullRequestPorts,
+  type PullRequestRequest,
+  runCiPullRequest,
+} from "../../../../../src/commands/ci/plan/pull-request.ts";
 import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
 import { PLAIN } from "../../../../../src/render/text/colour.ts";
 import { type BareRemote, bareRemote, emptyDirectory } from "../../../../support/git-remote/bare-remote.ts";
@@ -109,6 +113,7 @@ export class PullRequestTrial {
     options: {
       readonly checkout: string;
       readonly fromRun?: boolean;
+      readonly rehearsal?: PullRequestRequest["rehearsal"];
       readonly actor?: string;
       readonly now?: number;
       forge?: null;
@@ -138,7 +143,8 @@ export class PullRequestTrial {
       clock,
       commits: remoteCommits(directory, UNSIGNED),
     };
-    const result = await runCiPullRequest(ports, { fromRun: options.fromRun ?? false, scheduleMs: 3_600_000 });
+    const { fromRun = false, rehearsal } = options;
+    const result = await runCiPullRequest(ports, { fromRun, scheduleMs: 3_600_000, ...(rehearsal && { rehearsal }) });
     return { exitCode: result.exitCode, text: result.text(PLAIN), run, summary: run.summaries.at(-1) ?? "" };
   }
 
