@@ -5,6 +5,8 @@ syntax: jinja
 rollout: { after: [role:web] }
 health:
   - { http_ok: "http://127.0.0.1/lb-health" }
+  # A request must reach a web node, unless one is drained: it may be the only one.
+  - curl -fsS -m 10 -o /dev/null http://127.0.0.1/ || lbctl draining
 resources:
   - { type: package, names: [haproxy, socat] }
   - { type: file, path: /usr/local/sbin/lbctl, source: lbctl, mode: "0755" }
