@@ -321,6 +321,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   shownContent?(resource: DeclaredResource<R>, facts: NodeFacts): FileContent | null;
   /** Returns the user-written shell commands that every check runs, by manifest key. */
   auditChecks?(spec: R): Readonly<Record<string, string>>;
+  /** Returns the file below /proc/sys that the resource writes, which a rehearsal must keep from its host. */
+  kernelPath?(spec: R): string;
   /** `bound` is given when the queries will be sent to a node. */
   queries(spec: R, secrets?: SecretValues, bound?: DeclaredResource<R>): NodeQueries;
   /**
@@ -348,6 +350,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   presupposes?(spec: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
   /** Returns the systemd unit that the resource manages, for types that manage one. */
   unit?(spec: R): UnitName;
+  /** Returns whether that unit is enabled at boot, or undefined if the resource leaves that as it is. */
+  enablesUnit?(spec: R): boolean | undefined;
   /** Returns that unit and its validator if the resource keeps it running, and otherwise null. */
   startedUnit?(spec: R): { readonly unit: UnitName; readonly validate: string | null } | null;
   /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */

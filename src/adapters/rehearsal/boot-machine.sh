@@ -35,12 +35,12 @@ mount_kernel_files() {
   mount --bind /run/boot-id /proc/sys/kernel/random/boot_id
   # A setting that the host shares is covered by a plain file, so that the role converges and the host stays as it is.
   for path in $SYSCTLS; do
-    [ -f "/proc/sys/$path" ] || continue
-    case $path:$(stat -c %a "/proc/sys/$path") in net/*:6??) continue ;; esac
+    [ -f "$path" ] || continue
+    case $path:$(stat -c %a "$path") in /proc/sys/net/*:6??) continue ;; esac
     copy=$(mktemp -p /run)
-    cat "/proc/sys/$path" >"$copy" || true
+    cat "$path" >"$copy" || true
     chmod 644 "$copy"
-    mount --bind "$copy" "/proc/sys/$path"
+    mount --bind "$copy" "$path"
   done
   # The engine mounts these files, and a role could not replace them.
   for file in hosts hostname resolv.conf; do umount "/etc/$file" 2>/dev/null || true; done

@@ -9,6 +9,7 @@ import { checkOnlyTestedParcels } from "../parcels/only-tested.ts";
 import { checkRecurringParcels } from "../parcels/recurrence.ts";
 import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
 import { checkAliases } from "./aliases.ts";
+import { checkBootStarts } from "./boot-starts.ts";
 import { checkCanaries } from "./canaries.ts";
 import { checkResourceConflicts } from "./conflicts.ts";
 import { checkFirstInstall } from "./first-install.ts";
@@ -80,6 +81,7 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
   checkPurgedDirectories,
   validateReadOnlyChecks,
   checkNetworkReload,
+  checkBootStarts,
   checkFirstInstall,
 ];
 

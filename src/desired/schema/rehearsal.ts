@@ -33,7 +33,8 @@ export const rehearsalSchema = z
       .default([])
       .describe("Further hosts that machines may download from, as `host` for ports 80 and 443, or as `host:port`."),
     controller_address: z
-      .ipv4("must be an IPv4 address")
+      .string()
+      .regex(z.regexes.ipv4, "must be an IPv4 address")
       .optional()
       .describe("The address that SSH connections come from, for firewalls that admit only one."),
     secrets: z

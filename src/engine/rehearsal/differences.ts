@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { ResourceTypeName } from "../../model/node/drift-item.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { RehearsalProblem } from "../../model/rehearsal/report.ts";
 import { unitOfOwner } from "../../model/unit.ts";
@@ -16,9 +15,9 @@ import { errorSummary } from "../visit/service-failures.ts";
 /** Something that differs on a machine. Equal differences have the same key in every check. */
 export interface Difference extends RehearsalProblem {
   readonly key: string;
-  /** The id of the resource. It and `type` are null if the machine could not be read. */
+  /** The id of the resource. It is null if the machine could not be read. */
   readonly resource: string | null;
-  readonly type: ResourceTypeName | null;
+  readonly isHealth: boolean;
 }
 
 /** Reads the nodes as `check` does, and describes each difference with what the failing program has printed. */
@@ -30,7 +29,7 @@ export async function findDifferences(
   return (await observeFleet(works, run)).flatMap((observation): readonly Difference[] => {
     if (observation.kind === "observed") return differencesOf(observation.observed, state, run);
     const { node, outcome, message } = observation.outcome;
-    const unread = { key: node, resource: null, type: null, node, unit: null, message: `${outcome}: ${message}` };
+    const unread = { key: node, resource: null, isHealth: false, node, unit: null, message: `${outcome}: ${message}` };
     return OUTCOMES[outcome].good ? [] : [unread];
   });
 }
@@ -43,7 +42,14 @@ function differencesOf(observed: ObservedNode, state: DesiredState, run: RunCont
     .map(({ host, role, resource: { id, type } }) => {
       const entry = observed.entries.find(({ item }) => item.role === role && item.resource.id === id);
       const message = entry === undefined ? `${id} differs` : describeEntry(entry, observed, run);
-      return { key: `${host} ${role} ${id}`, resource: id, type, node: host, unit: unitOfOwner(role), message };
+      return {
+        key: `${host} ${role} ${id}`,
+        resource: id,
+        isHealth: isHealthCheck({ type }),
+        node: host,
+        unit: unitOfOwner(role),
+        message,
+      };
     });
 }
 

@@ -54,8 +54,8 @@ export async function proveRollbacks(
       // Where the change stayed, the plan has said so beforehand. That may also affect the health of other nodes.
       const stayed = nodes.filter((node) => !restored.includes(node) && hasSteps(before, unit, node));
       if (stayed.length > 0) notes.push(`${unit} is not rolled back on ${stayed.join(", ")}; the plan says why.`);
-      const judged = ({ node, type }: Difference): boolean =>
-        stayed.length === 0 || (type !== "health" && restored.includes(node ?? ""));
+      const judged = ({ node, isHealth }: Difference): boolean =>
+        stayed.length === 0 || (!isHealth && restored.includes(node ?? ""));
       const findings = await waitUntilSettled(async () => ({
         failures: leftovers(before, await compare(), judged),
         doubts: [],
@@ -72,7 +72,7 @@ export async function proveRollbacks(
 }
 
 function hasSteps({ fromHead }: Comparison, unit: string, node: string): boolean {
-  return fromHead.some((one) => one.unit === unit && one.node === node && one.type !== "health");
+  return fromHead.some((one) => one.unit === unit && one.node === node && !one.isHealth);
 }
 
 /** Returns what the change asked for and is still there, and what the base asked for and is no longer there. */
@@ -83,9 +83,10 @@ function leftovers(
 ): readonly RehearsalProblem[] {
   const missingIn = (others: readonly Difference[]) => (one: Difference) => !others.some(({ key }) => key === one.key);
   const broken = after.fromBase.filter(missingIn(before.fromBase)).filter(isJudged);
-  const isRead = ({ node }: Difference): boolean => !after.fromHead.some((one) => one.node === node && !one.type);
+  const isRead = ({ node }: Difference): boolean =>
+    !after.fromHead.some((one) => one.node === node && one.resource === null);
   const applied = before.fromHead
-    .filter(({ type }) => type !== "health")
+    .filter(({ isHealth }) => !isHealth)
     .filter(missingIn([...after.fromHead, ...broken]))
     .filter((one) => isRead(one) && isJudged(one));
   return [

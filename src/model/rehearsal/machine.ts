@@ -10,7 +10,7 @@ export interface Machine {
   readonly hostNames: readonly string[];
   readonly sshPorts: readonly number[];
   readonly logins: readonly string[];
-  /** The paths below /proc/sys that its roles set. */
+  /** The files in /proc/sys that its roles set. */
   readonly sysctls: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import type { Node } from "../../desired/desired-state.ts";
 import type { Machine } from "../../model/rehearsal/machine.ts";
-import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
 import { identifiersOf, type NodeVersions, resourcesOfNode } from "./node-versions.ts";
 
 const DEFAULT_IMAGE = "debian:12";
@@ -61,14 +61,11 @@ export function layOutMachines(
       hostNames: own.filter((identifier) => !isIpAddress(identifier)),
       sshPorts: unique(all.map(({ node }) => node.port)),
       logins: unique(all.map(({ node }) => node.user)),
-      sysctls: unique(resourcesOfNode(versions).flatMap(sysctlPathOf)).sort(),
+      sysctls: unique(
+        resourcesOfNode(versions).flatMap(({ spec }) => resourceType(spec.type).kernelPath?.(spec) ?? []),
+      ).sort(),
     };
   });
-}
-
-function sysctlPathOf({ spec }: DeclaredResource): readonly string[] {
-  if (spec.type !== "sysctl" || !("name" in spec)) return [];
-  return [String(spec.name).replace(/[./]/g, (sign) => (sign === "." ? "/" : "."))];
 }
 
 function unique<Item>(items: readonly Item[]): Item[] {

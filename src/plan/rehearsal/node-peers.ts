@@ -1,3 +1,4 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { selectorMatchesNode } from "../../desired/selectors.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { cached } from "../../kit/cached.ts";
@@ -11,6 +12,7 @@ import { identifiersOf, type NodeVersion, type NodeVersions, resourcesOfNode } f
 export class NodePeers {
   readonly #nodes: readonly NodeVersions[];
   readonly #byIdentifier = new Map<string, NodeVersions[]>();
+  readonly #matches = new Map<DesiredState, Map<string, readonly NodeVersions[]>>();
   readonly #mentions = new Map<DeclaredResource, readonly NodeVersions[]>();
 
   constructor(nodes: readonly NodeVersions[]) {
@@ -26,7 +28,8 @@ export class NodePeers {
       const { node, units, state } = version;
       const clusters = units.filter(({ name }) => state.roles.get(name)?.rollout.firstInstall !== undefined);
       const members = clusters.flatMap(({ unit }) => this.#inSameStage(version, [unit]));
-      return [...this.#nodes.filter(({ all }) => all.some((other) => other.node.name === node.jump)), ...members];
+      const jump = node.jump === null ? [] : this.#matching(state, [node.jump], null);
+      return [...jump, ...members];
     });
   }
 
@@ -50,13 +53,18 @@ export class NodePeers {
   }
 
   #inSameStage({ node, state }: NodeVersion, selectors: readonly string[]): readonly NodeVersions[] {
+    return this.#matching(state, selectors, stageOf(node, state.fleet.stages, state.roles));
+  }
+
+  /** Returns the nodes that fit all selectors in one version of the fleet, and are in the stage unless that is null. */
+  #matching(state: DesiredState, selectors: readonly string[], stage: number | null): readonly NodeVersions[] {
     const { roles, fleet } = state;
-    const stage = stageOf(node, fleet.stages, roles);
     const fits = (other: NodeVersion): boolean =>
       other.state === state &&
       selectors.every((selector) => selectorMatchesNode(selector, other.node, roles)) &&
-      stageOf(other.node, fleet.stages, roles) === stage;
-    return this.#nodes.filter(({ all }) => all.some(fits));
+      (stage === null || stageOf(other.node, fleet.stages, roles) === stage);
+    const known = cached(this.#matches, state, () => new Map<string, readonly NodeVersions[]>());
+    return cached(known, `${stage} ${selectors.join(" ")}`, () => this.#nodes.filter(({ all }) => all.some(fits)));
   }
 }
 

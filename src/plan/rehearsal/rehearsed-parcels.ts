@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Parcel } from "../../desired/parcels/parcel.ts";
 import { selectorMatchesNode } from "../../desired/selectors.ts";
-import { parseUnit } from "../../model/unit.ts";
+import { parseUnit, unitId } from "../../model/unit.ts";
 import { isManualParcel } from "../../units/command-parcel.ts";
 
 export interface RehearsedParcels {
@@ -30,7 +30,9 @@ export function selectRehearsedParcels(base: DesiredState | null, head: DesiredS
   const runnable = added.filter(({ id }) => obstacles.get(id) === null);
   return {
     parcels: new Map(runnable.map((parcel) => [parcel.id, readyToRun(parcel, head, now)])),
-    notes: [...obstacles].flatMap(([id, why]) => (why === null ? [] : `parcel:${id} did not run, because ${why}.`)),
+    notes: [...obstacles].flatMap(([id, why]) =>
+      why === null ? [] : `${unitId("parcel", id)} did not run, because ${why}.`,
+    ),
   };
 }
 

@@ -145,6 +145,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
     ],
   },
   schema,
+  kernelPath: procPath,
   problems: ({ spec }) => requiredWhenPresent(spec, "value"),
   claims: (spec) =>
     filesOf(spec)

@@ -2,7 +2,7 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { PathQuery } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../contract.ts";
 import { declaredPath, wholeFileContent } from "../paths/declared-path.ts";
-import { readUnitSettings } from "./unit-settings.ts";
+import { readUnitSettings } from "../unit-settings.ts";
 
 /**
  * The common `WantedBy=` targets. Their links are checked individually, because `is-enabled` succeeds if any one link

@@ -102,6 +102,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   trigger: (resource, other, facts, siblings) =>
     triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
   unit: unitName,
+  enablesUnit: ({ enabled }) => enabled,
   startedUnit: (spec) => (spec.state === "started" ? { unit: unitName(spec), validate: spec.validate ?? null } : null),
   agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate"),
   interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),

@@ -1,7 +1,7 @@
 import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "../paths/declared-path.ts";
 import { resourceError } from "../paths/path-problems.ts";
-import { readUnitSettings } from "./unit-settings.ts";
+import { readUnitSettings } from "../unit-settings.ts";
 import { isOwnUnitFile, type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
 
 type UnitDeclaration = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };

@@ -2,7 +2,7 @@ import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, DeclaredResource, RestartTrigger } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { declaredTriggerFor, findTriggerClaims } from "../unit-notices.ts";
-import { environmentFiles, matchesGlob, readUnitSettings } from "./unit-settings.ts";
+import { environmentFiles, matchesGlob, readUnitSettings } from "../unit-settings.ts";
 
 /** The keys of a systemd unit's declaration that decide when it is restarted. */
 export interface TriggeredUnit {

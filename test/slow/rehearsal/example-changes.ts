@@ -104,6 +104,12 @@ export const EXAMPLE_CHANGES = [
     says: "shop.conf",
   },
   {
+    name: "a wrong backend port in the load balancer",
+    edit: (fleet) => fleet.replace(HAPROXY, ":{{ web_port }} check", ":8081 check"),
+    fails: "change",
+    says: "503",
+  },
+  {
     name: "a service that is not enabled",
     edit: (fleet) => fleet.append(HOST, exporter({ enabled: false })),
     fails: "reboot",

@@ -10,7 +10,7 @@ import { readWorkflowEvent } from "../../../src/model/github/workflow-event.ts";
 import { nodeStatePath, segmentPath } from "../../../src/model/observed/observed-layout.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { promisedDelivery } from "../../../src/registration/promised-delivery.ts";
-import { matchesGlob, readUnitSettings } from "../../../src/resources/systemd-unit/unit-settings.ts";
+import { matchesGlob, readUnitSettings } from "../../../src/resources/unit-settings.ts";
 import { extractVersion } from "../../../src/resources/upgrade/version-text.ts";
 import { parseSurvey } from "../../../src/shell/queries/survey.ts";
 import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";

@@ -14,6 +14,7 @@ class Directory {
   readonly files = new Map<string, string>();
   /** Extra lines for fleet.yaml. */
   more = "";
+  rehearses = false;
   /** Other files of the fleet, by path. */
   fleetFiles: Record<string, string> = {};
 
@@ -26,7 +27,7 @@ class Directory {
     const write = async (file: string, text: string) => void this.files.set(file, text);
     const { exitCode, text } = await runWorkflows(
       { repository: repository as never, history: gitHistory(".") },
-      { version, named: null, released: action, present, write },
+      { version, named: null, released: action, present, write, rehearses: this.rehearses },
     );
     return { exitCode, text: text(PLAIN) };
   }
@@ -175,4 +176,20 @@ it("an edited workflow gets the schedule that the fleet needs, unless the user e
   directory.more = "";
   expect(await directory.write("2.0.0", at("2"))).toMatchObject({ exitCode: 0 });
   expect(directory.files.get("reconcile.yml")).toMatch(/cron: '5 3 \* \* \*'.*timeout-minutes: 90.*# v2\.0\.0/s);
+});
+
+it("workflows --rehearse adds two files, which later calls upgrade with the user's edits until they are deleted", async () => {
+  const directory = new Directory();
+  directory.rehearses = true;
+  await directory.write("1.0.0", at("1"));
+  directory.rehearses = false;
+  directory.change("rehearsal.yml", "timeout-minutes: 45", "timeout-minutes: 90");
+  expect(await directory.write("2.0.0", at("2"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("rehearsal.yml")).toContain("timeout-minutes: 90");
+  for (const file of ["rehearsal.yml", "rehearsal-comment.yml"]) {
+    expect(directory.files.get(file)).toContain(at("2"));
+    directory.files.delete(file);
+  }
+  await directory.write("2.0.0", at("2"));
+  expect(directory.files.size).toBe(4);
 });

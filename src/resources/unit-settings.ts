@@ -1,6 +1,6 @@
-import { addToGroup } from "../../kit/group-by.ts";
-import { namePattern } from "../../kit/name-pattern.ts";
-import type { FileContent } from "../../model/file-content.ts";
+import { addToGroup } from "../kit/group-by.ts";
+import { namePattern } from "../kit/name-pattern.ts";
+import type { FileContent } from "../model/file-content.ts";
 
 /** The settings of a unit file, keyed by `Section.Key`, with the values in order of appearance. */
 export type UnitSettings = ReadonlyMap<string, readonly string[]>;

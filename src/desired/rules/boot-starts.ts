@@ -1,0 +1,101 @@
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import { declaredPath, isDeclaredPresent, wholeFileContent } from "../../resources/paths/declared-path.ts";
+import { readUnitSettings } from "../../resources/unit-settings.ts";
+import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
+
+/** The settings with which one unit starts another. */
+const STARTS = [
+  ...["Wants", "Requires", "BindsTo", "Upholds"].map((key) => `Unit.${key}`),
+  ...["Socket.Service", "Timer.Unit", "Path.Unit", "Install.Also"],
+];
+
+/** Warns of a unit that a role starts, and that would stay down after a reboot. */
+export const checkBootStarts: ValidationRule = (draft) =>
+  draft.roles.flatMap((entry) =>
+    entry.value.resources.flatMap(({ index, declared }) => {
+      const unit = unitOf(declared);
+      if (!unit?.isStarted || unit.enabled === true || !/\.(service|socket|timer|path)$/.test(unit.name)) return [];
+      const nodes = new Set(nodesByRole(draft).get(entry.stem));
+      if (nodes.size === 0) return [];
+      const resources = draft.roles
+        .filter(({ stem }) =>
+          nodesByRole(draft)
+            .get(stem)
+            ?.some((node) => nodes.has(node)),
+        )
+        .flatMap(({ value }) => value.resources.map((one) => one.declared).filter(isDeclaredPresent));
+      const enablesPackages = [...nodes].every(({ value }) => (value.facts.os_family ?? "debian") === "debian");
+      if (startsAtBoot(unit.name, { resources, enablesPackages }, new Set())) return [];
+      return diagnosticAtEntry(entry, ["resources", index, "name"], {
+        code: "not-enabled",
+        severity: "warning",
+        message: `${unit.name} is started but not enabled, and nothing else starts it, so it stays down after a reboot`,
+        hint: "Write enabled: true. Its unit file then needs an [Install] section with WantedBy=.",
+      });
+    }),
+  );
+
+/** What is declared for the nodes of one role. */
+interface Declared {
+  readonly resources: readonly DeclaredResource[];
+  /** Debian's packages enable the units that they ship, and those of other systems do not. */
+  readonly enablesPackages: boolean;
+}
+
+function startsAtBoot(name: string, declared: Declared, seen: ReadonlySet<string>): boolean {
+  if (seen.has(name)) return false;
+  const { resources, enablesPackages } = declared;
+  const states = resources.map(unitOf).flatMap((unit) => (unit?.name === name ? [unit.enabled] : []));
+  if (states.includes(true)) return true;
+  // A unit that no role declares is taken to be the system's own, such as multi-user.target.
+  const isShipped = !resources.some((resource) => isFileOf(name, resource));
+  if (isShipped && !states.includes(false) && (states.length === 0 || (enablesPackages && !name.includes("@"))))
+    return true;
+  const starters = resources.flatMap((resource) => startersOf(name, resource));
+  return (
+    resources.some((resource) => isEnabledByScript(name, resource)) ||
+    starters.some((starter) => startsAtBoot(starter, declared, new Set([...seen, name])))
+  );
+}
+
+interface DeclaredUnit {
+  readonly name: string;
+  readonly isStarted: boolean;
+  readonly enabled: boolean | undefined;
+}
+
+function unitOf({ spec }: DeclaredResource): DeclaredUnit | null {
+  const type = resourceType(spec.type);
+  if (type.unit === undefined || type.enablesUnit === undefined) return null;
+  const isStarted = (type.startedUnit?.(spec) ?? null) !== null;
+  return { name: type.unit(spec).name, isStarted, enabled: type.enablesUnit(spec) };
+}
+
+function isFileOf(name: string, resource: DeclaredResource): boolean {
+  const file = /\/systemd\/(?:system|user)\/([^/]+)$/.exec(declaredPath(resource) ?? "")?.[1];
+  return file === name || file === name.replace(/@.*\./, "@.");
+}
+
+/** Returns the units that start `name` according to this resource. */
+function startersOf(name: string, resource: DeclaredResource): readonly string[] {
+  const other = unitOf(resource)?.name;
+  if (other !== undefined) return other.replace(/\.(socket|timer|path)$/, ".service") === name ? [other] : [];
+  const path = declaredPath(resource) ?? "";
+  const [, wanting, linked] = /\/([^/]+)\.(?:wants|requires|upholds)\/([^/]+)$/.exec(path) ?? [];
+  if (wanting !== undefined) return linked === name ? [wanting] : [];
+  const owner = /\/systemd\/(?:system|user)\/([^/]+?)(?:\.d\/[^/]+)?$/.exec(path)?.[1];
+  const content = wholeFileContent(resource);
+  if (owner === undefined || content === null) return [];
+  const settings = readUnitSettings(content);
+  return STARTS.some((key) => settings.get(key)?.some((value) => value.split(/\s+/).includes(name))) ? [owner] : [];
+}
+
+function isEnabledByScript(name: string, { spec }: DeclaredResource): boolean {
+  const runsAtBoot = Object.values(spec).includes("@reboot");
+  return (resourceType(spec.type).runs?.(spec) ?? []).some(({ text }) => {
+    const words = text.split(/[^\w@.:-]+/);
+    const isNamed = words.includes(name) || words.includes(name.replace(/\.service$/, ""));
+    return isNamed && (runsAtBoot || words.some((word) => /^(enable|reenable|add-wants|add-requires)$/.test(word)));
+  });
+}
