@@ -190,13 +190,11 @@ async function reportToPullRequest(
   if (known.kind === "failed") return failedPosting(known);
   const { mark } = frame;
   const before = known.value === null ? undefined : readPlanMark(known.value.body);
-  const isShown = mark !== null && before?.digest === mark.digest && before.head === mark.head;
-  if (isShown && frame.rehearsal === undefined) {
+  if (mark !== null && before?.digest === mark.digest && before.head === mark.head && frame.rehearsal === undefined) {
     await keepPlan(ports, forge, mark);
     return { kind: "left", why: "it is up to date" };
   }
-  // Adding a rehearsal must not lose the comparison that the comment shows.
-  const replaces = isShown ? await replacedCommit(forge, mark) : known.value && (before?.head ?? head);
+  const replaces = known.value === null ? null : await commitToCompareWith(forge, before, frame);
   const previous = await previousPlanOf(ports, replaces, document, frame);
   // A rehearsal holds for its commit, however often that is planned again.
   const shown = known.value !== null && before?.head === head ? readRehearsalMark(known.value.body) : null;
@@ -221,9 +219,18 @@ async function keepPlan(
   run.annotate({ level: "warning", text });
 }
 
-async function replacedCommit(forge: Forge, { head, digest }: PlanMark): Promise<string | null> {
-  const stored = await storedPlans(forge, head);
-  return (stored.kind === "ok" && stored.value.find(({ mark }) => mark.digest === digest)?.replaces) || null;
+/** Returns the commit of the plan that the comment shows. Adding a rehearsal to a plan keeps its earlier comparison. */
+async function commitToCompareWith(
+  forge: Forge,
+  shown: PlanMark | undefined,
+  { mark, rehearsal }: PlanCommentContext,
+): Promise<string | null> {
+  if (shown === undefined || mark === null) return mark?.head ?? null;
+  const isSamePlan = shown.head === mark.head && shown.base === mark.base && shown.observed === mark.observed;
+  if (!isSamePlan || rehearsal === undefined) return shown.head;
+  const stored = await storedPlans(forge, shown.head);
+  if (stored.kind === "failed") return shown.head;
+  return stored.value.find((plan) => plan.mark.digest === shown.digest)?.replaces ?? null;
 }
 
 /** Compares the plan with the last one of the commit `named`, which is null for the first plan of a pull request. */

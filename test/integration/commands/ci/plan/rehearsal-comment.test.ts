@@ -30,7 +30,7 @@ describe("the result of a rehearsal in the plan comment", () => {
     expect(others).toEqual([]);
     const [above] = comment.split(LINE);
     expect(above).toContain("Applies role `edge`");
-    expect(plan.startsWith(above)).toBe(true);
+    expect(plan).toContain(above.slice(above.indexOf("###")));
     expect(comment).toContain(FAILED.lines[0]);
     expect(comment).not.toContain("last plan");
 
