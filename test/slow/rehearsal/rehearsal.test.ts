@@ -78,7 +78,7 @@ describe("isolation", () => {
     expect((await fleet.rollcall(["secret", "set", "password"], variables, "real-password-8820")).code).toBe(0);
     fleet.append(
       "roster/fleet.yaml",
-      'secrets: { env: [API_TOKEN] }\nrehearsal: { hosts: ["203.0.113.12", two.test] }',
+      'secrets: { env: [API_TOKEN] }\nrehearsal: { max_machines: 1, hosts: ["203.0.113.12", two.test] }',
     );
     fleet.append(
       HOST_ROLE,
