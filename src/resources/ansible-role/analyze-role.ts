@@ -52,7 +52,7 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
       },
       roles: uses,
       modules: modulesOf(files, tasks),
-      unverifiable: tasks.filter(({ file }) => !isHandlerFile(file)).flatMap(predictUnverifiable),
+      unverifiable: likelyTasks(tasks).flatMap(predictUnverifiable),
       expressions,
       taskText: distinct(tasks.map(({ file }) => file))
         .map((file) => texts.get(file))
@@ -242,12 +242,36 @@ function alwaysLoadedFiles(files: ShippedFiles, tasks: readonly PlacedTask[]): R
       const module = shortModuleName(task);
       const isCertain =
         module === "import_tasks" || (/^include(_tasks)?$/.test(module) && task.keywords.when === undefined);
-      if (isCertain) loaded.add(`${file.split("/", 2).join("/")}/${String(task.args.file ?? task.args._raw)}`);
+      if (isCertain) loaded.add(includedFileOf(task));
     }
   return loaded;
 }
 
 const SKIPPED_MODULES = new Set(["command", "shell", "script", "raw", "uri", "wait_for", "tempfile", "expect"]);
+
+const OTHER_SYSTEM = /(os_family|distribution|system)[^=]{0,16}==\W*(?!debian|ubuntu|linux)[a-z]/i;
+
+/** Leaves out handlers, and the tasks and files that are meant for other systems than Debian and Ubuntu. */
+function likelyTasks(tasks: readonly PlacedTask[]): readonly PlacedTask[] {
+  const isForOthers = ({ keywords }: RoleTask): boolean => {
+    const conditions = String(keywords.when);
+    return OTHER_SYSTEM.test(conditions) && !/debian|ubuntu/i.test(conditions);
+  };
+  const files = new Set(tasks.filter(isForOthers).map(includedFileOf));
+  return tasks.filter(
+    (task) =>
+      !isHandlerFile(task.file) &&
+      !isForOthers(task) &&
+      !files.has(task.file) &&
+      !/\b(redhat|suse|(free|open)bsd|archlinux|solaris|alpine|darwin|windows)\b/i.test(
+        task.file.replace(/^[^/]+/, ""),
+      ),
+  );
+}
+
+function includedFileOf({ file, args }: PlacedTask): string {
+  return `${file.split("/", 2).join("/")}/${String(args.file ?? args._raw)}`;
+}
 
 /** A command under a condition is taken to be guarded by it, which is the usual reason for one. */
 function predictUnverifiable(task: PlacedTask): readonly Unverifiable[] {

@@ -1,7 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceType, ReviewableScript } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { warningFinding } from "../not-in-force.ts";
@@ -17,7 +16,7 @@ import {
   type BoundRole,
   checkKeyOf,
   checkQueryOf,
-  ROLES_DIRECTORY,
+  createStateDirectory,
   runRoleOperation,
   stateDirectoryOf,
 } from "./run-ansible.ts";
@@ -52,7 +51,6 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   shownPath: listingPath,
   shownContent: ({ content }) => content,
   describe: () => "an Ansible role: its effects, including changes of access, are not listed and cannot be rolled back",
-  seed: (node) => putDirectories(node, ROLES_DIRECTORY),
   replay: (node, declared) => {
     node.saying.set(checkKeyOf(declared as unknown as AnsibleRoleSpec), "drift 0");
   },
@@ -162,7 +160,7 @@ function operations(resource: BoundRole): readonly NodeOperation[] {
   const owned = { owner: "root", group: "root" };
   const large = new Map(largeFiles(files).map((file) => [`${directory}/${file.content.sha256}`, file.content]));
   return [
-    ...[ROLES_DIRECTORY, directory].map((path) => ({ do: "make-directory", path, mode: "0700", ...owned }) as const),
+    createStateDirectory({ path: directory }),
     ...[...large, [listingPath(spec), content] as const].map(
       ([path, written]) => ({ do: "write-file", path, content: written, mode: "0600", ...owned }) as const,
     ),

@@ -4,8 +4,10 @@ import type { CheckQuery } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
-import { defineOperation } from "../../shell/operations/contract.ts";
+import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.ts";
+import { quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
+import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { DeclaredResource } from "../contract.ts";
 import { analyzeRole } from "./analyze-role.ts";
 import type { AnsibleRoleSpec } from "./ansible-role-spec.ts";
@@ -18,11 +20,9 @@ export interface BoundRole extends DeclaredResource<AnsibleRoleSpec> {
   readonly node?: { readonly name: string; readonly address: string };
 }
 
-export const ROLES_DIRECTORY = `${STATE_DIRECTORY}/ansible`;
-
 /** Returns the directory on the node that holds the role's listing, and what its last run left behind. */
 export function stateDirectoryOf({ directory }: AnsibleRoleSpec): string {
-  return `${ROLES_DIRECTORY}/${directory}`;
+  return `${STATE_DIRECTORY}/ansible/${directory}`;
 }
 
 /** The time that starting and stopping Ansible may take beyond the role's own limit. */
@@ -83,9 +83,19 @@ return "$1"`,
     node.saying.set(check, failure === null ? report : "unfinished");
     return failure;
   },
-  inverse: () => "runs an Ansible role, whose effects cannot be rolled back",
+  inverse: () => RUNS_COMMAND,
   runsProgram: true,
   mayStartServices: true,
+});
+
+/** The directory stays in a rollback, because it may hold the handlers that are still due. */
+export const createStateDirectory = defineOperation<{ readonly path: string }>("create-ansible-directory", {
+  shell: ({ path }) => `(umask 077; mkdir -p -- ${quote(path)}) || rc_fail write-failed`,
+  simulate: (node, { path }) => {
+    putDirectories(node, path);
+    return null;
+  },
+  inverse: () => [],
 });
 
 export function runRoleOperation(resource: BoundRole): NodeOperation {

@@ -1,4 +1,8 @@
-import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
+import { writeFiles } from "../../slow/ansible/ansible.ts";
 import { RoleFleet } from "../role-fleet.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 import { CONTRACT_PACKAGES } from "./catalogue-contract.ts";
@@ -116,12 +120,37 @@ it("a failed run names its task without the secret, and the next run still calls
   host.merge([role("gated", files, { inherit_vars: ["token"] })], JINJA);
   const failed = await host.rollcall("reconcile");
   expect(failed.text).toMatch(/"Needs the gate" \(gated\/tasks\/main.yml:4\): .*said <secret>/);
-  expect(failed.text).toContain("cannot be rolled back");
+  expect(failed.text).toContain("not rolled back, because `ansible_role:gated` ran and has no undo");
   await host.sh("test ! -e /srv/reloads; touch /srv/gate");
   await host.rollcall("rollout", "retry", "role:host");
   const retried = await host.rollcall("reconcile");
   expect(retried.code, retried.text).toBe(0);
   expect(await host.sh("cat /srv/reloads")).toBe("reloaded");
+}, 300_000);
+
+it("a run that is killed while Ansible works is finished by the next, and a live plan runs no unmerged role", async () => {
+  const tasks = `
+- shell: touch /srv/started; while [ ! -e /srv/go ]; do sleep 0.1; done; echo done >>/srv/finished
+  args: { creates: /srv/finished }
+`;
+  host.merge([role("patient", { "tasks/main.yml": tasks })]);
+  const { repository } = host.fleet;
+  const killed = repository.start("/dev/null", "reconcile");
+  await host.sh("until [ -e /srv/started ]; do sleep 0.1; done");
+  killed.process.kill("SIGKILL");
+  await killed.ended;
+  await host.sh("touch /srv/go; flock /var/lib/rollcall/lock true");
+  const next = await host.rollcall("reconcile");
+  expect(next.code, next.text).toBe(0);
+  expect(await host.sh("cat /srv/finished")).toBe("done");
+
+  const probe = "- { name: Probe, command: touch /srv/probed, check_mode: false }\n";
+  const manifest = JSON.parse(repository.read("host-roles/host.yaml"));
+  const resources = [role("patient", { "tasks/main.yml": probe }, { allow: { tasks: ["Probe"] } })];
+  repository.write({ "host-roles/host.yaml": JSON.stringify({ ...manifest, resources }) });
+  expect((await host.rollcall("plan", "--live")).text).toContain("role-changed");
+  await host.sh("test ! -e /srv/probed");
+  repository.git("reset", "-q", "--hard");
 }, 300_000);
 
 it("a missing Ansible or collection stops the role before any of its resources is applied", async () => {
@@ -144,4 +173,45 @@ it("a role that exceeds its time limit is stopped, and leaves no process or temp
       "pgrep -f '[s]leep 4321'; ls -d /run/rollcall-ansible-* /var/tmp/rollcall-ansible-* 2>/dev/null; true",
     ),
   ).toBe("");
+}, 300_000);
+
+it("an imported role runs with the parameters, variables, handlers and templates of its play", async () => {
+  const { repository } = host.fleet;
+  const project = mkdtempSync(join(tmpdir(), "rollcall-bridge-"));
+  onTestFinished(() => {
+    rmSync(project, { recursive: true });
+    repository.git("rm", "-rqf", "--ignore-unmatch", "roster/groups", "host-roles/app*", "host-roles/base*");
+  });
+  writeFiles(project, {
+    hosts: `[web]\n${host.node.name}\n`,
+    "group_vars/web.yml": "kernel: '{{ ansible_system_vendor is defined }} {{ ansible_system }}'\n",
+    "templates/report.j2": "{{ level }} {{ greeting }} {{ kernel }} {{ group_names | join }}",
+    "roles/base/defaults/main.yml": "greeting: hello\n",
+    "roles/app/meta/main.yml": "dependencies: [base]\n",
+    "roles/app/vars/main.yml": "level: low\n",
+    "roles/app/tasks/main.yml": "- { template: { src: report.j2, dest: /srv/report, mode: '0644' }, notify: Tell }\n",
+    "site.yml": `
+- hosts: ${host.node.name}
+  become: true
+  roles: [{ role: app, level: high, when: greeting == 'hello' }]
+  handlers: [{ name: Tell, shell: echo told >/srv/told }]
+`,
+  });
+  repository.git("rm", "-rqf", "--ignore-unmatch", "host-roles/host/files");
+  host.merge([]);
+  const imported = await host.rollcall(
+    "import",
+    "ansible",
+    `${project}/site.yml`,
+    "-i",
+    `${project}/hosts`,
+    "--bridge",
+  );
+  expect(imported.text).toContain("1 bridged, 0 bridged and probably claimed, 0 left over");
+  host.fleet.change({
+    "host-roles/app.yaml": repository.read("host-roles/app.yaml").replace("mode: observe", "mode: enforce"),
+  });
+  const { code, text } = await host.rollcall("reconcile");
+  expect(code, text).toBe(0);
+  expect(await host.sh("cat /srv/report; echo; cat /srv/told")).toBe("high hello True Linux web\ntold");
 }, 300_000);

@@ -102,6 +102,11 @@ describe("the plan of an Ansible role", () => {
     expect(await planText({ "tasks/main.yml": UNGUARDED })).toMatch(/probably be only claimed.*"Migrate".*add creates/);
   });
 
+  it("predicts no claim for a command that only other systems include", async () => {
+    const main = `${COPY}- include_tasks: rpm.yml\n  when: ansible_facts['os_family'] == 'RedHat'\n`;
+    expect(await planText({ "tasks/main.yml": main, "tasks/rpm.yml": UNGUARDED })).not.toContain("claimed");
+  });
+
   it("lists a trust change if a task names a file that grants access", async () => {
     const tasks = "- copy: { dest: /etc/sudoers.d/app, content: x }\n";
     const plan = await new FleetDesk(NAMES, files(1, { "tasks/main.yml": tasks })).plan();
@@ -144,6 +149,32 @@ describe("the rollout of an Ansible role", () => {
     expect(await desk.signal("promote", "role:web", { reason: "checked by hand" })).toMatchObject({ exit: 0 });
     await desk.reconcile();
     expect(ranOn(desk)).toHaveLength(2);
+  });
+
+  it.each([
+    ["above", "is rolled back", undefined],
+    ["below", "stays", expect.anything()],
+  ])("if a resource %s the Ansible role fails, the rest of the change %s", async (place, _result, expected) => {
+    const [first, role] = [
+      { type: "file", path: "/etc/first", content: "x" },
+      { type: "ansible_role", source: "legacy" },
+    ];
+    const failing = { type: "file", path: "/etc/failing", content: "x", owner: "nosuch" };
+    const resources = place === "above" ? [first, failing, role] : [first, role, failing];
+    const desk = new FleetDesk(NAMES, files(1, { "tasks/main.yml": COPY }, {}, { resources }));
+    expect(await desk.reconcile()).toMatchObject({ exit: 1 });
+    expect(desk.nodes.get("n1").files.get("/etc/first")).toEqual(expected);
+  });
+
+  it("drains the node for a change", async () => {
+    const drain = { out: "lb out", in: "lb in" };
+    const desk = new FleetDesk(NAMES, files(1, { "tasks/main.yml": COPY }, {}, { drain }));
+    await desk.reconcile();
+    desk.merge(files(2, { "tasks/main.yml": COPY.replace("one", "two") }, {}, { drain }));
+    const [unit] = (await desk.plan()).document.units;
+    expect(unit.groups[0].items.flatMap(({ runs }) => runs.map(({ step }) => step))).toEqual(
+      expect.arrayContaining(["drain out", "apply", "drain in"]),
+    );
   });
 
   it("applies a role that requires a claimed one", async () => {

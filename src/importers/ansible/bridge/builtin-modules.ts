@@ -17,5 +17,8 @@ const COLLECTION_FILTER =
 
 /** Returns whether tasks need the package `ansible`, which adds the community collections to `ansible-core`. */
 export function needsCollections(steps: readonly PlayStep[], expressions: string): boolean {
-  return steps.some(({ task }) => !BUILTIN_MODULES.has(task.module)) || COLLECTION_FILTER.test(expressions);
+  return (
+    steps.some(({ task, isForOtherSystems }) => !isForOtherSystems && !BUILTIN_MODULES.has(task.module)) ||
+    COLLECTION_FILTER.test(expressions)
+  );
 }
