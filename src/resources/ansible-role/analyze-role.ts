@@ -142,7 +142,7 @@ function consentName({ name, file, line }: PlacedTask): string {
   return name === "" ? `${file}:${line}` : name.replace(/\s+/g, " ");
 }
 
-export function describeTask(task: PlacedTask): string {
+function describeTask(task: PlacedTask): string {
   return `"${(task.name || shortModuleName(task)).replace(/\s+/g, " ").slice(0, 70)}" (${task.file}:${task.line})`;
 }
 

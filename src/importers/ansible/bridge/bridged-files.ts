@@ -28,7 +28,7 @@ export function generatedFile(name: string, value: unknown): ShippedFiles[number
   return { name, content: textContent(yamlText(value)) };
 }
 
-export function hasSecretReference(value: TemplateValue | undefined): boolean {
+function hasSecretReference(value: TemplateValue | undefined): boolean {
   return JSON.stringify(value ?? null).includes('{"secret_ref":');
 }
 
