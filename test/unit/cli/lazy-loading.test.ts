@@ -9,7 +9,7 @@ async function loadedBy(entry: string): Promise<string> {
     format: "esm",
     platform: "node",
     packages: "external",
-    loader: { ".sh": "text" },
+    loader: { ".sh": "text", ".py": "text" },
   } as const;
   const { metafile } = await build({ ...options, entryPoints: [entry], outdir: "out", write: false, metafile: true });
   const loaded = new Set<string>();

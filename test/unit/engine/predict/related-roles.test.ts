@@ -47,6 +47,7 @@ const THEMES = [
     [{ type: "command", run: "make _N_", creates: "/srv/site/built" }],
     [{ type: "command", id: "prepare", run: "prepare _N_", unless: "is-prepared" }],
     [{ type: "command", id: "finish", run: "finish _N_", unless: "is-prepared" }],
+    [{ type: "ansible_role", source: "legacy", vars: { version: "_N_" } }],
     [{ type: "download", path: "/srv/site/archive", url: "https://example.org/_N_", sha256: "_N_".repeat(64) }],
     [{ type: "git", path: "/srv/site/checkout", repo: "https://example.org/r.git", commit: "_N_".repeat(40) }],
   ],
@@ -91,7 +92,11 @@ function load(roles: Record<string, readonly object[]>, nodes = { n1: {} }) {
     `roster/nodes/${name}.yaml`,
     JSON.stringify({ name, class: "server", address: `${name}.example.org`, roles: Object.keys(roles), vars }),
   ]);
-  const files = { "roster/fleet.yaml": FLEET_WITH_SECRETS, ...Object.fromEntries([...manifests, ...roster]) };
+  const shipped = Object.keys(roles).map((name) => [`host-roles/${name}/files/legacy/tasks/main.yml`, "- ping:\n"]);
+  const files = {
+    "roster/fleet.yaml": FLEET_WITH_SECRETS,
+    ...Object.fromEntries([...manifests, ...shipped, ...roster]),
+  };
   return loadDesired(textFiles(files)).state;
 }
 
