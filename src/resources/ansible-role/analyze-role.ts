@@ -28,6 +28,7 @@ export interface PlacedTask extends RoleTask {
   readonly file: string;
 }
 
+const expressionCache = new WeakMap<ShippedFiles[number], string>();
 const analyses = new WeakMap<ShippedFiles, RoleAnalysis>();
 
 /** Analyzes the files of a role and of the roles that it uses. The role's own files come first. */
@@ -35,7 +36,9 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
   return cached(analyses, files, () => {
     const texts = new Map(files.map((file) => [file.name, textOf(file)]));
     const tasks = roleTasks(files);
-    const expressions = files.map((file) => expressionsOf(file, texts.get(file.name) ?? "")).join("\n");
+    const expressions = files
+      .map((file) => cached(expressionCache, file, () => expressionsOf(file, texts.get(file.name) ?? "")))
+      .join("\n");
     const loops = tasks.flatMap(({ keywords }) =>
       Object.keys(keywords).flatMap((key) => /^with_(.+)/.exec(key)?.[1] ?? []),
     );

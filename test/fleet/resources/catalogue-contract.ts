@@ -148,7 +148,7 @@ export function finalCasesContract(host: () => RoleFleet): void {
       const one = await prepared(host(), written);
       const { repository } = host().fleet;
       const settings = repository.read("roster/fleet.yaml");
-      if (!settings.includes("heal")) repository.write({ "roster/fleet.yaml": `${settings}drift: { heal: true }\n` });
+      if (!settings.includes("heal:")) repository.write({ "roster/fleet.yaml": `${settings}drift: { heal: true }\n` });
       const look = async (): Promise<string> => (await host().sh(one.look)).replace(/\s+/g, " ");
       host().merge([...one.create, FAILING]);
       expect((await plan(host())).units[0]?.rollback).toMatchObject({ automatic: false });

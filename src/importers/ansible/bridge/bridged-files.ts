@@ -1,3 +1,4 @@
+import { cached } from "../../../kit/cached.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { byteContent, textContent } from "../../../model/text-content.ts";
 import { analyzeRole, type PlacedTask, roleTasks, textOf } from "../../../resources/ansible-role/analyze-role.ts";
@@ -6,7 +7,7 @@ import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
-import { untranslatable } from "../playbooks/findings.ts";
+import { tryTranslate, Untranslatable, untranslatable } from "../playbooks/findings.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { baseName, containsJinja } from "../playbooks/values.ts";
@@ -32,8 +33,19 @@ function hasSecretReference(value: TemplateValue | undefined): boolean {
   return JSON.stringify(value ?? null).includes('{"secret_ref":');
 }
 
+const copies = new WeakMap<AnsibleProject, Map<string, CopiedRole | Untranslatable>>();
+
 /** Copies a role. With `withoutTasks`, only what other roles can use of it is copied: its variables and handlers. */
 export function copyRole(project: AnsibleProject, directory: string, withoutTasks: boolean): CopiedRole {
+  const known = cached(copies, project, () => new Map<string, CopiedRole | Untranslatable>());
+  const copy = cached(known, `${withoutTasks} ${directory}`, () =>
+    tryTranslate(() => readRole(project, directory, withoutTasks)),
+  );
+  if (copy instanceof Untranslatable) throw copy;
+  return copy;
+}
+
+function readRole(project: AnsibleProject, directory: string, withoutTasks: boolean): CopiedRole {
   const secrets = { defaults: {}, vars: {} };
   const files = project.source
     .list(directory)

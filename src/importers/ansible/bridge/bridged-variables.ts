@@ -1,17 +1,17 @@
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
-import { type FleetVariables, roleVariables } from "../playbooks/fleet-variables.ts";
+import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { preserveScalarTypes } from "../playbooks/manifest-text.ts";
 import type { Play } from "../playbooks/plays.ts";
-import type { AnsibleProject } from "../playbooks/project.ts";
 import { importedVariableName } from "../playbooks/task-scope.ts";
 import { containsJinja, mapAnsibleTexts } from "../playbooks/values.ts";
 
 /** Where a bridged role's variables come from, in order of increasing precedence. */
 export interface VariableSources {
-  readonly project: AnsibleProject;
   readonly fleet: FleetVariables;
   readonly play: Play;
+  /** The `defaults` and `vars` of all roles of the play, which Ansible shows to each of them. */
+  readonly ofRoles: Readonly<Record<"defaults" | "vars", TemplateValueMap>>;
   /** The variables that the shipped roles define themselves. */
   readonly ownDefaults: ReadonlySet<string>;
   readonly ownVars: ReadonlySet<string>;
@@ -37,13 +37,12 @@ const CONNECTION =
 export function variablesOn(
   host: InventoryHost | null,
   words: ReadonlySet<string>,
-  { project, fleet, play, ownDefaults, ownVars, secretDefaults, parameters }: VariableSources,
+  { fleet, play, ofRoles, ownDefaults, ownVars, secretDefaults, parameters }: VariableSources,
 ): HostVariables {
   const inRoster = { ...(host === null ? {} : fleet.hosts.get(host)), ...fleet.plays.get(play) };
   const ofPlay = Object.entries(play.variables).filter(([name]) => fleet.plays.get(play)?.[name] === undefined);
-  // Ansible shows the defaults and vars of all roles of a play to each of them.
-  const above: TemplateValueMap = { ...Object.fromEntries(ofPlay), ...roleVariables(project, play, "vars") };
-  const defaults = roleVariables(project, play, "defaults");
+  const above: TemplateValueMap = { ...Object.fromEntries(ofPlay), ...ofRoles.vars };
+  const { defaults } = ofRoles;
   const [inherited, vars, params] = [
     [] as string[],
     new Map<string, TemplateValue>(),
