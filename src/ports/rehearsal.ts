@@ -42,10 +42,10 @@ export interface KeptMachines {
 /** Creates throwaway machines. Its methods throw `ExpectedError` if the container engine fails. */
 export interface MachineProvider {
   /**
-   * Makes the images bootable, and returns a digest of them. Missing packages are installed with the engine's ordinary
-   * network, so that happens only where `mayInstall` allows it.
+   * Makes the images bootable, and returns a digest of them. Pulling one and installing its missing packages use the
+   * engine's ordinary network, so that happens only where `mayUseNetwork` allows it.
    */
-  prepareImages(images: readonly string[], mayInstall: (image: string) => boolean): Promise<string>;
+  prepareImages(images: readonly string[], mayUseNetwork: (image: string) => boolean): Promise<string>;
   /** Returns the history of the base that is cached under `key`, or null if there is none. */
   findBase(key: string): Promise<MachineHistory | null>;
   /** Boots machines from the base that is cached under `key`. A machine that it lacks starts empty. */

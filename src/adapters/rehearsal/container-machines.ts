@@ -17,6 +17,7 @@ import { SwitchLink } from "./switch-link.ts";
 export const MACHINE_SCRIPTS = `${START_SWITCH}${BOOT_MACHINE}`;
 
 const BOOT_TIMEOUT_MS = 300_000;
+const MAX_BOOT_ATTEMPTS = 3;
 const SHUTDOWN_SECONDS = "100";
 
 /** systemd needs `SYS_ADMIN` for its cgroups and sandboxes. It silently ignores `ProtectSystem=` without it. */
@@ -30,8 +31,8 @@ const MACHINE_OPTIONS = [
   "--tmpfs=/run:exec,mode=755",
   "--tmpfs=/run/lock",
   "--stop-signal=SIGRTMIN+3",
-  // A machine that reboots itself ends with a signal, and the engine starts it again.
-  "--restart=on-failure:10",
+  // When a machine reboots itself, systemd exits with 0, and the engine must start it again.
+  "--restart=unless-stopped",
 ];
 
 const ENTER_OWN_NETWORK = 'exec 3</proc/self/ns/net && exec unshare --net /bin/sh -c "$0"';
@@ -232,13 +233,17 @@ export class ContainerMachines implements MachineSet {
   async #awaitBoot(name: string): Promise<readonly string[]> {
     const { engine } = this.#services;
     const deadline = performance.now() + BOOT_TIMEOUT_MS;
+    let earlierRestarts: number | undefined;
     for (;;) {
       const { status, stdout } = await engine.attempt(["exec", name, "sh", "-c", AWAIT_BOOT]);
       if (status === 0) return stdout.match(/^[\w@.-]+ [A-Za-z0-9+/=]+/gm) ?? [];
-      const state = await engine.run(["inspect", "--format={{.State.Status}}", name]);
-      if (state === "exited" || performance.now() > deadline) {
+      const restarts = Number(await engine.run(["inspect", "--format={{.RestartCount}}", name]));
+      earlierRestarts ??= restarts;
+      if (restarts - earlierRestarts >= MAX_BOOT_ATTEMPTS || performance.now() > deadline) {
         const { stdout: printed, stderr } = await engine.attempt(["logs", "--tail=3", name]);
-        throw engine.failure(`the container ${name} did not boot: ${lastLines(stderr || printed) || state}`);
+        throw engine.failure(
+          `the container ${name} did not boot: ${lastLines(stderr || printed) || "it printed nothing"}`,
+        );
       }
       await sleep(200);
     }

@@ -21,10 +21,10 @@ export class ContainerProvider implements MachineProvider {
     this.#announce = announce;
   }
 
-  async prepareImages(names: readonly string[], mayInstall: (image: string) => boolean): Promise<string> {
+  async prepareImages(names: readonly string[], mayUseNetwork: (image: string) => boolean): Promise<string> {
     const { images, login } = this.#services;
     for (const name of new Set(names))
-      this.#prepared.set(name, await images.prepare(name, mayInstall(name), this.#announce));
+      this.#prepared.set(name, await images.prepare(name, mayUseNetwork(name), this.#announce));
     return sha256Hex(JSON.stringify([[...this.#prepared], MACHINE_SCRIPTS, login.public]));
   }
 

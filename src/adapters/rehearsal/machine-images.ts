@@ -37,9 +37,11 @@ export class MachineImages {
     this.#repository = `localhost/rollcall-rehearsal-${cache.id}`;
   }
 
-  /** Returns the bootable form of an image, which is pulled if the engine lacks it. */
-  async prepare(image: string, mayInstall: boolean, announce: (activity: string) => void): Promise<BootableImage> {
-    const source = (await this.#idOf(image)) ?? (await this.#pull(image, announce));
+  /** Returns the bootable form of an image. Pulling it and installing packages need `mayUseNetwork`. */
+  async prepare(image: string, mayUseNetwork: boolean, announce: (activity: string) => void): Promise<BootableImage> {
+    const present = await this.#idOf(image);
+    if (present === null && !mayUseNetwork) throw unreviewedImageError(`the engine does not have ${image}`);
+    const source = present ?? (await this.#pull(image, announce));
     const name = `image-${sha256Hex(`${source} ${LIST_MISSING_PACKAGES} ${PREPARE_IMAGE}`).slice(0, 16)}`;
     const known = await this.#cache.read<BootableImage>("images", name);
     if (known !== null && (await this.#idOf(known.tag)) !== null) return known;
@@ -48,11 +50,7 @@ export class MachineImages {
     const offline = ["--network=none", ...this.#engine.isolationOptions];
     const lines = (await this.#runScript(`${name}-read`, offline, source, [LIST_MISSING_PACKAGES])).split("\n");
     const packages = lines.flatMap((line) => /^package ([a-z0-9-]+)$/.exec(line)?.[1] ?? []);
-    if (packages.length > 0 && !mayInstall) {
-      const hint = "merge rehearsal.image first, or name an image that has them";
-      const message = `${image} lacks ${packages.join(", ")}, and an image that main does not name gets no network`;
-      throw new ExpectedError(message, { code: "container-engine-failed", hint });
-    }
+    if (packages.length > 0 && !mayUseNetwork) throw unreviewedImageError(`${image} lacks ${packages.join(", ")}`);
     await this.#runScript(name, packages.length > 0 ? [] : offline, source, [PREPARE_IMAGE, "sh", ...packages]);
     const mirrors = lines.flatMap((line) => endpointsOfUrl(/^mirror (.*)$/.exec(line)?.[1] ?? ""));
     const prepared = { tag: `${this.#repository}:${name}`, mirrors };
@@ -141,4 +139,9 @@ export class MachineImages {
     const message = `the image cannot be made bootable: ${lastLines(stderr || stdout)}`;
     throw new ExpectedError(message, { code: "container-engine-failed", hint });
   }
+}
+
+function unreviewedImageError(problem: string): ExpectedError {
+  const message = `${problem}, and only main can name an image that is pulled or given a network`;
+  return new ExpectedError(message, { code: "container-engine-failed", hint: "merge rehearsal.image first" });
 }

@@ -55,7 +55,7 @@ export async function runRehearse(
   const { plan, kept } = await planWithKeptMachines(ports, sources, wanted, options);
   if (plan.head.nodes.length === 0) {
     const message = ["no node can be booted.", ...plan.notes].join(" ");
-    const hint = "add a Linux node with rollcall node add, or set rehearsal.image in roster/fleet.yaml";
+    const hint = "add a Linux node, or set rehearsal.image in roster/fleet.yaml";
     return refused({ code: "nothing-to-rehearse", message, hint }, EXIT.notObserved);
   }
 
@@ -117,11 +117,11 @@ async function prepareBase(
   { plan, dummies }: { readonly plan: RehearsalPlan; readonly dummies: unknown },
   { trust, version }: RehearseOptions,
 ): Promise<string> {
-  const mayInstall = (image: string): boolean =>
+  const mayUseNetwork = (image: string): boolean =>
     trust || isOfficialImage(image) || main?.fleet.rehearsal?.image === image;
   const images = await provider.prepareImages(
     plan.machines.map(({ image }) => image),
-    mayInstall,
+    mayUseNetwork,
   );
   const files = baseFiles?.paths.map((path) => [path, baseFiles.read(path)?.sha256]);
   // Kernel settings are covered at each boot, and leave no trace on a disk.

@@ -79,7 +79,8 @@ export async function runWorkflows(
     published.push(...((await publish?.(state.fleet.observedBranch)) ?? []));
     await writeChanged(changes, write);
   }
-  const again = `rollcall workflows --write${rehearses ? " --rehearse" : ""}${named === null ? "" : ` --action ${named}`}`;
+  const flags = [...(rehearses ? ["--rehearse"] : []), ...(named === null ? [] : ["--action", named])];
+  const again = ["rollcall workflows --write", ...flags].join(" ");
   const asked = { write: write !== null, again, inSubdirectory: directory !== "" };
   return {
     exitCode: stuck ? EXIT.failed : EXIT.ok,

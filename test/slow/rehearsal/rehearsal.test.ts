@@ -78,7 +78,7 @@ describe("isolation", () => {
     expect((await fleet.rollcall(["secret", "set", "password"], variables, "real-password-8820")).code).toBe(0);
     fleet.append(
       "roster/fleet.yaml",
-      'secrets: { env: [API_TOKEN] }\nrehearsal: { max_machines: 1, hosts: ["203.0.113.12", two.test] }',
+      'secrets: { env: [API_TOKEN] }\nrehearsal: { max_machines: 1, controller_address: 192.0.2.5, hosts: ["203.0.113.12", two.test] }',
     );
     fleet.append(
       HOST_ROLE,
@@ -98,6 +98,7 @@ describe("isolation", () => {
 
     const files = await shell(fleet, "one", "cat /etc/probed /etc/password; echo; cat /etc/token");
     expect(files.stdout).toMatch(/^tool\n[A-Za-z0-9]{32}\n[A-Za-z0-9]{32}$/);
+    expect((await shell(fleet, "one", "journalctl -u ssh")).stdout).toContain("for deploy from 192.0.2.5");
     const keys = [
       readFileSync(sshKey, "utf8").split("\n")[3],
       /AGE-SECRET-KEY-\w+/.exec(readFileSync(ageKey, "utf8"))[0],
@@ -131,6 +132,39 @@ describe("results that are not the change's fault", () => {
     const { code, summary, problems } = await fleet.rehearse();
     expect([code, summary]).toEqual([4, ["base inconclusive"]]);
     expect(problems).toContain("/etc/missing");
+  });
+
+  it("is inconclusive after the reboot if the base does not survive one either, also behind a jump host", async () => {
+    const fleet = smallFleet("  - { type: directory, path: /run/lost }");
+    fleet.append("roster/nodes/two.yaml", "jump: one\nport: 2222\nuser: ops");
+    fleet.append("roster/fleet.yaml", "rollout: { health_timeout: 1s }");
+    fleet.commit();
+    const { summary, report, printed } = await fleet.rehearse(["--node", "two"]);
+    expect(summary, printed).toEqual(["base passed", "change passed", "health passed", "reboot inconclusive"]);
+    expect(report.phases.at(-1).problems.map(({ node }) => node)).toEqual(["one", "two", null]);
+  });
+
+  it("is inconclusive in a GitHub job if the change names an image that would have to be pulled", async () => {
+    const fleet = smallFleet();
+    fleet.append("roster/fleet.yaml", 'rehearsal: { image: "203.0.113.10:8080/base" }');
+    const base = fleet.git("rev-parse", "HEAD").trim();
+    fleet.git("switch", "--quiet", "--create", "topic");
+    fleet.commit();
+    const side = (sha, ref) => ({ sha, ref, repo: { full_name: "acme/fleet" } });
+    const head = side(fleet.git("rev-parse", "HEAD").trim(), "topic");
+    const pull_request = { number: 7, state: "open", head, base: side(base, "main") };
+    fleet.write(".git/event.json", JSON.stringify({ action: "opened", number: 7, pull_request }));
+    const { code, stdout, stderr } = await fleet.rollcall(["ci", "rehearse", "--output", `${fleet.directory}/.git`], {
+      GITHUB_ACTIONS: "true",
+      RUNNER_ENVIRONMENT: "github-hosted",
+      GITHUB_EVENT_NAME: "pull_request",
+      GITHUB_EVENT_PATH: `${fleet.directory}/.git/event.json`,
+    });
+    expect(code, stdout + stderr).toBe(0);
+    expect(JSON.parse(fleet.read(".git/rehearsal.json"))).toMatchObject({
+      phases: [{ phase: "base", result: "inconclusive" }],
+      lines: expect.arrayContaining([expect.stringContaining("merge rehearsal.image first")]),
+    });
   });
 
   it("is inconclusive if a mirror is down or a host is not allowed, and passes once they can be reached", async () => {
