@@ -38,7 +38,9 @@ mount_kernel_files() {
     [ -f "$path" ] || continue
     case $path:$(stat -c %a "$path") in /proc/sys/net/*:6??) continue ;; esac
     copy=$(mktemp -p /run)
-    cat "$path" >"$copy" || true
+    # systemd writes a stored value without truncating the file, so the end of a longer one would stay.
+    stored="^-\?$(printf %s "${path#/proc/sys/}" | tr / .) *="
+    grep -qs "$stored" /etc/sysctl.conf /etc/sysctl.d/*.conf || cat "$path" >"$copy" || true
     chmod 644 "$copy"
     mount --bind "$copy" "$path"
   done

@@ -28,7 +28,10 @@ describe("changes of the example fleet", () => {
   let fleet: RehearsedRepository;
   beforeAll(() => {
     fleet = host.newFleet("--example");
-    if (!IS_COMPLETE) for (const node of ["core", "web-01", "web-02"]) fleet.remove(`roster/nodes/${node}.yaml`);
+    if (!IS_COMPLETE) {
+      for (const node of ["core", "web-01", "web-02"]) fleet.remove(`roster/nodes/${node}.yaml`);
+      fleet.replace("roster/fleet.yaml", "  - { name: production }\n", "");
+    }
     fleet.append("roster/fleet.yaml", "rollout: { health_timeout: 20s }");
     fleet.commit();
   });
