@@ -43,7 +43,7 @@ export const ANSIBLE_ROLE_DOCS: ResourceDocs = {
       codes: ["ansible-broken"],
       severity: "error",
       means:
-        "Ansible could not be started; try ansible-playbook --version on the node, and see that /run has free space",
+        "Ansible could not be started, or did not report its results; try ansible-playbook --version on the node, and see that /run has free space",
     },
     NOT_OBSERVED,
   ],

@@ -107,7 +107,7 @@ interface CheckReport {
 }
 
 const STATUS =
-  /^(verified|claimed|drift|role-changed|unfinished|ansible-missing|collection-missing|timed-out)(?: (.*))?$/;
+  /^(verified|claimed|drift|role-changed|unfinished|ansible-missing|ansible-broken|collection-missing|timed-out)(?: (.*))?$/;
 
 function readCheck(spec: AnsibleRoleSpec, facts: NodeFacts): CheckReport {
   const result = facts.checks.get(checkKeyOf(spec));

@@ -27,9 +27,10 @@ def module_of(task):
 
 def label_of(task):
     """The name is taken as written, because a rendered one may contain a secret."""
-    written = task._ds if isinstance(task._ds, dict) else {}
+    source = getattr(task, "_ds", None)
+    written = source if isinstance(source, dict) else {}
     name = " ".join(str(written.get("name") or module_of(task)).split())[:70]
-    place = task.get_path().replace(os.environ["ROLLCALL_PLAY"], "").removeprefix("roles/")
+    place = (task.get_path() or "").replace(os.environ["ROLLCALL_PLAY"], "").removeprefix("roles/")
     return f'"{name}" ({place[-90:]})'
 
 

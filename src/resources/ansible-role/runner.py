@@ -3,8 +3,10 @@
 The first line of output is a status, and each further line is `KIND<tab>TASK`.
 """
 
+import contextlib
 import fcntl
 import hashlib
+import io
 import json
 import os
 import re
@@ -167,7 +169,9 @@ def missing_modules(names):
         except Exception:
             return False
 
-    return [name for name in names if not exists(name)]
+    # The loader's warnings would push the status out of the report.
+    with contextlib.redirect_stderr(io.StringIO()):
+        return [name for name in names if not exists(name)]
 
 
 def with_temporary_caches(command, home):
@@ -207,14 +211,14 @@ def play(settings, host, home, is_check):
         "ANSIBLE_ERROR_ON_MISSING_HANDLER": "0" if due else "1",
     }
     command = [sys.argv[1], "-i", f"{home}/inventory.json", "-l", f"@{home}/limit", f"{home}/play/rollcall.json"]
-    with open(f"{home}/errors", "wb") as errors:
+    with open(f"{home}/errors", "wb") as stderr:
         child = subprocess.Popen(
             with_temporary_caches([*command, "--check"], home) if is_check else command,
             env=env,
             cwd=f"{home}/play",
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
-            stderr=errors,
+            stderr=stderr,
             start_new_session=True,
         )
     try:
@@ -229,10 +233,14 @@ def play(settings, host, home, is_check):
     last = results[-1]["task"] if results else "the start of the role"
     if status is None:
         raise Stop("timed-out", f"after {settings['timeout_seconds']} seconds, in {last}")
+    errors = read(f"{home}/errors").decode(errors="replace")
+    # Ansible only warns if a callback fails, and a result that was not recorded would count as verified.
+    if is_check and status == 0 and (not results or re.search("Callback dispatch|Failure using method", errors)):
+        raise Stop("ansible-broken")
     results = [one for one in results if one["kind"] != "started"]
     if status != 0 and not any(one["kind"] in ("failed", "unapproved") for one in results):
         # What follows the first line of an error quotes the role's files or its variables.
-        message = re.search(r"^\[?ERROR[!\]]:? *(.*)", read(f"{home}/errors").decode(errors="replace"), re.M)
+        message = re.search(r"^\[?ERROR[!\]]:? *(.*)", errors, re.M)
         results.append({"kind": "failed", "task": last, "message": message[1] if message else f"exit status {status}"})
     return results if is_check or status != 0 else []
 

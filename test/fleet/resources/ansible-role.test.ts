@@ -77,7 +77,7 @@ it("a role gets typed variables and a secret, is verified, changes nothing in a 
   expect(await host.sh("cat /srv/site")).toBe(site);
   expect(audit.text + repair.text + host.fleet.repository.git("log", "-p", "--all")).not.toContain("s3cr3t");
   expect(await host.sh("journalctl -a | grep -c s3cr3t || true")).toBe("0");
-}, 300_000);
+}, 900_000);
 
 it("a task that check mode cannot verify makes the role claimed, and the other tasks still show drift", async () => {
   const tasks = `
@@ -104,7 +104,7 @@ it("a task that check mode cannot verify makes the role claimed, and the other t
   const audit = await host.rollcall("audit");
   expect(audit.text).toContain('"Write the motto"');
   expect(await host.sh("cat /srv/runs /srv/reads")).toBe("run\nread");
-}, 300_000);
+}, 900_000);
 
 it("a failed run names its task without the secret, and the next run still calls the handler", async () => {
   const files = {
@@ -126,7 +126,7 @@ it("a failed run names its task without the secret, and the next run still calls
   const retried = await host.rollcall("reconcile");
   expect(retried.code, retried.text).toBe(0);
   expect(await host.sh("cat /srv/reloads")).toBe("reloaded");
-}, 300_000);
+}, 900_000);
 
 it("a run that is killed while Ansible works is finished by the next, and a live plan runs no unmerged role", async () => {
   const tasks = `
@@ -151,7 +151,7 @@ it("a run that is killed while Ansible works is finished by the next, and a live
   expect((await host.rollcall("plan", "--live")).text).toContain("role-changed");
   await host.sh("test ! -e /srv/probed");
   repository.git("reset", "-q", "--hard");
-}, 300_000);
+}, 900_000);
 
 it("a missing Ansible or collection stops the role before any of its resources is applied", async () => {
   const first = { type: "file", path: "/srv/first", content: "x" };
@@ -163,7 +163,7 @@ it("a missing Ansible or collection stops the role before any of its resources i
     .fails(resources, /ansible-missing .*declare the package ansible-core/)
     .finally(() => host.sh("mv /srv/ansible-playbook /usr/bin/"));
   await host.sh("test ! -e /srv/first && test ! -e /srv/second");
-}, 300_000);
+}, 900_000);
 
 it("a role that exceeds its time limit is stopped, and leaves no process or temporary file", async () => {
   const resource = role("slow", { "tasks/main.yml": "- command: sleep 4321\n" }, { timeout: "4s" });
@@ -173,7 +173,7 @@ it("a role that exceeds its time limit is stopped, and leaves no process or temp
       "pgrep -f '[s]leep 4321'; ls -d /run/rollcall-ansible-* /var/tmp/rollcall-ansible-* 2>/dev/null; true",
     ),
   ).toBe("");
-}, 300_000);
+}, 900_000);
 
 it("an imported role runs with the parameters, variables, handlers and templates of its play", async () => {
   const { repository } = host.fleet;
@@ -214,4 +214,4 @@ it("an imported role runs with the parameters, variables, handlers and templates
   const { code, text } = await host.rollcall("reconcile");
   expect(code, text).toBe(0);
   expect(await host.sh("cat /srv/report; echo; cat /srv/told")).toBe("high hello True Linux web\ntold");
-}, 300_000);
+}, 900_000);

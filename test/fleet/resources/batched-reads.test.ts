@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { RoleFleet } from "../role-fleet.ts";
-import { CONTRACT_PACKAGES } from "./catalogue-contract.ts";
+import { TOOL_PACKAGES } from "./catalogue-contract.ts";
 
 const COUNT = 6;
 const OWNERS = ["root", "deploy"];
@@ -12,7 +12,7 @@ let sha256 = "";
 let commit = "";
 
 beforeAll(async () => {
-  host = await RoleFleet.start("batches", [...CONTRACT_PACKAGES, "gawk"]);
+  host = await RoleFleet.start("batches", [...TOOL_PACKAGES, "gawk"]);
 
   const printed = await host.sh(String.raw`set -e; umask 022
     mkdir -p /srv/origin/sub; cd /srv/origin

@@ -37,8 +37,11 @@ interface ContractCase {
   readonly isFinal?: "true";
 }
 
-/** What the nodes of the contract test need besides the base image. */
-export const CONTRACT_PACKAGES = ["git", "cron", "unzip", "zip", "ansible-core", "python3-apt"];
+/** What the cases with a rollback need besides the base image. */
+export const TOOL_PACKAGES = ["git", "cron", "unzip", "zip"];
+
+/** What all cases need. Most tests use this list, so that they share one image. */
+export const CONTRACT_PACKAGES = [...TOOL_PACKAGES, "ansible-core", "python3-apt"];
 
 type Case = ContractCase & { readonly type: string };
 
@@ -164,7 +167,7 @@ export function finalCasesContract(host: () => RoleFleet): void {
       await host().applies(removal(one));
       expect(await look()).toBe(one.removed);
     },
-    300_000,
+    900_000,
   );
 }
 

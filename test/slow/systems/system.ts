@@ -1,9 +1,9 @@
-import { CONTRACT_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
+import { TOOL_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
 import { RoleFleet } from "../../fleet/role-fleet.ts";
 import flavours from "./flavours.sh";
 
 export const SYSTEM_PACKAGES = [
-  ...CONTRACT_PACKAGES,
+  ...TOOL_PACKAGES,
   "rust-coreutils",
   "sudo-rs",
   "ufw",
