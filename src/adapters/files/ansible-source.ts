@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { cached } from "../../kit/cached.ts";
 import type { AnsibleSource } from "../../ports/ansible-source.ts";
 import { workTreeOf } from "../git/git-directory.ts";
 
@@ -23,7 +24,9 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
   ];
   // A task may copy any file of the operator's machine, such as a private key, which must not end up in git.
   const allowed = [workTreeOf(root), ...rolePaths].filter(existsSync).map((path) => realpathSync(path) + sep);
-  const kind: AnsibleSource["kind"] = (path) => {
+  const kinds = new Map<string, ReturnType<AnsibleSource["kind"]>>();
+  const kind: AnsibleSource["kind"] = (path) => cached(kinds, path, () => readKind(path));
+  const readKind: AnsibleSource["kind"] = (path) => {
     if (!existsSync(path)) return null;
     const real = realpathSync.native(path) + sep;
     if (!allowed.some((prefix) => real.startsWith(prefix))) return null;

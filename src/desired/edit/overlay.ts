@@ -1,12 +1,16 @@
+import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 
+/** Parsed files are cached by their content object, so views with the same write share one. */
+const contents = new WeakMap<FileWrite, FileContent | undefined>();
+
 /** Returns a view of the files as they would be after the writes. */
 export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
-  const written = new Map(writes.map(({ path, text }) => [path, text === null ? undefined : contentOf(text)]));
+  const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write.text))]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);
   return {
@@ -19,7 +23,8 @@ export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[])
   };
 }
 
-function contentOf(text: string | Uint8Array): FileContent {
+function contentOf(text: FileWrite["text"]): FileContent | undefined {
+  if (text === null) return undefined;
   if (typeof text === "string") return textContent(text);
   return { sha256: sha256Hex(text), size: text.length, bytes: () => text };
 }

@@ -10,7 +10,7 @@ export interface TemplateProgram {
   readonly sources: ReadonlyMap<string, { readonly file: string; readonly code: string }>;
   readonly trimBlocks: boolean;
   readonly lstripBlocks: boolean;
-  /** Whether the template only inserts variables, so that its time is bounded by the size of its output. */
+  /** Whether the template only inserts or compares variables, so that its time is bounded by the size of its output. */
   readonly onlyInserts: boolean;
 }
 

@@ -164,7 +164,7 @@ function compile(
   const id = `t${sha256Hex(JSON.stringify([rewritten, settings])).slice(0, 24)}`;
   return {
     ...settings,
-    onlyInserts: !/\{[{%]/.test(main.text.replace(INSERTED_VARIABLE, " ")),
+    onlyInserts: !/\{[{%]/.test(main.text.replace(INSERTED_VARIABLE, " ")) || isPlainCondition(main.text),
     sources: new Map(
       rewritten.map(({ file, code }, index) => [`${id}_${index}`, { file, code: code.replaceAll(PROGRAM_ID, id) }]),
     ),
@@ -172,6 +172,20 @@ function compile(
 }
 
 const INSERTED_VARIABLE = /\{\{ ?[\w.]{1,200} ?\}\}/g;
+
+/** Returns whether a text is one short expression that only compares and selects values, and so cannot take long. */
+function isPlainCondition(text: string): boolean {
+  const code = text.length > 400 ? undefined : /^\{\{([^{}\\]*)\}\}$/.exec(text)?.[1];
+  const rest = code?.replace(
+    /'[^']*'|"[^"]*"|\| ?(default|d|bool|length)\b|\bis (not )?(defined|undefined|none)\b/g,
+    " ,",
+  );
+  return (
+    rest !== undefined &&
+    /^[\w .,()[\]=!<>]*$/.test(rest) &&
+    !/\bis\b|\b(?!(if|else|not|and|or|in)\b)\w+ *\(|[)\]] *\(/.test(rest)
+  );
+}
 
 /** A placeholder for the program's name, which is a digest and so is known only after all parts are rewritten. */
 const PROGRAM_ID = "\uE003";

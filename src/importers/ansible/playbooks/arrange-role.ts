@@ -110,7 +110,7 @@ function reportSharedTriggers(
   const isShared = (trigger: Resource): boolean =>
     resourcesIn(items).some(
       ({ fields, from }) =>
-        from.some((one) => one.triggers === undefined && !reaction.triggers?.includes(one)) &&
+        from.some((one) => !reaction.triggers?.includes(one)) &&
         fields.type === trigger.fields.type &&
         fields.type !== "command" &&
         identity(fields) === identity(trigger.fields) &&
@@ -155,7 +155,8 @@ function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, transla
   const key = identity(fields);
   const isPath = fields.path !== undefined;
   const earlier = resourcesIn(items).find(({ fields: other }) => {
-    if (other.type !== fields.type || identity(other) !== key || fields.run_on !== undefined) return false;
+    if (other.type !== fields.type || identity(other) !== key || (fields.run_on ?? fields.idempotent) !== undefined)
+      return false;
     const isImplied =
       ansibleList(other.when).every((one) => ansibleList(fields.when).includes(one)) &&
       stated.every(([name, value]) => isSameJson(other[name], value)) &&

@@ -32,7 +32,7 @@ const FACTS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const OF_THE_RUN =
-  /^(lookup|query|q|now|vars|role_path|role_names|playbook_dir|inventory_dir|inventory_file|play_hosts|getent_\w+|template_(host|uid|path|fullpath|destpath|run_date))$/;
+  /^(lookup|query|q|now|vars|role_path|role_names|playbook_dir|inventory_dir|inventory_file|play_hosts|getent_\w+|template_(host|uid|mtime|path|fullpath|destpath|run_date))$/;
 
 /**
  * Returns the expression equivalent to a built-in Ansible variable, or undefined if the name is not built in. `node` is

@@ -39,7 +39,7 @@ export class FleetVariables {
     this.groups = new Map([...inventory.groups].map(([name, variables]) => [name, mask(variables, name)]));
     const shared = {
       groups: Object.fromEntries([...inventory.groups.keys()].map((group) => [group, this.membersOf(group)])),
-      ansible_managed: project.source.settings.get("ansible_managed") ?? "Ansible managed",
+      ansible_managed: project.managedNotice,
     };
     if (inventory.hosts.length > 0) this.groups.set("all", { ...shared, ...this.groups.get("all") });
     // Node names and labels are lower case, so other spellings have to be kept as variables.

@@ -191,7 +191,7 @@ const SETTINGS = [
   ["error_on_undefined_vars", /^(false|no|off|0)$/i, "Give each undefined variable a value."],
   ["run", /./, "Remove the resources of the tasks that these tags do not select."],
   ["skip", /./, "Remove the resources of the tasks that have these tags."],
-  ["ansible_managed", /[{%]/, "Its placeholders are not filled in; set the variable to fixed text."],
+  ["ansible_managed", /\{(host|uid)\}|%[a-z]/i, "Its placeholders are not filled in; set the variable to fixed text."],
 ] as const;
 
 function noteSettings(project: AnsibleProject): void {

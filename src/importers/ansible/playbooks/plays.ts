@@ -7,6 +7,7 @@ import { matchHosts } from "./host-pattern.ts";
 import { replaceOutputTags } from "./jinja-tags.ts";
 import { inheritKeywords, isTaggedNever } from "./keywords.ts";
 import type { AnsibleProject } from "./project.ts";
+import { variableNamesIn } from "./rewrite-names.ts";
 import { conditionsOf } from "./task.ts";
 import { ansibleList, ansibleMap, baseName, containsJinja, isSameJson, parentDirectoryOf, slugify } from "./values.ts";
 
@@ -51,6 +52,17 @@ export function substituteKnownVariables(text: string, values: TemplateValueMap)
       if (error instanceof TemplateError) return tag;
       throw error;
     }
+  });
+}
+
+/** Substitutes each `{{ … }}` that reads nothing but a loop's variable, which is the only key of `iteration`. */
+export function substituteLoopItem(text: string, iteration: TemplateValueMap): string {
+  return replaceOutputTags(text, (tag, code) => {
+    const path = /^\w+(\.[a-z_]\w*)*$/i.test(code) ? code.split(".") : [];
+    const value = path.reduce<TemplateValue | undefined>((map, key) => (isMap(map) ? map[key] : undefined), iteration);
+    if (typeof value === "string") return value;
+    const names = variableNamesIn(tag);
+    return names.every((name) => Object.hasOwn(iteration, name)) ? substituteKnownVariables(tag, iteration) : tag;
   });
 }
 

@@ -1,6 +1,7 @@
 import { cached } from "../../../kit/cached.ts";
 import type { AnsibleSource } from "../../../ports/ansible-source.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";
@@ -27,11 +28,30 @@ export class AnsibleProject {
   readonly #documents = new Map<string, TemplateValue>();
   readonly #variables = new Map<string, TemplateValueMap>();
   readonly #ownModules = new Map<string, readonly string[]>();
+  readonly #texts = new Map<string, string>();
+  readonly #suspectedLines = new Map<string, number | null>();
   readonly #places = new Map<unknown, SourcePlace>();
 
   constructor(source: AnsibleSource, systems: FleetSystems) {
     this.systems = systems;
     this.source = source;
+  }
+
+  /** The value of `ansible_managed`, as a template. Ansible formats it first, which also halves doubled braces. */
+  get managedNotice(): string {
+    const notice = this.source.settings.get("ansible_managed") ?? "Ansible managed";
+    const formatted: Readonly<Record<string, string>> = { "{{": "{", "}}": "}", "{file}": "{{ template_path }}" };
+    return notice.replace(/\{\{|\}\}|\{file\}/g, (part) => formatted[part] ?? part);
+  }
+
+  /** True if the project has plugins that may define any variable. */
+  get hasVariablePlugins(): boolean {
+    const { settings, root } = this.source;
+    return (
+      settings.has("vars_plugins") ||
+      settings.has("vars_plugins_enabled") ||
+      this.source.kind(`${root}/vars_plugins`) !== null
+    );
   }
 
   shown(path: string): string {
@@ -47,7 +67,12 @@ export class AnsibleProject {
   }
 
   text(path: string): string {
-    return new TextDecoder().decode(this.source.read(path));
+    return cached(this.#texts, path, () => new TextDecoder().decode(this.source.read(path)));
+  }
+
+  /** Returns the first line of a file that seems to contain a secret, or null if there is none. */
+  suspectedLine(path: string): number | null {
+    return cached(this.#suspectedLines, path, () => findSuspectedSecretLine(this.text(path)));
   }
 
   document(path: string): TemplateValue {

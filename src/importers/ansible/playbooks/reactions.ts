@@ -18,7 +18,11 @@ export function asReaction(translation: TaskTranslation, triggers: readonly Task
   translation.changesWhenTriggered = resources.some(({ type, run, creates, unless, state }) =>
     type === "command" ? run !== DAEMON_RELOAD && (creates ?? unless) === undefined : isRestart(state),
   );
-  if (resources.every(({ type }) => type === "command" || type === "systemd_unit"))
+  if (
+    resources.every(
+      ({ type, idempotent }) => (type === "command" && idempotent === undefined) || type === "systemd_unit",
+    )
+  )
     translation.resources = resources.map((fields) => {
       if (fields.type === "command") return withInlineGuard(fields);
       return isRestart(fields.state) && (fields.for_each ?? fields.enabled) === undefined

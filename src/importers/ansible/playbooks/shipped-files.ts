@@ -1,6 +1,6 @@
 import { decodeUtf8 } from "../../../kit/text.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
-import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
+import { isSecretName } from "../../machine/suspected-secrets.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { untranslatable } from "./findings.ts";
 import type { AnsibleProject, FoundFile } from "./project.ts";
@@ -60,7 +60,8 @@ export class ShippedFiles {
       found[0] ??
       untranslatable(`${name} is not a file of the project`, "Put it below the role's files/ and name it with source.");
     const template = kind === "templates" || undefined;
-    const read = (file: string): ShippedSource => (template ? this.#template(file, [], []) : this.#checked(file));
+    const read = (file: string): ShippedSource =>
+      template ? this.#template(file, this.#scope.forTemplate(name, file), [], []) : this.#checked(file);
     const { source, secrets } = this.#project;
     if (source.kind(path) === "directory") {
       for (const file of source.list(path)) this.#addExactly(`${storedName(name)}/${file}`, read(`${path}/${file}`));
@@ -83,7 +84,7 @@ export class ShippedFiles {
     const text = this.#project.text(path);
     const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
     if (isEncrypted(text) || (isNamed && !/\{\{|PUBLIC KEY/.test(text))) return 1;
-    return text.includes("\0") ? null : findSuspectedSecretLine(text);
+    return text.includes("\0") ? null : this.#project.suspectedLine(path);
   }
 
   #checked(path: string): ShippedSource {
@@ -96,7 +97,7 @@ export class ShippedFiles {
     return { path };
   }
 
-  #template(path: string, outerNames: readonly string[], chain: readonly string[]): ShippedSource {
+  #template(path: string, scope: TaskScope, outerNames: readonly string[], chain: readonly string[]): ShippedSource {
     if (chain.includes(path) || this.#project.source.kind(path) !== "file")
       untranslatable(`${this.#project.shown(path)} cannot be included`, "Name a file that does not include itself.");
     this.#checked(path);
@@ -104,11 +105,11 @@ export class ShippedFiles {
       decodeUtf8(this.#project.source.read(path)) ??
       untranslatable(`${this.#project.shown(path)} is not UTF-8`, "Convert it, or ship it without template.");
     const locals = [...outerNames, ...templateLocalNames(written)];
-    const text = this.#scope.text(written, locals).replace(INCLUDE, (whole, start: string, name: string) => {
+    const text = scope.text(written, locals).replace(INCLUDE, (whole, start: string, name: string) => {
       const part = this.find(name, "templates")[0]?.path ?? this.#project.find([parentDirectoryOf(path)], name);
       return part === undefined
         ? whole
-        : start + this.#add(storedName(name), this.#template(part, locals, [...chain, path]));
+        : start + this.#add(storedName(name), this.#template(part, scope, locals, [...chain, path]));
     });
     return { text };
   }

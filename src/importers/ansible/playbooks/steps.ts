@@ -4,7 +4,7 @@ import { roleVariables } from "./fleet-variables.ts";
 import { includedFiles } from "./included-files.ts";
 import { inheritKeywords, isTaggedNever, keywordDifferences } from "./keywords.ts";
 import { remoteUser } from "./logins.ts";
-import { isSameUse, type Play, type RoleUse, resolveRoleDependencies, substituteKnownVariables } from "./plays.ts";
+import { isSameUse, type Play, type RoleUse, resolveRoleDependencies, substituteLoopItem } from "./plays.ts";
 import type { AnsibleProject } from "./project.ts";
 import { type AnsibleTask, conditionsOf, loopKeyOf, loopOf, loopVariableOf, readTask, taskKeywords } from "./task.ts";
 import { type AnsibleVariableLayers, NO_VARIABLES, type TaskCondition } from "./task-scope.ts";
@@ -302,8 +302,7 @@ export class PlaySteps {
     return (isStatic ? [inner] : this.#iterations(inner)).flatMap((one) => {
       const item = one.environment.parameters[loopVariableOf(task)];
       const isFixed = one.loop === undefined && loopOfInclude(task) !== undefined && !containsJinja(item);
-      const filled =
-        isFixed && item !== undefined ? substituteKnownVariables(name, { [loopVariableOf(task)]: item }) : name;
+      const filled = isFixed && item !== undefined ? substituteLoopItem(name, { [loopVariableOf(task)]: item }) : name;
       return includedFiles(this.#project, step, filled, "tasks").flatMap(({ path, when }) =>
         this.#file(path, this.#selected(one, when)),
       );

@@ -129,6 +129,16 @@ export class TaskScope {
     return [...reads].some((name) => JSON.stringify(valuesOf(name)).includes('{"secret_ref":'));
   }
 
+  /** Returns a scope that also has the variables which Ansible defines while it renders a template. */
+  forTemplate(name: string, path: string): TaskScope {
+    const variables = { template_path: name, template_fullpath: path };
+    return new TaskScope(
+      this.#context,
+      { ...this.#environment, parameters: { ...this.#environment.parameters, ...variables } },
+      this.#earlier,
+    );
+  }
+
   /** Returns the scope of an earlier point of the play, or this one if there is none. */
   at(layers: AnsibleVariableLayers | undefined): TaskScope {
     if (layers === undefined) return this;
@@ -227,24 +237,52 @@ export class TaskScope {
   }
 
   #reference(name: string, keys: string, isGuarded: boolean): string {
-    const { fleet, project, play, missing } = this.#context;
+    const { project } = this.#context;
     const { key, rest } = splitFirstKeyAccess(keys);
     if (name === "hostvars") return this.#hostVariable(keys, isGuarded);
     if (name === "groups" && key !== undefined && this.#isSelectable(key))
-      return `(nodes('${key === "all" ? key : `group:${key}`}') | map(attribute='name') | list)${rest}`;
+      return (
+        this.#shared(
+          `${key.replace(/\W/g, "_")}_hosts`,
+          `nodes('${key === "all" ? key : `group:${key}`}') | map(attribute='name') | list`,
+        ) + rest
+      );
     // A secret is a string, so a key lookup on it would fail and any `default` would silently replace the real value.
-    if (keys !== "" && this.possibleValues(`{{ ${name} }}`).some((one) => isMap(one) && "secret_ref" in one))
-      untranslatable(`it reads a part of the secret ${name}`, "Give that part a secret_ref of its own.");
+    const values = keys === "" ? [] : this.possibleValues(`{{ ${name} }}`);
+    if (values.some((one) => isMap(one) && "secret_ref" in one))
+      return (
+        (values.length === 1 && !isGuarded ? this.#secretPart(name, keys) : undefined) ??
+        untranslatable(`it reads a part of the secret ${name}`, "Give that part a secret_ref of its own.")
+      );
     const resolved = this.#resolve(name);
     if (resolved !== undefined) return resolved + keys;
-    if (name === "ansible_managed")
-      return this.#define(name, project.source.settings.get(name) ?? "Ansible managed") + keys;
+    if (name === "ansible_managed") return this.#define(name, this.value(project.managedNotice)) + keys;
     const builtin = this.#builtin(name, keys);
     if (builtin !== undefined) return builtin;
     if (name === "item") return name + keys;
-    if (play !== null && this.#mayBeInVault(name, isGuarded)) return this.#define(name, this.#vaultSecret(name)) + keys;
+    return this.#undefinedVariable(name, keys, isGuarded);
+  }
+
+  /** Translates a variable that the project's readable files do not define. */
+  #undefinedVariable(name: string, keys: string, isGuarded: boolean): string {
+    const { fleet, project, play, missing } = this.#context;
+    const isInVault = this.#mayBeInVault(name, isGuarded);
+    const isSupplied = isInVault || (!isGuarded && (project.hasVariablePlugins || isSecretName(name)));
+    const part = play !== null && isSupplied && !isGuarded ? this.#secretPart(name, keys) : undefined;
+    if (part !== undefined) return part;
+    if (play !== null && (isInVault || (!isGuarded && keys === "" && isSecretName(name))))
+      return this.#define(name, this.#vaultSecret(name)) + keys;
     if (!(isGuarded || fleet.names.has(name))) missing.add(name);
     return this.#define(name, undefined) + keys;
+  }
+
+  /** Gives a fixed part of a map that is kept outside the project a secret of its own. */
+  #secretPart(name: string, keys: string): string | undefined {
+    if (this.#context.play === null || !/^(\.\w+|\[["'][\w-]+["']\])+$/.test(keys)) return undefined;
+    const path = [name, ...(keys.match(/[\w-]+/g) ?? [])];
+    const variable = path.join("_").replaceAll("-", "_");
+    const source = `${path.join(".")}, which the project does not define in the clear; override it where nodes differ`;
+    return this.#define(variable, this.#context.project.secrets.reference(variable, source));
   }
 
   /** Translates a variable that Ansible defines. A fact without an equivalent becomes a variable to supply. */
@@ -264,7 +302,7 @@ export class TaskScope {
   #vaultSecret(name: string): TemplateValue {
     return this.#context.project.secrets.reference(
       name,
-      `${name}, which only an encrypted file can define; override it where nodes differ`,
+      `${name}, which the project does not define in the clear; override it where nodes differ`,
     );
   }
 
@@ -279,6 +317,11 @@ export class TaskScope {
       .filter(({ labels }) => group === "all" || labels.has(group))
       .map(({ name }) => name);
     return fleet.hosts.size === 0 || (members.length > 0 && isSameJson(members, nodes.sort()));
+  }
+
+  /** Returns a role variable for an expression over many nodes, so that it is not computed again for each node and item. */
+  #shared(name: string, expression: string): string {
+    return this.#context.play === null ? `(${expression})` : this.#define(name, `{{ ${expression} }}`);
   }
 
   #hostVariable(keys: string, isGuarded: boolean): string {
@@ -296,7 +339,9 @@ export class TaskScope {
     const name = fleet.names.has("inventory_hostname") ? `${parenthesize(host.expression)} | lower` : host.expression;
     // The number of `nodes()` calls per template is limited, so a loop must not make one call per host.
     const node =
-      host.key === undefined ? `(nodes('all') | selectattr('name', 'eq', ${name}) | first)` : `nodes(${name})[0]`;
+      host.key === undefined
+        ? `nodes('all')[${this.#shared("node_positions", NODE_POSITIONS)}[${name}]]`
+        : `nodes(${name})[0]`;
     if (fleet.names.has(key)) fleet.used.add(key);
     return (
       (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??
@@ -421,6 +466,9 @@ export class TaskScope {
     return chosen;
   }
 }
+
+const NODE_POSITIONS =
+  "nodes('all') | map(attribute='name') | zip(range(nodes('all') | length)) | items2dict(key_name=0, value_name=1)";
 
 const BOOLEAN_WORD = /^(true|false|yes|no)$/i;
 

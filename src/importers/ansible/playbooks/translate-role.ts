@@ -108,7 +108,9 @@ function translateTask(written: PlayStep, earlier: readonly TaskTranslation[], c
   for (const caveat of caveats) addCaveat(translation, caveat);
   translation.resources = translation.resources.filter(({ run }) => run !== DAEMON_RELOAD);
   if (
-    translation.resources.some(({ type, creates, unless }) => type === "command" && (creates ?? unless) === undefined)
+    translation.resources.some(
+      ({ type, creates, unless, idempotent }) => type === "command" && (creates ?? unless ?? idempotent) === undefined,
+    )
   )
     translation.obstacle = {
       reason: "nothing tells whether this command has to run",

@@ -2,11 +2,11 @@ import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
-import { replaceOutputTags } from "./jinja-tags.ts";
+import { replaceOutputTags, wholeExpression } from "./jinja-tags.ts";
 import { FAILURE_IGNORED, isTaggedNever, keywordDifferences } from "./keywords.ts";
 import { findModuleTranslator, isInert } from "./modules/index.ts";
 import { type ImportedResourceFields, ModuleArguments, mayBeOmitted } from "./modules/module.ts";
-import { substituteKnownVariables } from "./plays.ts";
+import { substituteLoopItem } from "./plays.ts";
 import { isConfidential } from "./secrets.ts";
 import { ShippedFiles, type ShippedSource } from "./shipped-files.ts";
 import { NESTED_LOOP, type PlayStep } from "./steps.ts";
@@ -127,12 +127,16 @@ function omissionOf(
 /** The variables that make the programs which a module runs behave as they do under rollcall. */
 const NEUTRAL_ENVIRONMENT = /^(DEBIAN_FRONTEND|DEBCONF_NONINTERACTIVE_SEEN|LANG|LANGUAGE|LC_\w+)$/;
 
+const CONNECTION_VARIABLES = ["ansible_become", "ansible_become_user", "ansible_connection", "ansible_host"];
+
 class StepTranslator {
   readonly caveats: TranslationObstacle[] = [];
   readonly #step: PlayStep;
   readonly #context: RoleContext;
   readonly #scope: TaskScope;
   readonly #files: ShippedFiles;
+  /** The condition that selects the `state` being translated, if the task computes it. */
+  #stateCondition: string | undefined;
 
   constructor(step: PlayStep, context: RoleContext, scope: TaskScope, files: ShippedFiles) {
     this.#step = step;
@@ -155,6 +159,11 @@ class StepTranslator {
     for (const { reason, instead } of differences.filter(({ blocks }) => blocks)) untranslatable(reason, instead);
     if (Object.keys(scopedVariables).some((name) => /^ansible_(connection|(ssh_)?host)$/.test(name)))
       untranslatable("its vars change the connection", "Declare it in a role of the machine that it reaches.");
+    if (CONNECTION_VARIABLES.some((name) => this.#step.environment.assigned.has(name)))
+      this.caveats.push({
+        reason: "an earlier task changes the host or the account, which is not applied",
+        instead: "Check the node, owner and user of this resource.",
+      });
     if (this.#context.project.overridesModule(directories, task.module) && task.written[task.module] !== undefined)
       untranslatable(`the project has its own module ${task.module}`);
     findModuleTranslator(task.module);
@@ -186,9 +195,31 @@ class StepTranslator {
   }
 
   #resources(): ImportedResourceFields[] {
-    const { task } = this.#step;
     const args = this.#arguments();
+    const states = this.#possibleStates(args.state);
+    if (states.length === 0) return this.#looped(args);
+    // The state decides which resources are written, so each one is translated on its own.
+    return states.flatMap((state) =>
+      this.#looped({ ...args, state }, `${toJinjaExpression(args.state ?? "")} == '${state}'`),
+    );
+  }
+
+  /** Returns all values that a computed `state` can have, or none if they are not known or need no distinction. */
+  #possibleStates(state: TemplateValue | undefined): readonly string[] {
+    const { module } = this.#step.task;
+    const settled = this.#scope.settled(String(state));
+    if (!containsJinja(settled) || /\bomit\b/.test(settled)) return [];
+    if (/^(cron|authorized_key|sysctl|apt_key|apache2_module)$/.test(module)) return ["present", "absent"];
+    const choice =
+      /^'(\w+)' if (?:(?! if ).)* else '(\w+)'$|^(?:\w+|\([^()]*\))(?:\s*\|\s*bool)?\s*\|\s*ternary\('(\w+)', *'(\w+)'\)$/s;
+    const words = module === "file" ? choice.exec(wholeExpression(settled)?.replaceAll('"', "'") ?? "") : null;
+    return [...new Set(words?.slice(1).filter((word) => word !== undefined))];
+  }
+
+  #looped(args: TemplateValueMap, condition?: string): ImportedResourceFields[] {
+    const { task } = this.#step;
     const loop = this.#loop();
+    this.#stateCondition = condition;
     if (!isList(loop)) return this.#instance(args, loop);
     const isPackageList = /^(apt|yum|dnf|package)$/.test(task.module);
     const whole =
@@ -253,9 +284,8 @@ class StepTranslator {
     const variable = loopVariableOf(this.#step.task);
     const fill = (text: string): string =>
       replaceOutputTags(text, (tag, code) => {
-        const names = code.replace(/'[^']*'|"[^"]*"|[.|]\s*\w+/g, "").match(/[A-Za-z_]\w*/g);
-        if (!names?.every((name) => name === variable) || (containsJinja(item) && /[|(]/.test(code))) return tag;
-        const filled = substituteKnownVariables(tag, { [variable]: item });
+        if (containsJinja(item) && /[|(]/.test(code)) return tag;
+        const filled = substituteLoopItem(tag, { [variable]: item });
         return /^(\[|\{'|None$)/.test(filled) || (/^\d+$/.test(filled) && text === args.mode) ? tag : filled;
       });
     const resources = this.#instance(ansibleMap(mapAnsibleTexts(args, fill)), [item]);
@@ -270,7 +300,8 @@ class StepTranslator {
   }
 
   #instance(written: TemplateValueMap, loop: TemplateValue | undefined): ImportedResourceFields[] {
-    const { task, when } = this.#step;
+    const { task } = this.#step;
+    const when = [...this.#step.when, ...(this.#stateCondition === undefined ? [] : [{ text: this.#stateCondition }])];
     const scope = this.#scope;
     const loopScope = scope.at(this.#step.loop?.environment);
     const items = loopScope

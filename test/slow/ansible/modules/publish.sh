@@ -34,6 +34,7 @@ commit library 1
 git -C $out/site -c protocol.file.allow=always submodule -q add ../library
 commit site 1
 echo "site_commit: '$(git -C $out/site rev-parse HEAD)'" >&3
+git -C $out/site -c user.name=test -c user.email=test@example.org tag -am first v1
 commit site 2
 
 export GNUPGHOME=$PWD
@@ -46,6 +47,10 @@ mkdir -p package/DEBIAN
 printf 'Package: vendor-tool\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\nRecommends: demo-mta-a\n' |
   tee package/DEBIAN/control >$out/apt/Packages
 dpkg-deb -b package $out/apt/tool.deb
+printf 'Package: single\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\n' >package/DEBIAN/control
+dpkg-deb -b package $out/single.deb
+sed -i "s/single/demo-noninteractive/; s/^Version: 1/Version: 0.1/" package/DEBIAN/control
+dpkg-deb -b package $out/outdated.deb
 cd $out/apt
 printf 'Filename: tool.deb\nSize: %s\nSHA256: %.64s\n' "$(wc -c <tool.deb)" "$(sha256sum tool.deb)" >>Packages
 printf 'Date: %s\nSHA256:\n %.64s %s Packages\n' "$(date -Ru)" "$(sha256sum Packages)" "$(wc -c <Packages)" |

@@ -2,7 +2,7 @@
 list() {
   # Left out: a node's identity, backups, caches, the tools' own files, and formats with timestamps that are queried below.
   find /etc /home /opt /usr/local /var/spool/cron \( -name .git -o -name __pycache__ -o -name .ansible -o -name .cache \
-    -o -name 'ssh_host_*' -o -name '*[-~]' -o -name 'rollcall*' -o -path '*/site-packages/pip*' \
+    -o -name 'ssh_host_*' -o -name 'id_ed25519*' -o -name '*[-~]' -o -name 'rollcall*' -o -path '*/site-packages/pip*' \
     -o -path '*/site-packages/setuptools*' -o -name pkg_resources \) -prune -o "$@"
 }
 list -printf '%p %y %m %u:%g %l\n'
@@ -13,6 +13,8 @@ for checkout in $(find /opt /home -name .git -printf '%h\n'); do
   ask git -c safe.directory="$checkout" -C "$checkout" rev-parse HEAD
   ask git -c safe.directory="$checkout" -C "$checkout" remote -v
 done
+getent shadow retired paused | cut -d: -f1,2
+ask ssh-keygen -lf /home/builder/.ssh/id_ed25519 | sed 's/SHA256:[^ ]*//'
 ask apt-key list
 ask apt-mark showhold
 debconf-show demo-tool

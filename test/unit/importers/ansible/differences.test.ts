@@ -44,7 +44,8 @@ it.each([
   ["{ file: path=/a state=touch, notify: log }", /only when it creates/],
   ["{ apt: update_cache=yes, notify: log }", /no resource whose change/],
   ["{ copy: dest=/a content=a, changed_when: true, notify: log }", /changed_when/],
-  ["ping:\n  sudo: yes\n- timezone: name=UTC", /own module timezone/],
+  ["timezone: name=UTC", /own module timezone/],
+  ["block: [set_fact: ansible_become_user=ana, copy: dest=/a content=a]", /changes the host or the account/],
 ])("the import reports what it does not reproduce of %s", (task, reason) => {
   const { tasks, text } = imported([task], {
     "roles/app/tasks/a.yml": `- ${DIRECTORY}`,

@@ -28,7 +28,6 @@ it.each([
   ["file: path=/{{ 'a' | custom }} state=directory", /no filter custom/],
   ["copy: src=../outside dest=/a", /not a file of the project/],
   ["include_tasks: main.yml", /recursive/],
-  ["git: repo=https://example.org/a dest=/a version=main", /branch/],
 ])("playbook import leaves a TODO comment and a report entry for the untranslatable task %s", (task, reason) => {
   const { tasks, text, on } = imported(["{ stat: path=/a, register: probe }", task, "apt: name=curl"], {
     "../outside": "x",

@@ -77,6 +77,19 @@ function passwordCommands(args: ModuleArguments, name: string): readonly Importe
   return [guardedCommandResource(sh`usermod -p ${wanted} ${name}`, stored + sh` | grep -qxF ${wanted}`)];
 }
 
+/** Returns the command for `generate_ssh_key`, with Ansible's defaults. */
+function keyCommands(args: ModuleArguments, name: string): readonly ImportedResourceFields[] {
+  if (!args.isOn("generate_ssh_key")) return [];
+  if (args.isOn("force")) untranslatable("force replaces the SSH key in every run");
+  const type = String(args.valueOr("rsa", "ssh_key_type"));
+  const file = args.valueOr(`.ssh/id_${type}`, "ssh_key_file");
+  const comment = args.value("ssh_key_comment");
+  const options = shellOptions({ "-t": type, "-b": args.value("ssh_key_bits") });
+  const label = comment === undefined ? '"ansible-generated on $(hostname)"' : shellWord(comment);
+  const run = `${sh`cd && mkdir -p -m 700 "$(dirname ${file})"`} && ssh-keygen -q${options} -C ${label} -N '' -f ${shellWord(file)}`;
+  return [guardedCommandResource(run, sh`cd && test -f ${file}`, name)];
+}
+
 function group(args: ModuleArguments): readonly ImportedResourceFields[] {
   const state = args.presence();
   if (state !== "absent") for (const name of args.everyText("name")) args.earlier.createdGroups.add(name);
@@ -88,7 +101,7 @@ function group(args: ModuleArguments): readonly ImportedResourceFields[] {
 function user(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = args.text("name", "user");
   const state = args.presence();
-  args.allow({ move_home: false, generate_ssh_key: false, local: false });
+  args.allow({ move_home: false, local: false });
   args.ignore("force");
   if (args.flag("remove") && state !== undefined)
     args.caveat("the home directory of a removed account is kept", "Declare the directory absent, with purge.");
@@ -123,7 +136,7 @@ function user(args: ModuleArguments): readonly ImportedResourceFields[] {
       append: groups && (append || undefined),
       state,
     },
-    ...passwordCommands(args, name).map((one) => ({ ...one, when })),
+    ...[...passwordCommands(args, name), ...keyCommands(args, name)].map((one) => ({ ...one, when })),
   ];
 }
 

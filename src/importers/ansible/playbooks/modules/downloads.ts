@@ -1,6 +1,7 @@
 import { isList } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
 import { containsJinja, withJinjaFilters } from "../values.ts";
+import { gitModule } from "./git.ts";
 import {
   guardedCommandResource,
   type ImportedResourceFields,
@@ -8,30 +9,26 @@ import {
   type ModuleTranslators,
   mayBeOmitted,
   sh,
-  shellOptions,
   shellWord,
 } from "./module.ts";
-import {
-  attributeOnlyResources,
-  createParentCommands,
-  newFileAttributes,
-  taskDestinationPath,
-  taskFileAttributes,
-} from "./paths.ts";
+import { attributeOnlyResources, newFileAttributes, taskDestinationPath, taskFileAttributes } from "./paths.ts";
 
 function getUrl(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("timeout", "backup", "tmp_dest");
-  args.allow({ validate_certs: true, force: false });
+  args.allow({ validate_certs: true });
   const url = args.text("url");
   const path = taskDestinationPath(args, "url");
   const partial = `${path}.part`;
-  const [fetch, move] = [sh`curl -gfsSL -o ${partial} ${url}`, sh`mv -T ${partial} ${path}`];
+  const [fetch, move] = [
+    sh`curl -gfsSL -o ${partial} ${url}`,
+    // As in Ansible, a file that is replaced keeps its owner and mode.
+    sh`if test -f ${path}; then chown --reference=${path} ${partial}; chmod --reference=${path} ${partial}; fi && mv -T ${partial} ${path}`,
+  ];
   const settled = args.settled("checksum", "sha256sum") ?? "";
+  const isCurrent =
+    sh`test -f ${path}` + (settled === "" && args.isOn("force") ? sh` && curl -gfsSL ${url} | cmp -s - ${path}` : "");
   if (settled === "")
-    return [
-      guardedCommandResource(`${fetch} && ${move}`, sh`test -f ${path}`, args.user),
-      ...attributeOnlyResources(args, path),
-    ];
+    return [guardedCommandResource(`${fetch} && ${move}`, isCurrent, args.user), ...attributeOnlyResources(args, path)];
   if (settled.includes("://")) untranslatable("the checksum is fetched from a URL", "Write a download with sha256.");
   args.ignore("force");
   const algorithm = /^(md5|sha\d+):/.exec(settled)?.[1] ?? "sha256";
@@ -96,46 +93,4 @@ function unarchive(args: ModuleArguments): readonly ImportedResourceFields[] {
   return [guardedCommandResource(run, `${source}\n${enter} && ! ${differences}`, args.user)];
 }
 
-function git(args: ModuleArguments): readonly ImportedResourceFields[] {
-  args.ignore("force", "depth", "single_branch");
-  args.allow({ clone: true });
-  const [repo, path, commit] = [args.text("repo", "name"), args.path("dest"), args.value("version")];
-  const version = args.settled("version") ?? "HEAD";
-  const isRecursive = args.isOn("recursive", true);
-  if (args.isOn("accept_hostkey") && !/^(https?|git|file):|^\//.test(args.settled("repo", "name") ?? ""))
-    args.caveat(
-      "an unknown host key of the git server is no longer accepted",
-      "Add it to /etc/ssh/ssh_known_hosts with a line.",
-    );
-  if (!args.isOn("update", true)) {
-    if (/^[0-9a-f]{7,}$/.test(version))
-      untranslatable("the commit is checked out only once", "Write a git resource with the full hash as commit.");
-    const options = shellOptions({
-      "--recursive": isRecursive,
-      "--depth": args.value("depth"),
-      "--branch": version !== "HEAD" && commit,
-    });
-    return [
-      {
-        type: "command",
-        run: `git clone -q${options} -- ${shellWord([repo, path])}`,
-        creates: `${path}/.git`,
-        user: args.user,
-      },
-    ];
-  }
-  if (!/^[0-9a-f]{40}$|^\{\{/.test(version))
-    untranslatable("the checkout follows a branch or a tag", "Write a git resource with the full hash as commit.");
-  const submodules = guardedCommandResource(
-    sh`git -C ${path} submodule update --init --recursive`,
-    sh`test ! -e ${`${path}/.gitmodules`} || ! git -C ${path} submodule status --recursive 2>&1 | grep -v '^ '`,
-    args.user,
-  );
-  return [
-    ...createParentCommands(args, "dest"),
-    { type: "git", repo, path, commit, owner: args.user, group: args.group },
-    ...(isRecursive ? [submodules] : []),
-  ];
-}
-
-export const DOWNLOAD_MODULES: ModuleTranslators = { get_url: getUrl, git, unarchive };
+export const DOWNLOAD_MODULES: ModuleTranslators = { get_url: getUrl, git: gitModule, unarchive };

@@ -7,10 +7,13 @@ import {
   type ImportedResourceFields,
   type ModuleArguments,
   type ModuleTranslators,
+  mayBeOmitted,
   sh,
   shellOptions,
+  shellWord,
 } from "./module.ts";
 import {
+  addedPermissions,
   attributeOnlyResources,
   directoryCheck,
   FILE_ATTRIBUTES,
@@ -61,16 +64,19 @@ function wholeFile(args: ModuleArguments, content: ImportedResourceFields): read
   args.ignore("backup", "unsafe_writes");
   for (const path of args.isOn("force", true) ? args.everyPath("dest") : []) args.earlier.writtenFiles.add(path);
   args.allow({ follow: false, decrypt: true, trim_blocks: true, lstrip_blocks: false });
+  const path = taskDestinationPath(args, "src");
+  const additions = args.isOn("force", true) ? addedPermissions(args, path) : [];
   return [
     ...createdDestination(args),
     {
       type: "file",
-      path: taskDestinationPath(args, "src"),
+      path,
       ...content,
       ...newFileAttributes(args),
       validate: args.value("validate"),
       create_only: !args.isOn("force", true) || undefined,
     },
+    ...additions,
   ];
 }
 
@@ -157,6 +163,31 @@ function directory(args: ModuleArguments, path: string, recurse: boolean): reado
   return [{ type: "directory", path, parents: true, ...taskFileAttributes(args), recurse }];
 }
 
+/** Returns the resources for the owner and mode of a link, which Ansible applies to the link's target. */
+function targetAttributes(args: ModuleArguments, link: string): readonly ImportedResourceFields[] {
+  const { owner, group, mode } = taskFileAttributes(args, true);
+  if ((owner ?? group ?? mode) === undefined) return [];
+  if (!args.isOn("follow", true) || [owner, group, mode].some(mayBeOmitted)) {
+    args.caveat("the owner and mode of the link are not managed", "Set them on the target's resource if they matter.");
+    return [];
+  }
+  if (args.everyPath("src").every((one) => args.earlier.writtenFiles.has(one)))
+    return attributeOnlyResources(args, args.path("src"));
+  const attributes = [
+    ["chown", "-user", owner],
+    ["chgrp", "-group", group],
+    ["chmod", "-perm", mode],
+  ] as const;
+  const stated = attributes.flatMap(([program, test, value]) =>
+    value === undefined ? [] : [{ program, test, value }],
+  );
+  const run = stated.map(({ program, value }) => `${program} ${shellWord([value, link])}`).join(" && ");
+  const tests = stated.map(({ test, value }) => `${test} ${shellWord(value)}`).join(" ");
+  // A link without a target has no attributes to set.
+  const unless = `${sh`find -H ${link}`} -maxdepth 0 '(' -type l -o ${tests} ')' | grep -q .`;
+  return [guardedCommandResource(run, unless, args.user)];
+}
+
 function file(args: ModuleArguments): readonly ImportedResourceFields[] {
   const path = args.path(...PATH_ARGUMENT_NAMES);
   const recurse = args.isOn("recurse");
@@ -180,13 +211,10 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
     case "directory":
       return directory(args, path, recurse);
     case "link":
-      if (
-        [args.raw("owner"), args.raw("group"), args.raw("mode")].some(
-          (value) => value !== undefined && value !== "root",
-        )
-      )
-        args.caveat("the owner and mode of the link's target are not managed", "Set them on the target's resource.");
-      return [{ type: "link", path, target: args.text("src"), force: force || undefined }];
+      return [
+        { type: "link", path, target: args.text("src"), force: force || undefined },
+        ...targetAttributes(args, path),
+      ];
     case "absent":
       args.ignore("owner", "group", "mode", "src");
       return [
@@ -194,17 +222,14 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
           ? { type: "file", path, state: "absent" }
           : { type: "directory", path, state: "absent", purge: true, force: true },
       ];
-    case "touch":
+    case "touch": {
       // The attributes also apply to a file that exists, which create_only would never compare.
-      if (attributeOnlyResources(args, path).length > 0)
-        return [
-          { type: "command", run: sh`touch ${path}`, creates: path, user: args.user },
-          ...attributeOnlyResources(args, path),
-        ];
+      const attributes = attributeOnlyResources(args, path);
+      if (attributes.length > 0)
+        return [{ type: "command", run: sh`touch ${path}`, creates: path, user: args.user }, ...attributes];
       return [{ type: "file", path, content: "", create_only: true, ...newFileAttributes(args) }];
+    }
     default:
-      if (/^a?\+x$/.test(args.settled("mode") ?? ""))
-        return [guardedCommandResource(sh`chmod a+x ${path}`, sh`find -H ${path} -maxdepth 0 -perm -111 | grep -q .`)];
       return attributeOnlyResources(args, path);
   }
 }

@@ -1,6 +1,7 @@
 import { untranslatable } from "../findings.ts";
 import type { AnsibleTask } from "../task.ts";
 import { ACCOUNT_MODULES } from "./accounts.ts";
+import { ASSERTION_MODULES } from "./assertions.ts";
 import { DOWNLOAD_MODULES } from "./downloads.ts";
 import { EDIT_MODULES } from "./edits.ts";
 import { FILE_MODULES } from "./files.ts";
@@ -11,6 +12,7 @@ import { SYSTEM_MODULES } from "./system.ts";
 const MODULES: ReadonlyMap<string, ModuleTranslator> = new Map(
   Object.entries({
     ...ACCOUNT_MODULES,
+    ...ASSERTION_MODULES,
     ...DOWNLOAD_MODULES,
     ...EDIT_MODULES,
     ...FILE_MODULES,
@@ -33,8 +35,7 @@ const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
   [/^(ini_file|pam_limits|known_hosts|locale_gen)$/, "Write a line with match, or manage the whole file."],
   [/^synchronize$/, "Write a directory with source."],
   [/^(wait_for|uri)$/, "Add a check under health, or write a command with unless."],
-  [/^(assert|fail)$/, "Use the mandatory filter for variables, or a check under health."],
-  [/^meta$/, "Add the opposite condition to the resources below."],
+  [/^meta$/, "Add the opposite condition to the resources below, and to those of the play's later roles."],
   [/^reboot$/, "Set reboot: if-needed on the role."],
   [/^mount$/, "Write a line in /etc/fstab, and a command with unless: mountpoint -q PATH."],
   [/^script$/, "Ship the script as a file, and run it with a command that has unless or creates."],

@@ -3,7 +3,7 @@ import { isList, type TemplateValue, type TemplateValueMap } from "../../../../t
 import type { EarlierTasks } from "../earlier-tasks.ts";
 import { type TranslationObstacle, untranslatable } from "../findings.ts";
 import { wholeExpression } from "../jinja-tags.ts";
-import { substituteKnownVariables } from "../plays.ts";
+import { substituteLoopItem } from "../plays.ts";
 import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
 import { ansibleList, containsJinja, isAnsibleTrue, toJinjaExpression, withJinjaFilters } from "../values.ts";
@@ -36,7 +36,7 @@ export class ModuleArguments {
   readonly earlier: EarlierTasks;
   /** The ways in which the translation behaves differently from the task. */
   readonly caveats: TranslationObstacle[] = [];
-  readonly #written: TemplateValueMap;
+  #written: TemplateValueMap;
   readonly #scope: TaskScope;
   readonly #iterations: readonly TemplateValueMap[];
   readonly #unread: Set<string>;
@@ -61,6 +61,12 @@ export class ModuleArguments {
   /** Marks arguments as handled because they do not affect the resulting state. */
   ignore(...names: readonly string[]): void {
     for (const name of names) this.#unread.delete(name);
+  }
+
+  /** Removes an argument that has been translated, so that later reads do not see it. */
+  remove(name: string): void {
+    this.ignore(name);
+    this.#written = { ...this.#written, [name]: null };
   }
 
   /** Marks boolean arguments as handled if they have the given values. */
@@ -93,7 +99,7 @@ export class ModuleArguments {
     const text = this.settled(...names) ?? "";
     return this.#iterations.length === 0
       ? [text]
-      : this.#iterations.map((one) => this.#scope.settled(substituteKnownVariables(text, one)));
+      : this.#iterations.map((one) => this.#scope.settled(substituteLoopItem(text, one)));
   }
 
   everyPath(...names: readonly string[]): readonly string[] {
@@ -188,6 +194,10 @@ export class ModuleArguments {
   presence(): TemplateValue | undefined {
     const state = this.value("state");
     return state === "present" ? undefined : state;
+  }
+
+  condition(text: string): string {
+    return this.#scope.condition({ text });
   }
 
   caveat(reason: string, instead: string): void {

@@ -1,4 +1,4 @@
-import { isList } from "../../../../templates/jinja/value.ts";
+import { isList, type TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
 import { ansibleList, containsJinja, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import {
@@ -13,6 +13,8 @@ import {
 } from "./module.ts";
 
 const NAME = ["name", "pkg", "package"];
+const APT_INSTALL =
+  "DEBIAN_FRONTEND=noninteractive apt-get install -y -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold";
 
 function rejectEvents(args: ModuleArguments): void {
   const hasName = args.raw(...NAME) !== undefined;
@@ -36,40 +38,92 @@ function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
     "update_cache_retries",
   );
   rejectEvents(args);
+  if (args.raw("deb") !== undefined) return packageFile(args);
   const written = args.value(...NAME);
   const names = /^\{\{\s*item[\w.]*\s*\}\}$|^\w[^,]*\{\{[^,]*$/.test(String(written))
     ? ansibleList(written)
     : args.list(...NAME);
   if (names === undefined) return [];
   const wanted = containsJinja(args.settled("state"))
-    ? args.text("state")
+    ? String(args.valueOr("present", "state"))
     : args.choice("state", ["present", "installed", "latest", "absent", "removed"]);
-  if (wanted === "latest")
-    args.caveat(
-      "state: latest installs the package, and no longer upgrades it",
-      "Pin a version, or upgrade with a parcel of kind: patch.",
-    );
-  const state = containsJinja(wanted) ? wanted : /absent|removed/.test(wanted) ? "absent" : undefined;
+  const state = packageState(args, wanted);
   if (state !== "absent")
     for (const name of args.everyText(...NAME).flatMap((one) => one.split(",")))
       args.earlier.packages.add(name.replace(/=.*/, "").trim());
-  const purge = args.flag("purge");
   const options = {
     state,
-    purge:
-      purge && containsJinja(state)
-        ? `{{ ${toJinjaExpression(purge)} if ${toJinjaExpression(wanted)} == 'absent' else none }}`
-        : state === "absent"
-          ? purge
-          : undefined,
+    purge: purgeOption(args, state),
     recommends: args.flag("install_recommends", "install-recommends", "install_weak_deps"),
   };
+  const upgrades = upgradeCommands(args, wanted, names);
   if (!isList(names) || (names.length > 1 && !names.join().includes("=")))
-    return [{ type: "package", names, ...options }];
-  return names.map((one) => {
+    return [{ type: "package", names, ...options }, ...upgrades];
+  const installed = names.map((one) => {
     const [, name = one, version] = /^([^={]+)=(.*)$/.exec(String(one)) ?? [];
     return { type: "package", name, version, ...options };
   });
+  return [...installed, ...upgrades];
+}
+
+function mayBe(args: ModuleArguments, words: RegExp): boolean {
+  const states = [...args.possibleValues("state"), ...args.everyText("state")];
+  return states.some(
+    (one) =>
+      words.test(String(one)) || (containsJinja(one) && !/^\{\{ *'\w+' if .* else '\w+' *\}\}$/.test(String(one))),
+  );
+}
+
+function packageState(args: ModuleArguments, wanted: string): string | undefined {
+  if (!containsJinja(wanted)) return /absent|removed/.test(wanted) ? "absent" : undefined;
+  if (!mayBe(args, /latest|installed|removed/)) return wanted;
+  return `{{ { 'latest': 'present', 'installed': 'present', 'removed': 'absent' }.get(${toJinjaExpression(wanted)}, ${toJinjaExpression(wanted)}) }}`;
+}
+
+function purgeOption(args: ModuleArguments, state: string | undefined): TemplateValue | undefined {
+  const purge = args.flag("purge");
+  if (!(purge && containsJinja(state))) return state === "absent" ? purge : undefined;
+  return `{{ ${toJinjaExpression(purge)} if ${toJinjaExpression(state ?? "")} == 'absent' else none }}`;
+}
+
+/** Returns the command for `state: latest`, which upgrades the packages if the node's package lists have newer ones. */
+function upgradeCommands(
+  args: ModuleArguments,
+  wanted: string,
+  names: TemplateValue,
+): readonly ImportedResourceFields[] {
+  if (containsJinja(wanted) ? !mayBe(args, /latest/) : wanted !== "latest") return [];
+  const words = isList(names) ? shellWord(names) : withJinjaFilters(names, "map('quote') | join(' ')");
+  const byManager = (apt: string, dnf: string): string =>
+    `if command -v apt-get >/dev/null; then\n  ${apt}\nelse\n  ${dnf}\nfi\n`;
+  const command = guardedCommandResource(
+    byManager(`${APT_INSTALL} --only-upgrade ${words}`, `dnf -y upgrade ${words}`),
+    byManager(`! apt-get -s install --only-upgrade ${words} | grep ^Inst`, `dnf -q -C check-update ${words}`),
+  );
+  const when = [
+    ...(containsJinja(wanted) ? [`${toJinjaExpression(wanted)} == 'latest'`] : []),
+    ...(isList(names) ? [] : [`${toJinjaExpression(names)} | length > 0`]),
+  ];
+  return [{ ...command, when }];
+}
+
+/** Translates `apt` with `deb`. As in Ansible, the check reads the package file, and downloads it if it is a URL. */
+function packageFile(args: ModuleArguments): readonly ImportedResourceFields[] {
+  args.choice("state", ["present"]);
+  const isUrl = args.everyText("deb").every((one) => /^\w+:\/\//.test(one));
+  if (!(isUrl || args.everyText("deb").every((one) => one.startsWith("/"))))
+    untranslatable(
+      "it is not known whether deb is a URL or a path",
+      "Write a download, and a command that installs it.",
+    );
+  const source = args.text("deb");
+  const fetch = isUrl
+    ? sh`file=$(mktemp --suffix=.deb) && trap 'rm -f "$file"' EXIT && curl -gfsSL -o "$file" ${source} || exit\n`
+    : sh`file=${source}\n`;
+  const recommends = args.isOn("install_recommends") ? "--install-recommends" : "--no-install-recommends";
+  const unless = `test "$(dpkg-query -Wf '\${db:Status-Status} \${Version}' "$(dpkg-deb -f "$file" Package)")" = "installed $(dpkg-deb -f "$file" Version)"\n`;
+  const options = args.raw("install_recommends") === undefined ? "" : ` ${recommends}`;
+  return [guardedCommandResource(`${fetch}${APT_INSTALL}${options} "$file"\n`, fetch + unless)];
 }
 
 /** Derives the name of an apt source list from the repository's URL, as Ansible does. */

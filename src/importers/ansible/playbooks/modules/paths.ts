@@ -89,8 +89,22 @@ export function mergedAttributes(
 }
 
 export function attributeOnlyResources(args: ModuleArguments, path: string): readonly ImportedResourceFields[] {
+  const additions = addedPermissions(args, path);
   const stated = taskFileAttributes(args);
-  return Object.values(stated).some((value) => value !== undefined) ? [{ type: "file", path, ...stated }] : [];
+  const resources = Object.values(stated).some((value) => value !== undefined)
+    ? [{ type: "file", path, ...stated }]
+    : [];
+  return [...resources, ...additions];
+}
+
+/** Returns a command for a mode that only adds permissions, such as `u+x`, and takes that mode out of the arguments. */
+export function addedPermissions(args: ModuleArguments, path: string): readonly ImportedResourceFields[] {
+  const mode = args.settled("mode") ?? "";
+  if (!/^([ugoa]*\+[rx]+|[ugoa]+\+[rwx]+)(,[ugoa]+\+[rwx]+)*$/.test(mode)) return [];
+  args.remove("mode");
+  const explicit = mode.replace(/^\+/, "a+");
+  const unless = sh`find -H ${path} -maxdepth 0 -perm ${`-${explicit}`} | grep -q .`;
+  return [guardedCommandResource(sh`chmod ${explicit} ${path}`, unless)];
 }
 
 /** Returns the path of the file that a task writes, appending the source's name if `dest` is a directory. */

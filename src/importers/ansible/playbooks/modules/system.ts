@@ -35,20 +35,28 @@ function unitName(name: string, settled: string): string {
  */
 function service(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("no_block", "sleep", "use");
-  args.allow({ masked: false });
+  const isMasked = args.raw("masked") === undefined ? undefined : args.isOn("masked");
   args.choice("scope", ["system"]);
   const reloadsManager = args.flag("daemon_reload", "daemon-reload");
-  const [name, state, enabled] = [args.value("name", "service", "unit"), args.value("state"), args.flag("enabled")];
-  if (name === undefined || (state ?? enabled) === undefined)
+  const [name, enabled] = [args.value("name", "service", "unit"), args.flag("enabled")];
+  const settled = args.settled("state");
+  const state = settled === "restarted" || settled === "reloaded" ? settled : args.value("state");
+  if (name === undefined || (state ?? enabled ?? isMasked) === undefined)
     return reloadsManager ? [{ type: "command", run: DAEMON_RELOAD }] : [];
-  return [
-    {
-      type: "systemd_unit",
-      name: unitName(String(name), args.settled("name", "service", "unit") ?? ""),
-      state,
-      enabled,
-    },
-  ];
+  const unit = unitName(String(name), args.settled("name", "service", "unit") ?? "");
+  const hasMask = sh`readlink ${`/etc/systemd/system/${unit}`} | grep -qx /dev/null`;
+  if (isMasked) {
+    if (enabled || (state ?? "stopped") !== "stopped") untranslatable("a masked unit is started or enabled");
+    const disable = enabled === undefined ? "" : sh`systemctl disable ${unit}; `;
+    const stop = guardedCommandResource(sh`systemctl stop ${unit}`, sh`! systemctl is-active ${unit}`);
+    return [
+      guardedCommandResource(disable + sh`systemctl mask ${unit}`, hasMask),
+      ...(state === undefined ? [] : [stop]),
+    ];
+  }
+  // A `systemd_unit` resource refuses a masked unit with a clear error, so only a task without one needs a command.
+  if ((state ?? enabled) === undefined) return [guardedCommandResource(sh`systemctl unmask ${unit}`, `! ${hasMask}`)];
+  return [{ type: "systemd_unit", name: unit, state, enabled }];
 }
 
 function command(args: ModuleArguments, run: string): readonly ImportedResourceFields[] {

@@ -19,3 +19,9 @@
 - authorized_key: { user: stayer, key: "{{ public_prefix }}3 a", key_options: 'no-pty,command="echo a b"', comment: backup }
 - authorized_key: { user: ana, key: "# laptops\n{{ public_prefix }}0 a\n\n{{ public_prefix }}1 b\n" }
 - authorized_key: { user: worker, key: "{{ public_prefix }}0 only", exclusive: yes }
+
+- user: name=retired password='!'
+- user: name=paused password_lock=yes
+- user: name=builder generate_ssh_key=yes ssh_key_type=ed25519 ssh_key_comment=builder
+- group: name=namesake
+- user: name=namesake shell=/bin/bash

@@ -21,3 +21,9 @@
 - git: repo=git://127.0.0.1/site dest=/home/ana/site version={{ site_commit }} recursive=no force=yes
   become_user: ana
 - git: repo=git://127.0.0.1/site dest=/opt/cloned version=main update=no depth=1
+- git: repo=git://127.0.0.1/site dest=/opt/made/for/branch version=main recursive=no
+- git: repo=git://127.0.0.1/site dest=/opt/tagged version=v1 recursive=no
+- git: repo=git://127.0.0.1/site dest=/opt/behind recursive=no force=yes
+- git: repo=git://127.0.0.1/library dest=/home/ana/library
+  become_user: ana
+- get_url: url={{ server }}/tool.sh dest=/opt/edit/refreshed force=yes

@@ -24,3 +24,11 @@
   become_user: ana
 - copy: content=mine dest=/home/{{ ansible_user }}/note
   become: no
+
+- template: src=notice.j2 dest=/opt/notice mode=u+x,g+w
+- file: src=/opt/notice dest=/opt/notice-link state=link owner=ana
+- file: src=target dest=/opt/target-link state=link mode=0775 group=adm
+- file: { path: /opt/optional, state: "{{ 'directory' if switch else 'absent' }}" }
+- copy: src=tree/ dest=/opt/private/ owner=stayer mode=0640
+- assert: { that: [switch, gone == 'absent'] }
+- { fail: msg=unsupported, when: not switch }

@@ -22,3 +22,6 @@
 - pip: name=beta version=1.0 executable=pip3 extra_args=--no-deps
 - pip: name=old state=absent
 - pip: name=alpha virtualenv=/opt/venv virtualenv_command='python3 -m venv'
+
+- apt: { name: demo-noninteractive, state: "{{ unset | default('latest') }}" }
+- apt: deb={{ server }}/single.deb

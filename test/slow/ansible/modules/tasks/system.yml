@@ -40,3 +40,7 @@
   args: { executable: /bin/bash, chdir: /home/ana, creates: greeting }
   environment: { GREETING: hello }
   become_user: ana
+
+- cron: { name: optional, job: /bin/true, minute: 5, state: "{{ 'present' if switch else 'absent' }}" }
+- cron: { name: disabled, job: /bin/true, minute: 5, state: "{{ 'absent' if switch else 'present' }}" }
+- systemd: name=unwanted.service masked=yes
