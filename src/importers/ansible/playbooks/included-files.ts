@@ -2,7 +2,7 @@ import { isMap, type TemplateValue } from "../../../templates/jinja/value.ts";
 import { untranslatable } from "./findings.ts";
 import { splitAtOutputTags, wholeExpression } from "./jinja-tags.ts";
 import type { AnsibleProject } from "./project.ts";
-import type { PlayStep } from "./steps.ts";
+import type { AnsibleTask } from "./task.ts";
 import {
   ansibleList,
   ansibleMap,
@@ -11,6 +11,13 @@ import {
   parentDirectoryOf,
   toJinjaExpression,
 } from "./values.ts";
+
+/** An include, with the directories and task files that enclose it. */
+interface IncludeStep {
+  readonly task: AnsibleTask;
+  readonly directories: readonly string[];
+  readonly files: readonly string[];
+}
 
 /** A file that an include may load, with the condition that selects it. */
 export interface IncludedFile {
@@ -21,7 +28,7 @@ export interface IncludedFile {
 const FIRST_FOUND = /^(?:lookup|query|q)\(\s*["'](?:ansible\.builtin\.)?first_found["']\s*,\s*(\w+)\s*\)$/;
 
 /** Returns the terms of the `first_found` lookup that names an include's file, or undefined if it has none. */
-function firstFoundTerms({ task }: PlayStep, name: string): readonly TemplateValue[] | undefined {
+function firstFoundTerms({ task }: IncludeStep, name: string): readonly TemplateValue[] | undefined {
   const { with_first_found: terms, vars, loop_control: control } = task.written;
   if (terms === undefined) {
     const variable = ansibleMap(vars)[FIRST_FOUND.exec(wholeExpression(name) ?? "")?.[1] ?? ""];
@@ -42,7 +49,7 @@ function alternativeNames(term: TemplateValue): readonly string[] {
 /** Returns the files that an include may load. `name` is its argument, which may contain variables. */
 export function includedFiles(
   project: AnsibleProject,
-  step: PlayStep,
+  step: IncludeStep,
   name: string,
   kind: "tasks" | "vars",
 ): readonly IncludedFile[] {
