@@ -85,7 +85,7 @@ export function wholeExpression(value: unknown): string | undefined {
 }
 
 /** Matches the placeholder that `maskJinjaTags` puts in the place of a tag. */
-export const MASKED_TAG = /\uE010(\d+)\uE011/g;
+const MASKED_TAG = /\uE010(\d+)\uE011/g;
 
 /** Replaces each tag with a placeholder, so that patterns for the surrounding text cannot match inside a tag. */
 export function maskJinjaTags(text: string): { readonly masked: string; readonly unmask: (part: string) => string } {

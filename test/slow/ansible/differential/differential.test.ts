@@ -18,6 +18,9 @@ import { type GeneratedCase, generateCases } from "./generate.ts";
 
 const CASES = generateCases(Number(process.env.ANSIBLE_SEED ?? 1), Number(process.env.ANSIBLE_ROLES ?? 30));
 
+/** No node is ever off here, so a busy machine must not run into the short timeouts of other tests. */
+const FLEET_FILE = fleetFile().replace(/_timeout: \w+/g, "_timeout: 5m");
+
 /** Gives each role an account with a password, and a directory with files that its tasks may find. */
 const PREPARE = `set -e
 cat >/etc/systemd/system/probe@.service <<'UNIT'
@@ -70,7 +73,7 @@ function importCases(cases: readonly GeneratedCase[], inventory: string) {
     extraVariables: {},
   };
   const hosts = importInventory(readInventoryFiles([inventory], [project]).files, {}, []);
-  return importPlaybooks(request, hosts, textFiles({ "roster/fleet.yaml": fleetFile() }));
+  return importPlaybooks(request, hosts, textFiles({ "roster/fleet.yaml": FLEET_FILE }));
 }
 
 function withoutReports(cases: readonly GeneratedCase[], inventory: string): readonly GeneratedCase[] {
@@ -96,7 +99,7 @@ async function runAnsible({ keyFile, knownHostsFile }: Fleet, node: FleetNode): 
 /** Enforces the roles independently of each other, so that one that fails does not hold back the rest. */
 async function runRollcall(running: Fleet, node: FleetNode): Promise<void> {
   repository = new FleetRepository(running);
-  repository.write({ "roster/fleet.yaml": fleetFile(), "roster/known_hosts": readFileSync(running.knownHostsFile) });
+  repository.write({ "roster/fleet.yaml": FLEET_FILE, "roster/known_hosts": readFileSync(running.knownHostsFile) });
   for (const { path, text } of importCases(compared, writeInventory(node)).writes) {
     const enforced =
       typeof text === "string" && text.replace("mode: observe", "mode: enforce").replace(/^requires:.*\n/m, "");
