@@ -9,7 +9,7 @@ const POSSIBLE_WORD =
 const PUBLIC_WORD = /(^|_)(pub|public|authorized|gpg|pgp|apt|repo)_|^key$/;
 const DESCRIPTION =
   /_(file|filename|path|dir|directory|folder|location|name|user|username|owner|group|mode|type|method|size|length|bits|days|age|ttl|timeout|lifetime|version|port|host|server|enabled|authentication|encryption|algorithm|policy|command|packages?|fingerprint|header|maps)$|^(proxy|fastcgi|uwsgi|grpc|scgi)_pass|^server_tokens$|^update_password$/;
-const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01!*])$/i;
+const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01]|[!*]{1,2})$/i;
 const PUBLIC_KEY = /(^|\s)(ssh|ecdsa|sk)-\S+ AAAA|^-----BEGIN (PGP PUBLIC|PUBLIC|CERTIFICATE)/;
 const SYSTEM_PATH = /^\/(etc|var|run|usr|opt|srv|home|root)\//;
 /** The placeholder for a Jinja expression, whose value is checked for secrets where it is defined. */

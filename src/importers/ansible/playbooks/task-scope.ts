@@ -363,20 +363,25 @@ export class TaskScope {
   }
 
   #lookUp(name: string): string | undefined {
-    const { defaults, variables, assigned, parameters, evaluatedIn, loopVariable } = this.#environment;
-    const from = (layer: TemplateValueMap, scope: TaskScope = this): string | undefined => {
-      if (!Object.hasOwn(layer, name)) return undefined;
-      const value = tryTranslate(() => scope.value(layer[name] ?? null));
-      return value instanceof Untranslatable ? this.#await(name, value) : this.#define(name, value);
-    };
+    const { assigned, parameters, evaluatedIn, loopVariable } = this.#environment;
     if (name === loopVariable) return "item";
     return (
-      from(parameters, this.at(evaluatedIn.get(name))) ??
+      this.#fromLayer(name, parameters, this.at(evaluatedIn.get(name))) ??
       this.#assigned(name, assigned.get(name)) ??
-      from(variables) ??
-      this.#fromFleet(name) ??
-      from(defaults)
+      this.#unassigned(name)
     );
+  }
+
+  /** Resolves a variable in the layers that rank below `set_fact` and `include_vars`. */
+  #unassigned(name: string): string | undefined {
+    const { defaults, variables } = this.#environment;
+    return this.#fromLayer(name, variables) ?? this.#fromFleet(name) ?? this.#fromLayer(name, defaults);
+  }
+
+  #fromLayer(name: string, layer: TemplateValueMap, scope: TaskScope = this): string | undefined {
+    if (!Object.hasOwn(layer, name)) return undefined;
+    const value = tryTranslate(() => scope.value(layer[name] ?? null));
+    return value instanceof Untranslatable ? this.#await(name, value) : this.#define(name, value);
   }
 
   #assigned(name: string, assignment: VariableAssignment | Untranslatable | undefined): string | undefined {
@@ -393,9 +398,10 @@ export class TaskScope {
     const translate = (): TemplateValue =>
       isEager ? before.#fact(name, assignment.value) : this.value(assignment.value);
     if (when.length === 0) return this.#define(name, translate());
-    const otherwise = before.#resolve(name);
+    // If the assignment is skipped, the reader sees its own layers, and not the `vars` of the assigning task.
+    const otherwise = this.#assigned(name, assignment.before.assigned.get(name)) ?? this.#unassigned(name);
     const isDefault = when.every(({ text }) => new RegExp(`^${name} is (not |un)defined$`).test(text));
-    if (isDefault && otherwise === undefined) return this.#define(name, translate());
+    if (isDefault && (otherwise ?? before.#resolve(name)) === undefined) return this.#define(name, translate());
     const condition = joinConditions(when.map((one) => before.condition(one)));
     const value = translate();
     const chosen = /^[^{\\]{0,60}$/.test(JSON.stringify(value))

@@ -81,6 +81,14 @@ it("a fact that another host sets is not read from that host's inventory variabl
   expect(tasks).toMatchObject([{ status: "untranslated", reason: expect.stringContaining("another host") }]);
 });
 
+it("the vars of a skipped set_fact are not visible to later tasks", () => {
+  const { on } = imported([
+    "{ set_fact: level=1, when: level is not defined, vars: { level: 2 } }",
+    "file: path=/{{ level | default(0) }} state=directory",
+  ]);
+  expect(on("a")).toMatchObject([{ path: "/0" }]);
+});
+
 it("the defaults of an imported role are visible to the tasks after it", () => {
   const { on } = imported(["import_role: name=other", "file: path=/{{ level | default(0) }} state=directory"], {
     "roles/other/defaults/main.yml": "level: 3",

@@ -72,7 +72,8 @@ export function gitModule(args: ModuleArguments): readonly ImportedResourceField
   }
   const submodules = guardedCommandResource(
     sh`git -C ${path} submodule update --init --recursive`,
-    sh`test ! -e ${`${path}/.gitmodules`} || ! git -C ${path} submodule status --recursive 2>&1 | grep -v '^ '`,
+    // The check may run before the checkout exists, and must fail then.
+    sh`test -e ${`${path}/.git`} && ! git -C ${path} submodule status --recursive 2>&1 | grep -v '^ '`,
     args.user,
   );
   const versions = containsJinja(version) ? args.possibleValues("version") : [version];
