@@ -203,7 +203,8 @@ export class PlaySteps {
       keywords: handlerKeywords,
       directories: inner.directories,
       files: inner.files,
-      when: [],
+      // Ansible tests the conditions of a role entry or an import again when a handler of the role runs.
+      when: outer.include === undefined ? inner.when : inner.when.slice(outer.when.length),
       isHandler: true,
     });
     (outer.include === undefined ? this.handlers : this.#includedHandlers).push(...handlers);
@@ -238,6 +239,8 @@ export class PlaySteps {
     const { module, written, args } = step.task;
     const isSkipped = step.isForOtherSystems && this.#project.systems.areKnown;
     if (isSkipped && module !== "block") return /^(set_fact|include_vars)$/.test(module) ? [] : [step];
+    // A skipped include is never opened, so the tag `always` has no effect inside it.
+    if (/^include_(tasks|role)$/.test(module) && !step.isHandler && isTaggedNever(step.keywords)) return [step];
     const known = INCLUDE_ARGUMENTS.get(/^(?:include|import)_(\w+)$/.exec(module)?.[1] ?? "");
     const unknown = Object.keys(args).filter((name) => known?.test(name) === false);
     if (unknown.length > 0)

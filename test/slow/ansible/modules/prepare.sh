@@ -34,7 +34,7 @@ ln -s linked link
 for name in touched kept forced removed.txt consumed ../tree/sub/file; do echo old >$name; done
 ln -s tree /opt/shortcut
 
-for name in retired paused; do useradd -p '$6$salt$hash' $name; done
+for name in retired paused; do useradd -m -p '$6$salt$hash' $name; done
 install -o stayer -m 640 /dev/null refreshed
 install -d -o stayer -m 700 /opt/private
 git clone -q $out/site /opt/behind

@@ -89,6 +89,21 @@ it("the vars of a skipped set_fact are not visible to later tasks", () => {
   expect(on("a")).toMatchObject([{ path: "/0" }]);
 });
 
+it("a task that is tagged always is skipped inside an include that is tagged never", () => {
+  const { on } = imported(["{ include_tasks: a.yml, tags: never }"], {
+    "roles/app/tasks/a.yml": `- { ${DIRECTORY}, tags: always }`,
+  });
+  expect(on("a")).toEqual([]);
+});
+
+it("a handler is skipped if the condition of its role has become false", () => {
+  const { on } = imported(["{ copy: dest=/a content=a, notify: log }", "set_fact: done=1"], {
+    "site.yml": "- { hosts: web, roles: [{ role: app, when: done is not defined }] }",
+    [HANDLERS]: "- { name: log, command: logger role }",
+  });
+  expect(on("a")).toMatchObject([{ path: "/a" }]);
+});
+
 it("the defaults of an imported role are visible to the tasks after it", () => {
   const { on } = imported(["import_role: name=other", "file: path=/{{ level | default(0) }} state=directory"], {
     "roles/other/defaults/main.yml": "level: 3",
