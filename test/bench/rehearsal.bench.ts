@@ -1,27 +1,46 @@
-import { expect, it, onTestFinished } from "vitest";
+// Measures the wall time of rehearsals of the example fleet. docs/benchmarks.md has the method.
+import { expect, onTestFinished, test } from "vitest";
 import { RehearsalHost } from "../slow/rehearsal/rehearsal-host.ts";
+import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
 
-const APPLICATION = "host-roles/web/files/shop/shop.py";
+/** Returns the seconds of one call and of each of its phases. */
+async function rehearse(fleet, options) {
+  const start = performance.now();
+  const { code, report, printed } = await fleet.rehearse(options);
+  expect(code, printed).toBe(0);
+  const phases = report.phases.map(({ phase, seconds }) => [phase, seconds]);
+  return { total: (performance.now() - start) / 1000, ...Object.fromEntries(phases) };
+}
 
-it("rehearses changes of the example fleet", { timeout: 3_600_000 }, async () => {
+/** Rehearses a different edit in each run, and prints the medians. */
+async function measure(name, fleet, options, edit) {
+  const runs = [];
+  for (let run = 1; run <= RUNS; run++) {
+    fleet.discardEdits();
+    edit(run);
+    runs.push(await rehearse(fleet, options));
+  }
+  const times = Object.keys(runs[0]).map((part) => `${part} ${median(runs.map((one) => one[part])).toFixed(1)} s`);
+  console.log(`${name}: ${times.join(", ")}`);
+}
+
+test("time of rehearsals of the example fleet", { timeout: BENCH_TIMEOUT_MS }, async () => {
   const host = new RehearsalHost();
-  onTestFinished(() => host.stop());
+  onTestFinished(() => host.stop(), BENCH_TIMEOUT_MS);
   await host.start();
   const fleet = host.newFleet("--example");
   fleet.commit();
-  const measure = async (what, options) => {
-    const start = performance.now();
-    const { code, report, printed } = await fleet.rehearse(options);
-    expect(code, printed).toBe(0);
-    const phases = report.phases.map(({ phase, seconds }) => `${phase} ${seconds} s`).join(", ");
-    process.stdout.write(`${what}: ${((performance.now() - start) / 1000).toFixed(1)} s (${phases})\n`);
-  };
+  await rehearse(fleet, ["--keep"]);
 
-  await measure("First call, which installs the base", ["--keep"]);
-  fleet.replace("host-roles/web/files/nginx.conf.j2", "    location / {", "    server_tokens off;\n    location / {");
-  await measure("One edit of nginx's configuration with --keep", ["--keep"]);
+  await measure("One edit of nginx's configuration with --keep", fleet, ["--keep"], (run) =>
+    fleet.replace(
+      "host-roles/web/files/nginx.conf.j2",
+      "    location / {",
+      `    send_timeout ${run}m;\n    location / {`,
+    ),
+  );
   for (const name of await host.containers()) await host.run("docker", "rm", "--force", name);
-  fleet.discardEdits();
-  fleet.replace(APPLICATION, 'VERSION = "1.0"', 'VERSION = "1.1"');
-  await measure("A new release from the cached base", []);
+  await measure("A new release from the cached base", fleet, [], (run) =>
+    fleet.replace("host-roles/web/files/shop/shop.py", 'VERSION = "1.0"', `VERSION = "1.${run}"`),
+  );
 });
