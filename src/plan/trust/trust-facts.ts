@@ -90,6 +90,9 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
     ...fact("observed-branch", observedBranch),
     ...fact("signatures", signatures),
     ...fact("setting", fleet.removeOnRelease?.join(", ") || null, "migrated.remove_on_release"),
+    // A rehearsal trusts the hosts and the image that main names, on the machine of whoever runs it.
+    ...(fleet.rehearsal?.hosts ?? []).flatMap((host) => fact("setting", host, "rehearsal.hosts")),
+    ...fact("setting", fleet.rehearsal?.image ?? null, "rehearsal.image"),
     ...drift.ignore.map(({ host, resource, reason, until }) => ({
       code: "ignore" as const,
       node: host,

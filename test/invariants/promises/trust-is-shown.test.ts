@@ -55,6 +55,11 @@ describe("the plan comment highlights a change of trust", () => {
     expect(text).toContain("**Signer** `??`");
   });
 
+  it("when rehearsals get another image", async () => {
+    const text = await trustOf({ "roster/fleet.yaml": `${NEXT}rehearsal: { image: "example.org/base:12" }\n` });
+    expect(text).toContain("`rehearsal.image`: `example.org/base:12`");
+  });
+
   it("when a role adds a user with an authorized key", async () => {
     const role = `role: web
 version: 2
@@ -121,6 +126,7 @@ const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   drift: '{ ignore: [{ host: web-01, resource: "file:/etc/motd", reason: x, until: 2027-01-01 }] }',
   secrets: "{ env: [API_TOKEN, OTHER] }",
   signatures: "off",
+  rehearsal: '{ hosts: ["apt.internal:3142"] }',
   ssh_signer: "https://ca.example.org/1.0/ssh/sign",
   notify: '{ url: { secret_ref: "env:API_TOKEN" } }',
   withdrawn: "[{ parcel: 2026-01-fix, reason: x, by: mallory, at: 2026-11-20 }]",
