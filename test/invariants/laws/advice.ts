@@ -7,16 +7,16 @@ import { commitOf } from "./world/repository.ts";
 import type { Runs } from "./world/runs.ts";
 import type { World } from "./world/world.ts";
 
+const OMITTED = /^rollcall (check|audit|parcel withdraw|rollout (promote .* --reason|skip|cancel parcel:\S+)) /;
+
 /**
  * Returns the commands that the board suggests, in order. Read-only commands are omitted because they make no progress,
- * and so are the override of a stage and giving a parcel up, because the laws assume that gate and that work.
+ * and so are the override of a stage and giving up a parcel or its round, because the laws assume that gate and that work.
  */
 export function adviceOf({ units }: Board): string[] {
   const hints = units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
   const commands = hints.flatMap((hint) => hint.split(", or ")).filter((hint) => hint.startsWith("rollcall "));
-  return [...new Set(commands)].filter(
-    (command) => !/^rollcall (check |audit |rollout promote .* --reason|parcel withdraw |rollout skip )/.test(command),
-  );
+  return [...new Set(commands)].filter((command) => !OMITTED.test(command));
 }
 
 /** Every suggested command must change the status when it is run. Returns a line for each one that does not. */

@@ -57,7 +57,7 @@
 - name: a plan tells what a move takes away
   fleet: n1 n2 | a | remove
   steps:
-    - { do: [move a on n2, reconcile, move a on n2, move a on n1, plan], exit: 0, says: ["will be removed: released, exists · n1", "waves n2 → n1"] }
+    - { do: [move a on n2, reconcile, move a on n2, move a on n1, plan], exit: 0, says: ["removes file:/srv/a on 1", "a on n1: no longer declared", "file:/srv/a released, exists", "waves n2 → n1"] }
 - name: where only a node fails that joined, nobody is told to take it from the others
   fleet: n1 n2 d1 | a | remove
   steps:

@@ -16,7 +16,7 @@
   steps:
     - do: [decline a on n1, edit a, claim a on n2, plan]
       due: { a: n3 | n4 }
-      says: ['skipped n1: declined ("no" (o))', 'skipped n2: claimed ("by hand" (o))']
+      says: [Skipped, 'a on n1: declined, "no" (o)', 'a on n2: claimed, "by hand" (o)']
 # rollout-model/6.down, rollout-model/6.down-expires
 - name: who is marked down is left out for a month
   fleet: n1 n2 n3 | a
