@@ -1,3 +1,4 @@
+import { cached } from "../kit/cached.ts";
 import { addToGroup } from "../kit/group-by.ts";
 import { namePattern } from "../kit/name-pattern.ts";
 import type { FileContent } from "../model/file-content.ts";
@@ -5,8 +6,14 @@ import type { FileContent } from "../model/file-content.ts";
 /** The settings of a unit file, keyed by `Section.Key`, with the values in order of appearance. */
 export type UnitSettings = ReadonlyMap<string, readonly string[]>;
 
+const PARSED = new WeakMap<FileContent, UnitSettings>();
+
 /** Parses a unit file as systemd does, including comments, continued lines, and empty values that reset a setting. */
 export function readUnitSettings(content: FileContent): UnitSettings {
+  return cached(PARSED, content, () => parseUnitSettings(content));
+}
+
+function parseUnitSettings(content: FileContent): UnitSettings {
   const settings = new Map<string, string[]>();
   let section = "";
   for (const line of logicalLines(new TextDecoder().decode(content.bytes()))) {

@@ -1,3 +1,4 @@
+import { cached } from "../../kit/cached.ts";
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, DeclaredResource, RestartTrigger } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
@@ -85,16 +86,22 @@ export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact 
   return file.endsWith(".conf") && isUnitDirectory(above, unit) && dropInDirectories(unit.name).includes(dropIns);
 }
 
+/** Every changed resource asks for the files of each unit, so a search per question would take quadratic time. */
+const OWN_UNIT_FILES = new WeakMap<readonly DeclaredResource[], Map<string, readonly DeclaredResource[]>>();
+
 /** Returns the role's resources that manage the unit's file or its drop-ins. */
 export function ownUnitFiles(
   unit: TriggeredUnit,
   fact: UnitFact | undefined,
   siblings: readonly DeclaredResource[],
 ): readonly DeclaredResource[] {
-  return siblings.filter((sibling) => {
-    const path = declaredPath(sibling);
-    return path !== null && isOwnUnitFile(path, unit, fact);
-  });
+  const byUnit = cached(OWN_UNIT_FILES, siblings, () => new Map<string, readonly DeclaredResource[]>());
+  return cached(byUnit, [unit.name, unit.user, unit.unit_file, fact?.fragmentPath].join("\0"), () =>
+    siblings.filter((sibling) => {
+      const path = declaredPath(sibling);
+      return path !== null && isOwnUnitFile(path, unit, fact);
+    }),
+  );
 }
 
 /**
@@ -106,17 +113,22 @@ function isUnseen(unit: TriggeredUnit, fact: UnitFact | undefined, siblings: rea
   return ownUnitFiles(unit, fact, siblings).length === 0;
 }
 
+const DECLARED_BEFORE = new WeakMap<readonly DeclaredResource[], Map<string, ReadonlySet<string>>>();
+
+/** Returns whether a file is declared above a unit, in a role that also declares a package above that unit. */
 function isDeclaredBefore(
   other: DeclaredResource,
   unit: TriggeredUnit,
   siblings: readonly DeclaredResource[],
 ): boolean {
-  const isUnit = ({ spec }: DeclaredResource): boolean =>
-    spec.type === "systemd_unit" && "name" in spec && spec.name === unit.name;
-  const place = siblings.findIndex(isUnit);
-  const package_ = siblings.findIndex(({ spec }) => spec.type === "package");
-  const own = siblings.findIndex(({ spec }) => spec.id === other.spec.id);
-  return other.content !== null && package_ !== -1 && package_ < place && own !== -1 && own < place;
+  const byUnit = cached(DECLARED_BEFORE, siblings, () => new Map<string, ReadonlySet<string>>());
+  const ids = cached(byUnit, unit.name, () => {
+    const specs = siblings.map(({ spec }) => spec);
+    const place = specs.findIndex((spec) => spec.type === "systemd_unit" && "name" in spec && spec.name === unit.name);
+    const above = specs.slice(0, Math.max(place, 0));
+    return new Set(above.some(({ type }) => type === "package") ? above.map(({ id }) => id) : []);
+  });
+  return other.content !== null && ids.has(other.spec.id);
 }
 
 /** Returns a predicate for the paths that a unit reads when it starts: its unit files and its environment files. */
