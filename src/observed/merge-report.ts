@@ -17,9 +17,10 @@ export function mergedReport(previous: NodeReport | undefined, { report: next, i
   if (previous === undefined || previous.machine_id !== next.machine_id) return { ...next, items };
   const before = recordedItems(previous.items);
   const known = new Map(before.map((item) => [itemKey(item), item]));
-  const seen = items.map((item) => withFirstSight(item, known.get(itemKey(item))));
   const kept = before.filter((item) => !isCompared(unitOfItem(item)));
-  const fresh = seen.filter((item) => isCompared(unitOfItem(item)));
+  const fresh = items
+    .filter((item) => isCompared(unitOfItem(item)))
+    .map((item) => withFirstSight(item, known.get(itemKey(item))));
   const merged = (old: Readonly<Record<string, string>>, own: Readonly<Record<string, string>>) =>
     Object.fromEntries([
       ...Object.entries(old).filter(([unit]) => !isCompared(unit)),
@@ -34,8 +35,8 @@ export function mergedReport(previous: NodeReport | undefined, { report: next, i
 }
 
 function withFirstSight(item: RecordedItem, before: RecordedItem | undefined): RecordedItem {
-  if (before?.discovered_at === undefined || meaning(before) !== meaning(item)) return item;
-  return { ...item, discovered_at: before.discovered_at };
+  if (before?.discovered_at === undefined || before.discovered_at === item.discovered_at) return item;
+  return meaning(before) === meaning(item) ? { ...item, discovered_at: before.discovered_at } : item;
 }
 
 function meaning({ declared, observed, action_to_apply }: RecordedItem): string {

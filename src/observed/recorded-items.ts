@@ -11,7 +11,10 @@ export type RecordedItem = NodeReport["items"][number];
  * unchanged drift would otherwise cause a commit every time.
  */
 export function recordedItems(items: readonly (DriftItem | RecordedItem)[]): RecordedItem[] {
-  return items.map(withoutHashes).sort((a, b) => compareText(itemKey(a), itemKey(b)));
+  return items
+    .map((item) => ({ key: itemKey(item), item }))
+    .sort((a, b) => compareText(a.key, b.key))
+    .map(({ item }) => withoutHashes(item));
 }
 
 /** Returns a key that identifies a drift item within a node, since each resource has at most one. */

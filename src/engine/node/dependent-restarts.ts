@@ -3,7 +3,7 @@ import { claimsOf } from "../../resources/claims.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import type { Assignment } from "../../units/contract.ts";
+import type { ApplicableUnit, Assignment } from "../../units/contract.ts";
 import type { NodeWork } from "./node-work.ts";
 
 /**
@@ -29,17 +29,20 @@ export function dependentRestarts(
   const restarted = new Set(changes.changing);
   const isFirst = ({ resource }: DriftEntry): boolean =>
     claimsOf(resource).every((claim) => !restarted.has(claim) && restarted.add(claim));
-  return concerned.flatMap((role) =>
-    compareServices(role, compared, changes)
-      .filter((entry) => (isDown(entry) ? watched.has(keyOf(entry)) : isDueBecauseOf(ours, entry, compared)))
-      .filter(isFirst),
-  );
+  return compareServices(concerned, compared, changes)
+    .filter((entry) => (isDown(entry) ? watched.has(keyOf(entry)) : isDueBecauseOf(ours, entry, compared)))
+    .filter(isFirst);
 }
 
-/** The role is compared as if it were only observed, because this visit does not apply its own waiting changes. */
-function compareServices(role: Assignment, compared: NodeComparison, changes: PendingChanges): readonly DriftEntry[] {
-  const { entries } = compareNode([{ ...role, mode: "observe" }], compared, changes);
-  return entries.filter(isService).map((entry) => ({ ...entry, role }));
+/** The roles are compared as if they were only observed, because this visit does not apply their waiting changes. */
+function compareServices(
+  roles: readonly Assignment[],
+  compared: NodeComparison,
+  changes: PendingChanges,
+): readonly DriftEntry[] {
+  const originals = new Map<ApplicableUnit, Assignment>(roles.map((role) => [{ ...role, mode: "observe" }, role]));
+  const { entries } = compareNode([...originals.keys()], compared, changes);
+  return entries.filter(isService).map((entry) => ({ ...entry, role: originals.get(entry.role) ?? entry.role }));
 }
 
 function isUp(resource: DeclaredResource, { facts }: NodeComparison): boolean {
