@@ -1,3 +1,4 @@
+import { addToGroup } from "../kit/group-by.ts";
 import type { NodeOutcome } from "../model/node/node-outcome.ts";
 import { type Heartbeat, type NodeReport, nodeReportSchema } from "../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath } from "../model/observed/observed-layout.ts";
@@ -8,16 +9,12 @@ import { hasNewerTimestamp, nextHeartbeat } from "./next-heartbeat.ts";
 import { readObservedState } from "./read-observed-state.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "./stored-files.ts";
 
-interface LiveReport {
-  readonly node: string;
-  readonly newReport: NewReport;
-}
-
 /** Collects a run's heartbeats and reports, and merges them with what others wrote to the `observed-live` branch. */
 export class LiveBranchUpdates {
   readonly #nodes: Pick<ReadonlySet<string>, "has">;
   readonly #heartbeats = new Map<string, Heartbeat>();
-  readonly #reports: LiveReport[] = [];
+  /** The reports of each node, oldest first. */
+  readonly #reports = new Map<string, NewReport[]>();
 
   /** `nodes` are the nodes to keep. The files of all other nodes are deleted. */
   constructor(nodes: Pick<ReadonlySet<string>, "has">) {
@@ -37,22 +34,22 @@ export class LiveBranchUpdates {
   }
 
   report(node: string, newReport: NewReport): void {
-    this.#reports.push({ node, newReport });
+    addToGroup(this.#reports, node, newReport);
   }
 
-  /** Returns the collected reports, oldest first. */
-  reports(): readonly LiveReport[] {
-    return this.#reports;
+  /** Returns whether any collected report of a node covers a unit, or null if the node has no report. */
+  comparedOn(node: string): NewReport["isCompared"] | null {
+    const reports = this.#reports.get(node);
+    return reports === undefined ? null : (unit) => reports.some(({ isCompared }) => isCompared(unit));
   }
 
   writes(files: ObservedFiles, now: Date): ObservedWrites {
     const writes = new Map<string, string | null>(pathsOfRemovedNodes(files, this.#nodes).map((path) => [path, null]));
-    const reports = new Map<string, NodeReport>();
-    for (const { node, newReport } of this.#reports) {
-      const before = reports.get(node) ?? nodeReportSchema.safeParse(parsed(files, liveReportPath(node))).data;
-      reports.set(node, mergedReport(before, newReport));
+    for (const [node, newReports] of this.#reports) {
+      const stored = nodeReportSchema.safeParse(parsed(files, liveReportPath(node))).data;
+      const report = newReports.reduce<NodeReport | undefined>(mergedReport, stored);
+      if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));
     }
-    for (const [node, report] of reports) writes.set(liveReportPath(node), nodeReportText(report));
     const heartbeats = heartbeatsIn(files);
     for (const [node, own] of this.#heartbeats) heartbeats.set(node, newerOf(heartbeats.get(node), own, now));
     for (const node of heartbeats.keys()) if (!this.#nodes.has(node)) heartbeats.delete(node);

@@ -325,7 +325,7 @@ export class RunRecorder {
     this.#revision += 1;
     this.#known = workingCopy(readObservedState(files, this.#liveFiles, this.#before));
     for (const [node, heartbeat] of own.heartbeats) this.#known.heartbeats.set(node, heartbeat);
-    this.#overlayLive();
+    this.#restoreOwnReports(own);
     for (const change of this.#changes) applyChange(this.#known, change);
     for (const [id, { unit, digest, events }] of this.#logs) {
       const recorded = linesIn(files, segmentPath(unit, digest, this.#context.runId));
@@ -333,9 +333,12 @@ export class RunRecorder {
     }
   }
 
-  #overlayLive(): void {
-    for (const { node, newReport } of this.#live.reports())
-      applyChange(this.#known, { kind: "looked", node, newReport });
+  /** Puts what this run has read from the nodes over the stored reports, which others may have rewritten. */
+  #restoreOwnReports(own: WorkingState): void {
+    for (const [node, report] of own.reports) {
+      const isCompared = this.#live.comparedOn(node);
+      if (isCompared !== null) applyChange(this.#known, { kind: "looked", node, newReport: { report, isCompared } });
+    }
   }
 }
 
