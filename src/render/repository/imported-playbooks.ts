@@ -19,10 +19,11 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
     `${file}:${line}: ${reason}`,
     `  ${instead}`,
   ];
+  const bridged = report.tasks.length - tasks.length;
   const nodes = nodeNamesInPaths(changed).length;
   const summary = [
     `${paint.green("wrote")} ${plural(roles.length, "role")} in mode: observe, and ${plural(nodes, "node")}`,
-    `tasks and handlers: ${having("translated", "command").length} translated, ${having("partial").length} with a difference, ${having("untranslated").length} not translated, ${having("not-needed").length} not needed`,
+    `tasks and handlers: ${having("translated", "command").length} translated, ${having("partial").length} with a difference, ${having("untranslated").length} not translated, ${having("not-needed").length} not needed${bridged === 0 ? "" : `, ${bridged} in bridged roles`}`,
     ...bridgeSummary(report),
     "",
     ...nextSteps(

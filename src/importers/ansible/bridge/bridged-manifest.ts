@@ -13,6 +13,7 @@ import { inventoryReads, isRoleKeyword } from "../../../resources/ansible-role/r
 import { describeUnverifiable } from "../../../resources/ansible-role/unverifiable.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { type FleetVariables, roleVariables } from "../playbooks/fleet-variables.ts";
+import { loginVariable, remoteUser } from "../playbooks/logins.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { cannotBridge } from "./bridged-files.ts";
@@ -129,7 +130,10 @@ function variantsOf(occurrence: RoleOccurrence, { project, fleet, extraVariables
     for (const name of [...fleet.names, ...Object.keys(run.parameters)]) words.add(name);
   if (!inventoryReads(expressions).groups) words.delete("groups");
   if (!run.files.some((file) => textOf(file).includes("ansible_managed"))) words.delete("ansible_managed");
-  const ofRoles = { defaults: roleVariables(project, play, "defaults"), vars: roleVariables(project, play, "vars") };
+  const ofRoles = {
+    defaults: { ...loginVariable(remoteUser(project, play)), ...roleVariables(project, play, "defaults") },
+    vars: roleVariables(project, play, "vars"),
+  };
   const sources = { ...run, ofRoles, fleet, play, parameters: { ...run.parameters, ...extraVariables } };
   return (play.hosts.length === 0 ? [null] : play.hosts).map((host) => ({
     run,

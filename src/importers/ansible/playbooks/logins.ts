@@ -16,6 +16,11 @@ export function remoteUser({ source }: AnsibleProject, play: Play | undefined): 
   return play?.written.remote_user ?? play?.written.user ?? source.settings.get("remote_user");
 }
 
+/** Tasks see `remote_user` as `ansible_user`, unless a variable of that name overrides it. */
+export function loginVariable(user: TemplateValue | undefined): TemplateValueMap {
+  return user === undefined || /\bansible_user\b/.test(String(user)) ? {} : { ansible_user: user };
+}
+
 /** Resolves the SSH user or port. A variable overrides the play's keyword, which overrides ansible.cfg. */
 function settingOf(
   key: Setting,

@@ -8,7 +8,6 @@ import { replaceOutputTags } from "./jinja-tags.ts";
 import { inheritKeywords, isTaggedNever } from "./keywords.ts";
 import type { AnsibleProject } from "./project.ts";
 import { variableNamesIn } from "./rewrite-names.ts";
-import { conditionsOf } from "./task.ts";
 import { ansibleList, ansibleMap, baseName, containsJinja, isSameJson, parentDirectoryOf, slugify } from "./values.ts";
 
 /** One use of an Ansible role in a play, with its parameters. */
@@ -89,7 +88,7 @@ export function resolveRoleDependencies(
       keywords: {
         ...inheritKeywords(parent?.keywords ?? {}, keywords),
         vars: { ...ansibleMap(parent?.keywords.vars), ...project.inlineVariables(keys.vars, project.placeOf(written)) },
-        when: [...conditionsOf(parent?.keywords.when), ...conditionsOf(keys.when)],
+        when: [...ansibleList(parent?.keywords.when), ...ansibleList(keys.when)].flat(),
       },
     };
     const [meta] = ["meta", "defaults", "vars", "handlers", "tasks"].map((part) => {
@@ -137,7 +136,7 @@ export class PlaybookReader {
         const place = project.placeOf(play);
         const vars = { ...project.inlineVariables(play.vars, place), ...ansibleMap(outer.vars) };
         const tags = [...ansibleList(outer.tags), ...ansibleList(play.tags)];
-        const written = { ...play, vars, tags, when: [...conditionsOf(outer.when), ...conditionsOf(play.when)] };
+        const written = { ...play, vars, tags, when: [...ansibleList(outer.when), ...ansibleList(play.when)].flat() };
         const imported = play.import_playbook ?? play["ansible.builtin.import_playbook"] ?? play.include;
         if (imported === undefined) return this.#noting(place, () => [this.#play(written, place, path, chain[0])]);
         return this.read(project.source.resolve(parentDirectoryOf(path), String(imported)), written, [...chain, path]);

@@ -1,5 +1,6 @@
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { TranslationObstacle } from "./findings.ts";
+import { registeringTasks } from "./registered-results.ts";
 import type { PlayStep } from "./steps.ts";
 import { loopKeyOf } from "./task.ts";
 import type { TaskTranslation } from "./translate-step.ts";
@@ -24,7 +25,8 @@ export interface GuardedStep {
 export function withStatGuard(step: PlayStep, earlier: readonly TaskTranslation[]): GuardedStep {
   for (const condition of step.when) {
     const name = MISSING.exec(condition.text)?.slice(1).join("");
-    const index = name === undefined ? -1 : earlier.findLastIndex((one) => one.task.written.register === name);
+    const last = name === undefined ? undefined : registeringTasks(name, step, earlier).at(-1);
+    const index = last === undefined ? -1 : earlier.indexOf(last);
     const probe = earlier[index]?.step;
     const path = probe === undefined ? undefined : testedPath(probe, step);
     if (path === undefined || earlier.slice(index + 1).some((one) => mayCreate(one, path))) continue;

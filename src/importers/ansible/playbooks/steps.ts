@@ -1,12 +1,13 @@
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { conditionsOf } from "./conditions.ts";
 import { type SourcePlace, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import { roleVariables } from "./fleet-variables.ts";
 import { includedFiles } from "./included-files.ts";
 import { inheritKeywords, isTaggedNever, keywordDifferences } from "./keywords.ts";
-import { remoteUser } from "./logins.ts";
+import { loginVariable, remoteUser } from "./logins.ts";
 import { isSameUse, type Play, type RoleUse, resolveRoleDependencies, substituteLoopItem } from "./plays.ts";
 import type { AnsibleProject } from "./project.ts";
-import { type AnsibleTask, conditionsOf, loopKeyOf, loopOf, loopVariableOf, readTask, taskKeywords } from "./task.ts";
+import { type AnsibleTask, loopKeyOf, loopOf, loopVariableOf, readTask, taskKeywords } from "./task.ts";
 import { type AnsibleVariableLayers, NO_VARIABLES, type TaskCondition } from "./task-scope.ts";
 import { ansibleList, ansibleMap, baseName, containsJinja, isAnsibleTrue, mapAnsibleTexts } from "./values.ts";
 
@@ -435,11 +436,6 @@ function overlay(
   above: TemplateValueMap | undefined,
 ): TemplateValueMap {
   return (below ?? above) === undefined ? variables : { ...below, ...variables, ...above };
-}
-
-/** Tasks see `remote_user` as `ansible_user`, unless a variable of that name overrides it. */
-function loginVariable(user: TemplateValue | undefined): TemplateValueMap {
-  return user === undefined || /\bansible_user\b/.test(String(user)) ? {} : { ansible_user: user };
 }
 
 export const NESTED_LOOP = new Untranslatable(

@@ -115,7 +115,12 @@ export class TaskScope {
   }
 
   condition({ text, testedIn }: TaskCondition): string {
-    if (hasJinja(text)) untranslatable("a condition contains {{ … }}", "Write the condition without the braces.");
+    if (hasJinja(text)) {
+      const scope = this.at(testedIn);
+      if (scope.possibleValues(text).every((value) => typeof value === "boolean"))
+        return scope.condition({ text: wholeExpression(text) ?? "" });
+      untranslatable("a condition contains {{ … }}", "Write the condition without the braces.");
+    }
     return this.at(testedIn).text(`{{ ${text} }}`).slice(3, -3);
   }
 
@@ -333,7 +338,11 @@ export class TaskScope {
         "hostvars is used without a fixed variable name",
         "Use nodes('group:NAME'), whose items have vars and facts.",
       );
-    if (host.expression === "node.name") return this.#reference(key, rest, isGuarded);
+    if (host.expression === "node.name") {
+      if (this.#comesFromPlay(key))
+        untranslatable(`hostvars does not have the value that the role or play gives ${key}`, `Read ${key} directly.`);
+      return this.#reference(key, rest, isGuarded);
+    }
     if (fleet.assignedNames.has(key))
       untranslatable(`${key} is set on another host while the playbook runs`, "Make it a variable of that node.");
     const name = fleet.names.has("inventory_hostname") ? `${parenthesize(host.expression)} | lower` : host.expression;
@@ -346,6 +355,15 @@ export class TaskScope {
     return (
       (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??
       `${node}.vars.${importedVariableName(key)}${rest}`
+    );
+  }
+
+  #comesFromPlay(name: string): boolean {
+    const { fleet, play } = this.#context;
+    const { defaults, variables, assigned } = this.#environment;
+    if (play === null || assigned.has(name)) return false;
+    return (
+      Object.hasOwn(variables, name) || (Object.hasOwn(defaults, name) && fleet.definitions(name, play).has(undefined))
     );
   }
 

@@ -78,16 +78,6 @@ function freeForm(module: string, text: string): TemplateValueMap {
   return rest.trim() === "" ? args : { ...args, _raw: rest.trim() };
 }
 
-export function conditionsOf(when: TemplateValue | undefined): readonly string[] {
-  return ansibleList(when)
-    .flat()
-    .map((condition) =>
-      String(condition)
-        .trim()
-        .replace(/^\{\{\s*([^{]*?)\s*\}\}$/, "$1"),
-    );
-}
-
 /** Returns the items that a task loops over, as a list or as a template that evaluates to a list. */
 export function loopOf(task: AnsibleTask): TemplateValue | undefined {
   const key = loopKeyOf(task);

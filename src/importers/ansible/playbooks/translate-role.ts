@@ -3,6 +3,7 @@ import { Untranslatable } from "./findings.ts";
 import { DAEMON_RELOAD } from "./modules/system.ts";
 import { changesOf, PendingHandlers } from "./notifications.ts";
 import { asReaction, isRestart } from "./reactions.ts";
+import { registeringTasks } from "./registered-results.ts";
 import { withStatGuard } from "./stat-guards.ts";
 import { isFlush, type PlaySection, type PlayStep } from "./steps.ts";
 import type { AnsibleVariableLayers } from "./task-scope.ts";
@@ -93,16 +94,19 @@ function reportReorderedLoops(translations: readonly TaskTranslation[]): void {
 
 function translateTask(written: PlayStep, earlier: readonly TaskTranslation[], context: RoleContext): TaskTranslation {
   const { step, caveats } = withStatGuard(written, earlier);
-  const registered = (name: string | undefined): TaskTranslation | undefined =>
-    step.environment.assigned.get(name ?? "") instanceof Untranslatable
-      ? earlier.findLast(({ task }) => task.written.register === name)
-      : undefined;
+  const registered = (name = ""): readonly TaskTranslation[] =>
+    step.environment.assigned.get(name) instanceof Untranslatable ? registeringTasks(name, step, earlier) : [];
   for (const condition of REACTS.test(step.task.module) ? step.when : []) {
     const sources = condition.text.split(/\s+or\s+/).map((part) => registered(CHANGED.exec(part)?.[1]));
-    if (!sources.every((one) => one !== undefined)) continue;
+    if (sources.some((tasks) => tasks.length === 0)) continue;
     const translation = translateStep({ ...step, when: step.when.filter((one) => one !== condition) }, "task", context);
     for (const caveat of caveats) addCaveat(translation, caveat);
-    return asReaction(translation, sources.flatMap(changesOf));
+    if (sources.some((tasks) => tasks.filter((one) => !one.step.isForOtherSystems).length > 1))
+      addCaveat(translation, {
+        reason: "several included tasks register its result, and it now runs after a change by any of them",
+        instead: "If a node runs more than one of them, keep only the last under run_on or restarts.",
+      });
+    return asReaction(translation, sources.flat().flatMap(changesOf));
   }
   const translation = translateStep(step, "task", context);
   for (const caveat of caveats) addCaveat(translation, caveat);

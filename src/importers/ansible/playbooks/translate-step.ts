@@ -268,7 +268,10 @@ class StepTranslator {
     if (key === undefined) return loop?.items;
     if (loop !== undefined) throw NESTED_LOOP;
     const written = project.inlineVariables({ [key]: task.written[key] ?? [] }, task);
-    if (key === "with_items") return this.#scope.flatList(ansibleList(written[key])) ?? loopOf({ ...task, written });
+    if (key === "with_items")
+      return (
+        this.#keysOfMap(written[key]) ?? this.#scope.flatList(ansibleList(written[key])) ?? loopOf({ ...task, written })
+      );
     if (key !== "with_fileglob" || containsJinja(written)) return loopOf({ ...task, written });
     return ansibleList(task.written[key])
       .map(String)
@@ -278,6 +281,12 @@ class StepTranslator {
           .map(({ name }) => name)
           .filter((name) => parentDirectoryOf(name) === parentDirectoryOf(glob) && !baseName(name).startsWith(".")),
       );
+  }
+
+  /** `with_items` iterates over the keys of a map. */
+  #keysOfMap(items: TemplateValue = []): TemplateValue | undefined {
+    const values = this.#scope.possibleValues(items);
+    return values.some((one) => isMap(one) && !("secret_ref" in one)) ? withJinjaFilters(items, "list") : undefined;
   }
 
   #unrolled(args: TemplateValueMap, item: TemplateValue): ImportedResourceFields[] {

@@ -123,3 +123,16 @@ it.each([
   const outcome = bridged([task], more).outcomes.find(({ role }) => role === "app");
   expect(outcome).toMatchObject({ status: "left-over", reason: expect.stringContaining(reason) });
 });
+
+it("the summary counts the tasks of bridged roles", () => {
+  expect(renderPlaybookImport(bridged([UNGUARDED, UNKNOWN]), ["x"], PLAIN)).toContain(
+    "0 not needed, 2 in bridged roles",
+  );
+});
+
+it("a bridged role reads the play's remote_user as ansible_user", () => {
+  const result = bridged(["command: adduser {{ ansible_user }} docker"], {
+    "site.yml": "- { hosts: web, remote_user: deploy, become: yes, roles: [app] }",
+  });
+  expect(settingsOn(result, "a")).toMatchObject([{ vars: { ansible_user: "deploy" } }]);
+});

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { imported } from "./imported.ts";
 
@@ -172,4 +173,74 @@ it.each([
   const { tasks, on } = imported(PER_SYSTEM, SYSTEM_FILES, [system]);
   expect(tasks[0]?.status).toBe(status);
   expect(on("a")).toMatchObject([{ id }]);
+});
+
+const REACTION = "{ command: logger changed, when: result.changed }";
+const REGISTERING = {
+  "roles/app/tasks/a.yml": "- { copy: dest=/a content=a, register: result }",
+  "roles/app/tasks/b.yml": "- { copy: dest=/b content=b, register: result }",
+};
+
+it.each([
+  ["is tagged never", "{ import_tasks: b.yml, tags: never }", "translated"],
+  ["is included on other systems", "{ include_tasks: b.yml, when: ansible_os_family == 'RedHat' }", "translated"],
+  ["is included under a condition", "{ include_tasks: b.yml, when: second | default(false) }", "partial"],
+])("a command reacts to an earlier task if the last one that registers its result %s", (_title, later, status) => {
+  const { tasks, text } = imported(["include_tasks: a.yml", later, REACTION], REGISTERING);
+  expect(tasks.at(-1)).toMatchObject({ status });
+  expect(text).toMatch(/run_on: \[file:\/a\b/);
+});
+
+it("a task that its own condition skips still replaces a registered result", () => {
+  const { text } = imported(["include_tasks: a.yml", "{ import_tasks: b.yml, when: false }", REACTION], REGISTERING);
+  expect(text).toContain("run_on: [file:/b]");
+});
+
+it("a stat that is tagged never does not guard a command", () => {
+  const { on } = imported([
+    "{ stat: path=/a, register: probe }",
+    "{ stat: path=/b, register: probe, tags: never }",
+    "{ command: touch /a /b, when: not probe.stat.exists }",
+  ]);
+  expect(on("a")).toMatchObject([{ creates: "/a" }]);
+});
+
+it.each([
+  String.raw`name is match('^web\\d$')`,
+  String.raw`name is match('^web\d$')`,
+  String.raw`{{ name is match('^web\d$') and '\t' | length == 2 }}`,
+  String.raw`'a\tb\n' | length == 4`,
+  String.raw`'it\'s "a" \\' | length == 10`,
+  "{{ wanted }}",
+])("the condition %s is true, as in Ansible", (condition) => {
+  const { on } = imported([`{ ${DIRECTORY}, when: ${JSON.stringify(condition)} }`], {
+    "roles/app/defaults/main.yml": "name: web1\nwanted: true",
+  });
+  expect(on("a")).toMatchObject([{ path: "/srv/a" }]);
+});
+
+it.each([
+  ["a condition that a variable holds as text", `{ ${DIRECTORY}, when: "{{ value }}" }`, "1 == 2"],
+  ["a wildcard that a variable brings into removes", "command: rm /a removes={{ value }}", "/a*"],
+  ["a wildcard that a variable brings into creates", "command: make creates=/{{ value }}", "a?"],
+  ["a home directory that a variable brings into removes", "command: rm /a removes={{ value }}", "~/a"],
+  ["a character class in removes", "command: rm /a removes=/[ab]", ""],
+  ["an environment variable in removes", "command: rm /a chdir=/srv removes=$HOME/a", ""],
+  ["a default that is read through hostvars", "file: path=/{{ hostvars[inventory_hostname].value }} mode=0600", "a"],
+])("the import reports %s", (_title, task, value) => {
+  const { tasks } = imported([task], { "roles/app/defaults/main.yml": `value: "${value}"` });
+  expect(tasks).toMatchObject([{ status: "untranslated" }]);
+});
+
+it("with_items over a map gives its keys", () => {
+  const { on } = imported(["{ file: 'path=/{{ item }} state=directory', with_items: '{{ sites }}' }"], {
+    "roles/app/defaults/main.yml": "sites: { a: 1, b: 2 }",
+  });
+  expect(on("a")).toMatchObject([{ path: "/a" }, { path: "/b" }]);
+});
+
+it("the command module keeps the name of an environment variable that is not set", () => {
+  const [{ run }] = imported([`command: echo pa$word "$uri/x" $HOME $LEVEL creates=/a`]).on("a");
+  const env = { HOME: "/root", LEVEL: "2" };
+  expect(execFileSync("/bin/sh", ["-c", run], { env, encoding: "utf8" })).toBe("pa$word $uri/x /root 2\n");
 });

@@ -1,4 +1,4 @@
-import { conditionsOf } from "../task.ts";
+import { conditionsOf } from "../conditions.ts";
 import { containsJinja, joinConditions } from "../values.ts";
 import { type ImportedResourceFields, type ModuleArguments, type ModuleTranslators, sh } from "./module.ts";
 

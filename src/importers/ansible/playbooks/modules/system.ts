@@ -64,8 +64,10 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
   const cwd = args.raw("chdir") === undefined ? undefined : args.path("chdir");
   const path = (name: string): string | undefined => {
     if (args.raw(name) === undefined) return undefined;
-    if (/[*?]/.test(args.text(name))) untranslatable(`${name} has a wildcard`, "Write the check as unless.");
-    return cwd === undefined || /^[/{~]/.test(args.text(name)) ? args.path(name) : `${cwd}/${args.text(name)}`;
+    const texts = [...args.everyText(name), ...args.possibleValues(name).map(String)];
+    if (texts.some((text) => /^~|[*?[$]/.test(maskJinjaTags(text).masked)))
+      untranslatable(`${name} has a wildcard, ~ or $`, "Write the check as unless.");
+    return cwd === undefined || /^[/{]/.test(args.text(name)) ? args.path(name) : `${cwd}/${args.text(name)}`;
   };
   const [creates, removes] = [path("creates"), path("removes")];
   if (removes !== undefined && args.everyPath("removes").some((one) => args.earlier.writtenFiles.has(one)))
@@ -98,7 +100,18 @@ function withoutShell(args: ModuleArguments): string {
         : escapeSpecial(part, special),
     );
   const { masked, unmask } = maskJinjaTags(line);
-  return unmask(splitWords(masked).map(escapeWord).join(" "));
+  return unmask(splitWords(masked).map(escapeWord).map(keepUnsetVariables).join(" "));
+}
+
+/** The `command` module leaves `$NAME` as it is if that variable is not set, where a shell would drop it. */
+function keepUnsetVariables(word: string): string {
+  const keep = (part: string): string =>
+    part.replace(/\\.|\$(?!(?:HOME|PATH|USER)\b)([a-z_]\w*)/gis, (whole, name?: string) =>
+      name === undefined ? whole : `\${${name}-\\$${name}}`,
+    );
+  return word.replace(/"(?:\\.|[^"\\])*"|'[^']*'|(?:\\.|[^"'\\])+/gs, (part) =>
+    part.startsWith("'") ? part : keep(part),
+  );
 }
 
 function shell(args: ModuleArguments): readonly ImportedResourceFields[] {
