@@ -152,7 +152,7 @@ function describeTask(task: PlacedTask): string {
 const OTHER_MACHINE_MODULES = new Set(["fetch", "synchronize", "add_host", "reboot"]);
 
 /** Leaves out the handlers that nothing notifies, such as those that a dependency offers to other roles. */
-function withoutIdleHandlers(tasks: readonly PlacedTask[]): readonly PlacedTask[] {
+export function withoutIdleHandlers(tasks: readonly PlacedTask[]): readonly PlacedTask[] {
   const notified = tasks.flatMap(({ keywords }) => [keywords.notify ?? []].flat().map(String));
   if (notified.some((topic) => topic.includes("{"))) return tasks;
   return tasks.filter(({ file, name, keywords }) => {

@@ -112,40 +112,48 @@ function referencesOf(task: PlacedTask): readonly FileReference[] {
   return [...globs, { name, subdirectory, from: task.file }];
 }
 
+function referencesInText(text: string, from: string): readonly FileReference[] {
+  return [
+    ...text.matchAll(
+      /\b(?:lookup|query|q)\(\s*["'](?:ansible\.builtin\.)?(file|template|fileglob)["']\s*,\s*["']([^"']+)["']\s*(\S)/g,
+    ),
+    ...text.matchAll(/\{%[-+]?\s*(include|import|from|extends)\s+["']([^"']+)["']/g),
+  ].map(([, kind = "", name = "", next = ""]) => ({
+    name: /[+~]/.test(next) ? `${name}{{ rest }}` : name,
+    subdirectory: kind.startsWith("file") ? "files" : "templates",
+    from,
+  }));
+}
+
+export function readsFiles(expression: string): boolean {
+  return referencesInText(expression, "").length > 0;
+}
+
 function referencesIn(files: ShippedFiles): readonly FileReference[] {
-  const inText = files.flatMap((file) =>
-    [
-      ...textOf(file).matchAll(
-        /\b(?:lookup|query|q)\(\s*["'](?:ansible\.builtin\.)?(file|template|fileglob)["']\s*,\s*["']([^"']+)["']\s*(\S)/g,
-      ),
-      ...textOf(file).matchAll(/\{%[-+]?\s*(include|import|from|extends)\s+["']([^"']+)["']/g),
-    ].map(([, kind = "", name = "", next = ""]) => ({
-      name: /[+~]/.test(next) ? `${name}{{ rest }}` : name,
-      subdirectory: kind.startsWith("file") ? "files" : "templates",
-      from: file.name,
-    })),
-  );
-  return [...roleTasks(files).flatMap(referencesOf), ...inText];
+  return [
+    ...roleTasks(files).flatMap(referencesOf),
+    ...files.flatMap((file) => referencesInText(textOf(file), file.name)),
+  ];
 }
 
 const PLAYBOOK_DIRECTORY = /^\{\{\s*playbook_dir\s*\}\}\//;
 
 /**
- * Returns the files beside the playbook that these files need, directly or through each other. `roleDirectories` maps the
- * names of the copied roles to their directories.
+ * Returns the files beside the playbook that these files and `lookups` need, directly or through each other.
+ * `roleDirectories` maps the names of the copied roles to their directories.
  */
 export function playbookFiles(
   project: AnsibleProject,
   playbookDirectory: string,
   roleDirectories: ReadonlyMap<string, string>,
   start: ShippedFiles,
+  lookups: string,
 ): ShippedFiles {
   const found = new Map<string, ShippedFiles[number]>();
-  for (let fresh = start; fresh.length > 0; ) {
-    const paths = referencesIn(fresh).flatMap((reference) =>
-      locate(project, playbookDirectory, roleDirectories, reference),
-    );
-    fresh = [...new Set(paths)]
+  let references = [...referencesIn(start), ...referencesInText(lookups, "a variable")];
+  while (references.length > 0) {
+    const paths = references.flatMap((reference) => locate(project, playbookDirectory, roleDirectories, reference));
+    const fresh = [...new Set(paths)]
       .filter((path) => !found.has(path))
       .map((path) => {
         if (!path.startsWith(`${playbookDirectory}/`))
@@ -154,6 +162,7 @@ export function playbookFiles(
         found.set(path, file);
         return file;
       });
+    references = [...referencesIn(fresh)];
   }
   return [...found.values()];
 }

@@ -16,7 +16,7 @@ import { type FleetVariables, roleVariables } from "../playbooks/fleet-variables
 import { loginVariable, remoteUser } from "../playbooks/logins.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
-import { cannotBridge } from "./bridged-files.ts";
+import { cannotBridge, readsFiles } from "./bridged-files.ts";
 import { type BridgedRun, bridgedRun, refuseControllerValues } from "./bridged-run.ts";
 import { type HostVariables, unrenderedVariables, variablesOn } from "./bridged-variables.ts";
 import { needsCollections } from "./builtin-modules.ts";
@@ -50,7 +50,10 @@ interface Variant {
 
 /** Writes an imported role as `ansible_role` resources, or throws `Untranslatable` if it cannot be bridged. */
 export function bridgedManifest(name: string, origin: string, context: BridgeContext): BridgedManifest {
-  const occurrences = context.occurrences.filter(({ role }) => role === name);
+  const all = context.occurrences.filter(({ role }) => role === name);
+  // `only` cannot select a play without nodes, so such a play counts only if there is no other.
+  const withNodes = all.filter(({ play }) => play.hosts.length > 0);
+  const occurrences = withNodes.length > 0 ? withNodes : all.slice(0, 1);
   const found = occurrences.flatMap((occurrence) => variantsOf(occurrence, context));
   const variants = [
     ...groupBy(found, ({ filesKey, variables: { vars, params } }) => JSON.stringify([filesKey, vars, params])).values(),
@@ -111,9 +114,27 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
 
 const PLAYBOOK_FILES = "beside-playbook";
 
-function variantsOf(occurrence: RoleOccurrence, { project, fleet, extraVariables }: BridgeContext): readonly Variant[] {
-  const { play } = occurrence;
-  const run = bridgedRun(project, occurrence);
+/** Variables can read files, which can read further variables. */
+function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonly Variant[] {
+  const lookups = new Set<string>();
+  for (;;) {
+    const known = lookups.size;
+    const variants = variantsOfRun(
+      bridgedRun(context.project, occurrence, [...lookups].join("\n")),
+      occurrence,
+      context,
+    );
+    const expressions = expressionsInValue(variants.map(({ variables }) => [variables.vars, variables.params]));
+    for (const lookup of expressions.filter(readsFiles)) lookups.add(lookup);
+    if (lookups.size === known) return variants;
+  }
+}
+
+function variantsOfRun(
+  run: BridgedRun,
+  { play }: RoleOccurrence,
+  { project, fleet, extraVariables }: BridgeContext,
+): readonly Variant[] {
   const filesKey = sha256Hex(run.files.map(({ name, content }) => `${content.sha256} ${name}`).join("\n"));
   const { expressions } = analyzeRole(run.files);
   const loops = roleTasks(run.files).flatMap(({ keywords }) =>

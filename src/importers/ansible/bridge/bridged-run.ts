@@ -1,4 +1,10 @@
-import { analyzeRole, expressionsInValue, roleTasks, textOf } from "../../../resources/ansible-role/analyze-role.ts";
+import {
+  analyzeRole,
+  expressionsInValue,
+  roleTasks,
+  textOf,
+  withoutIdleHandlers,
+} from "../../../resources/ansible-role/analyze-role.ts";
 import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
@@ -31,8 +37,11 @@ export interface BridgedRun {
 const ENCLOSING_KEYWORDS = `when become_user become_flags environment module_defaults ignore_errors no_log check_mode
   delegate_to run_once collections`.split(/\s+/);
 
-/** Collects the files of a section, or throws `Untranslatable` if it cannot run without the rest of its play. */
-export function bridgedRun(project: AnsibleProject, occurrence: RoleOccurrence): BridgedRun {
+/**
+ * Collects the files of a section, or throws `Untranslatable` if it cannot run without the rest of its play. `lookups` is
+ * the Jinja of the variables that it gets, which may read further files.
+ */
+export function bridgedRun(project: AnsibleProject, occurrence: RoleOccurrence, lookups: string): BridgedRun {
   const { play, section } = occurrence;
   const use = typeof section.source === "string" ? null : section.source;
   const keywords = enclosingKeywords(occurrence, use);
@@ -56,7 +65,7 @@ export function bridgedRun(project: AnsibleProject, occurrence: RoleOccurrence):
     generated = needsWrapper
       ? [tasks, ...(handlers.length === 0 ? [] : [generatedFile(`${wrapper}/handlers/main.yml`, handlers)])]
       : [];
-    beside = playbookFiles(project, play.directory, roles.directories, [...generated, ...roles.files]);
+    beside = playbookFiles(project, play.directory, roles.directories, [...generated, ...roles.files], lookups);
     roles.addUsedBy([...generated, ...beside]);
   }
   const own = [...generated, ...roles.files, ...beside];
@@ -208,6 +217,16 @@ export function refuseControllerValues(expressions: string): void {
     );
 }
 
+/** Returns the Jinja of these files, except that of handlers which nothing notifies. */
+function reachableExpressions(files: ShippedFiles): readonly string[] {
+  const listsHandlers = (name: string): boolean => /^[^/]+\/handlers\/main\.ya?ml$/.test(name);
+  const handlers = withoutIdleHandlers(roleTasks(files)).filter(({ file }) => listsHandlers(file));
+  return [
+    analyzeRole(files.filter(({ name }) => !listsHandlers(name))).expressions,
+    ...handlers.flatMap(({ args, keywords }) => expressionsInValue([args, keywords])),
+  ];
+}
+
 /** Refuses a section that reads what earlier sections computed while they ran. */
 function refuseOutsideState(occurrence: RoleOccurrence, files: ShippedFiles): void {
   const { expressions, obstacles } = analyzeRole(files);
@@ -215,7 +234,7 @@ function refuseOutsideState(occurrence: RoleOccurrence, files: ShippedFiles): vo
   refuseControllerValues(expressions);
   const tasks = roleTasks(files);
   const words = new Set(
-    [expressions, ...expressionsInValue(occurrence.section.source)]
+    [...reachableExpressions(files), ...expressionsInValue(occurrence.section.source)]
       .join(" ")
       .replace(/\.\w+|"[^"\n]*"|'[^'\n]*'/g, " ")
       .match(/\w+/g),

@@ -136,3 +136,41 @@ it("a bridged role reads the play's remote_user as ansible_user", () => {
   });
   expect(settingsOn(result, "a")).toMatchObject([{ vars: { ansible_user: "deploy" } }]);
 });
+
+it("a file that an inventory variable reads is shipped, with the variables of that template", () => {
+  const result = bridged(["command: x {{ banner }}"], {
+    "group_vars/web.yml": `banner: '{{ lookup("template", "banner.j2") }}'\nteam: ops\n`,
+    "templates/banner.j2": "{{ team }}",
+  });
+  const [resource] = result.declared("a").filter(({ spec }) => spec.type === "ansible_role");
+  expect(resource.files.map(({ name }) => name)).toContain("./templates/banner.j2");
+  expect(settingsOn(result, "a")).toMatchObject([{ vars: { team: "ops" } }]);
+});
+
+it("a role is left over if an inventory variable reads a file of the controller", () => {
+  const { outcomes } = bridged(["command: x {{ admin }}"], {
+    "group_vars/web.yml": `admin: "{{ lookup('file', '~/.ssh/id_rsa.pub') }}"`,
+  });
+  expect(outcomes).toMatchObject([{ status: "left-over", reason: expect.stringContaining("on the controller") }]);
+});
+
+it.each([
+  ["[]", "bridged-claimed"],
+  ["[Restart]", "left-over"],
+])("with notify: %s, a role whose dependency has a handler that reads an earlier fact is %s", (notify, status) => {
+  const { outcomes } = bridged([`{ command: /opt/migrate, notify: ${notify} }`], {
+    "roles/app/meta/main.yml": "dependencies: [base]",
+    "roles/base/tasks/main.yml": "- include_role: name=facts\n- apt: name=chrony",
+    "roles/facts/tasks/main.yml": "- set_fact: unit=chrony",
+    "roles/base/handlers/main.yml": "- { name: Restart, service: 'name={{ unit }} state=restarted' }",
+  });
+  expect(outcomes.find(({ role }) => role === "app")).toMatchObject({ status });
+});
+
+it("a play without nodes does not keep a role from being bridged for the nodes of another play", () => {
+  const result = bridged(["ufw: port={{ level }}"], {
+    "site.yml":
+      "- { hosts: a, become: yes, roles: [{ role: app, level: 1 }] }\n- { hosts: gone, become: yes, roles: [{ role: app, level: 2 }] }",
+  });
+  expect(settingsOn(result, "a")).toMatchObject([{ params: { level: 1 } }]);
+});
