@@ -16,6 +16,8 @@ export interface AnsibleSource {
   readonly readVault?: VaultReader;
   resolve(directory: string, path: string): string;
   kind(path: string): "file" | "directory" | null;
+  /** Returns whether two paths that exist lead to the same place, through any links. */
+  isSame(path: string, other: string): boolean;
   /** Lists all files below a directory as sorted relative paths. */
   list(directory: string): readonly string[];
   read(path: string): Uint8Array;

@@ -42,5 +42,7 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
         return kind(join(path, entry.name)) === "file" ? entry.name : [];
       })
       .sort();
-  return { root, rolePaths, settings, resolve, kind, list, read: (path) => readFileSync(path) };
+  const isSame = (path: string, other: string): boolean =>
+    path === other || realpathSync.native(path) === realpathSync.native(other);
+  return { root, rolePaths, settings, resolve, kind, isSame, list, read: (path) => readFileSync(path) };
 }

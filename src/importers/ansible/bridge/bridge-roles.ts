@@ -44,12 +44,17 @@ export function writeRoles(input: BridgeInput): {
   const manifests = new Map<string, BridgedManifest | Untranslatable>();
   const todos = new Map<string, number>();
   const bridged = (): readonly BridgedManifest[] => (isWanted ? [...manifests.values()].filter(isManifest) : []);
+  // Parsed files are cached by their write, so an unchanged file keeps its write from round to round.
+  const rosterWrites = new Map<string, FileWrite>();
   let writes: readonly FileWrite[] = [];
   // A translation can depend on a role that is now bridged, and then gets a TODO of its own.
   for (let known = -1; known !== bridged().length; ) {
     known = bridged().length;
     for (const name of bridged().flatMap(({ inherited }) => inherited)) input.fleet.used.add(name);
-    const given = [...input.roster(), ...bridged().flatMap((one) => one.writes)];
+    const roster = input
+      .roster()
+      .map((write) => cached(rosterWrites, `${write.path} ${String(write.text)}`, () => write));
+    const given = [...roster, ...bridged().flatMap((one) => one.writes)];
     const rest = roles.filter(({ name }) => !(isWanted && isManifest(manifests.get(name))));
     writes = [...given, ...validatedRoles(project, overlayWrites(files, given), rest, requires)];
     const invalid =

@@ -151,13 +151,15 @@ export class AnsibleProject {
       ...(from === null ? [] : [parentDirectoryOf(from)]),
       playbookDirectory,
     ];
-    return (
+    const found =
       this.find(directories, name) ??
       untranslatable(
         `the role ${name} was not found`,
         "Install it with ansible-galaxy, or pass --roles-path, and import again.",
-      )
-    );
+      );
+    // The roles beside a playbook are often a link to the project's, and one role must not be imported under two paths.
+    const usual = this.find(this.source.rolePaths, name);
+    return usual !== undefined && this.source.isSame(found, usual) ? usual : found;
   }
 
   /** Returns the files that a name containing variables could match, from the first directory that has any. */

@@ -39,9 +39,12 @@ interface WrittenRole {
   readonly notes: readonly ImportNote[];
 }
 
+const validated = new WeakMap<TranslatedRole, WrittenRole>();
+
 /**
  * Writes the roles, validates the repository, and comments out each task that causes an error, until none is left. This
- * saves the importer from duplicating the validation rules.
+ * saves the importer from duplicating the validation rules. A role that an earlier call has validated is not written
+ * again unless it changes.
  */
 export function validatedRoles(
   project: AnsibleProject,
@@ -50,12 +53,12 @@ export function validatedRoles(
   requires: ReadonlyMap<string, readonly string[]>,
 ): readonly FileWrite[] {
   const write = (role: TranslatedRole): WrittenRole => writeRole(project, role, requires.get(role.name) ?? []);
-  const written = new Map(roles.map((role) => [role.name, write(role)]));
+  const written = new Map(roles.map((role) => [role.name, validated.get(role) ?? write(role)]));
   let current = overlayWrites(
     files,
     [...written.values()].flatMap(({ writes }) => writes),
   );
-  let unchecked: ReadonlySet<TranslatedRole> = new Set(roles);
+  let unchecked: ReadonlySet<TranslatedRole> = new Set(roles.filter((role) => !validated.has(role)));
   for (const facts of [SAMPLE_FACTS, {}]) {
     for (;;) {
       const draft = readDraft(current);
@@ -90,6 +93,7 @@ export function validatedRoles(
       );
     }
   }
+  for (const one of written.values()) validated.set(one.role, one);
   for (const note of [...written.values()].flatMap(({ notes }) => notes)) project.note(note, note);
   return [...written.values()].flatMap(({ writes }) => writes);
 }

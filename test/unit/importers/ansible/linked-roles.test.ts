@@ -1,0 +1,27 @@
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { ansibleSource } from "../../../../src/adapters/files/ansible-source.ts";
+import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
+import { importPlaybooks } from "../../../../src/importers/ansible/playbooks/import-playbooks.ts";
+import { writeFiles } from "../../../slow/ansible/ansible.ts";
+import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
+
+it("a role that a playbook reaches through a link is imported once", () => {
+  const project = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
+  onTestFinished(() => rmSync(project, { recursive: true }));
+  writeFiles(project, {
+    "playbooks/site.yml": "- { hosts: web, become: yes, roles: [app] }",
+    "roles/app/tasks/main.yml": "- apt: name=curl",
+  });
+  symlinkSync("../roles", join(project, "playbooks/roles"));
+  const request = {
+    source: ansibleSource(join(project, "playbooks"), []),
+    playbooks: [join(project, "playbooks/site.yml")],
+    roles: [join(project, "roles/app")],
+    extraVariables: {},
+  };
+  const { report } = importPlaybooks(request, importInventory([], {}, []), textFiles({ "roster/fleet.yaml": FLEET }));
+  expect(report.outcomes).toMatchObject([{ role: "app", status: "translated" }]);
+});
