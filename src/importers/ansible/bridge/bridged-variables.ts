@@ -75,8 +75,9 @@ export function unrenderedVariables(variables: TemplateValueMap): TemplateValue 
   if (Object.keys(variables).length === 0) return undefined;
   const protect = (text: string): string => {
     if (!/\{[{%#]/.test(text)) return text;
-    // A string literal also keeps line breaks at the end, and can hold the mark that ends a raw block.
-    return /endraw|\s$|^\s/.test(text) ? `{{ ${JSON.stringify(text)} }}` : `{% raw %}${text}{% endraw %}`;
+    if (!/endraw|^\s|\r/.test(text)) return `{% raw %}${text}{% endraw %}`;
+    // A raw block cannot hold these. The string is in a statement, because `{{ … }}` would not decode its escapes.
+    return `{% set text = ${JSON.stringify(text)} %}{{ text }}`;
   };
   return preserveScalarTypes(mapAnsibleTexts(variables, protect));
 }

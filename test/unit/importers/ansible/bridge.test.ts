@@ -174,3 +174,14 @@ it("a play without nodes does not keep a role from being bridged for the nodes o
   });
   expect(settingsOn(result, "a")).toMatchObject([{ params: { level: 1 } }]);
 });
+
+it.each([
+  'location / {\n  return 200 "{{ name }}";\n}\n',
+  "{{ name }}\n\n",
+  "\n  {{ name }}\t",
+  " {{ name | regex_replace('(a)', '\\1') }} \\n \\",
+  '{% raw %}{{ it\'s }}{% endraw %} "a"\r\n',
+])("the variable %j reaches Ansible unchanged", (text) => {
+  const result = bridged(["command: x {{ text }}"], { "group_vars/web.yml": JSON.stringify({ text }) });
+  expect(settingsOn(result, "a")).toMatchObject([{ vars: { text } }]);
+});
