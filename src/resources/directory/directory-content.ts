@@ -70,7 +70,10 @@ export function withDirectoryContentDrift(
   if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiableFinding("unreadable");
   const purges = undeclaredNames(spec.path, names, context);
   const found = spec.recurse
-    ? probeAnswerLines({ probe: MISMATCHES, key: attributesKey(attributesOf(spec)) }, facts)
+    ? [
+        ...probeAnswerLines({ probe: MISMATCHES, key: attributesKey(attributesOf(spec)) }, facts),
+        ...entriesToBeCreated(spec.path, facts, context),
+      ]
     : [];
   if (found.includes("/")) return unsatisfiableFinding("unreadable");
   const except = (found.length === 0 ? [] : resourcesBelow(spec.path, context))
@@ -86,6 +89,16 @@ export function withDirectoryContentDrift(
     purges: purges.length > 0 ? purges : undefined,
     except: differs ? except : undefined,
   });
+}
+
+/** Returns the entries that earlier resources are about to create, leaving some of their attributes to `recurse`. */
+function entriesToBeCreated(directory: string, facts: NodeFacts, context: CompareContext): readonly string[] {
+  if (context.changing.size === 0) return [];
+  return resourcesBelow(directory, context)
+    .filter(({ spec }) => preservedAttributes(spec).length > 0)
+    .flatMap((resource) => declaredPath(resource) ?? [])
+    .filter((path) => context.changing.has(`path:${path}`) && facts.paths.get(path)?.found === null)
+    .flatMap((path) => pathInside(directory, path) ?? []);
 }
 
 /** A file that preserves attributes leaves them to `recurse`, unless it has a secret that this could expose. */

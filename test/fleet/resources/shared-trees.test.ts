@@ -135,6 +135,15 @@ it("a recursive directory owner skips only the entries declared with another own
   expect(await host.sh("cd /srv/r; stat -c %U a/f b/f c d | xargs")).toBe("deploy root deploy root");
 });
 
+it("a new file that preserves its owner gets that of the recursive directory declared after it", async () => {
+  await host.sh("install -d -o deploy /srv/filled");
+  await host.applies([
+    { type: "file", path: "/srv/filled/new", content: "x", preserve: ["owner", "group", "mode"] },
+    { type: "directory", path: "/srv/filled", recurse: "true", owner: "deploy" },
+  ]);
+  expect(await host.sh("stat -c %U /srv/filled/new")).toBe("deploy");
+});
+
 it("an excluded file of a source tree can have its own mode, and purge refuses non-UTF-8 names", async () => {
   host.fleet.repository.write({ "host-roles/host/files/tree/bin/run": ":", "host-roles/host/files/tree/data": "" });
   await host.applies([
