@@ -79,13 +79,10 @@ export function importPlaybooks(
   noteSettings(project);
   const fleet = new FleetVariables(project, inventory, plays);
   const { roles, byPlay, occurrences } = translatePlays(project, fleet, plays, extraVariables);
+  const existing = new Set<string>();
   const isNew = (file: string): boolean => {
-    if (files.read(file) === undefined) return true;
-    project.note(
-      { file, line: 1 },
-      { reason: "this file exists, and was left as it is", instead: "Delete it to import it again." },
-    );
-    return false;
+    if (files.read(file) !== undefined) existing.add(file);
+    return !existing.has(file);
   };
   const roster = (): readonly FileWrite[] =>
     plays.length === 0
@@ -97,6 +94,7 @@ export function importPlaybooks(
   const isWanted = request.bridge === true;
   const context = { project, fleet, extraVariables, occurrences, requires: predecessors(byPlay) };
   const { writes, outcomes } = writeRoles({ ...context, isWanted, files, roles: fresh, roster });
+  noteExistingFiles(project, [...existing]);
   const referenced = new Set(
     writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
   );
@@ -193,6 +191,20 @@ const SETTINGS = [
   ["skip", /./, "Remove the resources of the tasks that have these tags."],
   ["ansible_managed", /\{(host|uid)\}|%[a-z]/i, "Its placeholders are not filled in; set the variable to fixed text."],
 ] as const;
+
+const MAX_EXISTING_NOTES = 5;
+
+/** A repeated import finds a file for each node, and a note for each would hide the rest of the report. */
+function noteExistingFiles(project: AnsibleProject, files: readonly string[]): void {
+  const isMany = files.length > MAX_EXISTING_NOTES;
+  const note = isMany
+    ? {
+        reason: `this file and ${files.length - 1} others exist, and were left as they are`,
+        instead: "Delete a file to import it again.",
+      }
+    : { reason: "this file exists, and was left as it is", instead: "Delete it to import it again." };
+  for (const file of isMany ? files.slice(0, 1) : files) project.note({ file, line: 1 }, note);
+}
 
 function noteSettings(project: AnsibleProject): void {
   for (const [name, matters, instead] of SETTINGS)

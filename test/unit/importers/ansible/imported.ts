@@ -65,6 +65,6 @@ export function imported(
     declared: (node: string) =>
       variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared),
     node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
-    again: () => importPlaybooks(request, inventory, files).writes,
+    repeated: () => importPlaybooks(request, inventory, files),
   };
 }

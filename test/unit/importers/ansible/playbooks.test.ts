@@ -78,7 +78,7 @@ it("playbook import writes no secret from tasks, variables, files or templates",
 });
 
 it("playbook import keeps Ansible's variable precedence and host order, and overwrites nothing", () => {
-  const { on, again } = imported(
+  const { on, repeated } = imported(
     ["file: path=/{{ p }}-{{ q }}-{{ r }}-{{ s }}-{{ groups.web | join }} state=directory"],
     {
       "site.yml":
@@ -90,7 +90,7 @@ it("playbook import keeps Ansible's variable precedence and host order, and over
   );
   expect(on("a")).toMatchObject([{ path: "/host-role-role-play-ba" }, { path: "/host-host" }]);
   expect(on("b")).toMatchObject([{ path: "/default-role-role-play-ba" }]);
-  expect(again()).toEqual([]);
+  expect(repeated().writes).toEqual([]);
 });
 
 it.each([
@@ -327,4 +327,9 @@ it("an imported decimal stays a number, and arithmetic on one that became text i
   );
   expect(on("a")).toMatchObject([{ path: "/heap-3.0" }]);
   expect(tasks[1]).toMatchObject({ status: "untranslated", reason: expect.stringContaining("whole (") });
+});
+
+it("a repeated import has one note about all the files that exist", () => {
+  const { notes } = imported(["apt: name=curl"], { hosts: "[web]\nn[1:9]\n" }).repeated().report;
+  expect(notes).toMatchObject([{ reason: "this file and 12 others exist, and were left as they are" }]);
 });

@@ -65,8 +65,8 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
   const path = (name: string): string | undefined => {
     if (args.raw(name) === undefined) return undefined;
     const texts = [...args.everyText(name), ...args.possibleValues(name).map(String)];
-    if (texts.some((text) => /^~|[*?[$]/.test(maskJinjaTags(text).masked)))
-      untranslatable(`${name} has a wildcard, ~ or $`, "Write the check as unless.");
+    if (texts.some((text) => /^~|[*?[]|\$[a-z_{]/i.test(maskJinjaTags(text).masked)))
+      untranslatable(`${name} has a wildcard, ~ or an environment variable`, "Write the check as unless.");
     return cwd === undefined || /^[/{]/.test(args.text(name)) ? args.path(name) : `${cwd}/${args.text(name)}`;
   };
   const [creates, removes] = [path("creates"), path("removes")];
