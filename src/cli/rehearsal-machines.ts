@@ -47,7 +47,7 @@ export async function rehearseInContainers(
   await sessions.open();
 
   const rehearse = async (): Promise<RehearsalCommandResult> => {
-    const sources = await loadRehearsalSources(fleet.repository, flags.base ?? null, dummyOf);
+    const sources = await loadRehearsalSources(fleet.repository, { base: flags.base ?? null, keep }, dummyOf);
     if ("exitCode" in sources) return sources;
     const secretVariables = [sources.real, sources.main].flatMap((state) => state?.fleet.secrets.env ?? []);
     const unsafe = refuseUnsafeHost({ engine: engine.name, isRootlessPodman, variables }, secretVariables);

@@ -22,11 +22,13 @@ export interface RehearsalSources {
   readonly baseFiles: DesiredFiles | null;
   /** The reviewed fleet, or null if main has none that loads. Without a main branch, it is the working tree. */
   readonly main: DesiredState | null;
+  /** The settings that have no effect, one sentence each. */
+  readonly notes: readonly string[];
 }
 
 export async function loadRehearsalSources(
   repository: Repository,
-  askedBase: string | null,
+  { base: askedBase, keep }: { readonly base: string | null; readonly keep: boolean },
   dummyOf: DummySecrets,
 ): Promise<RehearsalSources | CommandResult> {
   const files = await repository.workingTree();
@@ -48,14 +50,18 @@ export async function loadRehearsalSources(
       text: (paint) => `with the variable rehearsal set:\n${renderDiagnostics(head.diagnostics, paint)}`,
     };
   const base = hasBase ? (await load(baseFiles)).state : null;
-  if (hasBase && base === null) {
+  // Kept machines can start empty.
+  if (hasBase && base === null && !keep) {
     const message = `the base ${baseFiles.origin} is not valid, so no machine can start from it`;
-    const hint = "name another with --base, or use --keep --from-scratch";
+    const hint = "name another with --base, or use --keep";
     return refused({ code: "invalid-base", message, hint }, EXIT.notObserved);
   }
   const mainFiles = status.mainBranch === null ? files : await repository.at(status.mainBranch);
   const main = mainFiles === undefined ? null : loadDesired(mainFiles).state;
-  return { real, head: head.state, base, baseFiles: hasBase ? baseFiles : null, main };
+  const notes = (real.fleet.rehearsal?.certificates ?? [])
+    .filter((path) => !files.paths.includes(path))
+    .map((path) => `rehearsal.certificates lists ${path}, which is no file of the fleet.`);
+  return { real, head: head.state, base, baseFiles: base === null ? null : baseFiles, main, notes };
 }
 
 async function withDummyCertificates(

@@ -76,7 +76,7 @@ export async function runRehearse(
     alike: plan.alike,
     leftOut: plan.leftOut,
     phases: rehearsal.phases,
-    notes: [...plan.notes, ...rehearsal.notes],
+    notes: [...sources.notes, ...plan.notes, ...rehearsal.notes],
   };
   return {
     exitCode: EXIT_CODES[report.result],

@@ -1,7 +1,6 @@
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { RehearsalProblem } from "../../model/rehearsal/report.ts";
-import { resourceType } from "../../resources/index.ts";
 import type { ReconcileResult } from "../run/reconcile.ts";
 
 /** What a phase found. It has passed if both lists are empty. */
@@ -25,7 +24,7 @@ export function withDoubt(findings: Findings, message: string): Findings {
 /** These outcomes say that the run could not tell whether the change works. */
 const UNDECIDED: ReadonlySet<OutcomeCode> = new Set(["inconclusive", "not-fetched", "health-unknown", "in-work"]);
 
-const FINISHED: ReadonlySet<UnitStatusCode> = new Set(["applied", "observed", "no-targets"]);
+const FINISHED: ReadonlySet<UnitStatusCode> = new Set(["applied", "claimed", "observed", "no-targets"]);
 
 export function findingsOfRun({ outcomes, units, reports }: ReconcileResult): Findings {
   const bad = outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good);
@@ -36,7 +35,7 @@ export function findingsOfRun({ outcomes, units, reports }: ReconcileResult): Fi
   });
   const wrongSystems = reports
     .flatMap(({ items }) => items)
-    .filter(({ resource, severity }) => resourceType(resource.type).guards && severity === "error")
+    .filter(({ resource, severity }) => resource.type === "facts" && severity === "error")
     .map(({ host }) => ({ node: host, unit: null, message: "the image is not the system that the node's facts name" }));
   // After a failure, other units wait for the failed one, which says nothing new.
   const unfinished = (bad.length > 0 ? [] : units)

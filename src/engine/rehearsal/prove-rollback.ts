@@ -2,7 +2,6 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { RehearsalProblem } from "../../model/rehearsal/report.ts";
 import { withForcedFailure } from "../../plan/rehearsal/forced-failure.ts";
 import type { RehearsalPlan } from "../../plan/rehearsal/plan-rehearsal.ts";
-import { withoutStages } from "../../plan/rehearsal/rehearsed-state.ts";
 import type { Difference } from "./differences.ts";
 import { type Findings, findingsOfRun, hasPassed, NO_FINDINGS } from "./findings.ts";
 import type { RehearsedFleet } from "./rehearsed-fleet.ts";
@@ -10,6 +9,8 @@ import type { RehearsedFleet } from "./rehearsed-fleet.ts";
 export interface RollbackProof extends Findings {
   /** The units whose rollback was not proved, one sentence each. */
   readonly notes: readonly string[];
+  /** Whether any rollback ran. */
+  readonly hasRun: boolean;
 }
 
 /** What differs on the machines, compared with the base and with the change. */
@@ -34,25 +35,35 @@ export async function proveRollbacks(
   plan: RehearsalPlan & { readonly base: DesiredState },
   waitUntilSettled: (check: () => Promise<Findings>) => Promise<Findings>,
 ): Promise<RollbackProof> {
-  const head = withoutStages(plan.head);
+  const { head } = plan;
   const compare = async (): Promise<Comparison> => {
     const [fromBase, fromHead] = await Promise.all([fleet.check(plan.base), fleet.check(head)]);
     return { fromBase, fromHead };
   };
   const notes: string[] = [];
+  let hasRun = false;
   const remaining = new Set(unitsWithRollback(plan));
   for (const { unit, nodes } of plan.changes) {
     const failing = remaining.delete(unit) ? withForcedFailure(head, unit, nodes) : null;
     if (failing !== null) {
       const before = await compare();
-      const { outcomes } = await fleet.apply(failing, { unit });
+      // On a node that the change adds, or takes the role from, the run would succeed and leave differences.
+      const { outcomes } = await fleet.apply(failing, { unit, nodes, ignoresStageOrder: true });
       const own = outcomes.filter(({ node }) => nodes.includes(node));
       const broken = own.filter(({ outcome }) => outcome === "failed-rollback" || outcome === "locked-out");
       if (broken.length > 0)
-        return { failures: broken.map(({ node, message }) => ({ node, unit, message })), doubts: [], notes };
+        return {
+          failures: broken.map(({ node, message }) => ({ node, unit, message })),
+          doubts: [],
+          notes,
+          hasRun: true,
+        };
       const restored = own.filter(({ outcome }) => outcome === "rolled-back").map(({ node }) => node);
+      hasRun ||= restored.length > 0;
       // Where the change stayed, the plan has said so beforehand. That may also affect the health of other nodes.
-      const stayed = nodes.filter((node) => !restored.includes(node) && hasSteps(before, unit, node));
+      const stayed = nodes.filter(
+        (node) => own.some((one) => one.node === node) && !restored.includes(node) && hasSteps(before, unit, node),
+      );
       if (stayed.length > 0) notes.push(`${unit} is not rolled back on ${stayed.join(", ")}; the plan says why.`);
       const judged = ({ node, isHealth }: Difference): boolean =>
         stayed.length === 0 || (!isHealth && restored.includes(node ?? ""));
@@ -60,7 +71,7 @@ export async function proveRollbacks(
         failures: leftovers(before, await compare(), judged),
         doubts: [],
       }));
-      if (!hasPassed(findings)) return { ...findings, notes };
+      if (!hasPassed(findings)) return { ...findings, notes, hasRun };
     }
     if (remaining.size === 0) break;
     if (!hasPassed(findingsOfRun(await fleet.apply(head, { unit })))) {
@@ -68,7 +79,7 @@ export async function proveRollbacks(
       break;
     }
   }
-  return { ...NO_FINDINGS, notes };
+  return { ...NO_FINDINGS, notes, hasRun };
 }
 
 function hasSteps({ fromHead }: Comparison, unit: string, node: string): boolean {

@@ -1,11 +1,11 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Machine } from "../../model/rehearsal/machine.ts";
-import type { PhaseReport, RehearsalPhase, RehearsalProblem } from "../../model/rehearsal/report.ts";
+import type { PhaseReport, RehearsalPhase } from "../../model/rehearsal/report.ts";
 import type { RehearsalPlan } from "../../plan/rehearsal/plan-rehearsal.ts";
-import { withoutStages } from "../../plan/rehearsal/rehearsed-state.ts";
-import type { KeptMachines, MachineHistory, MachineProvider, NetworkProblem } from "../../ports/rehearsal.ts";
+import type { KeptMachines, MachineHistory, MachineProvider } from "../../ports/rehearsal.ts";
 import { type Findings, findingsOfRun, hasPassed, NO_FINDINGS, withDoubt } from "./findings.ts";
+import { findOtherCauses } from "./other-causes.ts";
 import { proveRollbacks, unitsWithRollback } from "./prove-rollback.ts";
 import { NO_HISTORY, type RehearsalRuns, RehearsedFleet } from "./rehearsed-fleet.ts";
 
@@ -32,6 +32,7 @@ export class Rehearsal {
   #fleet: RehearsedFleet | null = null;
   #baseKey: Promise<string> | undefined;
   #baseSurvivesReboot = true;
+  #hasRolledBack = false;
 
   constructor(plan: RehearsalPlan, context: RehearsalContext) {
     this.#plan = plan;
@@ -49,6 +50,8 @@ export class Rehearsal {
       if (!hasPassedChange || base === null) return;
       const hasRollbacks = unitsWithRollback(this.#plan).length > 0;
       if (hasRollbacks && !(await this.#phase("rollback", () => this.#proveRollbacks(base)))) return;
+      // The notes say why nothing was rolled back, and the phase must not count as passed.
+      if (hasRollbacks && !this.#hasRolledBack) this.phases.pop();
       if (fromScratch) await this.#phase("scratch", () => this.#installFromScratch());
     } finally {
       await this.#closeMachines();
@@ -75,7 +78,11 @@ export class Rehearsal {
     const { head } = this.#plan;
     const apply = async (): Promise<Findings> => {
       this.#context.announce("change", "applying the working tree");
-      return findingsOfRun(await this.#running.apply(head, options));
+      const result = await this.#running.apply(head, options);
+      for (const { unit, standing } of result.units)
+        if (standing === "claimed")
+          this.notes.push(`${unit} is only claimed, so a real rollout may wait for an approval.`);
+      return findingsOfRun(result);
     };
     const check = (): Promise<Findings> => {
       this.#context.announce("health", "checking every machine");
@@ -128,7 +135,7 @@ export class Rehearsal {
     if (this.#baseSurvivesReboot && hasPassed(await this.#checkUntilSettled(base))) return NO_FINDINGS;
     this.#baseSurvivesReboot = false;
     this.#context.announce(phase, "the base does not survive a reboot; repairing it");
-    await fleet.apply(withoutStages(base), { heal: true });
+    await fleet.apply(base, { heal: true, ignoresStageOrder: true });
     return this.#checkUntilSettled(base);
   }
 
@@ -147,6 +154,7 @@ export class Rehearsal {
     const settle = (check: () => Promise<Findings>) => this.#retry(this.#plan.head, check);
     const proof = await proveRollbacks(this.#running, { ...this.#plan, base }, settle);
     this.notes.push(...proof.notes);
+    this.#hasRolledBack = proof.hasRun;
     return proof;
   }
 
@@ -158,7 +166,9 @@ export class Rehearsal {
   }
 
   async #install(state: DesiredState): Promise<Findings> {
-    const findings = findingsOfRun(await this.#running.apply(withoutStages(state)));
+    // A patch parcel may need the results of an earlier stage.
+    const ignoresStageOrder = state.parcels.size === 0;
+    const findings = findingsOfRun(await this.#running.apply(state, { ignoresStageOrder }));
     return hasPassed(findings) ? this.#checkUntilSettled(state) : findings;
   }
 
@@ -188,23 +198,16 @@ export class Rehearsal {
       return withDoubt(NO_FINDINGS, `${error.message}; ${error.hint}`);
     });
     const network = this.#fleet?.machines.takeNetworkProblems() ?? [];
-    const doubts = hasPassed(findings) ? [] : [...findings.doubts, ...this.#otherCauses(findings, network)];
+    const { base, head } = this.#plan;
+    const proved = phase === "rollback" || phase === "scratch" ? head : base;
+    const tried = phase === "base" ? { state: base ?? head, proved: null } : { state: head, proved };
+    const others = hasPassed(findings) ? null : findOtherCauses(findings, network, tried, this.#plan);
+    const doubts = [...findings.doubts, ...(others?.doubts ?? [])];
+    this.notes.push(...(others?.notes ?? []));
     const result = hasPassed(findings) ? "passed" : doubts.length > 0 ? "inconclusive" : "failed";
     const seconds = Math.round((clock.now().getTime() - startedAt) / 1000);
     this.phases.push({ phase, result, seconds, problems: [...findings.failures, ...doubts] });
     return result === "passed";
-  }
-
-  /** Returns what may have caused the failures, apart from the change. */
-  #otherCauses({ failures, doubts }: Findings, network: readonly NetworkProblem[]): readonly RehearsalProblem[] {
-    const isNamed = (host: string): boolean => [...failures, ...doubts].some(({ message }) => message.includes(host));
-    const downloads = network
-      .filter(({ kind, host }) => kind !== "unlisted" || (host.includes(".") && isNamed(host)))
-      .map(({ host, detail }) => ({ node: null, unit: null, message: `${host} ${detail}` }));
-    const containers = [...this.#plan.containerRoles]
-      .filter((unit) => failures.some((failure) => failure.unit === unit))
-      .map((unit) => ({ node: null, unit, message: "it runs containers, which may be why it fails here" }));
-    return [...downloads, ...containers];
   }
 
   async #boot(machines: readonly Machine[], key: string | null, history: MachineHistory): Promise<RehearsedFleet> {

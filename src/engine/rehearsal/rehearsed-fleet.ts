@@ -1,5 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { nodeOfFile } from "../../model/observed/observed-layout.ts";
+import { planFleet } from "../../plan/fleet/planner.ts";
+import { withoutStages } from "../../plan/rehearsal/rehearsed-state.ts";
 import type { Clock } from "../../ports/clock.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
@@ -9,11 +11,12 @@ import type { Simulator } from "../../ports/simulator.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { nodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
+import { type Planner, type ReconcileResult, reconcile } from "../run/reconcile.ts";
 import { RunRecorder } from "../run/run-recorder.ts";
 import { Visits } from "../visit/visits.ts";
 import { type Difference, findDifferences } from "./differences.ts";
 import { dummyRunSecrets } from "./dummy-values.ts";
+import { findingsOfRun } from "./findings.ts";
 
 export const NO_HISTORY: MachineHistory = { observed: {}, secrets: [] };
 
@@ -31,6 +34,9 @@ export interface ApplyOptions {
   /** Checks every machine first, and repairs what differs. */
   readonly heal?: boolean;
   readonly unit?: string;
+  readonly nodes?: readonly string[];
+  /** Starts all stages at once. Each node is still drained on the load balancers of its own stage. */
+  readonly ignoresStageOrder?: boolean;
 }
 
 /** Runs the engine against a set of throwaway machines, with observed state that is kept in memory. */
@@ -49,8 +55,22 @@ export class RehearsedFleet {
     return this.#history;
   }
 
-  /** Reconciles the machines as the run after a merge would. */
-  apply(state: DesiredState, { heal = false, unit }: ApplyOptions = {}): Promise<ReconcileResult> {
+  /** Reconciles the machines as the run after a merge would, and promotes what an operator would have to. */
+  async apply(state: DesiredState, options: ApplyOptions = {}): Promise<ReconcileResult> {
+    const result = await this.#reconcile(state, options);
+    // A stage that is only claimed keeps the next one closed.
+    const isWaiting =
+      state.fleet.stages.length > 0 &&
+      result.units.some(({ unit, standing }) => standing === "waiting" && unit === (options.unit ?? unit));
+    if (options.ignoresStageOrder || !isWaiting || findingsOfRun(result).failures.length > 0) return result;
+    const rest = await this.#reconcile(state, { ...options, ignoresStageOrder: true });
+    return { ...rest, outcomes: [...result.outcomes, ...rest.outcomes] };
+  }
+
+  #reconcile(
+    state: DesiredState,
+    { heal = false, unit, nodes, ignoresStageOrder }: ApplyOptions,
+  ): Promise<ReconcileResult> {
     return this.#overSsh(async (run, secrets) => {
       const { clock, runId } = run;
       const store = this.#runs.simulator.store(observedFiles(this.#history), NO_FILES, clock);
@@ -64,7 +84,12 @@ export class RehearsedFleet {
         recorder,
         visits: new Visits({ state, secrets, observedState: recorder.observedState, now: clock.now() }),
         budgetMs: null,
-        options: { heal, ...(unit !== undefined && { units: new Set([unit]) }) },
+        options: {
+          heal,
+          ...(unit !== undefined && { units: new Set([unit]) }),
+          ...(nodes && { nodes: new Set(nodes) }),
+        },
+        ...(ignoresStageOrder && { planner: planWithoutStages }),
         checkFirst: state.nodes.map(({ name }) => name),
         missingSecrets: new Set<string>(),
         marksReconciled: false,
@@ -97,6 +122,8 @@ export class RehearsedFleet {
     }
   }
 }
+
+const planWithoutStages: Planner = (state, ...rest) => planFleet(withoutStages(state), ...rest);
 
 function observedFiles({ observed }: MachineHistory): ObservedFiles {
   return { commit: null, paths: Object.keys(observed).sort(), read: (path) => observed[path] };

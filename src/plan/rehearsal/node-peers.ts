@@ -3,10 +3,15 @@ import { selectorMatchesNode } from "../../desired/selectors.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { cached } from "../../kit/cached.ts";
 import { addToGroup } from "../../kit/group-by.ts";
-import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { isLocalHost } from "./machine-layout.ts";
-import { identifiersOf, type NodeVersion, type NodeVersions, resourcesOfNode } from "./node-versions.ts";
+import {
+  identifiersOf,
+  type NodeVersion,
+  type NodeVersions,
+  resourcesOfNode,
+  wordsOfResource,
+} from "./node-versions.ts";
 
 /** Finds the nodes that a node works with. */
 export class NodePeers {
@@ -48,7 +53,9 @@ export class NodePeers {
   /** Returns the nodes whose name or address appears in its resources. */
   named(one: NodeVersions): readonly NodeVersions[] {
     return resourcesOfNode(one).flatMap((resource) =>
-      cached(this.#mentions, resource, () => wordsOf(resource).flatMap((word) => this.#byIdentifier.get(word) ?? [])),
+      cached(this.#mentions, resource, () =>
+        wordsOfResource(resource).flatMap((word) => this.#byIdentifier.get(word) ?? []),
+      ),
     );
   }
 
@@ -66,10 +73,4 @@ export class NodePeers {
     const known = cached(this.#matches, state, () => new Map<string, readonly NodeVersions[]>());
     return cached(known, `${stage} ${selectors.join(" ")}`, () => this.#nodes.filter(({ all }) => all.some(fits)));
   }
-}
-
-function wordsOf({ spec, content }: DeclaredResource): readonly string[] {
-  const body = content === null || content.size > MAX_TEXT_BYTES ? "" : new TextDecoder().decode(content.bytes());
-  const text = `${JSON.stringify(spec).replaceAll("\\n", " ")} ${body}`.toLowerCase();
-  return [...new Set([...(text.match(/[a-z0-9][\w.-]*/g) ?? []), ...(text.match(/[0-9a-f:]{3,39}/g) ?? [])])];
 }

@@ -1,4 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -63,6 +64,23 @@ export function isChangedNode(versions: NodeVersions): boolean {
 
 export function resourcesOfNode({ all }: NodeVersions): readonly DeclaredResource[] {
   return all.flatMap(({ units }) => units.flatMap(({ resources }) => resources));
+}
+
+/** Returns the resources that a run applies to the named nodes, or to all nodes. */
+export function resourcesOf(state: DesiredState, names: ReadonlySet<string> | null): readonly DeclaredResource[] {
+  const nodes = state.nodes.filter(({ name }) => names?.has(name) ?? true);
+  return nodes.flatMap((node) => versionOf(node, state).units.flatMap(({ resources }) => resources));
+}
+
+export function textOfResource({ spec, content }: DeclaredResource): string {
+  const body = content === null || content.size > MAX_TEXT_BYTES ? "" : new TextDecoder().decode(content.bytes());
+  return `${JSON.stringify(spec).replaceAll("\\n", " ")} ${body}`;
+}
+
+/** Returns everything in a resource that could be a host name or an address. */
+export function wordsOfResource(resource: DeclaredResource): readonly string[] {
+  const text = textOfResource(resource).toLowerCase();
+  return [...new Set([...(text.match(/[a-z0-9][\w.-]*/g) ?? []), ...(text.match(/[0-9a-f:]{3,39}/g) ?? [])])];
 }
 
 /** Returns the addresses and host names by which others may refer to a node. */

@@ -1,7 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Machine, NetworkRules } from "../../model/rehearsal/machine.ts";
-import { DEFAULT_REHEARSAL } from "../../model/rehearsal/settings.ts";
+import { DEFAULT_REHEARSAL, type RehearsalSettings } from "../../model/rehearsal/settings.ts";
+import { unitId } from "../../model/unit.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf, unitsOf } from "../../units/index.ts";
 import { imageForFacts, layOutMachines } from "./machine-layout.ts";
@@ -25,6 +26,7 @@ export interface RehearsalRequest extends FleetChange {
 export interface RehearsalPlan extends FleetChange {
   readonly machines: readonly Machine[];
   readonly network: NetworkRules;
+  readonly settings: RehearsalSettings;
   /** The units that the change alters, in run order, each with the booted nodes of the base that it alters. */
   readonly changes: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
   /** The roles that run containers, which usually cannot start inside a container. */
@@ -54,6 +56,7 @@ export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
     head: rehearsed,
     machines: layOutMachines(booted, imageOf),
     network: networkRulesOf(request, main, booted),
+    settings,
     changes: changesOf(rehearsed, booted),
     containerRoles,
     alike,
@@ -61,6 +64,7 @@ export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
     notes: [
       ...describeSelection(selection, settings.maxMachines, imageOf),
       ...notes,
+      ...describeObserving(request),
       ...describeSkipped(real, booted),
       ...[...containerRoles].map((unit) => `${unit} runs containers, which usually cannot start inside a container.`),
     ],
@@ -87,7 +91,7 @@ function runsContainers({ resources }: Assignment): boolean {
 }
 
 function describeSelection(
-  { leftOut, missingPeers }: NodeSelection,
+  { leftOut, missingPeers, refused }: NodeSelection,
   maxMachines: number,
   imageOf: (node: NodeVersions) => string | null,
 ): readonly string[] {
@@ -98,8 +102,23 @@ function describeSelection(
   return [
     ...sentence(withImage, `changed, but left out, because rehearsal.max_machines is ${maxMachines}.`),
     ...sentence(withoutImage, "changed, but left out, because no image fits. For Linux, set rehearsal.image."),
+    ...sentence(
+      refused.filter((node) => imageOf(node) !== null),
+      `not booted, because rehearsal.max_machines is ${maxMachines}.`,
+    ),
+    ...sentence(
+      refused.filter((node) => imageOf(node) === null),
+      "not booted, because no image fits.",
+    ),
     ...sentence(missingPeers, "not booted, although booted nodes work with them."),
   ];
+}
+
+/** A role that only observes passes every phase, although nothing of it has run. */
+function describeObserving({ base, head }: FleetChange): readonly string[] {
+  return [...head.roles.values()]
+    .filter(({ name, mode, digest }) => mode === "observe" && base?.roles.get(name)?.digest !== digest)
+    .map(({ name }) => `${unitId("role", name)} was not applied, because of mode: observe.`);
 }
 
 /** Describes what real nodes get and the machines do not. */

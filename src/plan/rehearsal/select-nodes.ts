@@ -16,6 +16,8 @@ export interface NodeSelection {
   readonly alike: number;
   /** The changed nodes that no booted node stands for. */
   readonly leftOut: readonly NodeVersions[];
+  /** The other nodes that were asked for by name, and are not booted. */
+  readonly refused: readonly NodeVersions[];
   /** The nodes that booted ones work with, and that the limit excluded. */
   readonly missingPeers: readonly NodeVersions[];
 }
@@ -45,10 +47,12 @@ export function selectBootedNodes(nodes: readonly NodeVersions[], rules: Selecti
   const booted = new Set(selector.booted);
   const bootedKinds = new Set(selector.booted.map((node) => kinds.get(node)));
   const others = nodes.filter((node) => !booted.has(node) && node.after !== null);
+  const leftOut = new Set(others.filter((node) => !bootedKinds.has(kinds.get(node)) && isChangedNode(node)));
   return {
     booted: nodes.filter((node) => booted.has(node)),
     alike: others.filter((node) => bootedKinds.has(kinds.get(node))).length,
-    leftOut: others.filter((node) => !bootedKinds.has(kinds.get(node)) && isChangedNode(node)),
+    leftOut: [...leftOut],
+    refused: others.filter((node) => named.has(node.name) && !leftOut.has(node)),
     missingPeers: selector.missingPeers,
   };
 }
