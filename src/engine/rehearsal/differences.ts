@@ -18,6 +18,7 @@ export interface Difference extends RehearsalProblem {
   /** The id of the resource. It is null if the machine could not be read. */
   readonly resource: string | null;
   readonly isHealth: boolean;
+  readonly isMissingDirectory?: boolean;
 }
 
 /** Reads the nodes as `check` does, and describes each difference with what the failing program has printed. */
@@ -46,6 +47,7 @@ function differencesOf(observed: ObservedNode, state: DesiredState, run: RunCont
         key: `${host} ${role} ${id}`,
         resource: id,
         isHealth: isHealthCheck({ type }),
+        isMissingDirectory: type === "directory" && entry?.finding.reasons.includes("missing") === true,
         node: host,
         unit: unitOfOwner(role),
         message,

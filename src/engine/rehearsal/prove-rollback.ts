@@ -96,8 +96,9 @@ function leftovers(
   const broken = after.fromBase.filter(missingIn(before.fromBase)).filter(isJudged);
   const isRead = ({ node }: Difference): boolean =>
     !after.fromHead.some((one) => one.node === node && one.resource === null);
+  // A rollback keeps a new directory that a service has written into.
   const applied = before.fromHead
-    .filter(({ isHealth }) => !isHealth)
+    .filter(({ isHealth, isMissingDirectory }) => !isHealth && !isMissingDirectory)
     .filter(missingIn([...after.fromHead, ...broken]))
     .filter((one) => isRead(one) && isJudged(one));
   return [

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { rehearseInMemory } from "../../../support/commands/rehearse/simulated-rehearsal.ts";
 import { FLEET, node, role } from "../../../support/desired/text-files.ts";
 
@@ -153,6 +154,16 @@ it.each([
   );
   expect(phases, text).toBe(`${UNTIL_REBOOT}, rollback passed`);
   expect(text).not.toContain("note:");
+});
+
+it("the rollback of a role passes although it keeps a new directory with data", async () => {
+  const start = "{ type: command, id: start, run: start, undo: stop, creates: /etc/started }";
+  const onBoot = (machine) => {
+    machine.program = (_machine, run) => void (run === "start" && putFile(machine, "/srv/data/state", ""));
+  };
+  const edits = jinjaRole("web", [file("one"), "{ type: directory, path: /srv/data }", start]);
+  const { phases, text } = await rehearseInMemory(MAIN, edits, { onBoot });
+  expect(phases, text).toBe(`${UNTIL_REBOOT}, rollback passed`);
 });
 
 it("a rehearsal says that it did not apply a changed role that only observes", async () => {
