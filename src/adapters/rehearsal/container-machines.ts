@@ -89,9 +89,9 @@ export class ContainerMachines implements MachineSet {
   /** Starts the switch from `switchImage`, and each machine from the image that `imageOf` names. */
   async start(switchImage: string, imageOf: (machine: Machine) => string): Promise<void> {
     await this.#startSwitch(switchImage);
-    const started = this.#machines.map((machine, index) => this.#startMachine(machine, index, imageOf(machine)));
-    await Promise.all(started);
+    // Services look up names while they boot.
     await this.#openLink();
+    await Promise.all(this.#machines.map((machine, index) => this.#startMachine(machine, index, imageOf(machine))));
     this.#hostKeys = await this.#awaitBoots();
   }
 

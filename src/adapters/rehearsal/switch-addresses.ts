@@ -10,6 +10,11 @@ export function mainAddressOf({ addresses, names }: Machine): string {
   return addresses.find((address) => isIPv4(address)) ?? derivedAddress("198.18", names[0]);
 }
 
+/** Returns an address for a node that is not booted. Nothing answers there, as if the node were down. */
+export function absentAddressOf(name: string): string {
+  return `198.18.0.${2 + (createHash("sha256").update(name).digest().readUInt8() % 253)}`;
+}
+
 /** Returns the address on the switch that stands for a server outside. */
 export function forwardedAddressOf(host: string): string {
   return isIPv4(host) ? host : derivedAddress("198.19", host);

@@ -9,15 +9,16 @@ import { dialThrough } from "../ssh/ssh2/dial.ts";
 import { type ContainerEngine, lastLines } from "./container-engine.ts";
 import { serveNames } from "./name-server.ts";
 import { outsideRouter } from "./outside-addresses.ts";
-import { forwardedAddressOf, hostTable, SWITCH_ADDRESS } from "./switch-addresses.ts";
+import { absentAddressOf, forwardedAddressOf, hostTable, SWITCH_ADDRESS } from "./switch-addresses.ts";
 
 const DNS_PORT = 53;
 const CONNECT_TIMEOUT_MS = 15_000;
 /** A machine can look up any number of names. */
 const MAX_PROBLEMS = 200;
 
-/** Adds the addresses in its arguments to the switch, and then serves one SSH connection on stdin and stdout. */
-const SERVE_SSH = `for address; do ip route replace local "$address" dev lo; done
+/** Waits for the switch, adds the addresses in its arguments, and then serves one SSH connection on stdin and stdout. */
+const SERVE_SSH = `until ip route | grep -q ^default; do sleep 0.05; done
+for address; do ip route replace local "$address" dev lo; done
 exec /usr/sbin/sshd -i -f /dev/null -h /run/host-key -o AuthorizedKeysFile=/run/login.pub -o StrictModes=no \
   -o UsePAM=yes -o GatewayPorts=clientspecified`;
 
@@ -38,6 +39,7 @@ export class SwitchLink {
   readonly #process: ChildProcessWithoutNullStreams;
   readonly #endpoints: readonly Endpoint[];
   readonly #names: ReadonlyMap<string, string>;
+  readonly #nodeNames: ReadonlySet<string>;
   readonly #route: ReturnType<typeof outsideRouter>;
   readonly #problems = new Map<string, NetworkProblem>();
   readonly #sockets = new Set<Socket>();
@@ -59,6 +61,7 @@ export class SwitchLink {
     const outside = network.allowed.filter(({ host }) => !inside.has(host));
     this.#endpoints = [...new Map(outside.map((one) => [`${one.host}:${one.port}`, one])).values()];
     this.#names = hostTable(machines, this.#endpoints);
+    this.#nodeNames = new Set(network.nodeNames);
     this.#route = outsideRouter(network);
     const addresses = new Set(this.#endpoints.map(({ host }) => forwardedAddressOf(host)));
     this.#process = engine.start(["exec", "--interactive", container, "sh", "-ec", SERVE_SSH, "sh", ...addresses]);
@@ -115,10 +118,15 @@ export class SwitchLink {
   }
 
   #resolve(name: string): string | null {
-    const address = this.#names.get(name) ?? null;
-    if (address === null)
-      this.#note({ host: name, kind: "unlisted", detail: "is not a booted node, and is not in rehearsal.hosts" });
-    return address;
+    const address = this.#names.get(name);
+    if (address !== undefined) return address;
+    const isNode = this.#nodeNames.has(name);
+    const detail = isNode
+      ? "is a node that is not booted; add it with --node"
+      : "is not a booted node, and is not in rehearsal.hosts";
+    this.#note({ host: name, kind: "unlisted", detail });
+    // haproxy and nginx do not start if the name of a single backend is unknown.
+    return isNode ? absentAddressOf(name) : null;
   }
 
   async #forward({ host, port }: Endpoint, channel: Duplex): Promise<void> {

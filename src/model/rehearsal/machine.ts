@@ -28,6 +28,8 @@ export interface NetworkRules {
   readonly mayBePrivate: readonly string[];
   /** The addresses and names of all nodes. No connection to them leaves the machines' own network. */
   readonly roster: readonly string[];
+  /** The names by which machines may refer to nodes. Each resolves, even if its node is not booted. */
+  readonly nodeNames: readonly string[];
   readonly controllerAddress: string | null;
 }
 

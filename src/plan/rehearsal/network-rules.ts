@@ -33,6 +33,7 @@ export function networkRulesOf(
     allowed: [...named, ...listed].filter(({ host }) => !isLocalHost(host)),
     mayBePrivate: (main === null ? [] : listedHosts(main)).flatMap(parseHost).map(({ host }) => host),
     roster: [...new Set(roster)],
+    nodeNames: [...new Set([base, head].flatMap((state) => state?.nodes.flatMap(identifiersOf) ?? []))],
     controllerAddress: head.fleet.rehearsal?.controllerAddress ?? null,
   };
 }

@@ -200,6 +200,8 @@ describe("kept machines", () => {
       '  - { type: file, path: /etc/password, content: { secret_ref: "age:password" } }',
       "  - { type: sysctl, name: vm.swappiness, value: 7 }",
       '  - { type: file, path: /etc/skipped, content: "x", when: rehearsal is not defined }',
+      // The name of a node that is not booted resolves. Spelling it out would boot that node.
+      "  - { type: command, id: resolve, run: getent hosts $(echo owt | rev) && touch /etc/resolved, creates: /etc/resolved }",
     );
     const swappiness = readFileSync("/proc/sys/vm/swappiness", "utf8");
     const first = await fleet.rehearse(KEEP);
