@@ -52,7 +52,7 @@ export function isStaleSecret(item: RecordedItem): boolean {
   return hasReason(item, STALE_SECRET);
 }
 
-export function hasReason({ action_to_apply: { params } }: RecordedItem, reason: string): boolean {
+export function hasReason({ action_to_apply: { params } }: DriftItem | RecordedItem, reason: string): boolean {
   return Array.isArray(params?.reasons) && params.reasons.includes(reason);
 }
 

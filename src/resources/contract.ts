@@ -191,6 +191,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   readonly type: R["type"];
   /** If true, an error on such a resource keeps its whole unit from starting on that node. */
   readonly guards?: true;
+  /** Set if a rollback keeps a new resource of this type once a service has stored data in it. */
+  readonly mayHoldData?: true;
   /**
    * If true, applying the resource may create or overwrite anything, so later resources are compared again afterwards.
    */

@@ -5,6 +5,7 @@ import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { observeFleet } from "../node/observe-fleet.ts";
 import { driftReport, type ObservedNode } from "../node/observe-node.ts";
@@ -18,7 +19,8 @@ export interface Difference extends RehearsalProblem {
   /** The id of the resource. It is null if the machine could not be read. */
   readonly resource: string | null;
   readonly isHealth: boolean;
-  readonly isMissingDirectory?: boolean;
+  /** Set if the resource is missing, and a rollback may keep it once it is created. */
+  readonly mayStay?: boolean;
 }
 
 /** Reads the nodes as `check` does, and describes each difference with what the failing program has printed. */
@@ -47,7 +49,7 @@ function differencesOf(observed: ObservedNode, state: DesiredState, run: RunCont
         key: `${host} ${role} ${id}`,
         resource: id,
         isHealth: isHealthCheck({ type }),
-        isMissingDirectory: type === "directory" && entry?.finding.reasons.includes("missing") === true,
+        mayStay: resourceType(type).mayHoldData === true && entry?.finding.reasons.includes("missing") === true,
         node: host,
         unit: unitOfOwner(role),
         message,

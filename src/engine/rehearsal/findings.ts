@@ -1,6 +1,7 @@
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { RehearsalProblem } from "../../model/rehearsal/report.ts";
+import { hasReason } from "../../observed/recorded-items.ts";
 import type { ReconcileResult } from "../run/reconcile.ts";
 
 /** What a phase found. It has passed if both lists are empty. */
@@ -35,7 +36,7 @@ export function findingsOfRun({ outcomes, units, reports }: ReconcileResult): Fi
   });
   const wrongSystems = reports
     .flatMap(({ items }) => items)
-    .filter(({ resource, severity }) => resource.type === "facts" && severity === "error")
+    .filter((item) => hasReason(item, "wrong-system"))
     .map(({ host }) => ({ node: host, unit: null, message: "the image is not the system that the node's facts name" }));
   // After a failure, other units wait for the failed one, which says nothing new.
   const unfinished = (bad.length > 0 ? [] : units)

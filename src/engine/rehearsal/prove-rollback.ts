@@ -98,7 +98,7 @@ function leftovers(
     !after.fromHead.some((one) => one.node === node && one.resource === null);
   // A rollback keeps a new directory that a service has written into.
   const applied = before.fromHead
-    .filter(({ isHealth, isMissingDirectory }) => !isHealth && !isMissingDirectory)
+    .filter(({ isHealth, mayStay }) => !isHealth && !mayStay)
     .filter(missingIn([...after.fromHead, ...broken]))
     .filter((one) => isRead(one) && isJudged(one));
   return [

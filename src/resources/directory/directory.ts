@@ -102,6 +102,7 @@ export const directory: ResourceType<DirectorySpec> = {
   alwaysHashed: ["mode", "owner", "group", "state"],
   replay: replayPath,
   provides: "directory",
+  mayHoldData: true,
   summary:
     "A directory: its mode, owner and group, or its absence. Optionally a shipped tree, and what else it may contain.",
   query:

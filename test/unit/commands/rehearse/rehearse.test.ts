@@ -166,6 +166,16 @@ it("the rollback of a role passes although it keeps a new directory with data", 
   expect(phases, text).toBe(`${UNTIL_REBOOT}, rollback passed`);
 });
 
+it("a rehearsal is inconclusive if the image contradicts a fact that the change uses", async () => {
+  const main = {
+    "roster/nodes/live.yaml": node("live", "roles: [web]\nvars: { size: 1 }\nfacts: { codename: noble }\n"),
+    ...web("one"),
+  };
+  const onBoot = (machine) => machine.saying.set("facts", "codename=bookworm\n");
+  const { code, text } = await rehearseInMemory(main, web("{{ facts.codename }}"), { onBoot });
+  expect([code, text]).toEqual([4, expect.stringContaining("the image is not the system")]);
+});
+
 it("a rehearsal says that it did not apply a changed role that only observes", async () => {
   const { code, text } = await rehearseInMemory(MAIN, web("two", "mode: observe\n"));
   expect([code, text]).toEqual([
