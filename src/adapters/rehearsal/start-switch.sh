@@ -3,6 +3,8 @@ set -eu
 mkdir -p /run/sshd
 (umask 077 && printf '%s\n' "$HOST_KEY" >/run/host-key)
 printf '%s\n' "$LOGIN_KEY" >/run/login.pub
+# PAM looks up the client of each login, and would wait 15 seconds for a name server that cannot answer.
+true >/etc/resolv.conf || true
 ip link add br0 address 02:00:00:ff:ff:ff type bridge
 ip link set br0 up
 ip address add "$SWITCH_ADDRESS/32" dev br0

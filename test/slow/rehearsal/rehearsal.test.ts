@@ -232,6 +232,8 @@ describe("kept machines", () => {
     expect((await shell(fleet, "one", script)).stdout).toBe("/etc/asked\n/etc/rollcall-managed\n7\n");
     expect((await shell(fleet, "one", "cat /etc/password")).stdout).not.toBe(dummy);
     expect(readFileSync("/proc/sys/vm/swappiness", "utf8")).toBe(swappiness);
+    const switchName = (await host.containers()).find((name) => name.endsWith("-switch"));
+    expect(await host.run("docker", "exec", switchName, "cat", "/etc/resolv.conf")).toBe("");
     expect((await shell(fleet, "one", "exit 7")).code).toBe(7);
     expect(await shell(fleet, "two", "true")).toMatchObject({
       code: 64,

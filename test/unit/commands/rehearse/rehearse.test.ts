@@ -176,6 +176,13 @@ it("a rehearsal is inconclusive if the image contradicts a fact that the change 
   expect([code, text]).toEqual([4, expect.stringContaining("the image is not the system")]);
 });
 
+it("the rollback of every changed role is proved", async () => {
+  const host = (text) => jinjaRole("host", [file(text, "/etc/host")]);
+  const { phases, text } = await rehearseInMemory({ ...MAIN, ...host("one") }, { ...web("two"), ...host("two") });
+  expect(phases, text).toBe(`${UNTIL_REBOOT}, rollback passed`);
+  expect(text).not.toContain("note:");
+});
+
 it("a rehearsal says that it did not apply a changed role that only observes", async () => {
   const { code, text } = await rehearseInMemory(MAIN, web("two", "mode: observe\n"));
   expect([code, text]).toEqual([
