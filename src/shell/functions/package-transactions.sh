@@ -70,6 +70,18 @@ rc_my_refuse_side_effects() {
   fi
 }
 
+# Succeeds if the transaction brings back a removed package that lacks a conffile. A rollback deletes the conffiles that
+# the change edited, and dpkg would take that for an administrator's wish.
+rc_my_lacks_conffiles() {
+  rc_my_removed=$(dpkg-query -W -f='${db:Status-Status} ${binary:Package}=${Version}\n' 2>/dev/null |
+    sed -n 's/^config-files \([^=]*\)=.*/\1/p' | while read -r rc_my_name; do
+    dpkg-query -W -f='${Conffiles}\n' "$rc_my_name" 2>/dev/null | while read -r rc_my_file _ rc_my_flag; do
+      [ -z "$rc_my_file" ] || [ -n "$rc_my_flag" ] || [ -e "$rc_my_file" ] || echo "Inst ${rc_my_name%%:*} "
+    done
+  done)
+  [ -n "$rc_my_removed" ] && rc_my_apt -s install "$@" $rc_my_due 2>/dev/null | grep -qF "$rc_my_removed"
+}
+
 rc_my_try_transaction() {
   if rc_my_uses_dnf; then rc_my_dnf_transaction rc_my_dnf_reinstate; return; fi
   set -- --no-remove
@@ -78,6 +90,9 @@ rc_my_try_transaction() {
     set --
   fi
   [ -z "$rc_my_recommends" ] || set -- "$@" -o "APT::Install-Recommends=$rc_my_recommends"
+  if [ -n "$rc_my_coming" ] && [ -z "$rc_my_reverts" ] && rc_my_lacks_conffiles "$@" ${rc_my_pinned:+--allow-downgrades}; then
+    set -- "$@" -o Dpkg::Options::=--force-confmiss
+  fi
   rc_my_apt install "$@" ${rc_my_pinned:+--allow-downgrades} ${rc_my_repair:+--reinstall} $rc_my_due
 }
 

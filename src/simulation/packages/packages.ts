@@ -160,7 +160,7 @@ function needs(one: InstalledPackage, going: readonly InstalledPackage[]): boole
 function isEdited(node: MemoryNode, path: string, before: InstalledPackage | undefined): boolean {
   const entry = node.files.get(path);
   const shipped = before?.package.files.find((file) => file.path === path);
-  if (entry === undefined) return shipped?.conffile === true;
+  if (entry === undefined) return shipped?.conffile === true && before?.status !== "config-files";
   return entry?.type === "file" && entry.content.sha256 !== shipped?.content.sha256;
 }
 

@@ -107,6 +107,17 @@ describe("apt package operations", () => {
     expect(await know("demo-conf")).toEqual(["install installed 2.0 all"]);
   });
 
+  test("a deleted conffile comes back with a removed package, as after a rollback, but not with an upgrade", async () => {
+    const exists = () => sh("ls /etc/demo-conf.conf");
+    await sh("dpkg --purge demo-conf");
+    await act(install("demo-conf", "1.0"), remove("demo-conf"));
+    await sh("rm /etc/demo-conf.conf");
+    expect([await act(install("demo-conf", "1.0")), await exists()]).toEqual([["done"], "/etc/demo-conf.conf\n"]);
+    await sh("rm /etc/demo-conf.conf");
+    expect([await act(install("demo-conf", "2.0")), await exists()]).toEqual([["done"], ""]);
+    await sh("dpkg --purge demo-conf");
+  });
+
   test("a removal fails if it would also remove dependent packages", async () => {
     expect(await act(install("demo-depends"))).toEqual(["done"]);
     const [result] = await client.act(remove("demo-tool"));
