@@ -3,7 +3,7 @@ import { FleetRepository } from "../../fleet/command-line.ts";
 
 /** Runs rollcall with default settings, all nodes in one class, and a new process for each run. */
 export function rollcallTool(fleet) {
-  const repository = new FleetRepository(fleet);
+  let repository = new FleetRepository(fleet);
   const run = async (command) => {
     const { code, stdout, stderr } = await repository.start("/dev/null", command).ended;
     expect(code, stdout + stderr).toBe(0);
@@ -13,7 +13,13 @@ export function rollcallTool(fleet) {
     name: "rollcall",
     check: () => run("check"),
     remove: () => repository.remove(),
-    prepare(services) {
+    prepare(services, changed) {
+      // A first apply starts on cleared nodes, so it must not find the observed state of an earlier run.
+      if (changed === undefined) {
+        repository.remove();
+        repository = new FleetRepository(fleet);
+        generation = 0;
+      }
       const roles = Object.entries(services).map(([role, resources]) => [
         role,
         JSON.stringify({ role, version: generation + 1, description: "A service.", resources }),
