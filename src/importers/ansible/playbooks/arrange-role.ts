@@ -1,7 +1,7 @@
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import type { SourcePlace, TranslationObstacle } from "./findings.ts";
 import type { ImportedResourceFields } from "./modules/module.ts";
-import { mergedAttributes } from "./modules/paths.ts";
+import { FILE_ATTRIBUTES, mergedAttributes } from "./modules/paths.ts";
 import { DAEMON_RELOAD } from "./modules/system.ts";
 import { unitCommand } from "./reactions.ts";
 import { readsLoopItem } from "./task-scope.ts";
@@ -127,9 +127,9 @@ function moveToEnd(item: ImportedRoleEntry, items: ImportedRoleEntry[]): void {
   items.push(...items.splice(items.indexOf(item), 1));
 }
 
-/** Returns whether a command of the project follows a unit, and so may need it to be running. */
-function isUsedLater(unit: Resource, items: readonly ImportedRoleEntry[]): boolean {
-  return resourcesIn(items.slice(items.indexOf(unit) + 1)).some(
+/** Returns whether a command of the project follows a resource, and so may depend on it. */
+function isUsedLater(resource: Resource, items: readonly ImportedRoleEntry[]): boolean {
+  return resourcesIn(items.slice(items.indexOf(resource) + 1)).some(
     ({ fields, from }) =>
       fields.run !== DAEMON_RELOAD &&
       from.some(({ task }) => /^(command|shell|get_url)$|^(mysql|postgresql)_/.test(task.module)),
@@ -181,6 +181,7 @@ function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, transla
   }
   if (!earlier.from.includes(translation)) earlier.from.push(translation);
   const attributes = isPath ? mergedAttributes(earlier.fields, fields) : {};
+  if (isPath) reportLostAttributes(earlier, attributes, translation, items);
   // The groups that a task appends complete an earlier list, which stays exact if it was.
   const append =
     earlier.fields.groups === undefined
@@ -196,6 +197,24 @@ function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, transla
     const groups = resourcesIn(items.slice(items.indexOf(earlier))).filter((item) => item.fields.type === "group");
     for (const group of groups) items.splice(items.indexOf(earlier), 0, ...items.splice(items.indexOf(group), 1));
   }
+}
+
+/** A merged resource has its final attributes from the start, so a command between its two tasks sees no others. */
+function reportLostAttributes(
+  earlier: Resource,
+  attributes: ImportedResourceFields,
+  later: TaskTranslation,
+  items: readonly ImportedRoleEntry[],
+): void {
+  const isReplaced = (key: string): boolean =>
+    !ansibleList(earlier.fields.preserve).includes(key) &&
+    earlier.fields[key] !== undefined &&
+    !isSameJson(earlier.fields[key], attributes[key]);
+  if (FILE_ATTRIBUTES.some(isReplaced) && isUsedLater(earlier, items))
+    addCaveat(later, {
+      reason: "the owner or mode that an earlier task gives this path no longer holds for the commands between them",
+      instead: "If a command needs it, let that command set it.",
+    });
 }
 
 function joined(one: TemplateValue, other: TemplateValue): TemplateValue {

@@ -8,7 +8,16 @@ import { replaceOutputTags } from "./jinja-tags.ts";
 import { inheritKeywords, isTaggedNever } from "./keywords.ts";
 import type { AnsibleProject } from "./project.ts";
 import { variableNamesIn } from "./rewrite-names.ts";
-import { ansibleList, ansibleMap, baseName, containsJinja, isSameJson, parentDirectoryOf, slugify } from "./values.ts";
+import {
+  ansibleList,
+  ansibleMap,
+  baseName,
+  containsJinja,
+  isAnsibleTrue,
+  isSameJson,
+  parentDirectoryOf,
+  slugify,
+} from "./values.ts";
 
 /** One use of an Ansible role in a play, with its parameters. */
 export interface RoleUse {
@@ -204,7 +213,9 @@ export class PlaybookReader {
       hosts,
       variables: ansibleMap([ansibleMap(written.vars), ...files]),
       computedFiles: fileNames.filter(containsJinja).flatMap((names) => names.toReversed()),
-      roles: roles.filter((use, index) => index === roles.findIndex((other) => isSameUse(use, other))),
+      roles: roles.filter(
+        (use, index) => allowsDuplicates(project, use) || index === roles.findIndex((other) => isSameUse(use, other)),
+      ),
       written,
     };
   }
@@ -230,6 +241,13 @@ function noteAmbiguousRoleVariables(project: AnsibleProject, roles: readonly Rol
           reason: `${name} under the vars of a role entry applies to that entry alone, and overrides the role's vars`,
           instead: "Check its value: older versions of Ansible rank it lower, and pass it to the play's other roles.",
         });
+}
+
+/** Returns whether Ansible runs a role again when it is listed with the same parameters. */
+export function allowsDuplicates(project: AnsibleProject, { directory }: RoleUse): boolean {
+  const path = project.roleFile(directory, "meta/main");
+  if (path === undefined || project.source.kind(path) !== "file") return false;
+  return isAnsibleTrue(ansibleMap(project.document(path)).allow_duplicates);
 }
 
 export function isSameUse(one: RoleUse, other: RoleUse): boolean {

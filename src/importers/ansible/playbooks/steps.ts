@@ -5,7 +5,14 @@ import { roleVariables } from "./fleet-variables.ts";
 import { includedFiles } from "./included-files.ts";
 import { inheritKeywords, isTaggedNever, keywordDifferences } from "./keywords.ts";
 import { loginVariable, remoteUser } from "./logins.ts";
-import { isSameUse, type Play, type RoleUse, resolveRoleDependencies, substituteLoopItem } from "./plays.ts";
+import {
+  allowsDuplicates,
+  isSameUse,
+  type Play,
+  type RoleUse,
+  resolveRoleDependencies,
+  substituteLoopItem,
+} from "./plays.ts";
 import type { AnsibleProject } from "./project.ts";
 import { type AnsibleTask, loopKeyOf, loopOf, loopVariableOf, readTask, taskKeywords } from "./task.ts";
 import { type AnsibleVariableLayers, NO_VARIABLES, type TaskCondition } from "./task-scope.ts";
@@ -77,6 +84,8 @@ export class PlaySteps {
   /** The variables that `import_role` and public includes have made visible to the rest of the play. */
   #exported: Pick<AnsibleVariableLayers, "defaults" | "variables"> | undefined;
   readonly #includedHandlers: PlayStep[] = [];
+  /** The directories of the roles that have been read so far. */
+  readonly #enteredRoles = new Set<string>();
   #count = 0;
 
   constructor(
@@ -180,6 +189,7 @@ export class PlaySteps {
 
   #role({ directory, parameters, keywords }: RoleUse, outer: Inherited, from: TemplateValueMap): readonly PlayStep[] {
     const project = this.#project;
+    this.#enteredRoles.add(directory);
     const file = (part: string): string | undefined =>
       project.roleFile(directory, `${part}/${String(from[`${part}_from`] ?? "main")}`);
     const inherited = this.#withParameters(this.#inherit(outer, keywords, this.#play), parameters);
@@ -321,8 +331,17 @@ export class PlaySteps {
     if (containsJinja([task.args.vars_from ?? null, task.args.defaults_from ?? null, task.args.handlers_from ?? null]))
       untranslatable("the name of a file of the role is computed", "Name the file, and import again.");
     const uses = resolveRoleDependencies(project, directory, this.#play.directory, task).filter(
-      (use) => use.directory === directory || !this.#play.roles.some((one) => isSameUse(one, use)),
+      (use) =>
+        use.directory === directory ||
+        allowsDuplicates(project, use) ||
+        !this.#play.roles.some((one) => isSameUse(one, use)),
     );
+    const mayRepeat = task.args.allow_duplicates === undefined || isAnsibleTrue(task.args.allow_duplicates);
+    if (!mayRepeat && this.#enteredRoles.has(directory))
+      untranslatable(
+        "allow_duplicates may skip this role, which has run before",
+        "Remove the include, or that argument.",
+      );
     const isStatic = task.module === "import_role";
     const steps = (isStatic ? [step] : this.#iterations(step)).flatMap((one) =>
       uses.flatMap((use) => this.#role(use, one, use.directory === directory ? task.args : {})),

@@ -26,6 +26,7 @@ import {
   mapAnsibleTexts,
   parenthesize,
   toJinjaExpression,
+  withJinjaFilters,
 } from "./values.ts";
 
 export interface TaskCondition {
@@ -112,6 +113,13 @@ export class TaskScope {
 
   value(value: TemplateValue): TemplateValue {
     return mapAnsibleTexts(value, (text) => this.text(text));
+  }
+
+  /** Translates a value that Ansible converts to text, which spells a boolean `True` or `False`. */
+  valueAsText(value: TemplateValue): TemplateValue {
+    if (typeof value === "boolean") return value ? "True" : "False";
+    const mayBeBoolean = this.possibleValues(value).some((one) => typeof one === "boolean");
+    return mayBeBoolean ? withJinjaFilters(this.value(value), "string") : this.value(value);
   }
 
   condition({ text, testedIn }: TaskCondition): string {

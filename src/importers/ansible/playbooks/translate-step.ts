@@ -1,4 +1,4 @@
-import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
@@ -378,7 +378,7 @@ class StepTranslator {
     );
     const [first, ...rest] = layers;
     if (first === undefined) return undefined;
-    if (layers.every(isMap)) return this.#scope.value(ansibleMap(layers));
+    if (layers.every(isMap)) return mapValues(ansibleMap(layers), (value) => this.#scope.valueAsText(value));
     return this.#scope.value(
       rest.length === 0 ? first : withJinjaFilters(first, `combine(${rest.map(toJinjaExpression).join(", ")})`),
     );

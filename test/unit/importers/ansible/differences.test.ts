@@ -244,3 +244,52 @@ it("the command module keeps the name of an environment variable that is not set
   const env = { HOME: "/root", LEVEL: "2" };
   expect(execFileSync("/bin/sh", ["-c", run], { env, encoding: "utf8" })).toBe("pa$word $uri/x /root 2\n");
 });
+
+it.each(["yes", "'{{ wanted }}'"])("the boolean %s becomes True where Ansible converts it to text", (value) => {
+  const { declared } = imported(
+    [
+      `lineinfile: { path: /a, line: ${value} }`,
+      `{ command: make creates=/b, environment: { WANTED: ${value} } }`,
+      `copy: { dest: /c, content: ${value} }`,
+    ],
+    { "roles/app/defaults/main.yml": "wanted: true" },
+  );
+  const [line, command, file] = declared("a");
+  expect([line.spec.line, command.spec.env.WANTED, Buffer.from(file.content.bytes()).toString()]).toEqual([
+    "True",
+    "True",
+    "True",
+  ]);
+});
+
+it.each([
+  ["^a={,1}1", "^a={0,1}1"],
+  ["^a\\{,1}[{,}]", "^a\\{,1}[{,}]"],
+])("the pattern %s becomes %s", (regexp, match) => {
+  expect(imported([`lineinfile: { path: /a, line: a=1, regexp: '${regexp}' }`]).on("a")).toMatchObject([{ match }]);
+});
+
+it.each([
+  ["a command", "command: /a creates=/b", "partial"],
+  ["no command", DIRECTORY, "translated"],
+])("a mode that a later task replaces, with %s between them, makes that task %s", (_title, between, status) => {
+  const { tasks } = imported(["copy: dest=/a content=a mode=0755", between, "file: path=/a mode=0600"]);
+  expect(tasks.at(-1)).toMatchObject({ status });
+});
+
+it.each([
+  [true, ["/1", "/2"]],
+  [false, ["/1"]],
+])("a role that is listed twice with allow_duplicates: %s creates %j", (allowed, paths) => {
+  const { on } = imported(
+    ["set_fact: { runs: '{{ runs | default([]) + [1] }}' }", "file: path=/{{ runs | length }} state=directory"],
+    { "site.yml": "- { hosts: web, roles: [app, app] }", "roles/app/meta/main.yml": `allow_duplicates: ${allowed}` },
+  );
+  expect(new Set(on("a").map(({ path }) => path))).toEqual(new Set(paths));
+});
+
+it("the import reports a repeated include that allow_duplicates may skip", () => {
+  const include = "include_role: { name: other, allow_duplicates: false }";
+  const { tasks } = imported([include, include], { "roles/other/tasks/main.yml": `- ${DIRECTORY}` });
+  expect(tasks).toContainEqual(expect.objectContaining({ reason: expect.stringContaining("allow_duplicates") }));
+});

@@ -12,11 +12,16 @@ import {
 } from "./module.ts";
 import { attributeOnlyResources, createParentCommands, PATH_ARGUMENT_NAMES } from "./paths.ts";
 
+/** Writes Python's `{,n}` as `{0,n}`, because JavaScript and older versions of Perl match it literally. */
+function withLowerBounds(regexp: string): string {
+  return regexp.replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\{(,\d*\})/gs, (part, rest) => (rest ? `{0${rest}` : part));
+}
+
 /** Converts a Python regular expression for use between slashes in Perl, where `$` and `@` would start variables. */
 function perlPattern(args: ModuleArguments, ...names: readonly string[]): string {
   const text = args.text(...names);
   if (containsJinja(text)) untranslatable("the pattern is computed", "Write a line with match.");
-  return text.replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\$(?![|)]|$)|[@/]/gs, (part) => {
+  return withLowerBounds(text).replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\$(?![|)]|$)|[@/]/gs, (part) => {
     if (part === "\\Z") return "\\z";
     if (part === "$") return "(?:$)";
     return part.replace(/\\.|([$@/])/gs, (one, special) => (special ? `\\${one}` : one));
@@ -84,7 +89,10 @@ function lineWithBackrefs(args: ModuleArguments): readonly ImportedResourceField
 
 function pattern(value: TemplateValue | undefined): TemplateValue | undefined {
   if (typeof value !== "string") return value;
-  return value.replace(/\\.|\(\?P</g, (part) => ({ "\\A": "^", "\\Z": "$", "(?P<": "(?<" })[part] ?? part);
+  return withLowerBounds(value).replace(
+    /\\.|\(\?P</g,
+    (part) => ({ "\\A": "^", "\\Z": "$", "(?P<": "(?<" })[part] ?? part,
+  );
 }
 
 function edit(args: ModuleArguments, type: string, fields: ImportedResourceFields): readonly ImportedResourceFields[] {
@@ -132,10 +140,10 @@ function createdFile(args: ModuleArguments, path: string): readonly ImportedReso
 
 function lineinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
   if (args.isOn("backrefs")) return lineWithBackrefs(args);
-  const search = args.value("search_string");
+  const search = args.valueAsText("search_string");
   const match =
     search === undefined ? pattern(args.value("regexp", "regex")) : withJinjaFilters(search, "regex_escape");
-  const line = args.value("line", "value");
+  const line = args.valueAsText("line", "value");
   if (match !== undefined && args.presence() === "absent") return edit(args, "line", { match });
   return edit(args, "line", { match, line: typeof line === "string" ? line.replace(/\n$/, "") : line });
 }
@@ -145,7 +153,7 @@ function blockinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = containsJinja(marker)
     ? withJinjaFilters(marker, "replace('{mark}', '') | regex_findall('[a-zA-Z0-9]+') | join('-') | lower")
     : slugify(marker.replace("{mark}", ""));
-  const content = args.value("block", "content") ?? "";
+  const content = args.valueAsText("block", "content") ?? "";
   // An empty block is removed together with its markers.
   const mayBeEmpty = [...args.possibleValues("block", "content"), ...args.everyText("block", "content")].includes("");
   return edit(args, "block", {

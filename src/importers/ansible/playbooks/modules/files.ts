@@ -93,7 +93,7 @@ function remoteCopy(args: ModuleArguments): readonly ImportedResourceFields[] {
 }
 
 function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
-  const content = args.value("content");
+  const content = args.valueAsText("content");
   if (typeof content === "string" && args.possibleValues("content").some(mayBeCollection)) {
     // Ansible's copy writes a list or map as JSON, where a template would print it in Python's notation.
     const value = toJinjaExpression(content);

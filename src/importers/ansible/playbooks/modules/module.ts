@@ -86,6 +86,12 @@ export class ModuleArguments {
     return value === undefined ? undefined : this.#scope.value(value);
   }
 
+  /** Returns an argument that the module declares as a string. */
+  valueAsText(...names: readonly string[]): TemplateValue | undefined {
+    const value = this.raw(...names);
+    return value === undefined ? undefined : this.#scope.valueAsText(value);
+  }
+
   /**
    * Returns an argument's untranslated text with constant variables substituted, for choosing which resources to write.
    */
@@ -116,7 +122,7 @@ export class ModuleArguments {
   }
 
   text(...names: readonly string[]): string {
-    const value = this.value(...names);
+    const value = this.valueAsText(...names);
     if (value === undefined || typeof value === "object")
       untranslatable(`${names[0]} is missing, or is not plain text`, "Write the resource by hand.");
     return String(value);
