@@ -207,13 +207,11 @@ function reportLostAttributes(
   items: readonly ImportedRoleEntry[],
 ): void {
   const isReplaced = (key: string): boolean =>
-    !ansibleList(earlier.fields.preserve).includes(key) &&
-    earlier.fields[key] !== undefined &&
-    !isSameJson(earlier.fields[key], attributes[key]);
+    Object.hasOwn(attributes, key) && !isSameJson(earlier.fields[key], attributes[key]);
   if (FILE_ATTRIBUTES.some(isReplaced) && isUsedLater(earlier, items))
     addCaveat(later, {
-      reason: "the owner or mode that an earlier task gives this path no longer holds for the commands between them",
-      instead: "If a command needs it, let that command set it.",
+      reason: "this owner or mode now also holds for the commands between this task and an earlier one for its path",
+      instead: "If a command needs the earlier one, let that command set it.",
     });
 }
 

@@ -12,6 +12,8 @@ export class EarlierTasks {
   readonly groups = new Map<string, TemplateValue>();
   /** The files whose whole content a task writes. */
   readonly writtenFiles = new Set<string>();
+  /** The directories that a task gives the set-group-ID bit. */
+  readonly setGroupDirectories = new Set<string>();
   /** The groups that tasks create. */
   readonly createdGroups = new Set<string>();
   /** The supplementary groups that the last task for each user has listed. */

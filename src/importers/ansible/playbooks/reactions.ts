@@ -1,4 +1,4 @@
-import { type ImportedResourceFields, sh, shellWord } from "./modules/module.ts";
+import { existenceCheck, type ImportedResourceFields, shellWord } from "./modules/module.ts";
 import { DAEMON_RELOAD } from "./modules/system.ts";
 import type { TaskTranslation } from "./translate-step.ts";
 import { containsJinja, toJinjaExpression } from "./values.ts";
@@ -43,7 +43,7 @@ export function isRestart(state: unknown): boolean {
 
 /** Moves a command's check into its text, because a failing `creates` or `unless` would run it without a trigger. */
 function withInlineGuard({ creates, unless, ...fields }: ImportedResourceFields): ImportedResourceFields {
-  const guard = creates === undefined ? unless && `(\n${String(unless).trimEnd()}\n)` : sh`test -e ${creates}`;
+  const guard = creates === undefined ? unless && `(\n${String(unless).trimEnd()}\n)` : existenceCheck(creates);
   return guard ? { ...fields, run: `${guard} && exit 0\n${String(fields.run)}` } : fields;
 }
 

@@ -8,7 +8,9 @@ import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
 import { replaceJinjaTags, replaceOutputTags, wholeExpression } from "./jinja-tags.ts";
+import { rejectParsedText } from "./parsed-text.ts";
 import type { Play } from "./plays.ts";
+import { isComputedNumber, PossibleResults } from "./possible-results.ts";
 import type { AnsibleProject } from "./project.ts";
 import {
   RESERVED_TEMPLATE_NAMES,
@@ -26,7 +28,6 @@ import {
   mapAnsibleTexts,
   parenthesize,
   toJinjaExpression,
-  withJinjaFilters,
 } from "./values.ts";
 
 export interface TaskCondition {
@@ -115,13 +116,6 @@ export class TaskScope {
     return mapAnsibleTexts(value, (text) => this.text(text));
   }
 
-  /** Translates a value that Ansible converts to text, which spells a boolean `True` or `False`. */
-  valueAsText(value: TemplateValue): TemplateValue {
-    if (typeof value === "boolean") return value ? "True" : "False";
-    const mayBeBoolean = this.possibleValues(value).some((one) => typeof one === "boolean");
-    return mayBeBoolean ? withJinjaFilters(this.value(value), "string") : this.value(value);
-  }
-
   condition({ text, testedIn }: TaskCondition): string {
     if (hasJinja(text)) {
       const scope = this.at(testedIn);
@@ -129,7 +123,24 @@ export class TaskScope {
         return scope.condition({ text: wholeExpression(text) ?? "" });
       untranslatable("a condition contains {{ … }}", "Write the condition without the braces.");
     }
+    this.at(testedIn).#rejectComputedNumbers(text);
+    const result =
+      /(\w+)\s*(?:\sis\s+(?:not\s+)?|\|\s*)(changed?|failed|failure|succeeded|success(ful)?|skip(ped)?)\b/.exec(text);
+    if (result !== null)
+      untranslatable(`${result[1]} is the result of an earlier task`, "Write a command with run_on or unless.");
     return this.at(testedIn).text(`{{ ${text} }}`).slice(3, -3);
+  }
+
+  /** Before version 2.19, Ansible turns a computed number into text, which equals no number and is true even if it is 0. */
+  #rejectComputedNumbers(condition: string): void {
+    for (const [, name = ""] of condition.matchAll(
+      /(?:^|\(|\b(?:not|and|or) )\s*(\w+)\s*(?=[=!]=|(?:not )?in\b|and\b|or\b|\)(?!\s*\|)|$)/g,
+    ))
+      if (this.definitions(name).some(isComputedNumber))
+        untranslatable(
+          `${name} is a number or text, depending on Ansible's version`,
+          `Write ${name} | int, and compare it with a number.`,
+        );
   }
 
   /** Returns whether anything that has been translated so far reads a secret. */
@@ -196,6 +207,19 @@ export class TaskScope {
       [parameters[name], variables[name], one, defaults[name]].find((layer) => layer !== undefined),
     );
     return [...new Set(found.flatMap((one) => (one === undefined ? [value] : this.possibleValues(one, depth + 1))))];
+  }
+
+  /** Returns the untranslated values that a variable can have, including those that tasks assign. */
+  definitions(name: string): readonly TemplateValue[] {
+    const { fleet, play } = this.#context;
+    const { defaults, variables, assigned, parameters } = this.#environment;
+    if (Object.hasOwn(parameters, name)) return [parameters[name] ?? null];
+    const assignment = assigned.get(name);
+    if (assignment instanceof Untranslatable) return [];
+    if (assignment !== undefined) return [assignment.value, ...this.at(assignment.before).definitions(name)];
+    if (Object.hasOwn(variables, name)) return [variables[name] ?? null];
+    const ofHosts = play !== null && fleet.names.has(name) ? [...fleet.definitions(name, play)] : [undefined];
+    return ofHosts.map((one) => (one === undefined ? defaults[name] : one)).filter((one) => one !== undefined);
   }
 
   /** Returns the flattened form of these items if it is known without a `flatten` filter, and otherwise undefined. */
@@ -406,8 +430,13 @@ export class TaskScope {
 
   #fromLayer(name: string, layer: TemplateValueMap, scope: TaskScope = this): string | undefined {
     if (!Object.hasOwn(layer, name)) return undefined;
-    const value = tryTranslate(() => scope.value(layer[name] ?? null));
+    const value = tryTranslate(() => scope.#variableValue(name, layer[name] ?? null));
     return value instanceof Untranslatable ? this.#await(name, value) : this.#define(name, value);
+  }
+
+  #variableValue(name: string, value: TemplateValue): TemplateValue {
+    rejectParsedText(name, value, new PossibleResults((one) => ({ values: this.definitions(one), isItem: false })));
+    return this.value(value);
   }
 
   #assigned(name: string, assignment: VariableAssignment | Untranslatable | undefined): string | undefined {
@@ -422,7 +451,7 @@ export class TaskScope {
     const { when, isEager } = assignment;
     const before = this.at(assignment.before);
     const translate = (): TemplateValue =>
-      isEager ? before.#fact(name, assignment.value) : this.value(assignment.value);
+      isEager ? before.#fact(name, assignment.value) : this.#variableValue(name, assignment.value);
     if (when.length === 0) return this.#define(name, translate());
     // If the assignment is skipped, the reader sees its own layers, and not the `vars` of the assigning task.
     const otherwise = this.#assigned(name, assignment.before.assigned.get(name)) ?? this.#unassigned(name);
@@ -438,10 +467,11 @@ export class TaskScope {
 
   /** Translates a value of `set_fact`, which turns the texts true, false, yes and no into booleans. */
   #fact(name: string, written: TemplateValue): TemplateValue {
-    if (typeof written !== "string") return this.value(written);
-    if (BOOLEAN_WORD.test(written)) return isAnsibleTrue(written);
-    if (!this.possibleValues(written).some(mayBeBooleanWord)) return this.value(written);
-    const text = this.#define(`${name}_text`, this.value(written));
+    if (typeof written === "string" && BOOLEAN_WORD.test(written)) return isAnsibleTrue(written);
+    const isWord = typeof written === "string" && /^(true|false|yes|no)+$/i.test(replaceJinjaTags(written, () => ""));
+    const value = isWord ? this.value(written) : this.#variableValue(name, written);
+    if (typeof written !== "string" || !this.possibleValues(written).some(mayBeBooleanWord)) return value;
+    const text = this.#define(`${name}_text`, value);
     return `{{ ${text} | bool if ${text} is string and ${text} | lower in ['true', 'false', 'yes', 'no'] else ${text} }}`;
   }
 
@@ -464,7 +494,7 @@ export class TaskScope {
     );
     for (const definition of definitions) {
       if (definition === undefined) continue;
-      const value = this.value(definition);
+      const value = this.#variableValue(name, definition);
       if (
         !isSameJson(
           value,
@@ -476,13 +506,14 @@ export class TaskScope {
     const given = this.#environment.defaults[name];
     const fallback = given === undefined && this.#mayBeInVault(name, true) ? this.#vaultSecret(name) : given;
     if (fallback === undefined) return written;
-    const value = this.#withoutAwaiting((scope) => scope.value(fallback));
+    const value = this.#withoutAwaiting((scope) => scope.#variableValue(name, fallback));
     if (
       !(value instanceof Untranslatable || readsLoopItem(value)) &&
       isSameJson(roleVariables.get(written) ?? value, value)
     )
       roleVariables.set(written, value);
-    else if (definitions.has(undefined)) return `(${written} | default(${this.#define(name, this.value(fallback))}))`;
+    else if (definitions.has(undefined))
+      return `(${written} | default(${this.#define(name, this.#variableValue(name, fallback))}))`;
     return written;
   }
 

@@ -98,13 +98,14 @@ export function loopOf(task: AnsibleTask): TemplateValue | undefined {
     case "with_flattened":
       return withJinjaFilters(items, "flatten");
     case "with_dict":
-      return withJinjaFilters(
-        first,
-        [...rest.map((map) => `combine(${toJinjaExpression(map)})`), "dict2items"].join(" | "),
-      );
+      return `{{ ${[first, ...rest].map((map) => `${toJinjaExpression(map)} | dict2items`).join(" + ")} }}`;
     case "with_nested":
     case "with_cartesian":
-      return withJinjaFilters(first, `product(${rest.map(toJinjaExpression).join(", ")}) | list`);
+      // An item that is a list contributes each of its members.
+      return withJinjaFilters(
+        first,
+        `product(${rest.map(toJinjaExpression).join(", ")}) | map('flatten', 1, false) | list`,
+      );
     case "with_subelements":
       return withJinjaFilters(
         first,

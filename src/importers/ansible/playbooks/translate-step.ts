@@ -7,6 +7,7 @@ import { FAILURE_IGNORED, isTaggedNever, keywordDifferences } from "./keywords.t
 import { findModuleTranslator, isInert } from "./modules/index.ts";
 import { type ImportedResourceFields, ModuleArguments, mayBeOmitted } from "./modules/module.ts";
 import { substituteLoopItem } from "./plays.ts";
+import { mayBeBoolean, PossibleResults, withBooleanAsText } from "./possible-results.ts";
 import { isConfidential } from "./secrets.ts";
 import { ShippedFiles, type ShippedSource } from "./shipped-files.ts";
 import { NESTED_LOOP, type PlayStep } from "./steps.ts";
@@ -272,7 +273,8 @@ class StepTranslator {
       return (
         this.#keysOfMap(written[key]) ?? this.#scope.flatList(ansibleList(written[key])) ?? loopOf({ ...task, written })
       );
-    if (key !== "with_fileglob" || containsJinja(written)) return loopOf({ ...task, written });
+    if (key !== "with_fileglob" || containsJinja(written) || /[?[]/.test(String(written[key])))
+      return loopOf({ ...task, written });
     return ansibleList(task.written[key])
       .map(String)
       .flatMap((glob) =>
@@ -317,7 +319,9 @@ class StepTranslator {
       .possibleValues(loop ?? null)
       .filter(isList)
       .flat();
+    const results = this.#results(loop);
     const args = new ModuleArguments(written, {
+      results,
       scope,
       files: this.#files,
       earlier: this.#context.earlier,
@@ -336,8 +340,18 @@ class StepTranslator {
       for_each: loop === undefined ? undefined : loopScope.value(loop),
       when: [...new Set([...when.map((condition) => scope.condition(condition)), ...ansibleList(own)])],
       ...fields,
-      env: type === "command" ? this.#environment() : undefined,
+      env: type === "command" ? this.#environment(results) : undefined,
     }));
+  }
+
+  #results(loop?: TemplateValue): PossibleResults {
+    const { task, environment } = this.#step;
+    const variable = loopKeyOf(task) === undefined ? environment.loopVariable : loopVariableOf(task);
+    return new PossibleResults((name) =>
+      name === variable
+        ? { values: [loop ?? []], isItem: true }
+        : { values: this.#scope.definitions(name), isItem: false },
+    );
   }
 
   /** Returns the user who runs the task, or undefined for root. As in Ansible, variables override keywords. */
@@ -371,16 +385,20 @@ class StepTranslator {
     return user === undefined || scope.settled(String(user)) === "root" ? undefined : user;
   }
 
-  #environment(): TemplateValue | undefined {
+  #environment(results: PossibleResults): TemplateValue | undefined {
     const { task, keywords } = this.#step;
     const layers = ansibleList(keywords.environment).map((layer) =>
       isMap(layer) ? this.#context.project.inlineVariables(layer, task) : layer,
     );
     const [first, ...rest] = layers;
     if (first === undefined) return undefined;
-    if (layers.every(isMap)) return mapValues(ansibleMap(layers), (value) => this.#scope.valueAsText(value));
-    return this.#scope.value(
+    if (layers.every(isMap))
+      return mapValues(ansibleMap(layers), (value) => withBooleanAsText(this.#scope.value(value), results.of(value)));
+    const map = this.#scope.value(
       rest.length === 0 ? first : withJinjaFilters(first, `combine(${rest.map(toJinjaExpression).join(", ")})`),
     );
+    const values = layers.flatMap((layer) => results.of(layer)).flatMap((one) => Object.values(ansibleMap(one)));
+    if (!values.flatMap((value) => results.of(value)).some(mayBeBoolean)) return map;
+    return withJinjaFilters(map, `list | zip(${toJinjaExpression(map)}.values() | map('string')) | items2dict(0, 1)`);
   }
 }

@@ -14,11 +14,11 @@ export function ansibleMap(value: TemplateValue | undefined): TemplateValueMap {
 }
 
 export function isAnsibleTrue(value: TemplateValue | undefined): boolean {
-  return /^(true|yes|on|y|1)$/i.test(String(value));
+  return /^(true|yes|on|y|t|1)$/i.test(String(value));
 }
 
 export function isAnsibleFalse(value: TemplateValue | undefined): boolean {
-  return /^(false|no|off|n|0)$/i.test(String(value));
+  return /^(false|no|off|n|f|0)$/i.test(String(value));
 }
 
 export function containsJinja(value: TemplateValue | undefined): boolean {

@@ -14,9 +14,13 @@ import type { FleetNode } from "../../../fleet/fleet-node.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { ansible, installAnsible, writeFiles } from "../ansible.ts";
 import { NODE_PACKAGES } from "../playbook-runs.ts";
+import { readExamples } from "./examples.ts";
 import { type GeneratedCase, generateCases } from "./generate.ts";
 
-const CASES = generateCases(Number(process.env.ANSIBLE_SEED ?? 1), Number(process.env.ANSIBLE_ROLES ?? 30));
+const CASES = [
+  ...readExamples(new URL("examples.yml", import.meta.url)),
+  ...generateCases(Number(process.env.ANSIBLE_SEED ?? 1), Number(process.env.ANSIBLE_ROLES ?? 30)),
+];
 
 /** No node is ever off here, so a busy machine must not run into the short timeouts of other tests. */
 const FLEET_FILE = fleetFile().replace(/_timeout: \w+/g, "_timeout: 5m");
@@ -79,7 +83,7 @@ function importCases(cases: readonly GeneratedCase[], inventory: string) {
 function withoutReports(cases: readonly GeneratedCase[], inventory: string): readonly GeneratedCase[] {
   const { tasks, notes } = importCases(cases, inventory).report;
   const reports = [...tasks.filter(({ status }) => status === "partial" || status === "untranslated"), ...notes];
-  const reported = new Set(reports.map(({ file }) => /(idiom|random)\d+/.exec(file)?.[0]));
+  const reported = new Set(reports.map(({ file }) => /(example|idiom|random)\d+/.exec(file)?.[0]));
   return cases.filter(({ name }) => !reported.has(name));
 }
 
@@ -151,6 +155,7 @@ it("the import reports no difference for at least a third of the random roles, o
   const isRandom = ({ name }: GeneratedCase): boolean => name.startsWith("random");
   expect(clean.filter(isRandom).length).toBeGreaterThanOrEqual(CASES.filter(isRandom).length / 3);
   expect(CASES.filter((one) => !(isRandom(one) || clean.includes(one))).map(({ title }) => title)).toEqual([
+    ...CASES.filter(({ reported }) => reported).map(({ title }) => title),
     "stat before the path is written",
     "stat that notifies",
     "fact that is set once for all hosts",

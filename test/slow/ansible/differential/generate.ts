@@ -6,6 +6,8 @@ export interface GeneratedCase {
   readonly name: string;
   readonly title: string;
   readonly files: Readonly<Record<string, string>>;
+  /** True if the import has to report a difference. */
+  readonly reported?: boolean;
 }
 
 /** These need a second host, or fail inside loops. */

@@ -112,7 +112,7 @@ function user(args: ModuleArguments): readonly ImportedResourceFields[] {
   const [system, home, groups] = [args.flag("system"), args.value("home"), args.list("groups")];
   const hasHome = args.valueOr(true, "create_home", "createhome");
   const append = args.flag("append");
-  const [group, comment] = [args.value("group"), args.value("comment")];
+  const [group, comment] = [args.value("group"), args.valueAsText("comment")];
   const when = state === undefined ? [] : [`${toJinjaExpression(state)} != 'absent'`];
   rememberGroups(args);
   if (groups !== undefined) rememberMemberships(args, groups);
@@ -144,7 +144,7 @@ const KEY_LINES = "regex_findall('(?m)^[^#\\s].*')";
 
 /** Returns a shell command that prints the task's authorized_keys lines, with `key_options` and `comment` applied. */
 function printKeys(args: ModuleArguments, key: string): string {
-  const [options, comment] = [args.valueOr("", "key_options"), args.valueOr("", "comment")];
+  const [options, comment] = [args.valueOr("", "key_options"), args.textOr("", "comment")];
   const print = sh`printf '%s\\n' ${key} | sed -n 's/[[:space:]]*$//; /^[^#]/p'`;
   if (options === "" && comment === "") return print;
   const program = String.raw`s/^.*?(?=\S+ AAAA)/$ENV{OPTIONS} / if $ENV{OPTIONS}; s/ AAAA\S+\K.*/ $ENV{COMMENT}/ if $ENV{COMMENT}`;

@@ -1,6 +1,5 @@
-import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { maskJinjaTags } from "../jinja-tags.ts";
+import { isParsedByAnsible } from "../parsed-text.ts";
 import { containsJinja, slugify, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import { inlineContent } from "./files.ts";
 import {
@@ -11,38 +10,7 @@ import {
   sh,
 } from "./module.ts";
 import { attributeOnlyResources, createParentCommands, PATH_ARGUMENT_NAMES } from "./paths.ts";
-
-/** Writes Python's `{,n}` as `{0,n}`, because JavaScript and older versions of Perl match it literally. */
-function withLowerBounds(regexp: string): string {
-  return regexp.replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\{(,\d*\})/gs, (part, rest) => (rest ? `{0${rest}` : part));
-}
-
-/** Converts a Python regular expression for use between slashes in Perl, where `$` and `@` would start variables. */
-function perlPattern(args: ModuleArguments, ...names: readonly string[]): string {
-  const text = args.text(...names);
-  if (containsJinja(text)) untranslatable("the pattern is computed", "Write a line with match.");
-  return withLowerBounds(text).replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\$(?![|)]|$)|[@/]/gs, (part) => {
-    if (part === "\\Z") return "\\z";
-    if (part === "$") return "(?:$)";
-    return part.replace(/\\.|([$@/])/gs, (one, special) => (special ? `\\${one}` : one));
-  });
-}
-
-/**
- * Converts a Python replacement string for use between slashes in Perl. As in Python, unknown escapes keep their
- * backslash.
- */
-function perlReplacement(text: string): string {
-  const escapes = String.raw`string | replace('\\', '\x5c') | regex_replace('([$@/]|\\(?![1-9nrt]|x5c))', '\\\1') | regex_replace('\\([1-9])', '$' ~ '{\1}')`;
-  const { masked, unmask } = maskJinjaTags(text);
-  return masked.replace(/\uE010\d+\uE011|\\g<(\w+)>|\\([1-9]\d?)|\\[0afnrt\\]|[\\$@/]/g, (part, name, number) => {
-    const group = name ?? number;
-    if (group === "0") return "$&";
-    if (group !== undefined) return /^\d/.test(group) ? `\${${group}}` : `$+{${group}}`;
-    if (unmask(part) !== part) return withJinjaFilters(unmask(part), escapes);
-    return part.length === 1 ? `\\${part}` : part;
-  });
-}
+import { linePattern, perlPattern, perlReplacement, withFinalLineStart } from "./patterns.ts";
 
 /**
  * Returns a command that edits a file with Perl, whose regular expressions are close to Python's and which every Debian
@@ -64,11 +32,12 @@ function perlEdit(args: ModuleArguments, program: string): readonly ImportedReso
 }
 
 function replace(args: ModuleArguments): readonly ImportedResourceFields[] {
-  const substitution = `s/${perlPattern(args, "regexp")}/${perlReplacement(String(args.valueOr("", "replace")))}/mg`;
+  const substitution = `s/${withFinalLineStart(perlPattern(args, "regexp"))}/${perlReplacement(String(args.textOr("", "replace")))}/mgu`;
   const [after, before] = ["after", "before"].map((name) => (args.raw(name) ? perlPattern(args, name) : ""));
-  if (!(after || before)) return perlEdit(args, substitution);
   const section = `${after}\\K${after && before ? ".*?" : ".*"}(?=${before})`;
-  return perlEdit(args, `/${section}/s and substr($_, $-[0], length $&) =~ ${substitution}`);
+  const program = after || before ? `/${section}/su and substr($_, $-[0], length $&) =~ ${substitution}` : substitution;
+  // Unlike `lineinfile`, this module matches characters and not bytes.
+  return perlEdit(args, `use utf8; $text = utf8::decode($_); ${program}; utf8::encode($_) if $text`);
 }
 
 /**
@@ -87,18 +56,10 @@ function lineWithBackrefs(args: ModuleArguments): readonly ImportedResourceField
   );
 }
 
-function pattern(value: TemplateValue | undefined): TemplateValue | undefined {
-  if (typeof value !== "string") return value;
-  return withLowerBounds(value).replace(
-    /\\.|\(\?P</g,
-    (part) => ({ "\\A": "^", "\\Z": "$", "(?P<": "(?<" })[part] ?? part,
-  );
-}
-
 function edit(args: ModuleArguments, type: string, fields: ImportedResourceFields): readonly ImportedResourceFields[] {
   args.ignore("backup");
   const path = args.path(...PATH_ARGUMENT_NAMES);
-  const [after, before] = [pattern(args.value("insertafter")), pattern(args.value("insertbefore"))];
+  const [after, before] = [linePattern(args, "insertafter"), linePattern(args, "insertbefore")];
   const position = [after, before].includes("BOF")
     ? { before: "^" }
     : { after: after === "EOF" ? undefined : after, before };
@@ -138,12 +99,20 @@ function createdFile(args: ModuleArguments, path: string): readonly ImportedReso
   return [...createParentCommands(args, ...PATH_ARGUMENT_NAMES), ...(args.user === undefined ? [] : [touch])];
 }
 
+function reportLiteral(args: ModuleArguments, ...names: readonly string[]): void {
+  if (isParsedByAnsible(args.raw(...names)))
+    args.caveat(
+      "Ansible rewrites text that looks like a list or map in Python's notation",
+      "Check the quotes and spaces.",
+    );
+}
+
 function lineinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
   if (args.isOn("backrefs")) return lineWithBackrefs(args);
   const search = args.valueAsText("search_string");
-  const match =
-    search === undefined ? pattern(args.value("regexp", "regex")) : withJinjaFilters(search, "regex_escape");
+  const match = search === undefined ? linePattern(args, "regexp", "regex") : withJinjaFilters(search, "regex_escape");
   const line = args.valueAsText("line", "value");
+  reportLiteral(args, "line", "value");
   if (match !== undefined && args.presence() === "absent") return edit(args, "line", { match });
   return edit(args, "line", { match, line: typeof line === "string" ? line.replace(/\n$/, "") : line });
 }
@@ -154,6 +123,7 @@ function blockinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
     ? withJinjaFilters(marker, "replace('{mark}', '') | regex_findall('[a-zA-Z0-9]+') | join('-') | lower")
     : slugify(marker.replace("{mark}", ""));
   const content = args.valueAsText("block", "content") ?? "";
+  reportLiteral(args, "block", "content");
   // An empty block is removed together with its markers.
   const mayBeEmpty = [...args.possibleValues("block", "content"), ...args.everyText("block", "content")].includes("");
   return edit(args, "block", {

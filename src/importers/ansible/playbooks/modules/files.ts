@@ -1,6 +1,7 @@
-import { isList, isMap, type TemplateValue } from "../../../../templates/jinja/value.ts";
+import { isMap, type TemplateValue } from "../../../../templates/jinja/value.ts";
 import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
 import { untranslatable } from "../findings.ts";
+import { isParsedByAnsible, mayBeCollection } from "../parsed-text.ts";
 import { baseName, containsJinja, isSameJson, parentDirectoryOf, toJinjaExpression } from "../values.ts";
 import {
   guardedCommandResource,
@@ -23,12 +24,6 @@ import {
   taskDestinationPath,
   taskFileAttributes,
 } from "./paths.ts";
-
-/** Returns whether a value is a list, a map, or an expression that may evaluate to either. */
-function mayBeCollection(value: TemplateValue): boolean {
-  if (typeof value !== "string") return isList(value) || (isMap(value) && !("secret_ref" in value));
-  return /^\{\{(?!.*\{\{).*\|\s*(combine|items2dict|dict2items|from_json|list)(\([^|]*\))?\s*\}\}$/s.test(value);
-}
 
 export function inlineContent(content: TemplateValue): ImportedResourceFields {
   if (typeof content === "object" && !(isMap(content) && "secret_ref" in content))
@@ -94,10 +89,17 @@ function remoteCopy(args: ModuleArguments): readonly ImportedResourceFields[] {
 
 function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
   const content = args.valueAsText("content");
-  if (typeof content === "string" && args.possibleValues("content").some(mayBeCollection)) {
+  if (typeof content === "string" && isParsedByAnsible(args.raw("content")))
+    return wholeFile(args, inlineContent(`{% set text %}${content}{% endset %}{{ text | from_json | to_json }}`));
+  if (typeof content === "string" && args.possibleResults("content").some(mayBeCollection)) {
     // Ansible's copy writes a list or map as JSON, where a template would print it in Python's notation.
-    const value = toJinjaExpression(content);
-    return wholeFile(args, inlineContent(`{{ ${value} if ${value} is string else ${value} | to_json }}`));
+    const value = toJinjaExpression(content.trimEnd());
+    return wholeFile(
+      args,
+      inlineContent(
+        `{% if ${value} is iterable and ${value} is not string %}{{ ${value} | to_json }}{% else %}${content}{% endif %}`,
+      ),
+    );
   }
   if (content !== undefined) return wholeFile(args, inlineContent(content));
   if (args.isOn("remote_src")) return remoteCopy(args);
@@ -154,13 +156,33 @@ function copiedTree(args: ModuleArguments, source: string): readonly ImportedRes
 const FILE_EXTENSION =
   /\.(conf|cfg|cnf|ini|json|ya?ml|list|repo|service|socket|timer|txt|html|log|sh|t?gz|zip|deb|pem|crt)$/;
 
+/** A new directory inherits the group and the set-group-ID bit from a parent with that bit, but a resource does not. */
+function reportInheritedGroup(args: ModuleArguments, { group, mode }: ImportedResourceFields): void {
+  const { setGroupDirectories } = args.earlier;
+  const paths = args.everyPath(...PATH_ARGUMENT_NAMES);
+  const isBelow = paths.some((path) => [...setGroupDirectories].some((parent) => path.startsWith(`${parent}/`)));
+  if (isBelow && (group === undefined || mode === undefined))
+    args.caveat("it no longer inherits the group and the set-group-ID bit of its parent", "State its group and mode.");
+  if (args.everyText("mode").some((one) => /^0?[2367]\d{3}$/.test(one)))
+    for (const path of paths) setGroupDirectories.add(path);
+}
+
 function directory(args: ModuleArguments, path: string, recurse: boolean): readonly ImportedResourceFields[] {
   args.earlier.addDirectories(args.everyPath(...PATH_ARGUMENT_NAMES));
   const stated = taskFileAttributes(args, true);
   const statesNothing = Object.values(stated).every((value) => value === undefined);
+  reportInheritedGroup(args, stated);
   if (statesNothing && args.everyPath(...PATH_ARGUMENT_NAMES).every((one) => STANDARD_DIRECTORY.test(one))) return [];
   if (!recurse || statesNothing) return [{ type: "directory", path, parents: true, ...newFileAttributes(args, true) }];
   return [{ type: "directory", path, parents: true, ...taskFileAttributes(args), recurse }];
+}
+
+/** A link belongs to the user who creates it, and a `link` resource is created by root. */
+function linkOwner({ user }: ModuleArguments, path: string): readonly ImportedResourceFields[] {
+  if (user === undefined) return [];
+  return [
+    guardedCommandResource(sh`chown -h ${user}: ${path}`, sh`find ${path} -maxdepth 0 -user ${user} | grep -q .`),
+  ];
 }
 
 /** Returns the resources for the owner and mode of a link, which Ansible applies to the link's target. */
@@ -213,6 +235,7 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
     case "link":
       return [
         { type: "link", path, target: args.text("src"), force: force || undefined },
+        ...linkOwner(args, path),
         ...targetAttributes(args, path),
       ];
     case "absent":

@@ -2,8 +2,9 @@ import { quote } from "../../../../shell/text.ts";
 import { isList, type TemplateValue, type TemplateValueMap } from "../../../../templates/jinja/value.ts";
 import type { EarlierTasks } from "../earlier-tasks.ts";
 import { type TranslationObstacle, untranslatable } from "../findings.ts";
-import { wholeExpression } from "../jinja-tags.ts";
+import { maskJinjaTags, wholeExpression } from "../jinja-tags.ts";
 import { substituteLoopItem } from "../plays.ts";
+import { type PossibleResults, withBooleanAsText, withVisibleOmission } from "../possible-results.ts";
 import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
 import { ansibleList, containsJinja, isAnsibleTrue, toJinjaExpression, withJinjaFilters } from "../values.ts";
@@ -24,6 +25,7 @@ interface TaskContext {
   readonly user: TemplateValue | undefined;
   /** The loop variable with each value that it is known to take. */
   readonly iterations: readonly TemplateValueMap[];
+  readonly results: PossibleResults;
 }
 
 /** The arguments of a task, translated when they are read. An argument that the module does not read stops the translation. */
@@ -39,9 +41,11 @@ export class ModuleArguments {
   #written: TemplateValueMap;
   readonly #scope: TaskScope;
   readonly #iterations: readonly TemplateValueMap[];
+  readonly #results: PossibleResults;
   readonly #unread: Set<string>;
 
-  constructor(written: TemplateValueMap, { scope, files, earlier, user, iterations }: TaskContext) {
+  constructor(written: TemplateValueMap, { scope, files, earlier, user, iterations, results }: TaskContext) {
+    this.#results = results;
     this.#written = written;
     this.#scope = scope;
     this.files = files;
@@ -82,14 +86,37 @@ export class ModuleArguments {
   }
 
   value(...names: readonly string[]): TemplateValue | undefined {
-    const value = this.raw(...names);
-    return value === undefined ? undefined : this.#scope.value(value);
+    const written = this.raw(...names);
+    if (written === undefined) return undefined;
+    const value = this.#scope.value(written);
+    return mayBeOmitted(value) ? value : withVisibleOmission(value, this.#results.of(written));
   }
 
   /** Returns an argument that the module declares as a string. */
   valueAsText(...names: readonly string[]): TemplateValue | undefined {
-    const value = this.raw(...names);
-    return value === undefined ? undefined : this.#scope.valueAsText(value);
+    const value = this.value(...names);
+    return value === undefined ? undefined : withBooleanAsText(value, this.possibleResults(...names));
+  }
+
+  /** Returns an optional argument that the module declares as a string. */
+  textOr(fallback: string, ...names: readonly string[]): TemplateValue {
+    return withBooleanAsText(this.valueOr(fallback, ...names), this.possibleResults(...names));
+  }
+
+  /** Returns an argument that is a fixed list of strings. */
+  words(name: string): readonly TemplateValue[] {
+    return ansibleList(this.raw(name)).map((one) => withBooleanAsText(this.#scope.value(one), this.#results.of(one)));
+  }
+
+  possibleResults(...names: readonly string[]): readonly TemplateValue[] {
+    const written = this.raw(...names);
+    return written === undefined ? [] : this.#results.of(written);
+  }
+
+  /** Returns the texts that variables may bring into an argument, without their Jinja tags. */
+  insertedTexts(...names: readonly string[]): readonly string[] {
+    const parts = this.#results.partsOf(this.raw(...names) ?? null).flat();
+    return parts.flatMap((part) => (typeof part === "string" ? maskJinjaTags(part).masked : []));
   }
 
   /**
@@ -243,4 +270,9 @@ export function sh(parts: TemplateStringsArray, ...values: readonly TemplateValu
 
 export function guardedCommandResource(run: string, unless: string, user?: TemplateValue): ImportedResourceFields {
   return { type: "command", run, unless, user };
+}
+
+/** Returns a shell check that a path exists. As for Ansible's `creates` and `removes`, a broken link counts. */
+export function existenceCheck(path: TemplateValue): string {
+  return sh`{ test -e ${path} || test -L ${path}; }`;
 }

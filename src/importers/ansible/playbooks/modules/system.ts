@@ -1,15 +1,9 @@
 import { untranslatable } from "../findings.ts";
 import { maskJinjaTags, wholeExpression } from "../jinja-tags.ts";
-import {
-  ansibleList,
-  containsJinja,
-  escapePattern,
-  splitWords,
-  toJinjaExpression,
-  withJinjaFilters,
-} from "../values.ts";
+import { containsJinja, escapePattern, splitWords, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import { cronModule } from "./cron.ts";
 import {
+  existenceCheck,
   guardedCommandResource,
   type ImportedResourceFields,
   type ModuleArguments,
@@ -77,7 +71,7 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
     {
       ...guardedCommandResource(
         run,
-        sh`test ! -e ${removes}` + (creates === undefined ? "" : sh` || test -e ${creates}`),
+        `! ${existenceCheck(removes)}${creates === undefined ? "" : ` || ${existenceCheck(creates)}`}`,
         args.user,
       ),
       cwd,
@@ -88,10 +82,16 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
 /** Escapes the text of a `command` task for the shell, because that module treats operators and wildcards literally. */
 function withoutShell(args: ModuleArguments): string {
   const line = args.text("cmd", "_raw");
-  const operators = (text: string): number => maskJinjaTags(text).masked.match(/[|&;<>()*?`#[\n]/g)?.length ?? 0;
+  const inserted = args.insertedTexts("cmd", "_raw");
   // The operators in a variable cannot be escaped here. xargs splits words and reads quotes without being a shell.
-  if (args.everyText("cmd", "_raw").some((text) => operators(text) > operators(line)))
+  if (inserted.some((text) => /[|&;<>()*?`#[\n$]/.test(text))) {
+    if ([maskJinjaTags(line).masked, ...inserted].some((text) => /\$[a-z_{]|(^|\s)~|\\["\\]/i.test(text)))
+      untranslatable(
+        "a variable brings special characters into a command that expands or escapes others",
+        "Quote each word.",
+      );
     return sh`printf %s ${line} | xargs -x env`;
+  }
   const escapeSpecial = (part: string, special: string | undefined): string => (special ? `\\${part}` : part);
   const escapeWord = (word: string): string =>
     word.replace(/"(?:\\.|[^"\\])*"|'[^']*'|\\.|([|&;<>()*?`#[]|\$(?![a-z_{]))/gis, (part, special) =>
@@ -100,18 +100,30 @@ function withoutShell(args: ModuleArguments): string {
         : escapeSpecial(part, special),
     );
   const { masked, unmask } = maskJinjaTags(line);
-  return unmask(splitWords(masked).map(escapeWord).map(keepUnsetVariables).join(" "));
+  return unmask(splitWords(masked).map(escapeWord).map(withVariablesExpanded).join(" "));
 }
 
-/** The `command` module leaves `$NAME` as it is if that variable is not set, where a shell would drop it. */
-function keepUnsetVariables(word: string): string {
-  const keep = (part: string): string =>
-    part.replace(/\\.|\$(?!(?:HOME|PATH|USER)\b)([a-z_]\w*)/gis, (whole, name?: string) =>
-      name === undefined ? whole : `\${${name}-\\$${name}}`,
-    );
+/** The `command` module expands `$NAME` in any quotes, and leaves it as it is if that variable is not set. */
+function withVariablesExpanded(word: string): string {
+  const expand = (whole: string, plain?: string, braced?: string): string => {
+    const name = plain ?? braced;
+    if (name === undefined || /^(HOME|PATH|USER)$/.test(name)) return whole;
+    return `\${${name}-\\${whole.replace("}", "\\}")}}`;
+  };
   return word.replace(/"(?:\\.|[^"\\])*"|'[^']*'|(?:\\.|[^"'\\])+/gs, (part) =>
-    part.startsWith("'") ? part : keep(part),
+    part.startsWith("'")
+      ? part.replace(
+          /\$(?:([a-z_]\w*)|\{([a-z_]\w*)\})/gi,
+          (whole, plain, braced) => `'"${expand(whole, plain, braced)}"'`,
+        )
+      : part.replace(/\\.|\$(?:([a-z_]\w*)|\{([a-z_]\w*)\})/gis, expand),
   );
+}
+
+function argumentVector(args: ModuleArguments): string {
+  if (args.insertedTexts("argv").some((text) => /\$\{?(HOME|PATH|USER)\b|^~/.test(text)))
+    untranslatable("argv has ~ or an environment variable", "Write the value, or a shell command.");
+  return shellWord(args.words("argv"));
 }
 
 function shell(args: ModuleArguments): readonly ImportedResourceFields[] {
@@ -185,8 +197,7 @@ function apacheModule(args: ModuleArguments): readonly ImportedResourceFields[] 
 export const SYSTEM_MODULES: ModuleTranslators = {
   alternatives,
   apache2_module: apacheModule,
-  command: (args) =>
-    command(args, Array.isArray(args.raw("argv")) ? shellWord(ansibleList(args.value("argv"))) : withoutShell(args)),
+  command: (args) => command(args, Array.isArray(args.raw("argv")) ? argumentVector(args) : withoutShell(args)),
   cron: cronModule,
   hostname: named((name) => [
     sh`hostnamectl set-hostname ${name} && hostnamectl --pretty set-hostname ${name}`,
