@@ -1,7 +1,8 @@
 import { join, sep } from "node:path";
+import { MAX_SECRET_BYTES } from "../../model/secret/secret.ts";
 import { type SecretSource, type SourceProblem, secretNotAllowedProblem, secretProblem } from "./contract.ts";
 import { gitFileStatus } from "./git-file-status.ts";
-import { decodeSecretText, MAX_SECRET_BYTES } from "./secret-text.ts";
+import { decodeSecretText } from "./secret-text.ts";
 import { isInsideDirectory, locateSecretFile, readSmallFile } from "./small-file.ts";
 
 export interface FileSourceOptions {

@@ -1,7 +1,5 @@
+import { MAX_SECRET_BYTES } from "../../model/secret/secret.ts";
 import { type SourceResolution, secretProblem } from "./contract.ts";
-
-/** The maximum size of a secret in bytes, which is Linux's limit for one environment variable (MAX_ARG_STRLEN). */
-export const MAX_SECRET_BYTES = 128 * 1024;
 
 /** Decodes a file's content as a secret and strips one trailing newline. `what` names the file in error messages. */
 export function decodeSecretText(bytes: Uint8Array, what: string): SourceResolution {

@@ -8,10 +8,16 @@ const POSSIBLE_WORD =
   /(^|_)(keys?|auth|authorization|bearer|seed|cookie|hash|licen[sc]e|webhook|dsn|pin|hmac|otp)\d*(_|$)/;
 const PUBLIC_WORD = /(^|_)(pub|public|authorized|gpg|pgp|apt|repo)_|^key$/;
 const DESCRIPTION =
-  /_(file|filename|path|dir|directory|folder|location|name|user|username|owner|group|mode|type|method|size|length|bits|days|age|ttl|timeout|lifetime|version|port|host|server|enabled|authentication|encryption|algorithm|policy|command|packages?|fingerprint|header|maps)$|^(proxy|fastcgi|uwsgi|grpc|scgi)_pass|^server_tokens$|^update_password$/;
+  /_(file|filename|path|dir|directory|folder|location|name|user|username|owner|group|mode|type|method|size|length|bits|days|age|ttl|timeout|lifetime|version|port|host|server|enabled|authentication|encryption|algorithm|policy|command|packages?|fingerprint|header|maps|sender|provider|class)$|^(proxy|fastcgi|uwsgi|grpc|scgi)_pass|^server_tokens$|^update_password$/;
 const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01]|[!*]{1,2})$/i;
 const PUBLIC_KEY = /(^|\s)(ssh|ecdsa|sk)-\S+ AAAA|^-----BEGIN (PGP PUBLIC|PUBLIC|CERTIFICATE)/;
 const SYSTEM_PATH = /^\/(etc|var|run|usr|opt|srv|home|root)\//;
+const WEB_ADDRESS = /^https?:\/\//;
+/** How documentation spells the credentials of a URL. */
+const EXAMPLE_LOGIN = /:\/\/user(name)?:(secret|pass(word)?)@/i;
+/** A value that a program computes, such as `$x`, `{x}`, `read(…)` or `process.env.X`. */
+const CODE =
+  /^["']?([$@][{(]|\$\w|[%<`]|[{[|>=\\]-?$|\{[a-z_]+\}\)?$)|^[\w.]*[([]|^(process\.env|os\.environ|self|settings)\.\w+$/;
 /** The placeholder for a Jinja expression, whose value is checked for secrets where it is defined. */
 const EXPRESSION = "$_";
 
@@ -35,6 +41,10 @@ function looksRandom(value: string): boolean {
   return (value.match(/[A-Za-z0-9+]{16,}/g) ?? []).some((run) => /\d/.test(run) && /[a-z]/i.test(run));
 }
 
+function isSecretAddress(name: string, address: string): boolean {
+  return /hook|dsn/i.test(name + address) || (isSecretName(name) && looksRandom(address));
+}
+
 /** Replaces each Jinja expression with its literal default if it has one, and otherwise with a placeholder. */
 function withoutJinja(text: string): string {
   return text
@@ -47,7 +57,7 @@ export function isSuspectedSecret(name: string, written: string): boolean {
   if (findSuspectedSecretLine(written) !== null) return true;
   const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
   if (SWITCH.test(value) || PUBLIC_KEY.test(value) || SYSTEM_PATH.test(value)) return false;
-  if (/^https?:\/\//.test(value)) return /hook|dsn/i.test(name + value) || (isSecretName(name) && looksRandom(value));
+  if (WEB_ADDRESS.test(value)) return isSecretAddress(name, value);
   if (isOrdinarySetting(normalized(name), value)) return false;
   if (isSecretName(name)) return true;
   if (name === "key") return looksRandom(value);
@@ -63,7 +73,7 @@ export function findSuspectedSecretLine(text: string): number | null {
 }
 
 const SETTINGS = [
-  /(?<![\w./-])([\w.-]+)["'\]]*\s*(?:=>|[:=])\s*(?=(["']?[^\s"',;]*))/g,
+  /(?<![\w./!-])([\w.-]+)["'\]]*\s*(?:=>|[:=])\s*(?=(["']?[^\s"',;]*))/g,
   /^\s*([\w.-]+)\s+(["']?[^\s"';=]+)["']?;?\s*$/g,
   /\s--([\w-]+) (["']?[^\s"'-][^\s"']*)/g,
   /\(\s*["'](\w+)["']\s*,\s*(["'][^"']*)/g,
@@ -78,14 +88,20 @@ function isSuspectedLine(line: string): boolean {
     )
   )
     return true;
-  const words = line.split(/[\s"'=,;<>()[\]{}]+/).filter((word) => word.length > 12 && !/:\$\w*@/.test(word));
+  const words = line
+    .split(/[\s"'=,;<>()[\]{}]+/)
+    .filter((word) => word.length > 12 && !/:\$\w*@/.test(word) && !EXAMPLE_LOGIN.test(word));
   if (words.some((word) => (/\$\w{1,2}\$|^eyJ/.test(word) ? secretInText(word) : secretReason("", word)) !== null))
     return true;
   const isComment = /^\s*(#|;|\/\/|\*)/.test(line);
   return SETTINGS.flatMap((pattern) => [...line.matchAll(pattern)]).some(([, name = "", quoted = ""]) => {
     const value = quoted.replace(/^["']/, "");
-    const isCode = /^["']?(\$[\w{(]|[%<`]|[{[|>=\\]-?$)|^[\w.]*[([]/.test(quoted) || value.includes(EXPRESSION);
+    const isCode = CODE.test(quoted) || value.includes(EXPRESSION);
     if (isCode || SWITCH.test(value) || SYSTEM_PATH.test(value) || name === "NOPASSWD") return false;
+    // The second form is a line of nsswitch.conf.
+    if (/^(ask|prompt)$/.test(value) || (name === "passwd" && /^(files|compat)$/.test(value))) return false;
+    if (WEB_ADDRESS.test(value) && /ur[il]$|endpoint$/i.test(name))
+      return isSecretName(name) && isSecretAddress(name, value);
     if (isSecretName(name)) return !isComment || (/\d/.test(value) && /[a-z]/i.test(value));
     return (name === "key" || mayNameSecret(name)) && looksRandom(value);
   });

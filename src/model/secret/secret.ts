@@ -1,3 +1,6 @@
+/** The maximum size of a secret in bytes, which is Linux's limit for one environment variable (MAX_ARG_STRLEN). */
+export const MAX_SECRET_BYTES = 128 * 1024;
+
 /**
  * Implements the `inline-secret` rule: returns why a value looks like a secret from its name or form, or null. Paths,
  * URLs without a password, empty values and booleans never count, as in `TOKEN_FILE: /run/token`.

@@ -77,7 +77,7 @@ export function textOf({ name, content }: ShippedFiles[number]): string {
 
 const TASK_FILE = /^[^/]+\/(tasks|handlers)\//;
 const YAML_FILE = /^[^/]+\/(tasks|handlers|vars|defaults|meta)\//;
-const PLUGIN_FILE = /^[^/]+\/(library|module_utils|\w+_plugins|collections)\//;
+const PLUGIN_FILE = /^(\.\/roles\/)?[^/]+\/(library|module_utils|\w+_plugins|collections)\//;
 
 function isHandlerFile(name: string): boolean {
   return /^[^/]+\/handlers\//.test(name);

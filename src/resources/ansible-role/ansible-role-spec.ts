@@ -17,6 +17,16 @@ const host = z.looseObject({
 
 export type InventoryNode = z.output<typeof host>;
 
+/** Validation cannot read a secret, so it may not be where Ansible loads tasks, templates, variables or plugins. */
+export function isSecretFileName(name: string): boolean {
+  const [, rest] = /^(?:[^/.][^/]*\/files\/|\.\/(?:\.\.\/)*(?=(?:.*\/)?files\/))(.+)$/.exec(name) ?? [];
+  const isLoaded =
+    /^\.\/(library|module_utils|\w+_plugins|collections|(group|host)_vars|roles\/[^/]+(?=\/)(?!\/files\/))\//.test(
+      name,
+    );
+  return !isLoaded && sourcePath.safeParse(rest).success;
+}
+
 export const ansibleRoleSchema = z
   .strictObject({
     type: z.literal("ansible_role"),
@@ -31,6 +41,25 @@ export const ansibleRoleSchema = z
     playbook_dir: sourcePath
       .optional()
       .describe("A directory whose files are placed beside the playbook, for a role that reads files from there."),
+    project_dir: sourcePath
+      .optional()
+      .describe(
+        "A directory that contains `playbook_dir` and is shipped with it, for paths such as `../keys/ana.pub`.",
+      ),
+    secret_files: z
+      .record(
+        z
+          .string()
+          .refine(
+            isSecretFileName,
+            "must be ROLE/files/NAME, or ./PATH beside the playbook with a files directory in it",
+          ),
+        z.string(),
+      )
+      .optional()
+      .describe(
+        'More files for `copy` and lookups, with secrets as content, such as `app/files/tls.key: "{{ tls_key }}"`.',
+      ),
     vars: variables
       .optional()
       .describe(
@@ -64,6 +93,10 @@ export const ansibleRoleSchema = z
       .prefault("10m")
       .describe("The time limit for each run of Ansible, including a check."),
   })
+  .refine(({ project_dir, playbook_dir }) => project_dir === undefined || playbook_dir?.startsWith(`${project_dir}/`), {
+    path: ["project_dir"],
+    message: "must be a directory that contains playbook_dir",
+  })
   .transform((written): AnsibleRoleSpec => {
     const name = lastName(written.source);
     return { ...written, name, id: written.id ?? `ansible_role:${name}` };
@@ -76,7 +109,9 @@ export interface AnsibleRoleSpec extends ResourceSpec {
   readonly source: string;
   readonly dependencies?: readonly string[] | undefined;
   readonly playbook_dir?: string | undefined;
-  /** Packing moves `vars`, `params` and `hosts` into the resource's content, so that reports do not repeat them. */
+  readonly project_dir?: string | undefined;
+  readonly secret_files?: Readonly<Record<string, string>> | undefined;
+  /** Packing moves `secret_files`, `vars`, `params` and `hosts` into the resource's content, so that reports do not repeat them. */
   readonly vars?: Readonly<Record<string, unknown>> | undefined;
   readonly params?: Readonly<Record<string, unknown>> | undefined;
   readonly hosts?: readonly InventoryNode[] | undefined;

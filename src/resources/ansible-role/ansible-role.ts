@@ -32,7 +32,7 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   guards: true,
   hasSideEffects: true,
   hasUnknownEffects: true,
-  typedKeys: ["vars", "params", "hosts"],
+  typedKeys: ["vars", "params", "hosts", "secret_files"],
   sources: sourcesOf,
   pack: packRole,
   problems: roleProblems,

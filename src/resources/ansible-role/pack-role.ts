@@ -21,8 +21,13 @@ export function isRoleFile(name: string): boolean {
   return !UNUSED_FILE.test(name);
 }
 
-export function sourcesOf({ source, dependencies = [], playbook_dir }: AnsibleRoleSpec): readonly string[] {
-  return [source, ...dependencies, ...(playbook_dir === undefined ? [] : [playbook_dir])];
+export function sourcesOf({
+  source,
+  dependencies = [],
+  playbook_dir,
+  project_dir = playbook_dir,
+}: AnsibleRoleSpec): readonly string[] {
+  return [source, ...dependencies, ...(project_dir === undefined ? [] : [project_dir])];
 }
 
 interface PackedFiles {
@@ -40,17 +45,21 @@ export function packRole(
   role: string,
   read: (source: string) => ShippedFiles,
 ): PackedResource<AnsibleRoleSpec> {
-  const { vars, params, hosts, ...kept } = spec;
+  const { vars, params, hosts, secret_files, ...kept } = spec;
   const known = cached(packs, read(spec.source), () => new Map<string, PackedFiles>());
-  const packed = cached(known, JSON.stringify([spec.dependencies, spec.playbook_dir]), () => packFiles(spec, read));
+  const packed = cached(known, JSON.stringify([spec.dependencies, spec.playbook_dir, spec.project_dir]), () =>
+    packFiles(spec, read),
+  );
   const large = largeFiles(packed.files).map(({ name, content }) => [name, content.sha256]);
   const ownWords = new Set(hosts === undefined ? [] : JSON.stringify([vars, params]).match(/\w+/g));
   const settings = {
     role: spec.name,
     timeout_seconds: Math.ceil(spec.timeout / 1000),
     allow: spec.allow,
+    playbook_path: playbookPath(spec).join("/") || undefined,
     vars,
     params,
+    secret_files,
     hosts: hosts?.map((host) => inventoryEntry(host, (name) => packed.words.has(name) || ownWords.has(name))),
     large_files: large.length === 0 ? undefined : Object.fromEntries(large),
   };
@@ -67,9 +76,21 @@ function directoryName(role: string, { id, name }: AnsibleRoleSpec): string {
   return `${role}+${isPlain ? name : sha256Hex(id).slice(0, 12)}`;
 }
 
+/** Returns the directories that lead from `project_dir` to `playbook_dir`. */
+function playbookPath({ project_dir, playbook_dir = "" }: AnsibleRoleSpec): readonly string[] {
+  return project_dir === undefined ? [] : playbook_dir.slice(project_dir.length + 1).split("/");
+}
+
+/** Converts the name of a file in `project_dir` to its path from the playbook. */
+function fromPlaybook(directories: readonly string[], name: string): string {
+  const prefix = directories.map((directory) => `${directory}/`).join("");
+  return name.startsWith(prefix) ? name.slice(prefix.length) : `../${fromPlaybook(directories.slice(0, -1), name)}`;
+}
+
 function packFiles(spec: AnsibleRoleSpec, read: (source: string) => ShippedFiles): PackedFiles {
   const under = (prefix: string, files: ShippedFiles): ShippedFiles =>
     files.map(({ name, content }) => ({ name: `${prefix}/${name}`, content }));
+  const project = spec.project_dir ?? spec.playbook_dir;
   const files = [
     ...[spec.source, ...(spec.dependencies ?? [])].flatMap((source) =>
       under(
@@ -77,7 +98,10 @@ function packFiles(spec: AnsibleRoleSpec, read: (source: string) => ShippedFiles
         read(source).filter(({ name }) => isRoleFile(name)),
       ),
     ),
-    ...(spec.playbook_dir === undefined ? [] : under(".", read(spec.playbook_dir))),
+    ...(project === undefined ? [] : read(project)).map(({ name, content }) => ({
+      name: `./${fromPlaybook(playbookPath(spec), name)}`,
+      content,
+    })),
   ];
   const lines = files.map((file) => (listedText(file) === null ? "" : listedLines(file.name, listedText(file) ?? "")));
   return {

@@ -90,6 +90,11 @@ def unpack(listing, home):
         files[name] = read(f"{STATE}/{checksum}", b"")
         if hashlib.sha256(files[name]).hexdigest() != checksum:
             raise Stop("role-changed")
+    for name, text in settings.get("secret_files", {}).items():
+        files[name] = (text["__ansible_unsafe"] if isinstance(text, dict) else text).encode()
+    if "playbook_path" in settings:
+        os.makedirs(f"{home}/project/{settings['playbook_path']}")
+        os.symlink(f"project/{settings['playbook_path']}", f"{home}/play")
     for name, content in files.items():
         path = f"{home}/play/{name[2:]}" if name.startswith("./") else f"{home}/play/roles/{name}"
         write(path, content, 0o755 if content.startswith(b"#!") else 0o644)
@@ -199,23 +204,24 @@ def play(settings, host, home, is_check):
         # Ansible forgets notifications when a play fails, and the repeated tasks no longer notify.
         names = [json.loads(line) for line in dict.fromkeys(due)]
         content["post_tasks"] = [{"debug": {"msg": ""}, "changed_when": True, "notify": names}]
-    write(f"{home}/play/rollcall.json", [content])
+    directory = os.path.realpath(f"{home}/play")
+    write(f"{directory}/rollcall.json", [content])
     write(f"{home}/limit", host.encode())
     write(f"{home}/results", b"")
     env = {
         **os.environ,
         "ROLLCALL_RESULTS": f"{home}/results",
-        "ROLLCALL_PLAY": f"{home}/play/",
+        "ROLLCALL_PLAY": f"{directory}/",
         "ROLLCALL_HANDLERS": "" if is_check else f"{STATE}/handlers",
         "ROLLCALL_STRICT": "1" if is_check and not settings.get("allow", {}).get("tasks") else "",
         "ANSIBLE_ERROR_ON_MISSING_HANDLER": "0" if due else "1",
     }
-    command = [sys.argv[1], "-i", f"{home}/inventory.json", "-l", f"@{home}/limit", f"{home}/play/rollcall.json"]
+    command = [sys.argv[1], "-i", f"{home}/inventory.json", "-l", f"@{home}/limit", f"{directory}/rollcall.json"]
     with open(f"{home}/errors", "wb") as stderr:
         child = subprocess.Popen(
             with_temporary_caches([*command, "--check"], home) if is_check else command,
             env=env,
-            cwd=f"{home}/play",
+            cwd=directory,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=stderr,

@@ -8,6 +8,7 @@ import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { tryTranslate, Untranslatable } from "../playbooks/findings.ts";
 import { remoteUser } from "../playbooks/logins.ts";
 import { redactSecretLines } from "../playbooks/manifest-text.ts";
+import type { AnsibleProject } from "../playbooks/project.ts";
 import type { TranslatedRole } from "../playbooks/translate-role.ts";
 import { validatedRoles } from "../playbooks/validated-roles.ts";
 import { isAnsibleTrue } from "../playbooks/values.ts";
@@ -67,7 +68,10 @@ export function writeRoles(input: BridgeInput): {
         cached(manifests, name, () => tryTranslate(() => bridgedManifest(name, origin, input)));
     }
   }
-  if (isWanted) noteTasksWithoutBecome(input, manifests);
+  if (isWanted) {
+    noteTasksWithoutBecome(input, manifests);
+    noteReboots(project, manifests);
+  }
   return {
     writes,
     outcomes: roles.map((role) => outcomeOf(role, todos.get(role.name) ?? 0, manifests.get(role.name))),
@@ -133,4 +137,16 @@ function noteTasksWithoutBecome(
         instead: "Give it become: true and become_user if it must run as another account.",
       });
   }
+}
+
+function noteReboots(project: AnsibleProject, manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>): void {
+  for (const [name, manifest] of manifests)
+    if (isManifest(manifest) && manifest.reboots)
+      project.note(
+        { file: roleManifestPath(name), line: 1 },
+        {
+          reason: "the handler that rebooted now requests a reboot, which follows the role and its other handlers",
+          instead: "With reboot: if-needed, any change of this role also reboots a node whose system asks for it.",
+        },
+      );
 }

@@ -12,14 +12,15 @@ import {
 import { inventoryReads, isRoleKeyword } from "../../../resources/ansible-role/role-problems.ts";
 import { describeUnverifiable } from "../../../resources/ansible-role/unverifiable.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { type FleetVariables, roleVariables } from "../playbooks/fleet-variables.ts";
-import { loginVariable, remoteUser } from "../playbooks/logins.ts";
+import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
-import { cannotBridge, readsFiles } from "./bridged-files.ts";
+import { ansibleMap } from "../playbooks/values.ts";
+import { cannotBridge } from "./bridged-files.ts";
 import { type BridgedRun, bridgedRun, refuseControllerValues } from "./bridged-run.ts";
 import { type HostVariables, unrenderedVariables, variablesOn } from "./bridged-variables.ts";
 import { needsCollections } from "./builtin-modules.ts";
+import { referencesInText } from "./file-references.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
 
 export interface BridgeContext {
@@ -38,6 +39,7 @@ export interface BridgedManifest {
   readonly consents: readonly string[];
   /** The variables that the roster must have. */
   readonly inherited: readonly string[];
+  readonly reboots: boolean;
 }
 
 /** One run of a role with one set of variables, on these nodes. */
@@ -79,6 +81,8 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
     needsCollections(section.steps, fileSets.map(([, { files }]) => analyzeRole(files).expressions).join("\n")),
   );
   const requires = context.requires.get(name) ?? [];
+  const withheld = fileSets.flatMap(([, { files }]) => files.filter(({ isWithheld }) => isWithheld));
+  const reboots = fileSets.some(([, run]) => run.reboots);
   const head = yamlText({
     role: name,
     version: 1,
@@ -86,6 +90,8 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
     syntax: "jinja",
     mode: "observe",
     requires: requires.length === 0 ? undefined : requires,
+    reboot: reboots ? "if-needed" : undefined,
+    vars: withheld.length === 0 ? undefined : ansibleMap(withheld.map(({ secrets = {} }) => secrets)),
     resources: [{ type: "package", name: needsAll ? "ansible" : "ansible-core" }, ...resources],
   });
   const text = head
@@ -97,11 +103,13 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
       /^( +)allow:$/gm,
       "$1# These really run in every check and audit. Read them before you enforce the role.\n$&",
     );
-  const shipped = fileSets.flatMap(([key, { files }]) =>
-    files.map(({ name: file, content }) => ({
-      path: `${roleFilesDirectory(name)}${prefixOf(key)}${file.replace(/^\.\//, `${PLAYBOOK_FILES}/`)}`,
-      text: content.bytes(),
-    })),
+  const shipped = fileSets.flatMap(([key, run]) =>
+    run.files
+      .filter(({ isWithheld }) => !isWithheld)
+      .map(({ name: file, content }) => ({
+        path: `${roleFilesDirectory(name)}${prefixOf(key)}${storedName(file, run)}`,
+        text: content.bytes(),
+      })),
   );
   const doubts = fileSets.flatMap(([, { files }]) => analyzeRole(files).unverifiable);
   return {
@@ -109,10 +117,19 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
     doubt: doubts.length === 0 ? null : describeUnverifiable(doubts, doubts.length),
     consents: [...new Set(resources.flatMap(({ allow = {} }) => Object.values(allow).flat()))],
     inherited: found.flatMap(({ variables }) => variables.inherited),
+    reboots,
   };
 }
 
 const PLAYBOOK_FILES = "beside-playbook";
+
+/** Returns where a file is stored, below the role's `files/`. */
+function storedName(name: string, { playbookPath }: BridgedRun): string {
+  if (!name.startsWith("./")) return name;
+  const parts = name.split("/").slice(1);
+  const levels = parts.lastIndexOf("..") + 1;
+  return [PLAYBOOK_FILES, ...playbookPath.slice(0, playbookPath.length - levels), ...parts.slice(levels)].join("/");
+}
 
 /** Variables can read files, which can read further variables. */
 function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonly Variant[] {
@@ -120,20 +137,20 @@ function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonl
   for (;;) {
     const known = lookups.size;
     const variants = variantsOfRun(
-      bridgedRun(context.project, occurrence, [...lookups].join("\n")),
+      bridgedRun(context.project, context.fleet, occurrence, [...lookups].join("\n")),
       occurrence,
       context,
     );
     const expressions = expressionsInValue(variants.map(({ variables }) => [variables.vars, variables.params]));
-    for (const lookup of expressions.filter(readsFiles)) lookups.add(lookup);
+    for (const lookup of expressions) if (referencesInText(lookup, "").length > 0) lookups.add(lookup);
     if (lookups.size === known) return variants;
   }
 }
 
 function variantsOfRun(
   run: BridgedRun,
-  { play }: RoleOccurrence,
-  { project, fleet, extraVariables }: BridgeContext,
+  { play, section }: RoleOccurrence,
+  { fleet, extraVariables }: BridgeContext,
 ): readonly Variant[] {
   const filesKey = sha256Hex(run.files.map(({ name, content }) => `${content.sha256} ${name}`).join("\n"));
   const { expressions } = analyzeRole(run.files);
@@ -143,19 +160,18 @@ function variantsOfRun(
     ),
   );
   const words = new Set([expressions, ...loops].join(" ").match(/\w+/g));
+  const ofEntry = typeof section.source === "string" ? {} : ansibleMap(section.source.keywords.vars);
+  const parameters = { ...run.parameters, ...extraVariables };
   // Ansible derives these from the inventory, which the roster keeps as variables.
   if (words.has("group_names")) words.add("groups");
   words.add("inventory_hostname");
   // The lookup vars and the variable of that name read variables by computed names.
   if (/["']vars["']|\bvars\s*\[|\bvarnames\b|\bhostvars\s*\[inventory_hostname\]\s*\[\s*[^"'\s]/.test(expressions))
-    for (const name of [...fleet.names, ...Object.keys(run.parameters)]) words.add(name);
+    for (const name of [...fleet.names, ...Object.keys({ ...section.start.variables, ...ofEntry, ...parameters })])
+      words.add(name);
   if (!inventoryReads(expressions).groups) words.delete("groups");
   if (!run.files.some((file) => textOf(file).includes("ansible_managed"))) words.delete("ansible_managed");
-  const ofRoles = {
-    defaults: { ...loginVariable(remoteUser(project, play)), ...roleVariables(project, play, "defaults") },
-    vars: roleVariables(project, play, "vars"),
-  };
-  const sources = { ...run, ofRoles, fleet, play, parameters: { ...run.parameters, ...extraVariables } };
+  const sources = { ...run, ofPlay: section.start, ofEntry, fleet, play, parameters };
   return (play.hosts.length === 0 ? [null] : play.hosts).map((host) => ({
     run,
     filesKey,
@@ -165,7 +181,7 @@ function variantsOfRun(
 }
 
 function resourceKeys(
-  { roles: [source, ...dependencies], files }: BridgedRun,
+  { roles: [source, ...dependencies], files, playbookPath }: BridgedRun,
   { inherited, vars, params }: HostVariables,
   prefix: string,
 ) {
@@ -181,10 +197,15 @@ function resourceKeys(
   const allowed = Object.entries({ ...analysis.consents, lookups }).filter(([, names]) => names.length > 0);
   const reads = inventoryReads(`${analysis.expressions}\n${inValues}`);
   const asVariables = Object.entries(params).filter(([name]) => isRoleKeyword(name));
+  const withheld = files.filter(({ isWithheld }) => isWithheld);
+  const hasFilesBeside = files.some(({ name, isWithheld }) => name.startsWith("./") && !isWithheld);
   return {
     source: `${prefix}${source}`,
     dependencies: dependencies.length === 0 ? undefined : dependencies.map((name) => prefix + name),
-    playbook_dir: files.some(({ name }) => name.startsWith("./")) ? prefix + PLAYBOOK_FILES : undefined,
+    project_dir: hasFilesBeside && playbookPath.length > 0 ? prefix + PLAYBOOK_FILES : undefined,
+    playbook_dir: hasFilesBeside ? [prefix + PLAYBOOK_FILES, ...playbookPath].join("/") : undefined,
+    secret_files:
+      withheld.length === 0 ? undefined : Object.fromEntries(withheld.map((file) => [file.name, textOf(file)])),
     inherit_vars: inherited.length === 0 ? undefined : inherited,
     vars: unrenderedVariables({ ...vars, ...Object.fromEntries(asVariables) }),
     params: unrenderedVariables(Object.fromEntries(Object.entries(params).filter(([name]) => !isRoleKeyword(name)))),

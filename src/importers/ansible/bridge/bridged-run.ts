@@ -9,24 +9,29 @@ import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
+import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import type { RoleUse } from "../playbooks/plays.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { ansibleList, ansibleMap, baseName, parentDirectoryOf } from "../playbooks/values.ts";
-import {
-  type CopiedRole,
-  cannotBridge,
-  copyRole,
-  generatedFile,
-  playbookFiles,
-  projectPlugins,
-} from "./bridged-files.ts";
+import { type CopiedRole, cannotBridge, copyRole, generatedFile } from "./bridged-files.ts";
+import { computedReferences } from "./computed-references.ts";
+import { EarlierAssignments } from "./earlier-assignments.ts";
+import { referencesIn, referencesInText } from "./file-references.ts";
+import { playbookFiles, projectPlugins } from "./playbook-files.ts";
+import { withRebootRequests } from "./reboot-handlers.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
+import { namesIn } from "./section-variables.ts";
+import type { CopiedFile } from "./withheld-secrets.ts";
 
 /** Everything that Ansible needs to run one section of a play on its own, except the hosts' variables. */
 export interface BridgedRun {
   /** The role to run, followed by the roles that it uses. */
   readonly roles: readonly string[];
-  readonly files: ShippedFiles;
+  readonly files: readonly CopiedFile[];
+  /** The last directories of the playbook's path, as many as are needed to hold the files above it. */
+  readonly playbookPath: readonly string[];
+  /** True if a handler requests a reboot. */
+  readonly reboots: boolean;
   readonly parameters: TemplateValueMap;
   readonly secretDefaults: TemplateValueMap;
   readonly ownDefaults: ReadonlySet<string>;
@@ -41,39 +46,56 @@ const ENCLOSING_KEYWORDS = `when become_user become_flags environment module_def
  * Collects the files of a section, or throws `Untranslatable` if it cannot run without the rest of its play. `lookups` is
  * the Jinja of the variables that it gets, which may read further files.
  */
-export function bridgedRun(project: AnsibleProject, occurrence: RoleOccurrence, lookups: string): BridgedRun {
+export function bridgedRun(
+  project: AnsibleProject,
+  fleet: FleetVariables,
+  occurrence: RoleOccurrence,
+  lookups: string,
+): BridgedRun {
   const { play, section } = occurrence;
   const use = typeof section.source === "string" ? null : section.source;
   const keywords = enclosingKeywords(occurrence, use);
   const wrapper = use === null ? "tasks" : `${baseName(use.directory)}-in-play`;
   const wrapped =
-    use === null ? play.written[String(section.source)] : [{ import_role: { name: baseName(use.directory) } }];
-  const tasks = generatedFile(
-    `${wrapper}/tasks/main.yml`,
-    Object.keys(keywords).length === 0 ? wrapped : [{ ...keywords, block: wrapped }],
-  );
+    use === null
+      ? ansibleList(play.written[String(section.source)])
+      : [{ import_role: { name: baseName(use.directory) } }];
+  const body = Object.keys(keywords).length === 0 ? wrapped : [{ ...keywords, block: wrapped }];
+  const tasksFile = (first: readonly TemplateValue[]): ShippedFiles[number] =>
+    generatedFile(`${wrapper}/tasks/main.yml`, [...first, ...body]);
 
-  const roles = new UsedRoles(project, occurrence);
+  const earlier = new EarlierAssignments(occurrence, fleet);
+  const roles = new UsedRoles(project, occurrence, earlier);
   if (use !== null) roles.add(use.directory, false);
-  let beside: ShippedFiles = [];
-  let generated: ShippedFiles = [];
+  let beside: readonly CopiedFile[] = [];
+  let generated: ShippedFiles = [tasksFile([])];
   // Handlers and included files may use further roles, and those further handlers and files.
   for (let known = -1; known < roles.files.length + beside.length + generated.length; ) {
     known = roles.files.length + beside.length + generated.length;
-    const handlers = foreignHandlers(occurrence, [tasks, ...generated, ...roles.files, ...beside], roles.files);
-    const needsWrapper = use === null || Object.keys(keywords).length > 0 || handlers.length > 0;
-    generated = needsWrapper
-      ? [tasks, ...(handlers.length === 0 ? [] : [generatedFile(`${wrapper}/handlers/main.yml`, handlers)])]
-      : [];
-    beside = playbookFiles(project, play.directory, roles.directories, [...generated, ...roles.files], lookups);
-    roles.addUsedBy([...generated, ...beside]);
+    const handlers = foreignHandlers(occurrence, [...generated, ...roles.files, ...beside], roles.files);
+    if (handlers.length > 0) generated = [tasksFile([]), generatedFile(`${wrapper}/handlers/main.yml`, handlers)];
+    const inVariables = referencesInText(lookups, "a variable");
+    const inTemplates = referencesIn([...roles.files, ...beside].filter(({ name }) => name.includes("/templates/")));
+    beside = playbookFiles(project, play.directory, roles, [
+      ...referencesIn([...generated, ...roles.files]),
+      ...inVariables,
+      ...computedReferences(occurrence, fleet, [...inVariables, ...inTemplates]),
+    ]);
+    roles.addUsedBy([...generated.slice(use === null ? 0 : 1), ...beside]);
   }
-  const own = [...generated, ...roles.files, ...beside];
-  const files = [...own, ...projectPlugins(project, play.directory, own)];
+  const repeated = earlier.repeat(neededAssignments(earlier, [...generated, ...roles.files, ...beside]), wrapper);
+  const needsWrapper = use === null || body !== wrapped || generated.length > 1 || repeated.tasks.length > 0;
+  generated = needsWrapper ? [tasksFile(repeated.tasks), ...generated.slice(1), ...repeated.files] : [];
   for (const file of generated)
     if (findSuspectedSecretLine(textOf(file)) !== null)
       cannotBridge(`a task of ${play.file} seems to hold a secret`, "Move the value into a variable and import again.");
-  refuseOutsideState(occurrence, files);
+  const own = [...generated, ...roles.files, ...beside];
+  const copied: readonly CopiedFile[] = [...own, ...projectPlugins(project, play.directory, own)];
+  const files = withRebootRequests(copied) ?? copied;
+  const { expressions, obstacles } = analyzeRole(files);
+  if (obstacles[0] !== undefined) cannotBridge(obstacles[0]);
+  refuseControllerValues(expressions);
+  const levels = Math.max(0, ...beside.map(({ name }) => name.split("/").lastIndexOf("..")));
   const definedIn = (part: string): ReadonlySet<string> =>
     new Set(
       [...roles.directories.values()].flatMap((directory) =>
@@ -83,7 +105,14 @@ export function bridgedRun(project: AnsibleProject, occurrence: RoleOccurrence, 
   return {
     roles: [...(generated.length === 0 ? [] : [wrapper]), ...roles.directories.keys()],
     files,
-    parameters: { ...ansibleMap(roles.copies.map(({ secrets }) => secrets.vars)), ...use?.parameters },
+    playbookPath: levels === 0 ? [] : play.directory.split("/").slice(-levels),
+    reboots: files !== copied,
+    parameters: ansibleMap([
+      ...roles.copies.map(({ secrets }) => secrets.vars),
+      ...files.map(({ secrets = {}, isWithheld }) => (isWithheld ? {} : secrets)),
+      repeated.secrets,
+      use?.parameters ?? {},
+    ]),
     secretDefaults: ansibleMap(roles.copies.map(({ secrets }) => secrets.defaults).toReversed()),
     ownDefaults: definedIn("defaults"),
     ownVars: definedIn("vars"),
@@ -118,17 +147,19 @@ class UsedRoles {
   readonly #copies = new Map<string, CopiedRole & { readonly withoutTasks: boolean }>();
   readonly #project: AnsibleProject;
   readonly #occurrence: RoleOccurrence;
+  readonly #earlier: EarlierAssignments;
 
-  constructor(project: AnsibleProject, occurrence: RoleOccurrence) {
+  constructor(project: AnsibleProject, occurrence: RoleOccurrence, earlier: EarlierAssignments) {
     this.#project = project;
     this.#occurrence = occurrence;
+    this.#earlier = earlier;
   }
 
   get copies(): readonly CopiedRole[] {
     return [...this.#copies.values()];
   }
 
-  get files(): ShippedFiles {
+  get files(): readonly CopiedFile[] {
     return this.copies.flatMap(({ files }) => files);
   }
 
@@ -165,23 +196,20 @@ class UsedRoles {
     }
   }
 
-  /** The tasks of a dependency must run again if the role reads what they set. */
+  /** The tasks of a dependency must run again if the role reads a result that only they can compute. */
   #setsVariables(directory: string): boolean {
-    const words = new Set(analyzeRole(this.copies[0]?.files ?? []).expressions.match(/\w+/g));
     const tasks = this.#project.source
       .list(`${directory}/tasks`)
       .map((name) => this.#project.text(`${directory}/tasks/${name}`));
-    const read = assignedBefore(this.#occurrence).filter((name) => words.has(name));
+    const read = this.#earlier
+      .readBy([analyzeRole(this.copies[0]?.files ?? []).expressions])
+      .filter((name) => !this.#earlier.canRepeat(name));
     return tasks.some(
       (text) =>
         /set_fact|register|include_vars/.test(text) &&
         read.some((name) => text.includes(name) || text.includes("include_vars")),
     );
   }
-}
-
-function assignedBefore({ section }: RoleOccurrence): readonly string[] {
-  return [...(section.steps[0]?.environment.assigned.keys() ?? [])];
 }
 
 /** Returns the handlers of the play or its other roles that these files notify. */
@@ -227,33 +255,21 @@ function reachableExpressions(files: ShippedFiles): readonly string[] {
   ];
 }
 
-/** Refuses a section that reads what earlier sections computed while they ran. */
-function refuseOutsideState(occurrence: RoleOccurrence, files: ShippedFiles): void {
-  const { expressions, obstacles } = analyzeRole(files);
-  if (obstacles[0] !== undefined) cannotBridge(obstacles[0]);
-  refuseControllerValues(expressions);
+/** Returns the variables of earlier sections that these files read, except results that the files compute themselves. */
+function neededAssignments(earlier: EarlierAssignments, files: ShippedFiles): readonly string[] {
   const tasks = roleTasks(files);
-  const words = new Set(
-    [...reachableExpressions(files), ...expressionsInValue(occurrence.section.source)]
-      .join(" ")
-      .replace(/\.\w+|"[^"\n]*"|'[^'\n]*'/g, " ")
-      .match(/\w+/g),
-  );
   const loadsVariables = tasks.some((task) => shortModuleName(task) === "include_vars");
-  const defined = new Set([
-    ...tasks.flatMap((task) => [
-      String(task.keywords.register),
-      ...(shortModuleName(task) === "set_fact" ? Object.keys(task.args) : []),
-    ]),
+  const facts = tasks.filter((task) => shortModuleName(task) === "set_fact");
+  const own = new Set([
+    ...tasks.map((task) => String(task.keywords.register)),
+    ...facts.flatMap(({ args, keywords }) => {
+      const read = expressionsInValue([args, keywords]).flatMap(namesIn);
+      return Object.keys(args).filter((name) => !read.includes(name));
+    }),
     ...(loadsVariables
       ? files.flatMap((file) => (file.name.includes("/vars/") ? (textOf(file).match(/^\w+(?=:)/gm) ?? []) : []))
       : []),
     ...tasks.flatMap((task) => /^(package|service)_facts$/.exec(shortModuleName(task))?.[1]?.concat("s") ?? []),
   ]);
-  const outside = assignedBefore(occurrence).find((name) => words.has(name) && !defined.has(name));
-  if (outside !== undefined)
-    cannotBridge(
-      `it reads ${outside}, which an earlier task of the play sets`,
-      "Set that variable in the inventory or in the role, and import again.",
-    );
+  return earlier.readBy(reachableExpressions(files)).filter((name) => !own.has(name) || earlier.canRepeat(name));
 }

@@ -3,15 +3,17 @@ import type { InventoryHost } from "../inventory/groups.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { preserveScalarTypes } from "../playbooks/manifest-text.ts";
 import type { Play } from "../playbooks/plays.ts";
-import { importedVariableName } from "../playbooks/task-scope.ts";
+import { type AnsibleVariableLayers, importedVariableName } from "../playbooks/task-scope.ts";
 import { containsJinja, mapAnsibleTexts } from "../playbooks/values.ts";
 
 /** Where a bridged role's variables come from, in order of increasing precedence. */
 export interface VariableSources {
   readonly fleet: FleetVariables;
   readonly play: Play;
-  /** The `defaults` and `vars` of all roles of the play, which Ansible shows to each of them. */
-  readonly ofRoles: Readonly<Record<"defaults" | "vars", TemplateValueMap>>;
+  /** The variables of the play, with the `defaults` and `vars` of its roles, which Ansible shows to each of them. */
+  readonly ofPlay: Pick<AnsibleVariableLayers, "defaults" | "variables">;
+  /** The `vars` of the role's entry in the play, which override the role's own. */
+  readonly ofEntry: TemplateValueMap;
   /** The variables that the shipped roles define themselves. */
   readonly ownDefaults: ReadonlySet<string>;
   readonly ownVars: ReadonlySet<string>;
@@ -37,37 +39,40 @@ const CONNECTION =
 export function variablesOn(
   host: InventoryHost | null,
   words: ReadonlySet<string>,
-  { fleet, play, ofRoles, ownDefaults, ownVars, secretDefaults, parameters }: VariableSources,
+  sources: VariableSources,
 ): HostVariables {
+  const { fleet, play } = sources;
   const inRoster = { ...(host === null ? {} : fleet.hosts.get(host)), ...fleet.plays.get(play) };
-  const ofPlay = Object.entries(play.variables).filter(([name]) => fleet.plays.get(play)?.[name] === undefined);
-  const above: TemplateValueMap = { ...Object.fromEntries(ofPlay), ...ofRoles.vars };
-  const { defaults } = ofRoles;
-  const [inherited, vars, params] = [
-    [] as string[],
-    new Map<string, TemplateValue>(),
-    new Map<string, TemplateValue>(),
-  ];
+  const found: (readonly [name: string, key: keyof HostVariables, value: TemplateValue])[] = [];
   const names = new Set(words);
-  const pass = (to: Map<string, TemplateValue>, name: string, value: TemplateValue | undefined): void => {
-    to.set(name, value ?? null);
+  for (const name of names) {
+    const [key, layer] = (CONNECTION.test(name) ? null : placeOf(name, inRoster, sources)) ?? [];
+    if (key === undefined) continue;
+    const value = layer?.[name] ?? null;
+    found.push([name, key, value]);
     for (const word of containsJinja(value) ? (JSON.stringify(value).replaceAll("\\n", " ").match(/\w+/g) ?? []) : [])
       names.add(word);
-  };
-  for (const name of names) {
-    if (CONNECTION.test(name)) continue;
-    if (Object.hasOwn(parameters, name)) pass(params, name, parameters[name]);
-    else if (ownVars.has(name)) continue;
-    else if (Object.hasOwn(above, name)) pass(vars, name, above[name]);
-    else if (Object.hasOwn(inRoster, name)) {
-      if (containsJinja(inRoster[name]) || importedVariableName(name) !== name) pass(vars, name, inRoster[name]);
-      else inherited.push(name);
-    } else if (Object.hasOwn(secretDefaults, name)) pass(vars, name, secretDefaults[name]);
-    else if (Object.hasOwn(defaults, name) && !ownDefaults.has(name)) pass(vars, name, defaults[name]);
   }
-  const sorted = (map: Map<string, TemplateValue>): TemplateValueMap =>
-    Object.fromEntries([...map].sort(([a], [b]) => (a < b ? -1 : 1)));
-  return { inherited, vars: sorted(vars), params: sorted(params) };
+  found.sort(([one], [other]) => (one < other ? -1 : 1));
+  const under = (wanted: keyof HostVariables): TemplateValueMap =>
+    Object.fromEntries(found.flatMap(([name, key, value]) => (key === wanted ? [[name, value]] : [])));
+  return { inherited: Object.keys(under("inherited")), vars: under("vars"), params: under("params") };
+}
+
+/** Returns how a variable is passed and the layer that has its value, or null if the role's own files decide. */
+function placeOf(
+  name: string,
+  inRoster: TemplateValueMap,
+  { ofPlay, ofEntry, ownDefaults, ownVars, secretDefaults, parameters }: VariableSources,
+): readonly [keyof HostVariables, TemplateValueMap] | null {
+  if (Object.hasOwn(parameters, name)) return ["params", parameters];
+  if (Object.hasOwn(ofEntry, name)) return [ownVars.has(name) ? "params" : "vars", ofEntry];
+  if (ownVars.has(name)) return null;
+  if (Object.hasOwn(ofPlay.variables, name)) return ["vars", ofPlay.variables];
+  if (Object.hasOwn(inRoster, name))
+    return [containsJinja(inRoster[name]) || importedVariableName(name) !== name ? "vars" : "inherited", inRoster];
+  if (Object.hasOwn(secretDefaults, name)) return ["vars", secretDefaults];
+  return Object.hasOwn(ofPlay.defaults, name) && !ownDefaults.has(name) ? ["vars", ofPlay.defaults] : null;
 }
 
 /** Writes variables so that rollcall passes them on with their types, and leaves their Jinja to Ansible. */

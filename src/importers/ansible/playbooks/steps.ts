@@ -51,6 +51,8 @@ export interface PlaySection {
   readonly origin: string;
   /** The role entry, or the key of the task list. */
   readonly source: RoleUse | string;
+  /** The variables of the play before the first step, and before any assignment that precedes it in this section. */
+  readonly start: AnsibleVariableLayers;
   readonly steps: readonly PlayStep[];
   /** The assigned variables at the point where Ansible runs the handlers that are pending after these steps. */
   readonly assignedAtFlush: AnsibleVariableLayers["assigned"];
@@ -58,7 +60,7 @@ export interface PlaySection {
   readonly isFlushedLater: boolean;
 }
 
-type SectionSteps = Pick<PlaySection, "name" | "origin" | "source" | "steps">;
+type SectionSteps = Pick<PlaySection, "name" | "origin" | "source" | "start" | "steps">;
 
 /** The arguments of includes that are reproduced. A bare `include` takes any other argument as a variable. */
 const INCLUDE_ARGUMENTS: ReadonlyMap<string, RegExp> = new Map([
@@ -120,12 +122,14 @@ export class PlaySteps {
       name: `${play.name.slice(0, 46)}-${key.replace("_", "-")}`,
       origin: `the ${key} of ${play.file}`,
       source: key,
+      start: this.#inherit(top, {}, play).environment,
       steps: this.#tasks(play.written[key], top),
     });
     const role = (use: RoleUse): SectionSteps => ({
       name: baseName(use.directory),
       origin: `the Ansible role ${baseName(use.directory)}`,
       source: use,
+      start: this.#inherit(top, {}, play).environment,
       steps: this.#role(use, top, {}),
     });
     this.sections = [

@@ -28,6 +28,7 @@ export function containsJinja(value: TemplateValue | undefined): boolean {
 }
 
 export function isSameJson(one: unknown, other: unknown): boolean {
+  if (typeof one === "string" || typeof other === "string") return one === other;
   return one === other || JSON.stringify(one) === JSON.stringify(other);
 }
 

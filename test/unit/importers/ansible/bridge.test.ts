@@ -113,7 +113,6 @@ it.each([
   ['{ command: \'x {{ lookup("env", "USER") }}\' }', {}, "belongs to the controller"],
   ['{ command: \'x {{ lookup("pipe", "git describe") }}\' }', {}, "would run on the node"],
   ["{ copy: { src: /home/me/notes, dest: /x } }", {}, "on the controller"],
-  [UNGUARDED, { "roles/app/files/site.key": "abc" }, "looks like a secret"],
   [
     "{ command: 'x {{ found.stdout }}' }",
     { "site.yml": "- { hosts: web, become: yes, pre_tasks: [{ command: id, register: found }], roles: [app] }" },
@@ -157,11 +156,11 @@ it("a role is left over if an inventory variable reads a file of the controller"
 it.each([
   ["[]", "bridged-claimed"],
   ["[Restart]", "left-over"],
-])("with notify: %s, a role whose dependency has a handler that reads an earlier fact is %s", (notify, status) => {
+])("with notify: %s, a role whose dependency has a handler that reads an earlier result is %s", (notify, status) => {
   const { outcomes } = bridged([`{ command: /opt/migrate, notify: ${notify} }`], {
     "roles/app/meta/main.yml": "dependencies: [base]",
     "roles/base/tasks/main.yml": "- include_role: name=facts\n- apt: name=chrony",
-    "roles/facts/tasks/main.yml": "- set_fact: unit=chrony",
+    "roles/facts/tasks/main.yml": "- { command: x, register: unit }",
     "roles/base/handlers/main.yml": "- { name: Restart, service: 'name={{ unit }} state=restarted' }",
   });
   expect(outcomes.find(({ role }) => role === "app")).toMatchObject({ status });
@@ -184,4 +183,156 @@ it.each([
 ])("the variable %j reaches Ansible unchanged", (text) => {
   const result = bridged(["command: x {{ text }}"], { "group_vars/web.yml": JSON.stringify({ text }) });
   expect(settingsOn(result, "a")).toMatchObject([{ vars: { text } }]);
+});
+
+const filesOn = (result, node) =>
+  result
+    .declared(node)
+    .flatMap(({ spec, files }) => (spec.type === "ansible_role" ? files.map(({ name }) => name) : []));
+
+const outcomeOfApp = (result) => result.outcomes.find(({ role }) => role === "app");
+
+it.each([
+  ["defaults", { vars: { level: 7 } }],
+  ["vars", { params: { level: 7 } }],
+])("the vars of a role entry override the role's %s", (part, settings) => {
+  const result = bridged(["command: x {{ level }}"], {
+    "site.yml": "- { hosts: web, become: yes, roles: [{ role: app, vars: { level: 7 } }] }",
+    [`roles/app/${part}/main.yml`]: "level: 1",
+  });
+  expect(settingsOn(result, "a")).toMatchObject([settings]);
+});
+
+function afterRole(earlier, tasks, more = {}) {
+  return bridged(tasks, {
+    "site.yml": "- { hosts: web, become: yes, roles: [{ role: first, given: 1 }, app] }",
+    "roles/first/tasks/main.yml": earlier.map((task) => `- ${task}\n`).join(""),
+    ...more,
+  });
+}
+
+it("the assignments of an earlier role are repeated in their order, as far as the role reads them", () => {
+  const result = afterRole(
+    ["set_fact: { a: 1, unread: 2 }", "{ set_fact: { b: '{{ a + 1 }}' }, when: wanted }", "set_fact: { a: 5 }"],
+    ["set_fact: { a: '{{ a + 1 }}' }", "command: x {{ sum }} {{ a }}"],
+    { "group_vars/web.yml": "sum: '{{ b }}'\nwanted: true" },
+  );
+  const tasks = parse(result.file("host-roles/app/files/app-in-play/tasks/main.yml"));
+  expect(tasks.map(({ name: _name, ...task }) => task)).toEqual([
+    { set_fact: { a: 1 } },
+    { set_fact: { b: "{{ a + 1 }}" }, when: ["wanted"] },
+    { set_fact: { a: 5 } },
+    { import_role: { name: "app" } },
+  ]);
+  expect(settingsOn(result, "a")).toMatchObject([{ vars: { wanted: true } }]);
+});
+
+it.each([
+  ["a result", ["{ command: id, register: who }", "set_fact: { a: '{{ who.stdout }}' }"]],
+  ["a parameter of its role", ["set_fact: { a: '{{ given }}' }"]],
+  ["a variable of its task", ["{ set_fact: { a: '{{ own }}' }, vars: { own: 1 } }"]],
+  ["chance", ["set_fact: { a: '{{ 100 | random }}' }"]],
+  ["a loop", ["{ set_fact: { a: '{{ item }}' }, loop: [1, 2] }"]],
+])("a role is left over if it reads, even through another variable, a fact that depends on %s", (_what, earlier) => {
+  for (const tasks of [["command: x {{ b }}"], ["set_fact: { a: '{{ a }}x' }", UNGUARDED]])
+    expect(outcomeOfApp(afterRole(earlier, tasks, { "group_vars/web.yml": "b: '{{ a }}'" }))).toMatchObject({
+      status: "left-over",
+      reason: "it reads a, which an earlier task of the play sets",
+    });
+});
+
+it("a key file and the suspected line of a template become secrets", () => {
+  const result = bridged([UNGUARDED], {
+    "roles/app/files/site.key": "hunter2\n",
+    "roles/app/templates/app.j2": "port = {{ port }}\n  password = hunter2\nend\n",
+  });
+  expect(result.text).not.toContain("hunter2");
+  expect(result.secrets.map(({ source }) => source)).toEqual([
+    "the content of roles/app/files/site.key",
+    "line 2 of roles/app/templates/app.j2",
+  ]);
+  expect(result.file("host-roles/app/files/app/templates/app.j2")).toBe(
+    "port = {{ port }}\n{{ secret_app_j2_2 }}\nend\n",
+  );
+  expect(parse(result.file("host-roles/app.yaml")).resources[1].secret_files).toEqual({
+    "app/files/site.key": "{{ secret_site_key }}\n",
+  });
+  expect(settingsOn(result, "a")).toMatchObject([{ params: { secret_app_j2_2: null } }]);
+});
+
+it.each([
+  ["templates/a.j2", "{{ user }} password=hunter2\n"],
+  ["templates/a.j2", "{% raw %}\npassword=hunter2\n{% endraw %}"],
+  ["templates/a.j2", "{% if x -%}\n  password=hunter2\n{% endif %}"],
+  ["templates/a.j2", "{{ x }}\n-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----\n"],
+  ["templates/a.j2", "$ANSIBLE_VAULT;1.1;AES256\nhunter2\n"],
+  ["vars/other.yml", "password: hunter2\n"],
+  ["files/store.p12", "\0hunter2"],
+])("a role is left over if %s has the secret %j, which no variable can replace", (name, text) => {
+  const result = bridged([UNGUARDED], { [`roles/app/${name}`]: text });
+  expect(outcomeOfApp(result)).toMatchObject({ status: "left-over", reason: expect.stringContaining(name) });
+  expect(result.text).not.toContain("hunter2");
+});
+
+it.each([
+  ["copy: { src: '{{ motd }}', dest: /x }", ["./files/motd"]],
+  ["{ copy: { src: '{{ item.from }}', dest: /x }, loop: [{ from: motd, to: other }] }", ["./files/motd"]],
+  ["copy: { src: '{{ missing | default(motd) }}', dest: /x }", ["./files/motd"]],
+  ["command: x {{ lookup('file', motd) }}", ["./files/motd"]],
+  ["command: x {{ lookup('file', playbook_dir ~ '/files/' ~ name) }}", ["./files/motd", "./files/other"]],
+  ["{ debug: var=item, with_file: [other] }", ["./files/other"]],
+  ["include_vars: '{{ ansible_os_family }}.yml'", []],
+])("for %s, the files %j beside the playbook are shipped", (task, names) => {
+  const result = bridged([UNGUARDED, task], {
+    "group_vars/web.yml": "motd: motd",
+    "files/motd": "",
+    "files/other": "",
+    "vars/unrelated.yml": "a: 1",
+    "roles/app/vars/Debian.yml": "a: 2",
+    "roles/app/molecule/create.yml": "- { connection: local, command: x }",
+  });
+  expect(filesOn(result, "a").filter((name) => name.startsWith("./"))).toEqual(names);
+});
+
+it("a role is left over if a variable names a file of the controller", () => {
+  const result = bridged([UNGUARDED, "copy: { src: '{{ key }}', dest: /x }"], {
+    "host_vars/a.yml": "key: ~/.ssh/a.pub",
+  });
+  expect(outcomeOfApp(result)).toMatchObject({ status: "left-over", reason: expect.stringContaining("~/.ssh/a.pub") });
+});
+
+it("a file above the playbook keeps its place relative to it", () => {
+  const result = bridged(
+    [UNGUARDED, "copy: { src: '{{ playbook_dir }}/../keys/a.pub', dest: /x }", "copy: src=b dest=/y"],
+    {
+      "site.yml": "- import_playbook: plays/web.yml",
+      "plays/web.yml": "- { hosts: web, become: yes, roles: [app] }",
+      "plays/files/b": "",
+      "keys/a.pub": "",
+    },
+  );
+  expect(filesOn(result, "a")).toEqual(["app/tasks/main.yml", "./../keys/a.pub", "./files/b"]);
+  expect(settingsOn(result, "a")).toMatchObject([{ playbook_path: "plays" }]);
+});
+
+it.each([
+  "- name: Boot\n  reboot:\n- name: Other\n  command: id\n",
+  "- name: Boot\n  ansible.builtin.reboot:\n    msg: now\n\n- name: Other\n  command: id\n",
+  "- { reboot: { msg: now }, name: Boot }\n- { name: Other, command: id }",
+  "- reboot: msg=now # at once\n  name: Boot\n- name: Other\n  command: id",
+])("the handler that reboots in %j requests a reboot instead", (handlers) => {
+  const result = bridged(["{ command: x, notify: Boot }"], { "roles/app/handlers/main.yml": handlers });
+  expect(parse(result.file("host-roles/app/files/app/handlers/main.yml"))).toEqual([
+    { name: "Boot", "ansible.builtin.file": { path: "/run/reboot-required", state: "touch", mode: "0644" } },
+    { name: "Other", command: "id" },
+  ]);
+  expect(parse(result.file("host-roles/app.yaml"))).toMatchObject({ reboot: "if-needed" });
+  expect(result.notes).toMatchObject([{ reason: expect.stringContaining("requests a reboot") }]);
+});
+
+it.each(["reboot:", "meta: flush_handlers"])("a role is left over if tasks may rely on a reboot by %s", (task) => {
+  const result = bridged(["{ command: x, notify: Boot }", task, UNGUARDED], {
+    "roles/app/handlers/main.yml": "- { name: Boot, reboot: }",
+  });
+  expect(outcomeOfApp(result)).toMatchObject({ status: "left-over", reason: expect.stringContaining("uses reboot") });
 });

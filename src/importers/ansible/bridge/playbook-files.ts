@@ -1,0 +1,141 @@
+import { analyzeRole, roleTasks } from "../../../resources/ansible-role/analyze-role.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
+import type { AnsibleProject } from "../playbooks/project.ts";
+import { baseName, containsJinja, parentDirectoryOf } from "../playbooks/values.ts";
+import { cannotBridge } from "./bridged-files.ts";
+import { type FileReference, referencesIn } from "./file-references.ts";
+import { type CopiedFile, copyFile } from "./withheld-secrets.ts";
+
+/** A file or directory of the project, and where it is on a node if the playbook's directory had the same path there. */
+interface Location {
+  readonly path: string;
+  readonly onNode: string;
+}
+
+/** The roles that are shipped already. */
+export interface ShippedRoles {
+  /** The directory of each role, by its name. */
+  readonly directories: ReadonlyMap<string, string>;
+  readonly files: ShippedFiles;
+}
+
+const PLAYBOOK_DIRECTORY = /^\{\{\s*playbook_dir\s*\}\}\//;
+const ROLE_DIRECTORY = /^\{\{\s*role_path\s*\}\}\//;
+
+/**
+ * Returns the files outside the shipped roles that these references need, directly or through each other. Each is named
+ * by its place relative to the playbook, such as `./files/motd` or `./../keys/ana.pub`.
+ */
+export function playbookFiles(
+  project: AnsibleProject,
+  playbookDirectory: string,
+  roles: ShippedRoles,
+  start: readonly FileReference[],
+): readonly CopiedFile[] {
+  const found = new Map<string, CopiedFile>();
+  const sources = new Map<string, Location>();
+  const shipped = new Set(roles.files.map(({ name }) => `./roles/${name}`));
+  const references = [...start];
+  for (const reference of references) {
+    const searched = searchedDirectories(playbookDirectory, roles, reference, sources.get(reference.from));
+    for (const location of locate(project, searched, reference)) {
+      const name = `./${relativePath(playbookDirectory, location.onNode)}`;
+      if (shipped.has(name) || found.has(name)) continue;
+      const file = copyFile(project, location.path, name, reference.subdirectory === "templates");
+      found.set(name, file);
+      sources.set(name, location);
+      references.push(...referencesIn([file]));
+    }
+  }
+  return [...found.values()];
+}
+
+function relativePath(directory: string, path: string): string {
+  if (path.startsWith(`${directory}/`)) return path.slice(directory.length + 1);
+  return `../${relativePath(parentDirectoryOf(directory), path)}`;
+}
+
+/** Returns the directories in which Ansible looks for a file, in its order. */
+function searchedDirectories(
+  playbookDirectory: string,
+  roles: ShippedRoles,
+  { name, subdirectory, from }: FileReference,
+  source: Location | undefined,
+): readonly Location[] {
+  const below = ({ path, onNode }: Location, part: string): Location => ({
+    path: `${path}/${part}`,
+    onNode: `${onNode}/${part}`,
+  });
+  // Without a fixed start, the name would match unrelated files of these directories.
+  const whole = (directory: Location): readonly Location[] => (name.startsWith("{") ? [] : [directory]);
+  const playbook = { path: playbookDirectory, onNode: playbookDirectory };
+  if (PLAYBOOK_DIRECTORY.test(name)) return [playbook];
+  const [owner = "", ...inner] = from.split("/").slice(0, -1);
+  const directory = roles.directories.get(owner);
+  const role = directory === undefined ? null : { path: directory, onNode: `${playbookDirectory}/roles/${owner}` };
+  if (ROLE_DIRECTORY.test(name)) return role === null ? [] : [role];
+  return [
+    ...(source === undefined
+      ? []
+      : [{ path: parentDirectoryOf(source.path), onNode: parentDirectoryOf(source.onNode) }]),
+    ...(role === null ? [] : [below(role, subdirectory), ...whole(role), ...whole(below(role, inner.join("/")))]),
+    below(playbook, subdirectory),
+    ...whole(playbook),
+  ];
+}
+
+function locate(
+  project: AnsibleProject,
+  directories: readonly Location[],
+  { name: written, from }: FileReference,
+): readonly Location[] {
+  const { source } = project;
+  const name = written.replace(PLAYBOOK_DIRECTORY, "").replace(ROLE_DIRECTORY, "").replaceAll("*", "{{ any }}");
+  if (/^[/~]/.test(name)) cannotBridge(`${from} reads ${written} on the controller`);
+  // A name that is only a variable could match any file.
+  if (/^(\{\{[^}]*\}\}\/?)+$/.test(name)) return [];
+  const matches = directories.map(({ path, onNode }) =>
+    project.candidates([path], name).map((file) => ({ path: file.path, onNode: source.resolve(onNode, file.name) })),
+  );
+  // A name that starts with a variable matches much, so only its nearest matches count.
+  const isOpen = containsJinja(name) && !name.startsWith("{");
+  return (isOpen ? matches.flat() : (matches.find((found) => found.length > 0) ?? [])).flatMap(({ path, onNode }) =>
+    source.kind(path) === "directory"
+      ? source.list(path).map((file) => ({ path: `${path}/${file}`, onNode: `${onNode}/${file}` }))
+      : { path, onNode },
+  );
+}
+
+/** Returns the project's own modules and plugins that these files name. Ansible also loads them from beside the playbook. */
+export function projectPlugins(project: AnsibleProject, playbookDirectory: string, files: ShippedFiles): ShippedFiles {
+  const { source } = project;
+  const words = new Set([
+    ...roleTasks(files).map(({ module }) => module),
+    ...(analyzeRole(files).expressions.match(/\w+/g) ?? []),
+  ]);
+  return ["library", "filter_plugins", "test_plugins", "lookup_plugins", "action_plugins"].flatMap((kind) => {
+    const configured =
+      source.settings
+        .get(kind)
+        ?.split(":")
+        .map((one) => source.resolve(source.root, one)) ?? [];
+    const paths = [...new Set([`${playbookDirectory}/${kind}`, ...configured])].flatMap((directory) =>
+      source
+        .list(directory)
+        .filter((name) => !/\.pyc$/.test(name))
+        .map((name) => `${directory}/${name}`),
+    );
+    const namesOf = (path: string): readonly string[] =>
+      /^(filter|test)/.test(kind)
+        ? [...project.text(path).matchAll(/["'](\w+)["']\s*:\s*(?:self\.)?[a-z_]\w*\s*[,}\n]/g)].map(
+            ([, name = ""]) => name,
+          )
+        : [baseName(path).replace(/\.\w+$/, "")];
+    const used = paths.filter((path) => namesOf(path).some((name) => words.has(name)));
+    return [
+      ...new Map(
+        used.map((path) => [baseName(path), copyFile(project, path, `./${kind}/${baseName(path)}`, false)]),
+      ).values(),
+    ];
+  });
+}

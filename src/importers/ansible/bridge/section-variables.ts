@@ -1,0 +1,30 @@
+import type { TemplateValue } from "../../../templates/jinja/value.ts";
+import { Untranslatable } from "../playbooks/findings.ts";
+import type { FleetVariables } from "../playbooks/fleet-variables.ts";
+import type { Play } from "../playbooks/plays.ts";
+import type { AnsibleVariableLayers } from "../playbooks/task-scope.ts";
+
+/** Returns every value that a variable may have on one of the play's hosts, still in Ansible's Jinja. */
+export function valuesOf(
+  name: string,
+  { defaults, variables, assigned, parameters }: AnsibleVariableLayers,
+  fleet: FleetVariables,
+  play: Play,
+): readonly TemplateValue[] {
+  if (Object.hasOwn(parameters, name)) return [parameters[name] ?? null];
+  const values: TemplateValue[] = [];
+  for (let one = assigned.get(name); one !== undefined; one = one.before.assigned.get(name)) {
+    if (one instanceof Untranslatable) return values;
+    values.push(one.value);
+    if (one.when.length === 0) return values;
+  }
+  if (Object.hasOwn(variables, name)) return [...values, variables[name] ?? null];
+  const definitions = fleet.names.has(name) ? [...fleet.definitions(name, play)] : [undefined];
+  const fallback = Object.hasOwn(defaults, name) ? defaults[name] : undefined;
+  return [...values, ...definitions.map((one) => one ?? fallback).filter((one) => one !== undefined)];
+}
+
+/** Returns the words of Jinja code that may name a variable, so neither attributes nor the words of strings. */
+export function namesIn(code: string): readonly string[] {
+  return code.replace(/\.\w+|"[^"\n{]*"|'[^'\n{]*'/g, " ").match(/\w+/g) ?? [];
+}

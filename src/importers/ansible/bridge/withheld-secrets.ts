@@ -1,0 +1,113 @@
+import { decodeUtf8 } from "../../../kit/text.ts";
+import { MAX_SECRET_BYTES } from "../../../model/secret/secret.ts";
+import { byteContent, textContent } from "../../../model/text-content.ts";
+import { isSecretFileName } from "../../../resources/ansible-role/ansible-role-spec.ts";
+import type { ShippedFiles } from "../../../resources/contract.ts";
+import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
+import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
+import { isEncrypted } from "../inventory/inventory.ts";
+import { untranslatable } from "../playbooks/findings.ts";
+import { findJinjaTags } from "../playbooks/jinja-tags.ts";
+import type { AnsibleProject } from "../playbooks/project.ts";
+import { baseName } from "../playbooks/values.ts";
+
+/** A file of a bridged role, without the secrets that it had. */
+export type CopiedFile = ShippedFiles[number] & {
+  /** The variables that its text now reads instead of secrets. */
+  readonly secrets?: TemplateValueMap;
+  /** True if it is not stored in the repository. Its text is then the template of an entry of `secret_files`. */
+  readonly isWithheld?: boolean;
+};
+
+/** Replaces each `secret_ref` in a value with a variable, which is added to `secrets`. */
+export function withSecretVariables(value: TemplateValue, secrets: Record<string, TemplateValue>): TemplateValue {
+  if (isList(value)) return value.map((item) => withSecretVariables(item, secrets));
+  if (!isMap(value)) return value;
+  if (!("secret_ref" in value)) return mapValues(value, (member) => withSecretVariables(member, secrets));
+  const name = `secret_${String(value.secret_ref).replace(/^age:/, "").replaceAll("-", "__")}`;
+  secrets[name] = value;
+  return `{{ ${name} }}`;
+}
+
+const KEY_FILE = /\.(key|p12|pfx|jks|keytab|kdbx)$|(^|\/)(id_[a-z0-9]+|\.?(netrc|pgpass|htpasswd))$/;
+const CODE_FILE = /^[^/]+\/(library|module_utils|\w+_plugins|meta)\//;
+/** Only the first line of such a secret is recognizable. */
+const SECRET_OF_MANY_LINES = /-----BEGIN [^-\n]*(PRIVATE|Static key)/;
+const MAX_SECRET_LINES = 5;
+
+/** Copies a file. If it looks like a secret, the file or the suspected lines of a template become secrets. */
+export function copyFile(project: AnsibleProject, path: string, name: string, isTemplate: boolean): CopiedFile {
+  const bytes = project.source.read(path);
+  const text = decodeUtf8(bytes) ?? "";
+  const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
+  const isWhole = isEncrypted(text) || (isNamed && bytes.length > 0 && !/\{\{|PUBLIC KEY/.test(text));
+  const line = isWhole ? 1 : CODE_FILE.test(name) || text === "" ? null : project.suspectedLine(path);
+  if (line === null) return { name, content: byteContent(bytes) };
+
+  const shown = project.shown(path);
+  const secrets: Record<string, TemplateValue> = {};
+  const secret = (number: number | null): string => {
+    const [wanted, part] =
+      number === null ? [baseName(path), "the content"] : [`${baseName(path)}_${number}`, `line ${number}`];
+    return String(withSecretVariables(project.secrets.reference(wanted, `${part} of ${shown}`), secrets));
+  };
+  if (text !== "" && !text.includes("\0") && bytes.length <= MAX_SECRET_BYTES) {
+    if (!isTemplate && isSecretFileName(name))
+      return { name, content: textContent(wholeText(text, secret)), secrets, isWithheld: true };
+    const template = isTemplate ? templateWithSecrets(text, isWhole, secret) : null;
+    if (template !== null) return { name, content: textContent(template), secrets };
+  }
+  return isEncrypted(text)
+    ? untranslatable(
+        `${shown} is encrypted with Ansible Vault`,
+        "Decrypt it, move its secrets into variables, and import again.",
+      )
+    : untranslatable(
+        `${shown}:${line} looks like a secret, which must not be copied`,
+        "Move the value into a variable and import again. If it is no secret, write the ansible_role resource yourself.",
+      );
+}
+
+/** Returns the Jinja for the secret that replaces a line, or the whole file if `line` is null. */
+type SecretPrinter = (line: number | null) => string;
+
+/** `rollcall secret set` drops the final newline of a single line, so the template has to keep it. */
+function wholeText(text: string, secret: SecretPrinter): string {
+  return secret(null) + (/^[^\r\n]*(\r?\n)$/.exec(text)?.[1] ?? "");
+}
+
+/** Returns a template that prints the same text from secrets, or null if there is none. */
+function templateWithSecrets(text: string, isWhole: boolean, secret: SecretPrinter): string | null {
+  if (isEncrypted(text) || text.startsWith("#jinja2:")) return null;
+  const lines = isWhole || SECRET_OF_MANY_LINES.test(text) ? null : replaceableLines(text);
+  if (lines === null) return /\{[{%#]|\r/.test(text) ? null : wholeText(text, secret);
+  return text
+    .split("\n")
+    .map((line, index) => (lines.includes(index) ? secret(index + 1) : line))
+    .join("\n");
+}
+
+/** Returns the indexes of a template's suspected lines, or null unless they are few and each is printed as it is. */
+function replaceableLines(text: string): readonly number[] | null {
+  const spans = [
+    // A tag with `-` also removes the whitespace beside it.
+    ...findJinjaTags(text).map(({ start, end }) => [
+      text[start + 2] === "-" ? text.slice(0, start).trimEnd().length : start,
+      text[end - 3] === "-" ? text.length - text.slice(end).trimStart().length : end,
+    ]),
+    ...[...text.matchAll(/\{#.*?#\}|\{%[-+]?\s*raw\b.*?\bendraw\s*[-+]?%\}/gs)].map(({ index, 0: written }) => [
+      index,
+      index + written.length,
+    ]),
+  ];
+  const suspected: number[] = [];
+  let offset = 0;
+  for (const [index, line] of text.split("\n").entries()) {
+    const [start, end] = [offset, offset + line.length];
+    offset = end + 1;
+    if (findSuspectedSecretLine(line) === null) continue;
+    if (/\{[{%#]|\r/.test(line) || spans.some(([from = 0, to = 0]) => from < end && to > start)) return null;
+    suspected.push(index);
+  }
+  return suspected.length <= MAX_SECRET_LINES ? suspected : null;
+}
