@@ -17,6 +17,7 @@ import {
   compareWithFacts,
   isTakeover,
   type ObservedNode,
+  observeNode,
   roleAndReleasedResourceQueries,
   validateObservation,
 } from "../node/observe-node.ts";
@@ -205,12 +206,15 @@ export type StepsResult =
     }
   | { readonly kind: "failure"; readonly message: string };
 
-/** Runs steps that do not come from drift, such as a reboot or rollback, then checks the node again. */
+/**
+ * Runs steps that do not come from drift, such as a reboot or rollback, then checks the node again. With
+ * `more.queries`, only those are read.
+ */
 export async function applySteps(
   current: ObservedNode,
   steps: readonly Step[],
   run: RunContext,
-  more: Pick<ChangeRequest, "rollBack" | "healthWait"> = {},
+  more: Pick<Change, "rollBack" | "healthWait" | "queries"> = {},
   rounds = STALE_ROUNDS,
 ): Promise<StepsResult> {
   const epoch = await new FencingToken(run).above(current.facts.fence);
@@ -222,8 +226,10 @@ export async function applySteps(
   const after = compareWithFacts(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
     // A stale request ran nothing, and these steps do not depend on the node's state, so it can be sent again.
-    if (rounds > 1) return applySteps(after, steps, run, more, rounds - 1);
-    return { kind: "failure", message: "another run changed this node in the meantime" };
+    if (rounds <= 1) return { kind: "failure", message: "another run changed this node in the meantime" };
+    const again = more.queries === undefined ? { observed: after } : await observeNode(current.work, run);
+    if ("outcome" in again) return { kind: "failure", message: again.outcome.message };
+    return applySteps(again.observed, steps, run, more, rounds - 1);
   }
   return { kind: "done", results: result.steps, undo: withShowableRollbackOutput(after.work, result.undo), after };
 }
@@ -271,11 +277,13 @@ function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts 
 interface Change extends Pick<ChangeRequest, "steps" | "rollbacks" | "overwrites" | "rollBack" | "healthWait"> {
   readonly owned: OwnedChange;
   readonly epoch: number;
+  /** What to read after the steps. The default is the state of all roles. */
+  readonly queries?: ChangeRequest["queries"];
 }
 
 function sendSteps(
   current: ObservedNode,
-  { steps, owned, epoch, ...more }: Change,
+  { steps, owned, epoch, queries, ...more }: Change,
   run: RunContext,
   earlierSteps = 0,
 ): Promise<ChangeResult> {
@@ -288,7 +296,7 @@ function sendSteps(
     owned,
     ...more,
     confidential: work.confidential,
-    queries: roleAndReleasedResourceQueries(work, facts),
+    queries: queries ?? roleAndReleasedResourceQueries(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,
   };
   return run.transport.change(work.target, request, (index) => {

@@ -1,5 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -40,7 +41,8 @@ export async function rebootNode(
   const { work, facts } = current;
   const node = work.node.name;
   const step = { role: "reboot", resource: "reboot", needs: [], operations: [{ do: "reboot" }] } as const;
-  const begun = await applySteps(current, [step], run);
+  // The node goes down a second after the step, which would cut off a reading of its roles.
+  const begun = await applySteps(current, [step], run, { queries: NO_QUERIES });
   if (begun.kind === "failure")
     return { node, outcome: "unknown", message: `the reboot got no answer: ${begun.message}` };
   const failed = begun.results.find(({ state }) => state !== "done");

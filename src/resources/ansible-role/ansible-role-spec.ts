@@ -97,6 +97,11 @@ export const ansibleRoleSchema = z
     path: ["project_dir"],
     message: "must be a directory that contains playbook_dir",
   })
+  .refine(
+    (written) =>
+      Object.keys(written.secret_files ?? {}).every((name) => levelsAbove(name) <= playbookPath(written).length),
+    { path: ["secret_files"], message: "must not name a file outside project_dir" },
+  )
   .transform((written): AnsibleRoleSpec => {
     const name = lastName(written.source);
     return { ...written, name, id: written.id ?? `ansible_role:${name}` };
@@ -125,4 +130,17 @@ export interface AnsibleRoleSpec extends ResourceSpec {
 
 export function lastName(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
+}
+
+/** Returns the directories that lead from `project_dir` to `playbook_dir`. */
+export function playbookPath({
+  project_dir,
+  playbook_dir = "",
+}: Pick<AnsibleRoleSpec, "project_dir" | "playbook_dir">): readonly string[] {
+  return project_dir === undefined ? [] : playbook_dir.slice(project_dir.length + 1).split("/");
+}
+
+/** Returns how many directories above the playbook a name such as `./../keys/ana.pub` starts. */
+export function levelsAbove(name: string): number {
+  return name.split("/").filter((part) => part === "..").length;
 }

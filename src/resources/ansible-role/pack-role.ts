@@ -5,7 +5,7 @@ import { textContent } from "../../model/text-content.ts";
 import { containsSecret, filterMark } from "../../templates/jinja/secret-marks.ts";
 import type { PackedResource, ShippedFiles } from "../contract.ts";
 import { textOf } from "./analyze-role.ts";
-import { type AnsibleRoleSpec, type InventoryNode, lastName } from "./ansible-role-spec.ts";
+import { type AnsibleRoleSpec, type InventoryNode, lastName, playbookPath } from "./ansible-role-spec.ts";
 
 // A role travels as one text, its listing, in which every line starts with the name of its file. A diff of two listings
 // therefore says where each change is. Digests cover the listing, so its form is a stored format.
@@ -65,7 +65,7 @@ export function packRole(
   };
   return {
     spec: { ...kept, sha256: packed.sha256, directory: directoryName(role, spec) },
-    content: textContent(listedLines(SETTINGS, settingsText(settings)) + packed.lines),
+    content: textContent(settingsLines(settings) + packed.lines),
     files: packed.files,
   };
 }
@@ -74,11 +74,6 @@ export function packRole(
 function directoryName(role: string, { id, name }: AnsibleRoleSpec): string {
   const isPlain = id === `ansible_role:${name}` && /^[\w.-]{1,100}$/.test(name);
   return `${role}+${isPlain ? name : sha256Hex(id).slice(0, 12)}`;
-}
-
-/** Returns the directories that lead from `project_dir` to `playbook_dir`. */
-function playbookPath({ project_dir, playbook_dir = "" }: AnsibleRoleSpec): readonly string[] {
-  return project_dir === undefined ? [] : playbook_dir.slice(project_dir.length + 1).split("/");
 }
 
 /** Converts the name of a file in `project_dir` to its path from the playbook. */
@@ -139,9 +134,12 @@ function listedLines(name: string, text: string): string {
     .join("");
 }
 
-/** Text with a secret is encoded once its value is known, and is marked so that Ansible never renders it. */
-function settingsText(settings: object): string {
-  return JSON.stringify(settings, null, 2).replace(/"(?:[^"\\]|\\.)*"/g, (literal) =>
+/**
+ * Text with a secret is encoded once its value is known, and is marked so that Ansible never renders it. Until then it
+ * may span lines, which must not get the listing's prefix.
+ */
+function settingsLines(settings: object): string {
+  return listedLines(SETTINGS, JSON.stringify(settings, null, 2)).replace(/"(?:[^"\\]|\\.)*"/g, (literal) =>
     containsSecret(literal) ? `{ "__ansible_unsafe": ${filterMark(["to_json"], JSON.parse(literal))} }` : literal,
   );
 }

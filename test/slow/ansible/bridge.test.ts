@@ -7,8 +7,8 @@ import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import { CONTRACT_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
 import { ansible, installAnsible, writeFiles } from "./ansible.ts";
 
-/** The import has no rule for this task, so each role that has it is bridged. */
-const FOREIGN = "- getent: { database: passwd, key: root }";
+/** A translation cannot ignore errors, so each role with this task is bridged. */
+const FOREIGN = "- { file: { path: /srv/other, state: directory }, ignore_errors: true }";
 const KEY = "-----BEGIN PRIVATE KEY-----\nnot-a-key {{ 7 * 7 }}\n-----END PRIVATE KEY-----\n";
 
 const write = (name, content) => `- copy: { dest: /srv/out/${name}, content: "${content}\\n", mode: "0644" }`;
@@ -76,7 +76,7 @@ ${write("values", "{{ level }} {{ colour }} {{ unit }} {{ unit_password }} {{ ad
   with_items: "{{ sites }}"
 `,
   "roles/twice/meta/main.yml": "allow_duplicates: true\n",
-  "roles/twice/tasks/main.yml": `${FOREIGN}\n${write("twice", "{{ level | default(0) }} {{ ports }}")}`,
+  "roles/twice/tasks/main.yml": `${FOREIGN}\n${write("twice", "{{ size }} {{ ports }}")}`,
 };
 
 const SECRETS = {
@@ -141,9 +141,9 @@ it("bridged roles get the variables, files and secrets of their play, and build 
   expect(expected).toContain("7 green mint-daemon hunter2hunter2 https://web1 True [80, 443, 8080]");
 
   const { rollcall, repository, report } = await bridged(project, SECRETS);
-  expect(report.role_outcomes.filter(({ role }) => /^(app|twice)/.test(role))).toMatchObject([
-    { status: "bridged-verified" },
-    { status: "bridged-verified" },
+  expect(report.role_outcomes.flatMap(({ role, status }) => (status === "translated" ? [] : role))).toEqual([
+    "app",
+    "twice",
   ]);
   const output = await rollcall("reconcile");
   expect((await byRollcall.exec(STATE)).stdout).toBe(expected);

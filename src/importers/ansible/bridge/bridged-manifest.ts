@@ -9,6 +9,7 @@ import {
   roleTasks,
   textOf,
 } from "../../../resources/ansible-role/analyze-role.ts";
+import { levelsAbove } from "../../../resources/ansible-role/ansible-role-spec.ts";
 import { inventoryReads, isRoleKeyword } from "../../../resources/ansible-role/role-problems.ts";
 import { describeUnverifiable } from "../../../resources/ansible-role/unverifiable.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
@@ -127,7 +128,7 @@ const PLAYBOOK_FILES = "beside-playbook";
 function storedName(name: string, { playbookPath }: BridgedRun): string {
   if (!name.startsWith("./")) return name;
   const parts = name.split("/").slice(1);
-  const levels = parts.lastIndexOf("..") + 1;
+  const levels = levelsAbove(name);
   return [PLAYBOOK_FILES, ...playbookPath.slice(0, playbookPath.length - levels), ...parts.slice(levels)].join("/");
 }
 

@@ -5,6 +5,7 @@ import {
   textOf,
   withoutIdleHandlers,
 } from "../../../resources/ansible-role/analyze-role.ts";
+import { levelsAbove } from "../../../resources/ansible-role/ansible-role-spec.ts";
 import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
@@ -95,7 +96,7 @@ export function bridgedRun(
   const { expressions, obstacles } = analyzeRole(files);
   if (obstacles[0] !== undefined) cannotBridge(obstacles[0]);
   refuseControllerValues(expressions);
-  const levels = Math.max(0, ...beside.map(({ name }) => name.split("/").lastIndexOf("..")));
+  const levels = Math.max(0, ...beside.map(({ name }) => levelsAbove(name)));
   const definedIn = (part: string): ReadonlySet<string> =>
     new Set(
       [...roles.directories.values()].flatMap((directory) =>

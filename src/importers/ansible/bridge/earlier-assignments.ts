@@ -54,16 +54,18 @@ export class EarlierAssignments {
   repeat(names: readonly string[], owner: string): RepeatedAssignments {
     const secrets: Record<string, TemplateValue> = {};
     const files: ShippedFiles[number][] = [];
-    const tasks = this.#ordered(names).map(({ name, assignment: { value, when, isEager } }, index): TemplateValueMap => {
-      const variables = { [name]: withSecretVariables(value, secrets) };
-      const file = `earlier-${index + 1}-${name}.yml`;
-      if (!isEager) files.push(generatedFile(`${owner}/vars/${file}`, variables));
-      return {
-        name: `Set ${name} as an earlier task of the play did`,
-        ...(isEager ? { set_fact: variables } : { include_vars: file }),
-        ...(when.length > 0 && { when: when.map(({ text }) => text) }),
-      };
-    });
+    const tasks = this.#ordered(names).map(
+      ({ name, assignment: { value, when, isEager } }, index): TemplateValueMap => {
+        const variables = { [name]: withSecretVariables(value, secrets) };
+        const file = `earlier-${index + 1}-${name}.yml`;
+        if (!isEager) files.push(generatedFile(`${owner}/vars/${file}`, variables));
+        return {
+          name: `Set ${name} as an earlier task of the play did`,
+          ...(isEager ? { set_fact: variables } : { include_vars: file }),
+          ...(when.length > 0 && { when: when.map(({ text }) => text) }),
+        };
+      },
+    );
     return { tasks, files, secrets };
   }
 

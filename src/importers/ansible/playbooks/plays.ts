@@ -13,6 +13,7 @@ import {
   ansibleMap,
   baseName,
   containsJinja,
+  escapePattern,
   isAnsibleTrue,
   isSameJson,
   parentDirectoryOf,
@@ -100,10 +101,9 @@ export function resolveRoleDependencies(
         when: [...ansibleList(parent?.keywords.when), ...ansibleList(keys.when)].flat(),
       },
     };
-    const [meta] = ["meta", "defaults", "vars", "handlers", "tasks"].map((part) => {
-      const path = project.roleFile(directory, `${part}/main`);
-      return path === undefined || project.source.kind(path) !== "file" ? null : project.document(path);
-    });
+    const [meta] = ["meta", "defaults", "vars", "handlers", "tasks"].map((part) =>
+      mainDocument(project, directory, part),
+    );
     if (project.source.list(directory).length === 0)
       untranslatable(`the role ${baseName(directory)} is empty`, "Check out its submodule and import again.");
     const dependencies = ansibleList(ansibleMap(meta).dependencies);
@@ -234,9 +234,15 @@ function noteAmbiguousRoleVariables(project: AnsibleProject, roles: readonly Rol
     Object.hasOwn(project.variables(project.roleFile(directory, `${kind}/main`)), name);
   const sets = ({ keywords, parameters }: RoleUse, name: string): boolean =>
     Object.hasOwn(ansibleMap(keywords.vars), name) || Object.hasOwn(parameters, name);
+  const mentions = ({ directory }: RoleUse, name: string): boolean =>
+    ["defaults", "vars", "tasks", "handlers", "templates"].some((part) =>
+      project.source
+        .list(`${directory}/${part}`)
+        .some((file) => new RegExp(`\\b${escapePattern(name)}\\b`).test(project.text(`${directory}/${part}/${file}`))),
+    );
   for (const use of roles)
     for (const name of Object.keys(ansibleMap(use.keywords.vars)))
-      if (defines(use, "vars", name) || roles.some((other) => !sets(other, name) && defines(other, "defaults", name)))
+      if (defines(use, "vars", name) || roles.some((other) => !sets(other, name) && mentions(other, name)))
         project.note(place, {
           reason: `${name} under the vars of a role entry applies to that entry alone, and overrides the role's vars`,
           instead: "Check its value: older versions of Ansible rank it lower, and pass it to the play's other roles.",
@@ -245,9 +251,12 @@ function noteAmbiguousRoleVariables(project: AnsibleProject, roles: readonly Rol
 
 /** Returns whether Ansible runs a role again when it is listed with the same parameters. */
 export function allowsDuplicates(project: AnsibleProject, { directory }: RoleUse): boolean {
-  const path = project.roleFile(directory, "meta/main");
-  if (path === undefined || project.source.kind(path) !== "file") return false;
-  return isAnsibleTrue(ansibleMap(project.document(path)).allow_duplicates);
+  return isAnsibleTrue(ansibleMap(mainDocument(project, directory, "meta")).allow_duplicates);
+}
+
+function mainDocument(project: AnsibleProject, role: string, part: string): TemplateValue {
+  const path = project.roleFile(role, `${part}/main`);
+  return path === undefined || project.source.kind(path) !== "file" ? null : project.document(path);
 }
 
 export function isSameUse(one: RoleUse, other: RoleUse): boolean {

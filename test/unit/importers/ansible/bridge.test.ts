@@ -336,3 +336,11 @@ it.each(["reboot:", "meta: flush_handlers"])("a role is left over if tasks may r
   });
   expect(outcomeOfApp(result)).toMatchObject({ status: "left-over", reason: expect.stringContaining("uses reboot") });
 });
+
+it("the vars of a role entry are reported if another role reads them, because Ansible's versions differ", () => {
+  const { notes } = bridged(["command: x {{ level }}"], {
+    "site.yml": "- { hosts: web, become: yes, roles: [{ role: first, vars: { level: 7 } }, app] }",
+    "roles/first/tasks/main.yml": "- apt: name=curl",
+  });
+  expect(notes).toMatchObject([{ reason: expect.stringContaining("level under the vars of a role entry") }]);
+});
