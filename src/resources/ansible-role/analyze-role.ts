@@ -180,8 +180,13 @@ function taskObstacles(task: PlacedTask): readonly string[] {
   return uses.map((what) => `the task ${describeTask(task)} uses ${what}, which needs a controller or another host`);
 }
 
+/** Returns whether a file is encrypted with Ansible Vault, or has a value that is. */
+export function hasVaultText(text: string): boolean {
+  return /^\s*\$ANSIBLE_VAULT;\d/m.test(text);
+}
+
 function fileObstacles({ name, content }: ShippedFiles[number], text: string): readonly string[] {
-  if (/^\s*\$ANSIBLE_VAULT;\d/m.test(text)) return [`${name} is encrypted with Ansible Vault`];
+  if (hasVaultText(text)) return [`${name} is encrypted with Ansible Vault`];
   const isMain = YAML_FILE.test(name) && /^[^/]+\/\w+\/main\.ya?ml$/.test(name);
   if (isMain && readAnsibleDocument(content) === null) return [`${name} is not valid YAML`];
   const delegated = dependenciesIn({ name, content }).some(

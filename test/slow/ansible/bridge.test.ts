@@ -55,6 +55,7 @@ sites:
   when: ports | length > 5
 `,
   "roles/app/defaults/main.yml": "level: 1\nsize: small\nflavour: mint\nsite_template: site.j2\n",
+  "roles/app/vars/login.yml": "login: { user: app, password: hunter2login }\n",
   "roles/app/files/tls.key": KEY,
   "roles/app/files/api-token": "hunter2token\n",
   "roles/app/files/licence": "sealed\ntext\n",
@@ -64,6 +65,8 @@ sites:
   "roles/app/tasks/main.yml": `
 ${FOREIGN}
 - set_fact: { ports: "{{ ports + [8080] }}" }
+- include_vars: login.yml
+${write("login", "{{ login.user }}:{{ login.password }}")}
 ${write("values", "{{ level }} {{ colour }} {{ unit }} {{ unit_password }} {{ address }} {{ secure }} {{ ports }}")}
   notify: Tell
 - copy: { dest: "/srv/out/{{ item }}", content: "{{ lookup('file', '../keys/' + item + '.pub') }}", mode: "0644" }
@@ -81,6 +84,7 @@ ${write("values", "{{ level }} {{ colour }} {{ unit }} {{ unit_password }} {{ ad
 
 const SECRETS = {
   unit_password: "hunter2hunter2",
+  login_password: "hunter2login",
   "api-token": "hunter2token\n",
   licence: "sealed\ntext\n",
   tls_key: KEY,

@@ -1,5 +1,5 @@
 import { cached } from "../../../kit/cached.ts";
-import { byteContent, textContent } from "../../../model/text-content.ts";
+import { textContent } from "../../../model/text-content.ts";
 import { isRoleFile } from "../../../resources/ansible-role/pack-role.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
@@ -7,12 +7,12 @@ import { tryTranslate, Untranslatable, untranslatable } from "../playbooks/findi
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { baseName } from "../playbooks/values.ts";
-import { type CopiedFile, copyFile } from "./withheld-secrets.ts";
+import { type CopiedFile, copyAsItIs, copyFile } from "./withheld-secrets.ts";
 
 /** The files of one Ansible role, named as the `ansible_role` resource names them. */
 export interface CopiedRole {
   readonly files: readonly CopiedFile[];
-  /** The variables with secrets that were taken out of its `defaults/main.yml` and `vars/main.yml`. */
+  /** The variables with secrets that were taken out of its `defaults/main` and `vars/main`. */
   readonly secrets: { readonly defaults: TemplateValueMap; readonly vars: TemplateValueMap };
 }
 
@@ -42,6 +42,8 @@ export function copyRole(project: AnsibleProject, directory: string, withoutTask
   return copy;
 }
 
+const MAIN_VARIABLES = /^(defaults|vars)\/main(\/([^.]+|.*\.(ya?ml|json))|\.ya?ml)?$/;
+
 function readRole(project: AnsibleProject, directory: string, withoutTasks: boolean): CopiedRole {
   const secrets = { defaults: {}, vars: {} };
   const files = project.source
@@ -50,12 +52,12 @@ function readRole(project: AnsibleProject, directory: string, withoutTasks: bool
     .map((name) => {
       const path = `${directory}/${name}`;
       const shipped = `${baseName(directory)}/${name}`;
-      const part = /^(defaults|vars)\/main(\.ya?ml)?$/.exec(name)?.[1] as "defaults" | "vars" | undefined;
-      const entries = Object.entries(part === undefined ? {} : project.variables(path));
+      const part = MAIN_VARIABLES.exec(name)?.[1] as "defaults" | "vars" | undefined;
+      if (part === undefined) return copyFile(project, path, shipped, name.replace(/\/.*/s, ""));
+      const entries = Object.entries(project.variables(path));
       const secret = entries.filter(([, value]) => hasSecretReference(value));
-      if (part === undefined) return copyFile(project, path, shipped, name.startsWith("templates/"));
-      if (secret.length === 0) return { name: shipped, content: byteContent(project.source.read(path)) };
-      secrets[part] = Object.fromEntries(secret);
+      if (secret.length === 0) return copyAsItIs(project, path, shipped);
+      secrets[part] = { ...secrets[part], ...Object.fromEntries(secret) };
       return generatedFile(shipped, Object.fromEntries(entries.filter((entry) => !secret.includes(entry))));
     });
   return { files, secrets };

@@ -41,7 +41,7 @@ export function playbookFiles(
     for (const location of locate(project, searched, reference)) {
       const name = `./${relativePath(playbookDirectory, location.onNode)}`;
       if (shipped.has(name) || found.has(name)) continue;
-      const file = copyFile(project, location.path, name, reference.subdirectory === "templates");
+      const file = copyFile(project, location.path, name, reference.subdirectory);
       found.set(name, file);
       sources.set(name, location);
       references.push(...referencesIn([file]));
@@ -134,7 +134,7 @@ export function projectPlugins(project: AnsibleProject, playbookDirectory: strin
     const used = paths.filter((path) => namesOf(path).some((name) => words.has(name)));
     return [
       ...new Map(
-        used.map((path) => [baseName(path), copyFile(project, path, `./${kind}/${baseName(path)}`, false)]),
+        used.map((path) => [baseName(path), copyFile(project, path, `./${kind}/${baseName(path)}`, kind)]),
       ).values(),
     ];
   });

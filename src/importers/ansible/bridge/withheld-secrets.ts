@@ -1,13 +1,14 @@
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { MAX_SECRET_BYTES } from "../../../model/secret/secret.ts";
 import { byteContent, textContent } from "../../../model/text-content.ts";
+import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isSecretFileName } from "../../../resources/ansible-role/ansible-role-spec.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
-import { isEncrypted } from "../inventory/inventory.ts";
 import { untranslatable } from "../playbooks/findings.ts";
 import { findJinjaTags } from "../playbooks/jinja-tags.ts";
+import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { baseName } from "../playbooks/values.ts";
 
@@ -35,37 +36,68 @@ const CODE_FILE = /^[^/]+\/(library|module_utils|\w+_plugins|meta)\//;
 const SECRET_OF_MANY_LINES = /-----BEGIN [^-\n]*(PRIVATE|Static key)/;
 const MAX_SECRET_LINES = 5;
 
-/** Copies a file. If it looks like a secret, the file or the suspected lines of a template become secrets. */
-export function copyFile(project: AnsibleProject, path: string, name: string, isTemplate: boolean): CopiedFile {
+/** Copies a file whose secrets have been looked for already. */
+export function copyAsItIs(project: AnsibleProject, path: string, name: string): CopiedFile {
+  if (hasVaultText(project.text(path))) refuseEncrypted(project.shown(path));
+  return { name, content: byteContent(project.source.read(path)) };
+}
+
+function refuseEncrypted(file: string): never {
+  return untranslatable(
+    `${file} is encrypted with Ansible Vault`,
+    "If it holds variables, import with --vault-password-file. Otherwise decrypt it, and move its secrets into variables.",
+  );
+}
+
+/**
+ * Copies a file, and replaces what looks like a secret in it. `kind` is the directory of a role for such files, such as
+ * `templates`.
+ */
+export function copyFile(project: AnsibleProject, path: string, name: string, kind: string): CopiedFile {
   const bytes = project.source.read(path);
   const text = decodeUtf8(bytes) ?? "";
   const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
-  const isWhole = isEncrypted(text) || (isNamed && bytes.length > 0 && !/\{\{|PUBLIC KEY/.test(text));
+  const isWhole = hasVaultText(text) || (isNamed && bytes.length > 0 && !/\{\{|PUBLIC KEY/.test(text));
   const line = isWhole ? 1 : CODE_FILE.test(name) || text === "" ? null : project.suspectedLine(path);
   if (line === null) return { name, content: byteContent(bytes) };
+  const isText = text !== "" && !text.includes("\0") && bytes.length <= MAX_SECRET_BYTES;
+  const copy = isText ? withoutSecrets(project, { path, name, kind, isWhole }) : null;
+  if (copy !== null) return copy;
+  if (hasVaultText(text)) refuseEncrypted(project.shown(path));
+  return untranslatable(
+    `${project.shown(path)}:${line} looks like a secret, which must not be copied`,
+    "Move the value into a variable and import again. If it is no secret, write the ansible_role resource yourself.",
+  );
+}
 
-  const shown = project.shown(path);
+interface SuspectedFile {
+  readonly path: string;
+  readonly name: string;
+  readonly kind: string;
+  /** True if the whole file is the secret, and not only some lines. */
+  readonly isWhole: boolean;
+}
+
+/** Returns a copy that gives the same result from secrets, or null if there is none. */
+function withoutSecrets(project: AnsibleProject, { path, name, kind, isWhole }: SuspectedFile): CopiedFile | null {
+  const text = decodeUtf8(project.source.read(path)) ?? "";
   const secrets: Record<string, TemplateValue> = {};
-  const secret = (number: number | null): string => {
-    const [wanted, part] =
-      number === null ? [baseName(path), "the content"] : [`${baseName(path)}_${number}`, `line ${number}`];
-    return String(withSecretVariables(project.secrets.reference(wanted, `${part} of ${shown}`), secrets));
+  const secret: SecretPrinter = (line) => {
+    const [suffix, part] = line === null ? ["", "the content"] : [`_${line}`, `line ${line}`];
+    const reference = project.secrets.reference(baseName(path) + suffix, `${part} of ${project.shown(path)}`);
+    return String(withSecretVariables(reference, secrets));
   };
-  if (text !== "" && !text.includes("\0") && bytes.length <= MAX_SECRET_BYTES) {
-    if (!isTemplate && isSecretFileName(name))
-      return { name, content: textContent(wholeText(text, secret)), secrets, isWithheld: true };
-    const template = isTemplate ? templateWithSecrets(text, isWhole, secret) : null;
-    if (template !== null) return { name, content: textContent(template), secrets };
+  if (kind === "templates") {
+    const template = templateWithSecrets(text, isWhole, secret);
+    return template === null ? null : { name, content: textContent(template), secrets };
   }
-  return isEncrypted(text)
-    ? untranslatable(
-        `${shown} is encrypted with Ansible Vault`,
-        "Decrypt it, move its secrets into variables, and import again.",
-      )
-    : untranslatable(
-        `${shown}:${line} looks like a secret, which must not be copied`,
-        "Move the value into a variable and import again. If it is no secret, write the ansible_role resource yourself.",
-      );
+  if (kind === "vars" || kind === "defaults") {
+    const variables = yamlText(withSecretVariables(project.variables(path), secrets));
+    const isClean = Object.keys(secrets).length > 0 && findSuspectedSecretLine(variables) === null;
+    return isClean ? { name, content: textContent(variables), secrets } : null;
+  }
+  if (!isSecretFileName(name)) return null;
+  return { name, content: textContent(wholeText(text, secret)), secrets, isWithheld: true };
 }
 
 /** Returns the Jinja for the secret that replaces a line, or the whole file if `line` is null. */
@@ -78,7 +110,7 @@ function wholeText(text: string, secret: SecretPrinter): string {
 
 /** Returns a template that prints the same text from secrets, or null if there is none. */
 function templateWithSecrets(text: string, isWhole: boolean, secret: SecretPrinter): string | null {
-  if (isEncrypted(text) || text.startsWith("#jinja2:")) return null;
+  if (hasVaultText(text) || text.startsWith("#jinja2:")) return null;
   const lines = isWhole || SECRET_OF_MANY_LINES.test(text) ? null : replaceableLines(text);
   if (lines === null) return /\{[{%#]|\r/.test(text) ? null : wholeText(text, secret);
   return text

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { renderPlaybookImport } from "../../../../src/render/repository/imported-playbooks.ts";
@@ -266,7 +267,8 @@ it.each([
   ["templates/a.j2", "{% if x -%}\n  password=hunter2\n{% endif %}"],
   ["templates/a.j2", "{{ x }}\n-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----\n"],
   ["templates/a.j2", "$ANSIBLE_VAULT;1.1;AES256\nhunter2\n"],
-  ["vars/other.yml", "password: hunter2\n"],
+  ["vars/other.yml", "$ANSIBLE_VAULT;1.1;AES256\nhunter2\n"],
+  ["tasks/other.yml", "- mysql_user: name=a password=hunter2\n"],
   ["files/store.p12", "\0hunter2"],
 ])("a role is left over if %s has the secret %j, which no variable can replace", (name, text) => {
   const result = bridged([UNGUARDED], { [`roles/app/${name}`]: text });
@@ -343,4 +345,22 @@ it("the vars of a role entry are reported if another role reads them, because An
     "roles/first/tasks/main.yml": "- apt: name=curl",
   });
   expect(notes).toMatchObject([{ reason: expect.stringContaining("level under the vars of a role entry") }]);
+});
+
+const VAULT = readFileSync(new URL("variables.vault", import.meta.url), "utf8");
+
+it.each([
+  ["vars/main/vault.yml", VAULT],
+  ["defaults/main/vault.yml", VAULT],
+  ["vars/Debian.yml", VAULT],
+  ["vars/Debian.yml", "port: 25\nsmtp_password: hunter2\n"],
+  ["vars/Debian.yml", "smtp_password: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  6162\n"],
+])("the secrets of %s reach a bridged role as references", (name, text) => {
+  const result = bridged(["include_vars: '{{ ansible_os_family }}.yml'", "command: x {{ smtp_password }}"], {
+    [`roles/app/${name}`]: text,
+    "1.password": "correct horse",
+  });
+  expect(outcomeOfApp(result)).toMatchObject({ status: "bridged-claimed" });
+  expect(result.file("host-roles/app.yaml")).toMatch(/smtp_password:\s+secret_ref: age:smtp_password/);
+  expect(result.text).not.toMatch(/hunter2|ANSIBLE_VAULT/);
 });
