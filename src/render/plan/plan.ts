@@ -221,14 +221,17 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const same = count === 1 ? plural(items.length, "item") : `the same ${plural(items.length, "item")} on all ${count}`;
   const shared = sharedExplanation(items);
-  const rows = items.map((item) => {
+  // An action is left out where the kind already says it, as for a removal.
+  const actions = items.map((item) => (formatItemAction(item) === itemKindWord(item) ? "" : formatItemAction(item)));
+  const hasActions = actions.some((action) => action !== "");
+  const rows = items.map((item, index) => {
     const explanation = explanationOf(item);
     const why = [formatItemReasons(item), ...(explanation === shared ? [] : [explanation])].filter(
       (part) => part !== "",
     );
     return [
       itemKindWord(item),
-      formatItemAction(item),
+      ...(hasActions ? [actions[index] ?? ""] : []),
       escapeUnprintable(itemLabel(item)),
       escapeUnprintable([item.detail ?? [], why].flat().join(" · ")),
     ];
