@@ -20,6 +20,7 @@ import { extractVersion } from "../../resources/upgrade/version-text.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { redactItemSecrets } from "./masked.ts";
 import type { ObservedNode } from "./observe-node.ts";
+import { uncheckedRoles } from "./slow-checks.ts";
 
 /**
  * Adds to a report the ids of the markers that were current when the node was read. Units awaiting removal from the
@@ -39,15 +40,20 @@ export function withMarkerIds(newReport: NewReport, { states }: Pick<ObservedSta
 
 /**
  * Builds the report that is stored after checking a node, with all secrets masked. A role whose secret this run lacks
- * counts as compared only if it shows drift, because the run cannot confirm that it matches.
+ * counts as compared only if it shows drift, because the run cannot confirm that it matches. A role whose slow check
+ * was left out is not compared.
  */
-export function buildNodeReport({ work, facts, entries }: ObservedNode, secrets: Pick<Secrets, "redact">): NewReport {
+export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "redact">): NewReport {
+  const { work, facts } = observed;
   const { node, everyRole, roles, only } = work;
+  const unchecked = uncheckedRoles(observed);
+  const entries = observed.entries.filter(({ role }) => !unchecked.has(role.name));
   const differing = new Set(entries.flatMap(({ item }) => (item.severity === "warn" ? [] : [unitOfItem(item)])));
   const lacking = new Set<string>(
     roles.flatMap((role) => (lacksSecret(role) && !differing.has(role.unit) ? [role.unit] : [])),
   );
-  const isCompared = (unit: string) => !lacking.has(unit) && (only === null || only.has(ownerOf(unit)));
+  const isCompared = (unit: string) =>
+    !lacking.has(unit) && !unchecked.has(ownerOf(unit)) && (only === null || only.has(ownerOf(unit)));
   const compared = everyRole.filter(({ unit }) => isCompared(unit));
   const versions = [...node.profiles].sort().flatMap((profile) => {
     const version = extractVersion(readReportedVersion({ profile }, facts)?.output ?? "");

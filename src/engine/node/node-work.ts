@@ -40,6 +40,8 @@ export interface NodeWork {
    */
   readonly releasesDroppedRoles?: boolean;
   readonly queries: NodeQueries;
+  /** The role of each slow check, by the check's key. It also lists those that `queries` leaves out. */
+  readonly slowChecks: ReadonlyMap<string, string>;
   /** Whether any selected resource contains a secret. */
   readonly confidential: boolean;
   /** Whether the run lacks one of the node's secrets, and so cannot redact it from program output. */
@@ -107,8 +109,13 @@ export function nodeWork(
   const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
   const roles = everyRole.map((role) => bind(role, { secrets, scope: role.scope ?? nodeTemplateScope(node) }));
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
+  const slowChecks = new Map<string, string>();
   const queries = roles.flatMap((role) =>
-    role.resources.map((resource) => resourceType(resource.spec.type).queries(resource.spec, secrets, resource)),
+    role.resources.map((resource) => {
+      const own = resourceType(resource.spec.type).queries(resource.spec, secrets, resource);
+      for (const { key, isSlow } of own.checks) if (isSlow) slowChecks.set(key, role.name);
+      return own;
+    }),
   );
   const whole = {
     node,
@@ -130,6 +137,7 @@ export function nodeWork(
       secretQueries(roles, false),
       { ...NO_QUERIES, checks: versionChecks(node, state) },
     ]),
+    slowChecks,
     confidential: isConfidential(roles),
   };
   return only === null ? whole : narrowToRoles(whole, only);

@@ -96,6 +96,7 @@ export async function applyRecorded(
   const turns = { commits, visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
   const held = deferredUnits(asked, planWith(options));
+  await visits.completeChecks(checkFirst, run);
   const after = checkFirst.map((name) => visits.latestCheck(name, run));
   return {
     kind: "applied",

@@ -30,6 +30,7 @@ import {
 } from "../node/observe-node.ts";
 import { LoginTracker } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { uncheckedRoles, withRemainingChecks, withSlowChecksOf } from "../node/slow-checks.ts";
 import { type CompanionResult, companionRequest, withCompanionResult, withRequiredChecks } from "./companion-visit.ts";
 import { applySteps, type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { decideRollback } from "./decide-rollback.ts";
@@ -61,6 +62,8 @@ import { withUnitConflicts } from "./unit-conflicts.ts";
 
 /** How long a check of a node is recent enough to act on, in milliseconds. */
 const FRESH_MS = 60_000;
+
+const NO_ROLES: ReadonlySet<string> = new Set();
 
 export interface VisitsOptions {
   readonly state: DesiredState;
@@ -98,8 +101,11 @@ export interface CommandFailure {
 type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">> & Pick<VisitResult, "isHealthFailure">;
 
 /**
- * Performs all of a run's reads and changes on nodes. A check always reads the whole node, so it serves every unit. A
- * visit applies one unit, and its final observation counts as the next check.
+ * Performs all of a run's reads and changes on nodes. A check reads the whole node, so it serves every unit. A visit
+ * applies one unit, and its final observation counts as the next check.
+ *
+ * Slow checks are the exception. All of them run in the first check of a node and once after each change. In between,
+ * a read runs only those of the roles that it serves. No result is ever carried over from an earlier read.
  */
 export class Visits {
   readonly skippedCommands = new SkippedCommands();
@@ -112,6 +118,8 @@ export class Visits {
   readonly #observedState: VisitsOptions["observedState"];
   readonly #statesBefore: ObservedState["states"];
   readonly #now: Date;
+  /** The nodes that have answered a check in this run. */
+  readonly #answered = new Set<string>();
   readonly #checks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
   /**
    * The nodes that this run visits for each one-time unit. They are queried about that unit however long ago it was
@@ -143,11 +151,24 @@ export class Visits {
     for (const name of names) this.#checks.delete(name);
   }
 
-  /** Checks nodes in parallel, each in one round trip. A node that was checked a moment ago is not contacted again. */
-  async check(names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
-    const stale = names.filter((name) => !this.#isFresh(name, run));
+  /**
+   * Checks nodes in parallel, each in one round trip. A node that was checked a moment ago is not contacted again.
+   * `roles` are those whose slow checks are needed, or null for all.
+   */
+  async check(
+    names: readonly string[],
+    run: RunContext,
+    roles: ReadonlySet<string> | null = null,
+  ): Promise<readonly NodeCheck[]> {
+    const stale = names.filter((name) => !this.#isFresh(name, run, roles));
     await inParallel(stale, run.parallel, async (name) => {
-      this.#storeCheck(name, await observeNode(this.#work(name, null), run), run);
+      const whole = this.#work(name, null);
+      const read = await observeNode(withSlowChecksOf(whole, this.#answered.has(name) ? roles : null), run);
+      this.#storeCheck(
+        name,
+        read.kind === "left" ? read : { ...read, observed: { ...read.observed, work: whole } },
+        run,
+      );
     });
     const others = this.#loginTracker.others(this.#nodes, this.#observedState, run.parallel);
     if (others.length > 0) await this.check(others, run);
@@ -165,7 +186,17 @@ export class Visits {
         if (!wasAsked) this.#checks.delete(name);
       }
     }
-    return this.check(names, run);
+    return this.check(names, run, rolesToCheck(unit));
+  }
+
+  /** Runs the slow checks that the latest checks of these nodes left out. */
+  async completeChecks(names: readonly string[], run: RunContext): Promise<void> {
+    await inParallel(names, run.parallel, async (name) => {
+      const check = this.#checks.get(name);
+      if (check?.observation.kind !== "observed" || uncheckedRoles(check.observation.observed).size === 0) return;
+      const observation = this.#forAllUnits(await this.#withRemainingChecks(check.observation.observed, run));
+      this.#checks.set(name, { ...check, observation });
+    });
   }
 
   /** Uploads the payloads that the unit's checks may need, before the results of those checks are used. */
@@ -201,7 +232,7 @@ export class Visits {
    * outcome and never thrown.
    */
   async apply(unit: Unit, target: RolloutTarget, attempt: ApplyAttemptContext, run: RunContext): Promise<VisitResult> {
-    const [check] = await this.check([target.node], run);
+    const [check] = await this.check([target.node], run, rolesToCheck(unit));
     const { isCanary, earlierResults = [] } = attempt;
     const found = this.#observedFor(unit, target.node, { ...visitKind(unit, target, isCanary), earlierResults });
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
@@ -214,7 +245,13 @@ export class Visits {
     });
     const before = withRequiredChecks(expected, attempt.requiredChecks);
     const visit = { unit, target, attempt, before, check, run };
-    return rolledBackByNode(visit) ?? this.#finishVisit(visit, await this.#change(visit));
+    const rolledBack = rolledBackByNode(visit);
+    if (rolledBack !== null) return rolledBack;
+    const changed = await this.#change(visit);
+    // The change may have broken another role. That is asked last, so that it never delays a confirmation or rollback.
+    const { after, isUnreachable } = changed;
+    if (after === null || after === before || isUnreachable) return this.#finishVisit(visit, changed);
+    return this.#finishVisit(visit, { ...changed, after: await this.#withRemainingChecks(after, run) });
   }
 
   /** Sends the steps, reboots the node if that is needed, and rolls back if the result fails verification. */
@@ -258,11 +295,11 @@ export class Visits {
     const request = companionRequest(ended, run);
     if (applyCompanion === undefined || request === null || ended.after === null) return ended;
     const { work } = ended.after;
-    this.#storeCheck(work.node.name, this.#forAllUnits(ended.after), run);
+    this.keepAsCheck(await this.#withRemainingChecks(ended.after, run), run);
     const applying: Promise<CompanionResult | null> = applyCompanion(request);
     const result = await applying;
     if (result === null) return ended;
-    await this.check([work.node.name], run);
+    await this.check([work.node.name], run, work.only);
     const now = this.#observed(work.node.name, new Set());
     return withCompanionResult(
       ended,
@@ -316,7 +353,7 @@ export class Visits {
     name: string,
     run: RunContext,
   ): Promise<ReadonlyMap<JointVisitPart, VisitResult> | null> {
-    const [check] = await this.check([name], run);
+    const [check] = await this.check([name], run, rolesToCheck(...parts.map(({ unit }) => unit)));
     const found = this.#observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
     if (check === undefined || found === null || check.outcome !== null)
       return new Map(parts.map((part) => [part, notVisited(name, check)]));
@@ -354,6 +391,7 @@ export class Visits {
     const checks = await this.check(
       applied.map(({ target }) => target.node),
       run,
+      rolesToCheck(unit),
     );
     const read = applied.map(
       async ({ target, attempt, rollback, withheld }, index): Promise<readonly VisitResult[]> => {
@@ -365,7 +403,7 @@ export class Visits {
         const { outcome, after } = await rollBackAfterLateFailure(died, found, { unit, rollback, withheld }, run);
         const last = after ?? found;
         const marker = finishedVisitMarker({ unit, target, attempt, grade: "transition", after: last, outcome, run });
-        const whole = this.#forAllUnits(last);
+        const whole = this.#forAllUnits(await this.#withRemainingChecks(last, run));
         this.#storeCheck(target.node, whole, run);
         const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
         return [{ outcome, marker, newReport: buildNodeReport(whole.observed, run.secrets), drift }];
@@ -395,7 +433,7 @@ export class Visits {
    * is down.
    */
   async isServing(name: string, role: string, run: RunContext): Promise<boolean> {
-    await this.check([name], run);
+    await this.check([name], run, NO_ROLES);
     const observed = this.#observed(name, new Set([role]));
     if (observed === null || observed.facts.busy) return false;
     // After a rollback the node lacks what only the new version has, checks included.
@@ -415,12 +453,12 @@ export class Visits {
   runOn(name: string, what: string, text: string, run: RunContext): Promise<CommandFailure | null> {
     const result = Promise.resolve(this.#commands.get(name)).then(async () => {
       this.#checks.delete(name);
-      const [check] = await this.check([name], run);
-      const observed = this.#observed(name, new Set());
+      const [check] = await this.check([name], run, NO_ROLES);
+      const observed = this.#observed(name, NO_ROLES);
       if (observed === null || check?.outcome)
         return { message: check?.outcome?.message ?? "it could not be read", wasSent: false };
       const done = await applySteps(
-        observed,
+        { ...observed, work: withSlowChecksOf(observed.work, NO_ROLES) },
         [{ role: what, resource: what, needs: [], operations: [{ do: "run-command", run: text, creates: null }] }],
         run,
       );
@@ -458,15 +496,26 @@ export class Visits {
       this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), id]));
   }
 
-  #isFresh(name: string, run: RunContext): boolean {
+  #isFresh(name: string, run: RunContext, roles: ReadonlySet<string> | null): boolean {
     const check = this.#checks.get(name);
-    return check !== undefined && run.clock.now().getTime() - check.at <= FRESH_MS;
+    if (check === undefined || run.clock.now().getTime() - check.at > FRESH_MS) return false;
+    const { observation } = check;
+    return (
+      observation.kind === "left" || ![...uncheckedRoles(observation.observed)].some((one) => roles?.has(one) ?? true)
+    );
+  }
+
+  async #withRemainingChecks(observed: ObservedNode, run: RunContext): Promise<ObservedNode> {
+    if (uncheckedRoles(observed).size === 0) return observed;
+    return withRemainingChecks(observed, this.#work(observed.work.node.name, null), run);
   }
 
   #storeCheck(name: string, observation: NodeObservation, run: RunContext): void {
     this.#checks.set(name, { observation, at: run.clock.now().getTime() });
     this.#loginTracker.heard(name, observation.kind === "left" ? observation.outcome : null);
-    if (observation.kind === "observed") this.#machines.seen(name, observation.observed.facts.identity.machineId);
+    if (observation.kind === "left") return;
+    this.#answered.add(name);
+    this.#machines.seen(name, observation.observed.facts.identity.machineId);
   }
 
   #latestCheck(name: string, run: RunContext): NodeCheck {
@@ -487,7 +536,8 @@ export class Visits {
 
   /** Returns the latest observation of a node, compared with one unit only. */
   #observedFor(unit: Unit, name: string, visit: VisitOptions | null = null): ObservedNode | null {
-    return this.#observed(name, new Set([ownerOf(unit.id)]), visit);
+    const observed = this.#observed(name, new Set([ownerOf(unit.id)]), visit);
+    return observed && { ...observed, work: withSlowChecksOf(observed.work, rolesToCheck(unit)) };
   }
 
   #observed(name: string, only: ReadonlySet<string>, visit: VisitOptions | null = null): ObservedNode | null {
@@ -531,6 +581,11 @@ export class Visits {
     const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS] }]);
     return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(node.name)?.markers ?? [] };
   }
+}
+
+/** Returns the roles whose slow checks a visit needs. A one-time unit needs all, because it fails if it breaks another. */
+function rolesToCheck(...units: readonly Unit[]): ReadonlySet<string> | null {
+  return units.every(({ repeats }) => repeats) ? new Set(units.map(({ id }) => ownerOf(id))) : null;
 }
 
 export function notVisited(node: string, check: NodeCheck | undefined): VisitResult {

@@ -49,6 +49,8 @@ export interface CheckQuery {
   readonly step: StepText;
   /** Set for a role's health check, which a simulated node passes by default. */
   readonly isHealth?: true;
+  /** Set for a check that takes seconds. A run leaves it out of reads whose result only serves other roles. */
+  readonly isSlow?: true;
   /** Replaces {@link CHECK_TIMEOUT_SECONDS}. */
   readonly timeoutSeconds?: number;
 }

@@ -34,7 +34,7 @@ export function checkKeyOf(spec: AnsibleRoleSpec): string {
 
 export function checkQueryOf(resource: BoundRole): CheckQuery {
   const timeoutSeconds = Math.ceil((resource.spec.timeout + MARGIN_MS) / 1000);
-  return { key: checkKeyOf(resource.spec), step: runnerStep(resource, "check"), timeoutSeconds };
+  return { key: checkKeyOf(resource.spec), step: runnerStep(resource, "check"), timeoutSeconds, isSlow: true };
 }
 
 /** A change runs Ansible up to three times: to find missing collections, to apply, and to see what check mode can verify. */
