@@ -29,6 +29,8 @@ export interface RoleBaseline {
   readonly read: boolean;
   /** Whether the drift comes from an unfinished change rather than from a manual edit. */
   readonly halfway: boolean;
+  /** False if the node has only been compared with the role, as in observe mode. */
+  readonly wasApplied: boolean;
 }
 
 /**
@@ -61,6 +63,7 @@ export function roleBaselines(
         drift,
         read,
         halfway,
+        wasApplied: marker !== undefined,
       });
     }
   }

@@ -10,7 +10,7 @@ import { ownerOf } from "../../model/unit.ts";
 import { itemKey } from "../../observed/recorded-items.ts";
 import { healthCheckItems } from "../../plan/document/check-items.ts";
 import { itemFromReport } from "../../plan/document/item-from-report.ts";
-import { plannedItem } from "../../plan/document/planned-item.ts";
+import { itemKind, plannedItem } from "../../plan/document/planned-item.ts";
 import { forgetPreservedAttributes } from "../../plan/document/preserved-attributes.ts";
 import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simulated-needs.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
@@ -200,7 +200,7 @@ function itemsOf(
   const items = entries
     .filter((entry) => !isSimulatorArtifact(entry, known.beyond.get(itemKey(entry.item))))
     .map((entry) => {
-      const seen = drift.has(itemKey(entry.item));
+      const seen = drift.has(itemKey(entry.item)) && !isFirstApply(entry, baseline);
       const isOther = entry.role.name !== role;
       const basis =
         seen && baseline?.halfway !== true ? "audit" : baseline === undefined && !isOther ? "unknown" : "desired";
@@ -231,6 +231,12 @@ function itemsOf(
     }),
   );
   return [...items, ...unseen, ...work.roles.flatMap((own) => healthCheckItems(own, known.applied, items))];
+}
+
+/** What is missing or has not run is no manual change, unless the role has been applied to the node. */
+function isFirstApply({ finding, resource }: DriftEntry, baseline: RoleBaseline | undefined): boolean {
+  if (baseline?.wasApplied !== false || resourceType(resource.spec.type).appliesOnce) return false;
+  return finding.verb === "run" || itemKind(finding, resource.spec.type, false) === "create";
 }
 
 /** Names the node where the content has its name or address, since nodes that differ only in those share this item. */

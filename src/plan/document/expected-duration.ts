@@ -5,6 +5,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { attemptedWaves } from "../fleet/attempts.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
@@ -23,7 +24,7 @@ export function nodeDurations({ rollouts }: ObservedState): ReadonlyMap<string, 
 
 /**
  * Estimates a rollout's duration from its number of batches. Each takes the recorded time per node, and at least the
- * health wait. Returns null if neither is known.
+ * health wait. Returns null if neither is known, or if a resource with unknown effects has never been timed.
  */
 export function expectedDuration(
   plan: UnitPlan,
@@ -40,7 +41,8 @@ export function expectedDuration(
     ({ items }) => hasChecks || items.some(({ verb, params }) => verb === "start" && params.reload !== true),
   );
   const waitMs = waits ? (assignment?.healthWaitMs ?? 0) : 0;
-  if (perNode === undefined && waitMs === 0) return null;
+  const isOpaque = groups.some(({ items }) => items.some(({ type }) => resourceType(type).hasUnknownEffects));
+  if (perNode === undefined && (waitMs === 0 || isOpaque)) return null;
   const fresh = new Set(
     groups.flatMap(({ nodes, items }) =>
       items.some(({ verb, basis }) => verb === "start" && basis === "unknown") ? nodes : [],

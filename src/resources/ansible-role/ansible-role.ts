@@ -51,15 +51,19 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   shownPath: listingPath,
   shownContent: ({ content }) => content,
   describe: () => "an Ansible role: its effects, including changes of access, are not listed and cannot be rolled back",
-  replay: (node, declared) => {
-    node.saying.set(checkKeyOf(declared as unknown as AnsibleRoleSpec), "drift 0");
+  replay: (node, declared, observed) => {
+    const hasRun = observed?.copied !== false && observed?.check !== "unfinished";
+    node.saying.set(checkKeyOf(declared as unknown as AnsibleRoleSpec), hasRun ? "drift 0" : "unfinished");
   },
   queries: (spec, _secrets, resource = { role: "", spec, content: null }) => ({
     ...NO_QUERIES,
     paths: [{ path: listingPath(spec), hash: true, entries: false }],
     checks: [checkQueryOf(resource)],
   }),
-  observe: ({ spec }, facts) => ({ check: readCheck(spec, facts).status }),
+  observe: ({ spec }, facts) => ({
+    copied: (facts.paths.get(listingPath(spec))?.found ?? null) !== null,
+    check: readCheck(spec, facts).status,
+  }),
   compare,
   actions: (resource, finding) => [
     { name: finding.verb, operations: operations(resource), timeoutMs: applyTimeoutMs(resource.spec), undo: null },

@@ -98,6 +98,24 @@ describe("the plan of an Ansible role", () => {
     expect(unit).toMatchObject({ provable: true, rollback: { automatic: false } });
   });
 
+  it("says that an observed role has not run, and guesses neither a manual change nor a duration", async () => {
+    const resources = [
+      { type: "package", name: "htop" },
+      { type: "ansible_role", source: "legacy" },
+    ];
+    const version = (number, mode) =>
+      files(number, { "tasks/main.yml": COPY }, {}, { resources, mode, health: ["test -e /srv/site"] });
+    const desk = new FleetDesk(NAMES, version(1, "observe"));
+    await desk.reconcile();
+    await desk.audit();
+    desk.earlier = desk.files;
+    desk.merge(version(2, "enforce"));
+    const text = flat(await desk.plan());
+    expect(text).toMatch(/create install package:htop .* has-not-run/);
+    expect(text).not.toMatch(/manual change|changed on the node/);
+    expect(text).toContain("duration unknown");
+  });
+
   it("names the task that check mode will skip", async () => {
     expect(await planText({ "tasks/main.yml": UNGUARDED })).toMatch(/probably be only claimed.*"Migrate".*add creates/);
   });
