@@ -22,6 +22,8 @@ PREFIX = "rollcall-ansible-"
 CACHES = ["/var/cache/apt", "/var/lib/apt", "/var/cache/dnf", "/var/cache/libdnf5", "/var/cache/yum"]
 COLLECTIONS = "/root/.ansible/collections:/usr/share/ansible/collections"
 MAX_REPORT_BYTES = 350
+# By default Ansible looks for a task's result every millisecond, which costs a tenth of a check's processor time.
+CONFIGURATION = "[defaults]\ninternal_poll_interval = 0.01\n"
 # A template can print the time of its file, which therefore must not change between runs.
 FILE_TIME = 946684800
 
@@ -111,7 +113,7 @@ def write_inventory(settings, home):
     if "ansible_managed" in variables:
         # The template module prefers the setting to a variable of this name.
         managed = str(variables["ansible_managed"]).replace("\n", "\n  ")
-        write(f"{home}/ansible.cfg", f"[defaults]\nansible_managed = {managed}\n".encode())
+        write(f"{home}/ansible.cfg", f"{CONFIGURATION}ansible_managed = {managed}\n".encode())
     if groups is None:
         groups = {}
         for host in hosts:
@@ -307,7 +309,7 @@ def main(home, variables):
     is_check = REQUEST["mode"] == "check"
     os.environ.clear()
     os.environ.update(variables)
-    write(f"{home}/ansible.cfg", b"")
+    write(f"{home}/ansible.cfg", CONFIGURATION.encode())
     listing = read(f"{STATE}/role", b"")
     checksum = hashlib.sha256(listing).hexdigest()
     applied = json.loads(read(f"{STATE}/applied", b"{}"))
