@@ -75,6 +75,8 @@ const ALL = Number.POSITIVE_INFINITY;
 
 function movement(from: string | null, to: string | null, code: (text: string) => string): string {
   if (from === null) return to === null ? "" : code(to);
+  // Both sides read the same if they describe something that is not shown, such as a script.
+  if (from === to) return `${code(from)}, in a new version`;
   return to === null ? `${code(from)} no longer` : `${code(from)} → ${code(to)}`;
 }
 

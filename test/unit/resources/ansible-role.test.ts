@@ -130,6 +130,17 @@ describe("the plan of an Ansible role", () => {
     const plan = await new FleetDesk(NAMES, files(1, { "tasks/main.yml": tasks })).plan();
     expect(JSON.stringify(plan.document.trust)).toContain("/etc/sudoers.d/app");
   });
+
+  it("says once that a new version of the role may change such a file", async () => {
+    const tasks = "- template: { src: app.j2, dest: /etc/sudoers.d/app }\n";
+    const version = (number) => files(number, { "tasks/main.yml": tasks, "templates/app.j2": `# ${number}\n` });
+    const desk = new FleetDesk(NAMES, version(1));
+    await desk.reconcile();
+    desk.merge(version(2));
+    expect(flat(await desk.plan())).toContain(
+      "/etc/sudoers.d/app: (named by the commands of ansible_role:legacy, which may change it), in a new version",
+    );
+  });
 });
 
 describe("the rollout of an Ansible role", () => {
