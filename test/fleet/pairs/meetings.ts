@@ -29,6 +29,17 @@ export function allMeetings(shapes: readonly Shape[]): readonly Meeting[] {
   return meetings;
 }
 
+/** Draws `count` meetings, and then one for each type that is still missing. */
+export function sample(meetings: readonly Meeting[], seed: string, count: number): readonly Meeting[] {
+  const shuffled = meetings.toSorted((one, other) => draw(seed, one.title) - draw(seed, other.title));
+  const seen = new Set<string>();
+  return shuffled.filter(({ first, second }, index) => {
+    const isNew = !seen.has(first.type) || !seen.has(second.type);
+    seen.add(first.type).add(second.type);
+    return isNew || index < count;
+  });
+}
+
 export function typePair(one: Shape, other: Shape): string {
   return [one.type, other.type].sort().join(" ");
 }

@@ -2,16 +2,14 @@ import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { Judge } from "./judge.ts";
 import { MeetingFleet } from "./meeting-fleet.ts";
-import { allMeetings, draw, typePair } from "./meetings.ts";
+import { allMeetings, sample, typePair } from "./meetings.ts";
 import { Scenario } from "./scenario.ts";
 import { loadShapes } from "./shapes.ts";
 
 const { PAIRS_SEED: seed = "1", PAIRS_COUNT: count = "16", PAIRS_LOG: log } = process.env;
 const shapes = loadShapes();
 const meetings = allMeetings(shapes);
-const chosen = meetings
-  .toSorted((one, other) => draw(seed, one.title) - draw(seed, other.title))
-  .slice(0, count === "all" ? meetings.length : Number(count));
+const chosen = sample(meetings, seed, count === "all" ? meetings.length : Number(count));
 
 let host: MeetingFleet;
 
@@ -25,6 +23,11 @@ it("every two resource types meet in at least one way", () => {
   expect(new Set(meetings.map(({ first, second }) => typePair(first, second)))).toEqual(all);
 });
 
+it("every resource type is in the sample", () => {
+  const types = chosen.flatMap(({ first, second }) => [first.type, second.type]);
+  expect(new Set(types)).toEqual(new Set(shapes.map(({ type }) => type)));
+});
+
 it.each(chosen.map((meeting, number) => [meeting.title, meeting, number] as const))(
   `the laws hold for seed ${seed}: %s`,
   async (title, meeting, number) => {
@@ -32,6 +35,8 @@ it.each(chosen.map((meeting, number) => [meeting.title, meeting, number] as cons
     onTestFinished(() => scenario.cleanUp(), 120_000);
     const { kind, detail } = await new Judge(scenario, host).play();
     if (log !== undefined) appendFileSync(log, `${kind}\t${title}\t${detail}\n`);
+    // Two types that share only a service have no conflict, so an early end would mean that nothing was tested.
+    if (meeting.sharesService) expect(kind, detail).toBe("completed");
   },
   300_000,
 );
