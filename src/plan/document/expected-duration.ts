@@ -41,7 +41,7 @@ export function expectedDuration(
     ({ items }) => hasChecks || items.some(({ verb, params }) => verb === "start" && params.reload !== true),
   );
   const waitMs = waits ? (assignment?.healthWaitMs ?? 0) : 0;
-  const isOpaque = groups.some(({ items }) => items.some(({ type }) => resourceType(type).hasUnknownEffects));
+  const isOpaque = assignment?.resources.some(({ spec }) => resourceType(spec.type).hasUnknownEffects);
   if (perNode === undefined && (waitMs === 0 || isOpaque)) return null;
   const fresh = new Set(
     groups.flatMap(({ nodes, items }) =>
