@@ -265,7 +265,8 @@ def secrets_in(value):
 
 
 def describe_failure(result, settings):
-    message = result["message"]
+    # The task's label has its place. Ansible would add a temporary path, and quote the lines there.
+    message = result["message"].partition("The error appears to be in")[0]
     for secret in sorted(secrets_in(settings), key=len, reverse=True):
         for form in (secret, json.dumps(secret)[1:-1], repr(secret)[1:-1], *secret.splitlines()):
             message = message.replace(form, "<secret>") if form.strip() else message

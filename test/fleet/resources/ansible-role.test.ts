@@ -128,6 +128,11 @@ it("a failed run names its task without the secret, and the next run still calls
   expect(await host.sh("cat /srv/reloads")).toBe("reloaded");
 }, 900_000);
 
+it("an undefined variable is reported without the path and the lines of the temporary copy", async () => {
+  const resource = role("vague", { "tasks/main.yml": "- name: Say it\n  debug: { msg: '{{ nothing }}' }\n" });
+  await host.fails([resource], /"Say it" \(vague\/tasks\/main.yml:1\): [^/]*'nothing' is undefined; not rolled back/);
+}, 900_000);
+
 it("a run that is killed while Ansible works is finished by the next, and a live plan runs no unmerged role", async () => {
   const tasks = `
 - shell: touch /srv/started; while [ ! -e /srv/go ]; do sleep 0.1; done; echo done >>/srv/finished
