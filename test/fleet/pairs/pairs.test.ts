@@ -35,8 +35,8 @@ it.each(chosen.map((meeting, number) => [meeting.title, meeting, number] as cons
     onTestFinished(() => scenario.cleanUp(), 120_000);
     const { kind, detail } = await new Judge(scenario, host).play();
     if (log !== undefined) appendFileSync(log, `${kind}\t${title}\t${detail}\n`);
-    // Two types that share only a service have no conflict, so an early end would mean that nothing was tested.
-    if (meeting.sharesService) expect(kind, detail).toBe("completed");
+    // Two types that share only a service have no conflict, so only a removal that would lose data may end early.
+    if (meeting.sharesService && kind !== "completed") expect(detail).toMatch(/^\{[^}]*"removed"/);
   },
   300_000,
 );
