@@ -7,7 +7,8 @@ import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { ansible, writeFiles } from "./ansible.ts";
 
 /** What Ansible's modules need on a node. The tests share one list, and so one image. */
-export const NODE_PACKAGES = "python3-apt cron git gnupg python3-pip python3-venv unzip apache2 tzdata".split(" ");
+export const NODE_PACKAGES =
+  "python3-apt cron git gnupg python3-pip python3-venv unzip apache2 tzdata ufw libcap2-bin locales".split(" ");
 
 /** Runs a command that must succeed, and returns its output. */
 export type Rollcall = (...words: string[]) => Promise<string>;

@@ -19,6 +19,14 @@ export function isParsedByAnsible(text: TemplateValue | undefined): boolean {
   );
 }
 
+/** Returns whether a value is JSON text without Jinja, or the lookup of a JSON file. */
+export function mayBeJsonText(value: TemplateValue): boolean {
+  if (typeof value !== "string") return false;
+  return containsJinja(value)
+    ? /\.json(\.j2)?["']\s*\)$/.test(wholeExpression(value) ?? "")
+    : /^(\{\s*"|\[\s*["{[])/.test(value);
+}
+
 function withoutStatements(text: string): string {
   return text.includes("{%")
     ? replaceJinjaTags(text, (written, { isOutput }) => (isOutput ? written : "")).trim()

@@ -46,6 +46,10 @@ function guardedBy(path: string, step: PlayStep): GuardedStep | undefined {
   const setsMore = Object.keys(args).some((key) => /^(owner|group|mode|checksum|sha256sum)$/.test(key));
   if ((/^(copy|template)$/.test(module) || (module === "get_url" && !setsMore)) && args.dest === path)
     return { step: withArguments({ force: false }), caveats: [] };
+  if (module === "unarchive" && args.creates === undefined) {
+    const isInside = path.startsWith(String(args.dest).replace(/\/*$/, "/"));
+    return isInside ? { step: withArguments({ creates: path }), caveats: [] } : undefined;
+  }
   const text = String(args._raw ?? args.cmd ?? args.argv);
   if (!(/^(command|shell)$/.test(module) && text.includes(path) && (args.creates ?? path) === path)) return undefined;
   const isCreated = args.creates !== undefined || writesPath(text, path);

@@ -1,13 +1,13 @@
 import { cached } from "../../../kit/cached.ts";
 import { hasJinja } from "../../../templates/jinja/template.ts";
 import { isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
-import { escapeJinjaTags } from "../inventory/ansible-yaml.ts";
-import { isEncrypted } from "../inventory/inventory.ts";
+import { isSecretName } from "../../machine/suspected-secrets.ts";
 import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
+import { attributeByNode, EVERY_HOST, withFixedHostVariables } from "./host-variables.ts";
 import { replaceJinjaTags, replaceOutputTags, wholeExpression } from "./jinja-tags.ts";
+import { inlineLookups, type LookupScope } from "./lookups.ts";
 import { rejectParsedText } from "./parsed-text.ts";
 import type { Play } from "./plays.ts";
 import { isComputedNumber, PossibleResults } from "./possible-results.ts";
@@ -21,7 +21,6 @@ import {
 } from "./rewrite-names.ts";
 import {
   availableName,
-  baseName,
   isAnsibleTrue,
   isSameJson,
   joinConditions,
@@ -73,7 +72,7 @@ export interface ScopeContext {
   readonly fleet: FleetVariables;
   /** The current play, or null when translating a group or host variable, which may read any role's defaults. */
   readonly play: Play | null;
-  /** The directories that `lookup('file', …)` searches. */
+  /** The directories of the enclosing roles and of the playbook, which lookups search. */
   readonly directories: readonly string[];
   /** The `vars` of the role being written. `undefined` reserves a name that must stay without a default. */
   readonly roleVariables: Map<string, TemplateValue | undefined>;
@@ -172,12 +171,8 @@ export class TaskScope {
   text(text: string, locals: readonly string[] = templateLocalNames(text)): string {
     if (!hasJinja(text)) return text;
     const files = new Set<string>();
-    const inlineFiles = (tag: string): string =>
-      tag.replace(/\blookup\(\s*["']file["']\s*,\s*["']([^"'{]+)["']\s*\)/g, (whole, name: string) => {
-        const variable = this.#fileVariable(name);
-        if (variable !== undefined) files.add(variable);
-        return variable ?? whole;
-      });
+    const prepare = (tag: string): string =>
+      withFixedHostVariables(this.#context.play === null ? tag : inlineLookups(tag, this.#lookupScope(files, locals)));
     const rename = (name: string, keys: string, isGuarded: boolean): string => {
       if (files.has(name)) return name + keys;
       if (!locals.includes(name)) return this.#reference(name, keys, isGuarded);
@@ -191,7 +186,7 @@ export class TaskScope {
             : name) + keys
       );
     };
-    return simplifyFacts(renameTemplateVariables(text, rename, inlineFiles));
+    return simplifyFacts(renameTemplateVariables(text, rename, prepare));
   }
 
   /**
@@ -260,21 +255,23 @@ export class TaskScope {
     return chosen;
   }
 
-  #fileVariable(name: string): string | undefined {
-    const { project, directories, play } = this.#context;
-    const path = project.find(directories, name);
-    if (path === undefined || play === null || project.source.kind(path) !== "file") return undefined;
-    const text = project.text(path).trimEnd();
-    const isSecret =
-      isEncrypted(text) || isSecretName(name) || /\.key$/.test(name) || findSuspectedSecretLine(text) !== null;
-    const value = isSecret
-      ? project.secrets.reference(name, `${project.shown(path)}, without final whitespace`)
-      : escapeJinjaTags(text);
-    return this.#define(`file_${baseName(name).replace(/\W+/g, "_")}`, value);
+  /** `defined` collects the names of the new variables, which must not be renamed again. */
+  #lookupScope(defined: Set<string>, locals: readonly string[]): LookupScope {
+    const { project, directories } = this.#context;
+    const define = (name: string, value: TemplateValue): string => {
+      if (readsLoopItem(value))
+        untranslatable("a template in a lookup reads the loop's item", "Write a file with source.");
+      const chosen = this.#define(name, value);
+      defined.add(chosen);
+      return chosen;
+    };
+    const translate = (name: string, value: string): string => define(name, this.#variableValue(name, value));
+    const settled = (text: string): string =>
+      replaceOutputTags(text, (tag, code) => (locals.includes(code) ? tag : this.settled(tag)));
+    return { project, directories, define, translate, settled };
   }
 
   #reference(name: string, keys: string, isGuarded: boolean): string {
-    const { project } = this.#context;
     const { key, rest } = splitFirstKeyAccess(keys);
     if (name === "hostvars") return this.#hostVariable(keys, isGuarded);
     if (name === "groups" && key !== undefined && this.#isSelectable(key))
@@ -293,7 +290,7 @@ export class TaskScope {
       );
     const resolved = this.#resolve(name);
     if (resolved !== undefined) return resolved + keys;
-    if (name === "ansible_managed") return this.#define(name, this.value(project.managedNotice)) + keys;
+    if (name === "ansible_managed") return this.#define(name, this.value(this.#context.project.managedNotice)) + keys;
     const builtin = this.#builtin(name, keys);
     if (builtin !== undefined) return builtin;
     if (name === "item") return name + keys;
@@ -377,17 +374,18 @@ export class TaskScope {
     }
     if (fleet.assignedNames.has(key))
       untranslatable(`${key} is set on another host while the playbook runs`, "Make it a variable of that node.");
+    if (fleet.names.has(key)) fleet.used.add(key);
+    const valueOn = (node: string): string =>
+      (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??
+      `${node}.vars.${importedVariableName(key)}${rest}`;
+    if (host.key === EVERY_HOST) return this.#shared(`${key}_by_host`, attributeByNode(valueOn("")));
     const name = fleet.names.has("inventory_hostname") ? `${parenthesize(host.expression)} | lower` : host.expression;
     // The number of `nodes()` calls per template is limited, so a loop must not make one call per host.
     const node =
       host.key === undefined
         ? `nodes('all')[${this.#shared("node_positions", NODE_POSITIONS)}[${name}]]`
         : `nodes(${name})[0]`;
-    if (fleet.names.has(key)) fleet.used.add(key);
-    return (
-      (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??
-      `${node}.vars.${importedVariableName(key)}${rest}`
-    );
+    return valueOn(node);
   }
 
   #comesFromPlay(name: string): boolean {

@@ -95,6 +95,10 @@ export function loopOf(task: AnsibleTask): TemplateValue | undefined {
       return items.some((item) => wholeExpression(item) !== undefined)
         ? withJinjaFilters(items, "flatten(1)")
         : items.flat();
+    case "with_file":
+      // A variable may hold a list of names.
+      if (items.some((item) => typeof item !== "string" || wholeExpression(item) !== undefined)) break;
+      return items.map((name) => `{{ lookup('file', ${toJinjaExpression(name).replace(/^\((.*)\)$/s, "$1")}) }}`);
     case "with_flattened":
       return withJinjaFilters(items, "flatten");
     case "with_dict":
@@ -111,7 +115,6 @@ export function loopOf(task: AnsibleTask): TemplateValue | undefined {
         first,
         `subelements(${toJinjaExpression(rest[0] ?? "")}${ansibleMap(rest[1]).skip_missing ? ", true" : ""})`,
       );
-    default:
-      return untranslatable(`${key} has no equivalent`, "List the items under for_each.");
   }
+  return untranslatable(`${key} has no equivalent`, "List the items under for_each.");
 }

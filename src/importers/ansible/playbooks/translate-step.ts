@@ -82,10 +82,7 @@ export function translateStep(step: PlayStep, kind: TaskTranslation["kind"], con
   const awaited = new Map<string, TranslationObstacle>();
   const hasLoop = loopKeyOf(task) !== undefined;
   const environment = hasLoop ? { ...step.environment, loopVariable: loopVariableOf(task) } : step.environment;
-  const scope = new TaskScope(
-    { ...context, reads, awaited, directories: directories.flatMap((directory) => [`${directory}/files`, directory]) },
-    environment,
-  );
+  const scope = new TaskScope({ ...context, reads, awaited, directories }, environment);
   const files = new ShippedFiles(
     context.project,
     [...directories, ...step.files.slice(-1).map(parentDirectoryOf)],
@@ -210,7 +207,7 @@ class StepTranslator {
     const { module } = this.#step.task;
     const settled = this.#scope.settled(String(state));
     if (!containsJinja(settled) || /\bomit\b/.test(settled)) return [];
-    if (/^(cron|authorized_key|sysctl|apt_key|apache2_module)$/.test(module)) return ["present", "absent"];
+    if (/^(cron|authorized_key|sysctl|apt_key|apache2_module|ini_file)$/.test(module)) return ["present", "absent"];
     const choice =
       /^'(\w+)' if (?:(?! if ).)* else '(\w+)'$|^(?:\w+|\([^()]*\))(?:\s*\|\s*bool)?\s*\|\s*ternary\('(\w+)', *'(\w+)'\)$/s;
     const words = module === "file" ? choice.exec(wholeExpression(settled)?.replaceAll('"', "'") ?? "") : null;

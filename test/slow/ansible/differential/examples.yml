@@ -83,9 +83,10 @@ broken link in removes:
     - shell: ln -s nowhere DIR/link && touch DIR/done creates=DIR/done
     - command: rm DIR/link removes=DIR/link
 
-link of another user:
+links of other users:
   tasks:
     - { file: { src: DIR/same, dest: DIR/kept/link, state: link }, become: yes, become_user: deploy }
+    - file: { src: DIR/same, dest: DIR/own, state: link, follow: no, owner: ops, group: adm, mode: "0600" }
 
 mode that a later task replaces:
   tasks:
@@ -148,3 +149,12 @@ boolean that is written as text:
   defaults: { wanted: "{% if 1 > 2 %}True{% else %}False{% endif %}" }
   tasks:
     - { copy: { dest: DIR/a, content: a }, when: wanted == false }
+
+variables of other hosts:
+  defaults: { hosts: [web1, web1], host: web1 }
+  files: { ../../host_vars/web1/NAME.yml: "NAME_site: { port: 80 }" }
+  tasks:
+    - copy: { dest: DIR/a, content: "{{ hosts | map('extract', hostvars, ['NAME_site', 'port']) | join(' ') }}" }
+    - copy: { dest: DIR/b, content: "{{ hosts | map('extract', hostvars, 'inventory_hostname') | join(' ') }}" }
+    - { copy: { dest: DIR/c, content: c }, when: "'NAME_site' in hostvars[host] and 'other' not in hostvars[host]" }
+    - { copy: { dest: DIR/d, content: d }, when: "'other' in hostvars[host]" }

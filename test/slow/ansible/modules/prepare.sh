@@ -9,6 +9,8 @@ pip3 install -q old beta==2.0
 apt-get install -qq demo-conf demo-socket
 # Ansible rewrites every source list, and only the content of touched files is compared.
 touch /etc/apt/sources.list
+# GnuPG asks no key server without this file.
+touch /etc/resolv.conf
 apt-key add $out/old.asc
 echo 'deb  [trusted=yes] http://127.0.0.1:8000/old ./ # obsolete' >/etc/apt/sources.list.d/unrelated-name.list
 
@@ -42,3 +44,17 @@ git -C /opt/behind reset -q --hard v1
 echo edited >/opt/behind/version
 dpkg -i $out/outdated.deb
 mkdir /opt/target
+
+printf '%s\n' '; head' '[one]' 'port = 1' 'port=2' '#port = 3' '; commented = x' 'bare' 'aXb = 1' '' '# about two' \
+  '[obsolete]' 'a = 1' '[two]' ' old = 1' '#old = 2' 'older = 3' >ini
+printf 'port = 1' >>ini
+for name in resized aligned paused obsolete; do
+  mkdir -p /opt/mounts/$name
+  printf 'tmpfs\t/opt/mounts/%s  tmpfs %s 0 0\n' $name "$(test $name = aligned && echo defaults || echo size=1m)" >>/etc/fstab
+  test $name = aligned || mount /opt/mounts/$name
+done
+printf '%s\n' '#tmpfs /opt/mounts/later tmpfs defaults 0 0' '/first none swap noauto 0 0' >>/etc/fstab
+cp /usr/bin/true /opt/capable
+setcap cap_net_raw+ep /opt/capable
+ufw allow 23
+ufw allow 24

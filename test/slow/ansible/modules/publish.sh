@@ -38,11 +38,15 @@ git -C $out/site -c user.name=test -c user.email=test@example.org tag -am first 
 commit site 2
 
 export GNUPGHOME=$PWD
-for name in vendor second third old; do
+for name in vendor second third old inline served; do
   gpg -q --batch --passphrase '' --quick-generate-key $name@example.org ed25519 sign never
   gpg --armor --export $name@example.org >$out/$name.asc
   echo "${name}_fingerprint: '$(gpg --with-colons -k $name@example.org | grep ^fpr | cut -d: -f10)'" >&3
 done
+echo "inline_armor: |" >&3
+sed 's/^/  /' $out/inline.asc >&3
+# A key server that gives this answer to every query.
+install -Dm644 $out/served.asc $out/pks/lookup
 mkdir -p package/DEBIAN
 printf 'Package: vendor-tool\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\nRecommends: demo-mta-a\n' |
   tee package/DEBIAN/control >$out/apt/Packages

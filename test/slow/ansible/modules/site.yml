@@ -13,6 +13,12 @@
     - import_tasks: tasks/accounts.yml
     - import_tasks: tasks/files.yml
     - import_tasks: tasks/edits.yml
+    - import_tasks: tasks/ini.yml
+    - import_tasks: tasks/lookups.yml
     - import_tasks: tasks/downloads.yml
     - import_tasks: tasks/packages.yml
     - import_tasks: tasks/system.yml
+  # These become a role of their own, so that their slow checks are not repeated after each command above.
+  post_tasks:
+    - import_tasks: tasks/mounts.yml
+    - import_tasks: tasks/firewall.yml

@@ -23,3 +23,7 @@ ask update-alternatives --query greeter
 dpkg-query -W -f '${Package} ${Version} ${Status}\n'
 sysctl net.ipv4.ip_forward net.ipv4.ip_local_port_range net.ipv4.ip_nonlocal_bind net.ipv4.tcp_fin_timeout net.core.somaxconn
 for unit in cron apache2 demo-socket.socket; do ask systemctl show -p ActiveState,UnitFileState $unit; done
+findmnt -rno TARGET,FSROOT,OPTIONS | grep ^/opt | sed 's/,lowerdir=.*//'
+getcap /opt/capable
+locale -a
+ask ufw status verbose

@@ -62,3 +62,35 @@ it("a loop over a group reads the variables of each host", () => {
   );
   expect(on("b")).toMatchObject([{ path: "/12" }]);
 });
+
+it.each([
+  ["public keys", "keys/b.pub", "translated"],
+  ["a private key", "keys/b.key", "untranslated"],
+])("the lookup of a computed name in a directory with %s", (_title, other, status) => {
+  const { tasks, text } = imported(
+    [`{ copy: { dest: /a, content: "{{ lookup('file', 'keys/' + item) }}" }, loop: [a.pub] }`],
+    {
+      "roles/app/files/keys/a.pub": "first",
+      [`roles/app/files/${other}`]: "second",
+    },
+  );
+  expect(tasks).toMatchObject([{ status }]);
+  expect(text.includes("second")).toBe(status === "translated");
+});
+
+it("every firewall command needs a new connection to confirm it, and enabling is rolled back", () => {
+  expect(imported(["ufw: state=enabled policy=deny"]).on("a")).toMatchObject([
+    { confirm: true, undo: "ufw disable" },
+    { confirm: true },
+  ]);
+});
+
+it("extract reads a variable of those hosts that are asked for, although others lack it", () => {
+  const { on } = imported(
+    [`file: { path: "/{{ groups.db | map('extract', hostvars, 'n') | join }}", state: directory }`],
+    {
+      hosts: "[web]\na\n[db]\nc n=3\nb n=2\n",
+    },
+  );
+  expect(on("a")).toMatchObject([{ path: "/32" }]);
+});

@@ -2,6 +2,7 @@ import { untranslatable } from "../findings.ts";
 import { isParsedByAnsible } from "../parsed-text.ts";
 import { containsJinja, slugify, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import { inlineContent } from "./files.ts";
+import { iniFileModule } from "./ini-file.ts";
 import {
   guardedCommandResource,
   type ImportedResourceFields,
@@ -136,4 +137,4 @@ function blockinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
   });
 }
 
-export const EDIT_MODULES: ModuleTranslators = { blockinfile, lineinfile, replace };
+export const EDIT_MODULES: ModuleTranslators = { blockinfile, ini_file: iniFileModule, lineinfile, replace };

@@ -1,7 +1,7 @@
 import { isMap, type TemplateValue } from "../../../../templates/jinja/value.ts";
 import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
 import { untranslatable } from "../findings.ts";
-import { isParsedByAnsible, mayBeCollection } from "../parsed-text.ts";
+import { isParsedByAnsible, mayBeCollection, mayBeJsonText } from "../parsed-text.ts";
 import { baseName, containsJinja, isSameJson, parentDirectoryOf, toJinjaExpression } from "../values.ts";
 import {
   guardedCommandResource,
@@ -91,6 +91,15 @@ function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
   const content = args.valueAsText("content");
   if (typeof content === "string" && isParsedByAnsible(args.raw("content")))
     return wholeFile(args, inlineContent(`{% set text %}${content}{% endset %}{{ text | from_json | to_json }}`));
+  if (typeof content === "string" && containsJinja(content) && args.possibleResults("content").some(mayBeJsonText)) {
+    const value = toJinjaExpression(content.trimEnd());
+    return wholeFile(
+      args,
+      inlineContent(
+        `{% if ${value} is not string %}{{ ${value} | to_json }}{% elif ${value} is match('[[{]') %}{{ ${value} | from_json | to_json }}{% else %}${content}{% endif %}`,
+      ),
+    );
+  }
   if (typeof content === "string" && args.possibleResults("content").some(mayBeCollection)) {
     // Ansible's copy writes a list or map as JSON, where a template would print it in Python's notation.
     const value = toJinjaExpression(content.trimEnd());
@@ -177,37 +186,55 @@ function directory(args: ModuleArguments, path: string, recurse: boolean): reado
   return [{ type: "directory", path, parents: true, ...taskFileAttributes(args), recurse }];
 }
 
-/** A link belongs to the user who creates it, and a `link` resource is created by root. */
-function linkOwner({ user }: ModuleArguments, path: string): readonly ImportedResourceFields[] {
-  if (user === undefined) return [];
-  return [
-    guardedCommandResource(sh`chown -h ${user}: ${path}`, sh`find ${path} -maxdepth 0 -user ${user} | grep -q .`),
-  ];
-}
-
-/** Returns the resources for the owner and mode of a link, which Ansible applies to the link's target. */
-function targetAttributes(args: ModuleArguments, link: string): readonly ImportedResourceFields[] {
-  const { owner, group, mode } = taskFileAttributes(args, true);
-  if ((owner ?? group ?? mode) === undefined) return [];
-  if (!args.isOn("follow", true) || [owner, group, mode].some(mayBeOmitted)) {
-    args.caveat("the owner and mode of the link are not managed", "Set them on the target's resource if they matter.");
-    return [];
-  }
-  if (args.everyPath("src").every((one) => args.earlier.writtenFiles.has(one)))
-    return attributeOnlyResources(args, args.path("src"));
+/** Returns a command that sets the attributes of a link itself, or those of its target. */
+function linkAttributeCommands(
+  link: string,
+  wanted: ImportedResourceFields,
+  isOwn: boolean,
+  user?: TemplateValue,
+): readonly ImportedResourceFields[] {
   const attributes = [
-    ["chown", "-user", owner],
-    ["chgrp", "-group", group],
-    ["chmod", "-perm", mode],
+    ["chown", "-user", wanted.owner],
+    ["chgrp", "-group", wanted.group],
+    ["chmod", "-perm", wanted.mode],
   ] as const;
   const stated = attributes.flatMap(([program, test, value]) =>
     value === undefined ? [] : [{ program, test, value }],
   );
-  const run = stated.map(({ program, value }) => `${program} ${shellWord([value, link])}`).join(" && ");
+  if (stated.length === 0) return [];
+  const run = stated
+    .map(({ program, value }) => `${program}${isOwn ? " -h" : ""} ${shellWord([value, link])}`)
+    .join(" && ");
   const tests = stated.map(({ test, value }) => `${test} ${shellWord(value)}`).join(" ");
   // A link without a target has no attributes to set.
-  const unless = `${sh`find -H ${link}`} -maxdepth 0 '(' -type l -o ${tests} ')' | grep -q .`;
-  return [guardedCommandResource(run, unless, args.user)];
+  const find = isOwn
+    ? `${sh`find ${link}`} -maxdepth 0 ${tests}`
+    : `${sh`find -H ${link}`} -maxdepth 0 '(' -type l -o ${tests} ')'`;
+  return [guardedCommandResource(run, `${find} | grep -q .`, user)];
+}
+
+/**
+ * Returns the resources for the attributes of a link. It belongs to the user who creates it, and Ansible applies the
+ * task's attributes to its target, unless `follow` is false.
+ */
+function linkAttributes(args: ModuleArguments, link: string): readonly ImportedResourceFields[] {
+  const stated = taskFileAttributes(args, true);
+  const creator = { owner: args.user, group: args.group };
+  const own = linkAttributeCommands(link, creator, true);
+  if (Object.values(stated).every((value) => value === undefined)) return own;
+  if (Object.values(stated).some(mayBeOmitted)) {
+    args.caveat("the owner and mode of the link are not managed", "Set them on the target's resource if they matter.");
+    return own;
+  }
+  if (!args.isOn("follow", true))
+    return linkAttributeCommands(
+      link,
+      { owner: stated.owner ?? creator.owner, group: stated.group ?? creator.group },
+      true,
+    );
+  return args.everyPath("src").every((one) => args.earlier.writtenFiles.has(one))
+    ? [...own, ...attributeOnlyResources(args, args.path("src"))]
+    : [...own, ...linkAttributeCommands(link, stated, false, args.user)];
 }
 
 function file(args: ModuleArguments): readonly ImportedResourceFields[] {
@@ -235,8 +262,7 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
     case "link":
       return [
         { type: "link", path, target: args.text("src"), force: force || undefined },
-        ...linkOwner(args, path),
-        ...targetAttributes(args, path),
+        ...linkAttributes(args, path),
       ];
     case "absent":
       args.ignore("owner", "group", "mode", "src");

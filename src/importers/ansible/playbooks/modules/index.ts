@@ -32,12 +32,11 @@ export function isInert({ module, args }: AnsibleTask): boolean {
 
 const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
   [/^(rpm_key|yum_repository|deb822_repository)$/, "Write a package_repository with its key."],
-  [/^(ini_file|pam_limits|known_hosts|locale_gen)$/, "Write a line with match, or manage the whole file."],
+  [/^(pam_limits|known_hosts)$/, "Write a line with match, or manage the whole file."],
   [/^synchronize$/, "Write a directory with source."],
   [/^(wait_for|uri)$/, "Add a check under health, or write a command with unless."],
   [/^meta$/, "Add the opposite condition to the resources below, and to those of the play's later roles."],
   [/^reboot$/, "Set reboot: if-needed on the role."],
-  [/^mount$/, "Write a line in /etc/fstab, and a command with unless: mountpoint -q PATH."],
   [/^script$/, "Ship the script as a file, and run it with a command that has unless or creates."],
 ];
 

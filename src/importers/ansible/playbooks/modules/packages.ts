@@ -43,7 +43,11 @@ function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
   const names = /^\{\{\s*item[\w.]*\s*\}\}$|^\w[^,]*\{\{[^,]*$/.test(String(written))
     ? ansibleList(written)
     : args.list(...NAME);
-  if (names === undefined) return [];
+  if (names === undefined) {
+    // These only empty the cache of downloaded packages.
+    args.ignore("clean", "autoclean");
+    return [];
+  }
   const wanted = containsJinja(args.settled("state"))
     ? String(args.valueOr("present", "state"))
     : args.choice("state", ["present", "installed", "latest", "absent", "removed"]);
@@ -138,10 +142,8 @@ function sourceListName(line: string, settled: string): string | undefined {
 function printKey(args: ModuleArguments): string {
   if (args.raw("url") !== undefined) return sh`curl -gfsSL ${args.text("url")}`;
   if (args.raw("file") !== undefined) return sh`cat ${args.path("file")}`;
-  return untranslatable(
-    "the key does not come from a URL or a file on the node",
-    "Write a package_repository with its key.",
-  );
+  if (args.raw("data") !== undefined) return sh`printf '%s\\n' ${args.text("data")}`;
+  return untranslatable("the task names no source of the key", "Write a package_repository with its key.");
 }
 
 /**
@@ -152,15 +154,20 @@ function aptKey(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.allow({ validate_certs: true });
   const keyring = args.raw("keyring") === undefined ? undefined : args.path("keyring");
   const program = `apt-key${shellOptions({ "--keyring": keyring })}`;
+  const hasServer = args.raw("keyserver") !== undefined;
   const findId =
-    args.raw("id") === undefined || mayBeOmitted(args.value("id"))
+    !hasServer && (args.raw("id") === undefined || mayBeOmitted(args.value("id")))
       ? `id=$(${printKey(args)} | gpg --no-options --no-keyring --trust-model always --with-colons --show-keys | grep -m1 ^fpr: | cut -d: -f10) && test -n "$id"`
       : sh`id=${args.text("id")}`;
   // Listing a keyring creates it, and a check must change nothing.
   const isListed = `${keyring === undefined ? "" : sh`test -e ${keyring} && `}${program} list "$id" | grep -q ^pub`;
-  if (args.choice("state", ["present", "absent"]) === "present")
-    return [guardedCommandResource(`${printKey(args)} | ${program} add -`, `${findId} && ${isListed}`)];
-  args.ignore("url", "file", "keyserver");
+  if (args.choice("state", ["present", "absent"]) === "present") {
+    const add = hasServer
+      ? `${findId} && ${program} adv --no-tty ${sh`--keyserver ${args.text("keyserver")}`} --recv "$id"`
+      : `${printKey(args)} | ${program} add -`;
+    return [guardedCommandResource(add, `${findId} && ${isListed}`)];
+  }
+  args.ignore("url", "file", "data");
   return [guardedCommandResource(`${findId} && ${program} del "$id"`, `${findId} && ! { ${isListed}; }`)];
 }
 

@@ -12,6 +12,8 @@ import {
   sh,
   shellWord,
 } from "./module.ts";
+import { mountModule } from "./mount.ts";
+import { ufwModule } from "./ufw.ts";
 
 const UNIT_TYPES = "service|socket|timer|path|mount|automount|swap|slice|target";
 export const DAEMON_RELOAD = "systemctl daemon-reload";
@@ -194,19 +196,41 @@ function apacheModule(args: ModuleArguments): readonly ImportedResourceFields[] 
   return [guardedCommandResource(sh`a2dismod ${args.isOn("force") ? ["-f", name] : name}`, sh`test ! -e ${link}`)];
 }
 
+/** Adds a capability to those that a file has, in place of its earlier flags. */
+function capabilities(args: ModuleArguments): readonly ImportedResourceFields[] {
+  args.choice("state", ["present"]);
+  const [, name, written = ""] =
+    /^(cap_\w+)[+=]([eip]+)$/.exec(args.settled("capability", "cap")?.toLowerCase() ?? "") ??
+    untranslatable("capability is not one fixed name with its flags");
+  const [path, flags] = [args.path("path", "key"), [...written].sort().join("")];
+  const run = `${sh`file=${path}`} && old=$(getcap "$file") && setcap "\${old#"$file"} ${name}=${flags}" "$file"`;
+  return [guardedCommandResource(run, sh`getcap ${path} | grep -qE ${`[ ,]${name}(,[a-z_,]+)?[=+]${flags}( |$)`}`)];
+}
+
+/** Only Ubuntu's `locale-gen` takes the name as an argument. */
+const GENERATE_LOCALE = `if [ -d /var/lib/locales/supported.d ]; then locale-gen "$NAME"
+else perl -pi -e 's/#?\\s*$ENV{NAME} (.+)/$ENV{NAME} $1/' /etc/locale.gen && locale-gen; fi
+`;
+
 export const SYSTEM_MODULES: ModuleTranslators = {
   alternatives,
   apache2_module: apacheModule,
   command: (args) => command(args, Array.isArray(args.raw("argv")) ? argumentVector(args) : withoutShell(args)),
+  capabilities,
   cron: cronModule,
   hostname: named((name) => [
     sh`hostnamectl set-hostname ${name} && hostnamectl --pretty set-hostname ${name}`,
     sh`grep -qxF ${name} /etc/hostname`,
   ]),
+  locale_gen: named((name) => [
+    `export NAME=${shellWord(name)}\n${GENERATE_LOCALE}`,
+    sh`locale -a | tr -d - | grep -qixF "$(echo ${name} | tr -d -)"`,
+  ]),
   modprobe: named((name) => [
     sh`modprobe ${name}`,
     sh`test -d ${`/sys/module/${containsJinja(name) ? withJinjaFilters(name, "replace('-', '_')") : name.replaceAll("-", "_")}`}`,
   ]),
+  mount: mountModule,
   service,
   shell,
   sysctl,
@@ -216,4 +240,5 @@ export const SYSTEM_MODULES: ModuleTranslators = {
     sh`timedatectl set-timezone ${name}`,
     sh`cmp -s /etc/localtime ${`/usr/share/zoneinfo/${name}`}`,
   ]),
+  ufw: ufwModule,
 };

@@ -1,5 +1,5 @@
 - file: path=/opt/{{ item }} state=directory
-  loop: [fetched, plain, stripped, owned, zipped, remote]
+  loop: [fetched, plain, stripped, owned, zipped, remote, guarded]
 - get_url: url={{ server }}/tool.sh dest=/opt/fetched mode=0755
 - get_url: url={{ server }}/tool.sh dest=/opt/fetched/sha256 checksum=sha256:{{ tool_sha256 | upper }} owner=ana
 - get_url: url={{ server }}/tool.sh dest=/opt/fetched/sha512 checksum=sha512:{{ tool_sha512 }} mode=0700
@@ -14,6 +14,8 @@
 - unarchive: src={{ published }}/app.tar.gz dest=/opt/owned remote_src=yes owner=ana group=team mode=0750
 - unarchive: src={{ published }}/app.zip dest=/opt/zipped remote_src=yes creates=/opt/zipped/app-1 owner=ana
 - unarchive: src={{ server }}/app.tar.gz dest=/opt/remote remote_src=yes creates=/opt/remote/app-1
+- { stat: path=/opt/guarded/app-1, register: unpacked }
+- { unarchive: "src={{ published }}/app.zip dest=/opt/guarded remote_src=yes", when: not unpacked.stat.exists }
 - unarchive: src=/home/ana/app.tar.gz dest=/home/ana copy=no
   become_user: ana
 

@@ -1,6 +1,8 @@
 - apt_key: url={{ server }}/vendor.asc
 - apt_key: url={{ server }}/second.asc id=0x{{ second_fingerprint }} keyring=/etc/apt/trusted.gpg.d/second.gpg
 - apt_key: file={{ published }}/third.asc
+- apt_key: { data: "{{ inline_armor }}" }
+- apt_key: id={{ served_fingerprint }} keyserver=hkp://127.0.0.1:8000
 - apt_key: id={{ old_fingerprint }} state=absent
 - apt_repository: { repo: "deb [trusted=yes] {{ server }}/old ./", state: absent, update_cache: no }
 - apt_repository: { repo: "deb {{ server }}/extra ./ # extras", filename: extra, update_cache: no }
@@ -25,3 +27,4 @@
 
 - apt: { name: demo-noninteractive, state: "{{ unset | default('latest') }}" }
 - apt: deb={{ server }}/single.deb
+- apt: autoclean=yes

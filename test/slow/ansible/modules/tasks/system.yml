@@ -44,3 +44,6 @@
 - cron: { name: optional, job: /bin/true, minute: 5, state: "{{ 'present' if switch else 'absent' }}" }
 - cron: { name: disabled, job: /bin/true, minute: 5, state: "{{ 'absent' if switch else 'present' }}" }
 - systemd: name=unwanted.service masked=yes
+
+- capabilities: path=/opt/capable capability=cap_net_bind_service+ep
+- locale_gen: name=pt_PT.UTF-8

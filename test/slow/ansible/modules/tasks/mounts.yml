@@ -1,0 +1,8 @@
+- mount: { path: /opt/made/for/mount, src: tmpfs, fstype: tmpfs, opts: "size=1m,mode=750", state: mounted }
+- mount: { name: /opt/mounts/resized, src: tmpfs, fstype: tmpfs, opts: size=2m, state: mounted }
+- mount: { path: /opt/mounts/aligned, src: tmpfs, fstype: tmpfs, opts: "{{ unset | default(omit) }}", state: mounted }
+- mount: { path: /opt/mounts/bound, src: /opt/tree, fstype: none, opts: bind, state: mounted }
+- mount: { path: /opt/mounts/later, src: LABEL=later, fstype: ext4, opts: noauto, passno: 2, state: present }
+- mount: { path: none, src: /second, fstype: swap, opts: noauto, state: present }
+- mount: { path: /opt/mounts/paused, state: unmounted }
+- mount: { path: /opt/mounts/obsolete, state: absent }
