@@ -36,12 +36,18 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
   return cached(analyses, files, () => {
     const texts = new Map(files.map((file) => [file.name, textOf(file)]));
     const tasks = roleTasks(files);
-    const expressions = files
-      .map((file) => cached(expressionCache, file, () => expressionsOf(file, texts.get(file.name) ?? "")))
-      .join("\n");
     const loops = tasks.flatMap(({ keywords }) =>
       Object.keys(keywords).flatMap((key) => /^with_(.+)/.exec(key)?.[1] ?? []),
     );
+    const hasOwnDelimiters = tasks.some(({ args }) => Object.keys(args).some((key) => OWN_DELIMITER.test(key)));
+    const expressions = [
+      ...files.map((file) => {
+        const text = texts.get(file.name) ?? "";
+        const isAllCode = hasOwnDelimiters ? !YAML_FILE.test(file.name) : OWN_DELIMITER.test(text.slice(0, 200));
+        return isAllCode ? text : cached(expressionCache, file, () => expressionsOf(file, text));
+      }),
+      ...distinct(loops).map((name) => `query("${name}")`),
+    ].join("\n");
     const uses = usedRoles(files, tasks);
     return {
       obstacles: [
@@ -50,7 +56,7 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
       ],
       consents: {
         tasks: distinct(tasks.filter(escapesCheckMode).map(consentName)),
-        lookups: distinct([...lookupsIn(expressions), ...loops.filter(needsConsent).map(withoutBuiltin)]),
+        lookups: distinct(lookupsIn(expressions)),
         plugins: files.map(({ name }) => name).filter((name) => PLUGIN_FILE.test(name)),
       },
       roles: uses,
@@ -79,6 +85,9 @@ const TASK_FILE = /^[^/]+\/(tasks|handlers)\//;
 const YAML_FILE = /^[^/]+\/(tasks|handlers|vars|defaults|meta)\//;
 const PLUGIN_FILE = /^(\.\/roles\/)?[^/]+\/(library|module_utils|\w+_plugins|collections)\//;
 
+/** A template can choose other delimiters than Jinja's, in its first line or through its task. */
+const OWN_DELIMITER = /^(#jinja2:.*)?(variable|block)_start_string/;
+
 function isHandlerFile(name: string): boolean {
   return /^[^/]+\/handlers\//.test(name);
 }
@@ -94,10 +103,14 @@ export function roleTasks(files: ShippedFiles): readonly PlacedTask[] {
     );
 }
 
-/** YAML is searched after parsing, so that comments do not count and escapes hide nothing. */
+/**
+ * YAML is searched after parsing, so that comments do not count and escapes hide nothing. Outside the directories for YAML,
+ * it may be a template, whose `port: {{ port }}` would be parsed as a map.
+ */
 function expressionsOf({ name, content }: ShippedFiles[number], text: string): string {
   const document = YAML_FILE.test(name) || /\.ya?ml$/.test(name) ? readAnsibleDocument(content) : null;
-  return (document === null ? jinjaTags(text) : expressionsInValue(document.value)).join("\n");
+  const inText = document === null || !YAML_FILE.test(name) ? jinjaTags(text) : [];
+  return [...inText, ...expressionsInValue(document?.value)].join("\n");
 }
 
 const BARE_EXPRESSION_KEYS = new Set(["when", "changed_when", "failed_when", "until", "that", "var"]);
@@ -105,7 +118,10 @@ const BARE_EXPRESSION_KEYS = new Set(["when", "changed_when", "failed_when", "un
 export function expressionsInValue(value: unknown, key = ""): readonly string[] {
   if (typeof value === "string") return BARE_EXPRESSION_KEYS.has(key) ? [value] : jinjaTags(value);
   if (Array.isArray(value)) return value.flatMap((item) => expressionsInValue(item, key));
-  return Object.entries(asMap(value)).flatMap(([name, member]) => expressionsInValue(member, name));
+  return Object.entries(asMap(value)).flatMap(([name, member]) => [
+    ...jinjaTags(name),
+    ...expressionsInValue(member, name),
+  ]);
 }
 
 /** A tag is taken up to the last closing mark of its line, because braces can also close a map inside it. */

@@ -102,7 +102,7 @@ function consentProblems({ allow = {} }: AnsibleRoleSpec, needed: Consents): rea
 export function inventoryReads(expressions: string): { readonly groups: boolean; readonly hostvars: boolean } {
   const code = expressions.replace(/"[^"\n]*"|'[^'\n]*'/g, '""');
   return {
-    groups: /(?<![\w.])(groups|group_names)\b(?!\s*=[^=])/.test(code),
+    groups: /(?<![\w.])(groups|group_names)\b(?!\s*=[^=])/.test(code) || /\binventory_hostnames["']/.test(expressions),
     hostvars: /(?<![\w.])hostvars\b(?!\[inventory_hostname\])/.test(code),
   };
 }

@@ -21,6 +21,7 @@ const PROJECT = {
   "shared/banner.txt": "welcome\n",
   "playbooks/group_vars/web.yml": `
 admins: [ana, ben]
+operator: ana
 address: "{{ scheme }}://{{ inventory_hostname }}"
 sites:
   - { name: plain }
@@ -31,6 +32,8 @@ sites:
   "playbooks/site.yml": `
 - hosts: web
   become: true
+  environment: { GREETING: hello }
+  module_defaults: { template: { owner: daemon } }
   pre_tasks:
     - file: { path: /srv/out, state: directory, mode: "0755" }
     - import_role: { name: exported }
@@ -41,7 +44,7 @@ sites:
     - { role: twice }
   handlers:
     - name: Tell
-      shell: echo told >>/srv/out/told
+      shell: echo told $GREETING >>/srv/out/told
 `,
   "roles/exported/defaults/main.yml": "colour: green\n",
   "roles/exported/tasks/main.yml": write("colour", "{{ colour }}"),
@@ -59,6 +62,7 @@ sites:
   "roles/app/files/tls.key": KEY,
   "roles/app/files/api-token": "hunter2token\n",
   "roles/app/files/licence": "sealed\ntext\n",
+  "roles/app/templates/compose.yml": "operator: {{ operator }}\n",
   "roles/app/templates/site.j2": "site {{ item.name }}\n",
   "roles/app/templates/app.conf.j2":
     "[db]\n{% if secure %}\n  password = hunter2line\n{% endif %}\nsize = {{ size }}\n",
@@ -74,6 +78,7 @@ ${write("values", "{{ level }} {{ colour }} {{ unit }} {{ unit_password }} {{ ad
 - copy: { src: "{{ role_path }}/../../shared/banner.txt", dest: /srv/out/, mode: "0644" }
 - copy: { src: "{{ item }}", dest: /srv/out/, mode: "0600" }
   loop: [tls.key, api-token, licence]
+- template: { src: compose.yml, dest: /srv/out/compose.yml, mode: "0644" }
 - template: { src: app.conf.j2, dest: /srv/out/app.conf, mode: "0600" }
 - template: { src: "{{ item.template | default(site_template) }}", dest: "/srv/out/{{ item.name }}", mode: "0644" }
   with_items: "{{ sites }}"
@@ -88,7 +93,7 @@ const SECRETS = {
   "api-token": "hunter2token\n",
   licence: "sealed\ntext\n",
   tls_key: KEY,
-  app_conf_j2_3: "  password = hunter2line\n",
+  app_app_conf_j2_3: "  password = hunter2line\n",
 };
 
 const STATE = "cd /srv/out && stat -c '%n %a %U %s' * && tail -n +1 *";

@@ -6,12 +6,10 @@ import { cached } from "../../../kit/cached.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { tryTranslate, Untranslatable } from "../playbooks/findings.ts";
-import { remoteUser } from "../playbooks/logins.ts";
 import { redactSecretLines } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import type { TranslatedRole } from "../playbooks/translate-role.ts";
 import { validatedRoles } from "../playbooks/validated-roles.ts";
-import { isAnsibleTrue } from "../playbooks/values.ts";
 import { type BridgeContext, type BridgedManifest, bridgedManifest } from "./bridged-manifest.ts";
 
 /** How a whole role moves. Without `--bridge`, the two `bridged` statuses say what the flag would give. */
@@ -68,10 +66,8 @@ export function writeRoles(input: BridgeInput): {
         cached(manifests, name, () => tryTranslate(() => bridgedManifest(name, origin, input)));
     }
   }
-  if (isWanted) {
-    noteTasksWithoutBecome(input, manifests);
-    noteReboots(project, manifests);
-  }
+  for (const note of bridged().flatMap(({ differences }) => differences)) project.note(note, note);
+  if (isWanted) noteReboots(project, manifests);
   return {
     writes,
     outcomes: roles.map((role) => outcomeOf(role, todos.get(role.name) ?? 0, manifests.get(role.name))),
@@ -113,30 +109,6 @@ function outcomeOf(
     status: doubt === null ? "bridged-verified" : "bridged-claimed",
     reason: redactSecretLines(doubt ?? ""),
   };
-}
-
-/** The bridge runs every task as root, where Ansible ran a task without `become` as the account that logged in. */
-function noteTasksWithoutBecome(
-  { project, fleet, occurrences }: BridgeContext,
-  manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>,
-): void {
-  for (const { role, play, section } of occurrences) {
-    const logins = [...fleet.definitions("ansible_user", play)].map((user) => user ?? remoteUser(project, play));
-    const becomes =
-      isAnsibleTrue(project.source.settings.get("become")) ||
-      [...fleet.definitions("ansible_become", play)].every(isAnsibleTrue);
-    if (!isManifest(manifests.get(role)) || logins.every((user) => user === "root")) continue;
-    const step = section.steps.find(
-      ({ keywords, task }) =>
-        !isAnsibleTrue(keywords.become ?? becomes) &&
-        !/^(set_fact|debug|assert|fail|meta|include_vars)$/.test(task.module),
-    );
-    if (step !== undefined)
-      project.note(step.task, {
-        reason: `the bridged role ${role} runs this task as root, although it has no become`,
-        instead: "Give it become: true and become_user if it must run as another account.",
-      });
-  }
 }
 
 function noteReboots(project: AnsibleProject, manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>): void {

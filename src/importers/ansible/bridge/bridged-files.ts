@@ -1,5 +1,6 @@
 import { cached } from "../../../kit/cached.ts";
 import { textContent } from "../../../model/text-content.ts";
+import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isRoleFile } from "../../../resources/ansible-role/pack-role.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
@@ -7,7 +8,8 @@ import { tryTranslate, Untranslatable, untranslatable } from "../playbooks/findi
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { baseName } from "../playbooks/values.ts";
-import { type CopiedFile, copyAsItIs, copyFile } from "./withheld-secrets.ts";
+import { withoutEntries } from "./suspected-values.ts";
+import { type CopiedFile, copyCheckedYaml, copyFile } from "./withheld-secrets.ts";
 
 /** The files of one Ansible role, named as the `ansible_role` resource names them. */
 export interface CopiedRole {
@@ -26,7 +28,7 @@ export function generatedFile(name: string, value: unknown): ShippedFiles[number
   return { name, content: textContent(yamlText(value)) };
 }
 
-function hasSecretReference(value: TemplateValue | undefined): boolean {
+export function hasSecretReference(value: TemplateValue | undefined): boolean {
   return JSON.stringify(value ?? null).includes('{"secret_ref":');
 }
 
@@ -56,8 +58,13 @@ function readRole(project: AnsibleProject, directory: string, withoutTasks: bool
       if (part === undefined) return copyFile(project, path, shipped, name.replace(/\/.*/s, ""));
       const entries = Object.entries(project.variables(path));
       const secret = entries.filter(([, value]) => hasSecretReference(value));
-      if (secret.length === 0) return copyAsItIs(project, path, shipped);
+      if (secret.length === 0) return copyCheckedYaml(project, path, shipped);
       secrets[part] = { ...secrets[part], ...Object.fromEntries(secret) };
+      const rest = withoutEntries(
+        project.text(path),
+        secret.map(([key]) => key),
+      );
+      if (rest !== null && !hasVaultText(rest)) return { name: shipped, content: textContent(rest) };
       return generatedFile(shipped, Object.fromEntries(entries.filter((entry) => !secret.includes(entry))));
     });
   return { files, secrets };

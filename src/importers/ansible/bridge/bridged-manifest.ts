@@ -13,15 +13,18 @@ import { levelsAbove } from "../../../resources/ansible-role/ansible-role-spec.t
 import { inventoryReads, isRoleKeyword } from "../../../resources/ansible-role/role-problems.ts";
 import { describeUnverifiable } from "../../../resources/ansible-role/unverifiable.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
+import type { ImportNote } from "../playbooks/findings.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { ansibleMap } from "../playbooks/values.ts";
 import { cannotBridge } from "./bridged-files.ts";
-import { type BridgedRun, bridgedRun, refuseControllerValues } from "./bridged-run.ts";
-import { type HostVariables, unrenderedVariables, variablesOn } from "./bridged-variables.ts";
+import { type BridgedRun, bridgedRun } from "./bridged-run.ts";
+import { type HostVariables, readableNames, unrenderedVariables, variablesOn } from "./bridged-variables.ts";
 import { needsCollections } from "./builtin-modules.ts";
+import { differencesOf, numberedMaps } from "./differences.ts";
 import { referencesInText } from "./file-references.ts";
+import { refuseOutsideValues } from "./outside-values.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
 
 export interface BridgeContext {
@@ -41,6 +44,8 @@ export interface BridgedManifest {
   /** The variables that the roster must have. */
   readonly inherited: readonly string[];
   readonly reboots: boolean;
+  /** What the role does differently than in its play. */
+  readonly differences: readonly ImportNote[];
 }
 
 /** One run of a role with one set of variables, on these nodes. */
@@ -119,6 +124,10 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
     consents: [...new Set(resources.flatMap(({ allow = {} }) => Object.values(allow).flat()))],
     inherited: found.flatMap(({ variables }) => variables.inherited),
     reboots,
+    differences: [
+      ...occurrences.flatMap((occurrence) => differencesOf(occurrence, context)),
+      ...found.flatMap(({ variables }) => numberedMaps(name, variables, context.fleet)),
+    ],
   };
 }
 
@@ -144,14 +153,17 @@ function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonl
     );
     const expressions = expressionsInValue(variants.map(({ variables }) => [variables.vars, variables.params]));
     for (const lookup of expressions) if (referencesInText(lookup, "").length > 0) lookups.add(lookup);
-    if (lookups.size === known) return variants;
+    if (lookups.size > known) continue;
+    const inFiles = variants.slice(0, 1).map(({ run }) => analyzeRole(run.files).expressions);
+    refuseOutsideValues([...inFiles, ...new Set(expressions)].join("\n"), occurrence, context);
+    return variants;
   }
 }
 
 function variantsOfRun(
   run: BridgedRun,
   { play, section }: RoleOccurrence,
-  { fleet, extraVariables }: BridgeContext,
+  { project, fleet, extraVariables }: BridgeContext,
 ): readonly Variant[] {
   const filesKey = sha256Hex(run.files.map(({ name, content }) => `${content.sha256} ${name}`).join("\n"));
   const { expressions } = analyzeRole(run.files);
@@ -160,19 +172,14 @@ function variantsOfRun(
       key.startsWith("with_") && typeof value === "string" ? value : [],
     ),
   );
-  const words = new Set([expressions, ...loops].join(" ").match(/\w+/g));
   const ofEntry = typeof section.source === "string" ? {} : ansibleMap(section.source.keywords.vars);
   const parameters = { ...run.parameters, ...extraVariables };
-  // Ansible derives these from the inventory, which the roster keeps as variables.
-  if (words.has("group_names")) words.add("groups");
-  words.add("inventory_hostname");
-  // The lookup vars and the variable of that name read variables by computed names.
-  if (/["']vars["']|\bvars\s*\[|\bvarnames\b|\bhostvars\s*\[inventory_hostname\]\s*\[\s*[^"'\s]/.test(expressions))
-    for (const name of [...fleet.names, ...Object.keys({ ...section.start.variables, ...ofEntry, ...parameters })])
-      words.add(name);
-  if (!inventoryReads(expressions).groups) words.delete("groups");
+  // Ansible formats this setting itself, so it gets the text of ansible.cfg and not the roster's template.
+  const notice = project.source.settings.get("ansible_managed");
+  const ofSettings: TemplateValueMap = notice === undefined ? {} : { ansible_managed: notice };
+  const sources = { ...run, ofSettings, ofPlay: section.start, ofEntry, fleet, play, parameters };
+  const words = new Set(["inventory_hostname", ...readableNames([expressions, ...loops].join("\n"), sources)]);
   if (!run.files.some((file) => textOf(file).includes("ansible_managed"))) words.delete("ansible_managed");
-  const sources = { ...run, ofPlay: section.start, ofEntry, fleet, play, parameters };
   return (play.hosts.length === 0 ? [null] : play.hosts).map((host) => ({
     run,
     filesKey,
@@ -188,7 +195,6 @@ function resourceKeys(
 ) {
   const analysis = analyzeRole(files);
   const inValues = expressionsInValue([vars, params]).join("\n");
-  refuseControllerValues(inValues);
   const lookups = [...new Set([...analysis.consents.lookups, ...lookupsIn(inValues)])];
   if (lookups.length > 0 && lookups.some((name) => /pipe|lines|password/.test(name)))
     cannotBridge(

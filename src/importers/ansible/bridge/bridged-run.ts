@@ -11,17 +11,19 @@ import type { ShippedFiles } from "../../../resources/contract.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
-import type { RoleUse } from "../playbooks/plays.ts";
+import { type RoleUse, resolveRoleDependencies } from "../playbooks/plays.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { ansibleList, ansibleMap, baseName, parentDirectoryOf } from "../playbooks/values.ts";
 import { type CopiedRole, cannotBridge, copyRole, generatedFile } from "./bridged-files.ts";
 import { computedReferences } from "./computed-references.ts";
 import { EarlierAssignments } from "./earlier-assignments.ts";
 import { referencesIn, referencesInText } from "./file-references.ts";
+import { foreignHandlers } from "./foreign-handlers.ts";
 import { playbookFiles, projectPlugins } from "./playbook-files.ts";
 import { withRebootRequests } from "./reboot-handlers.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
 import { namesIn } from "./section-variables.ts";
+import { hasSuspectedTask } from "./suspected-values.ts";
 import type { CopiedFile } from "./withheld-secrets.ts";
 
 /** Everything that Ansible needs to run one section of a play on its own, except the hosts' variables. */
@@ -73,7 +75,7 @@ export function bridgedRun(
   // Handlers and included files may use further roles, and those further handlers and files.
   for (let known = -1; known < roles.files.length + beside.length + generated.length; ) {
     known = roles.files.length + beside.length + generated.length;
-    const handlers = foreignHandlers(occurrence, [...generated, ...roles.files, ...beside], roles.files);
+    const handlers = foreignHandlers(occurrence, fleet, [...generated, ...roles.files, ...beside], roles.files);
     if (handlers.length > 0) generated = [tasksFile([]), generatedFile(`${wrapper}/handlers/main.yml`, handlers)];
     const inVariables = referencesInText(lookups, "a variable");
     const inTemplates = referencesIn([...roles.files, ...beside].filter(({ name }) => name.includes("/templates/")));
@@ -87,22 +89,23 @@ export function bridgedRun(
   const repeated = earlier.repeat(neededAssignments(earlier, [...generated, ...roles.files, ...beside]), wrapper);
   const needsWrapper = use === null || body !== wrapped || generated.length > 1 || repeated.tasks.length > 0;
   generated = needsWrapper ? [tasksFile(repeated.tasks), ...generated.slice(1), ...repeated.files] : [];
-  for (const file of generated)
-    if (findSuspectedSecretLine(textOf(file)) !== null)
-      cannotBridge(`a task of ${play.file} seems to hold a secret`, "Move the value into a variable and import again.");
+  if (generated.map(textOf).some((text) => findSuspectedSecretLine(text) !== null || hasSuspectedTask(text)))
+    cannotBridge(`a task of ${play.file} seems to hold a secret`, "Move the value into a variable and import again.");
   const own = [...generated, ...roles.files, ...beside];
   const copied: readonly CopiedFile[] = [...own, ...projectPlugins(project, play.directory, own)];
   const files = withRebootRequests(copied) ?? copied;
-  const { expressions, obstacles } = analyzeRole(files);
-  if (obstacles[0] !== undefined) cannotBridge(obstacles[0]);
-  refuseControllerValues(expressions);
+  const [obstacle] = analyzeRole(files).obstacles;
+  if (obstacle !== undefined) cannotBridge(obstacle);
+  refuseUnrenderedSecrets(files);
   const levels = Math.max(0, ...beside.map(({ name }) => levelsAbove(name)));
-  const definedIn = (part: string): ReadonlySet<string> =>
+  const definedIn = (part: string, directories: Iterable<string>): ReadonlySet<string> =>
     new Set(
-      [...roles.directories.values()].flatMap((directory) =>
+      [...directories].flatMap((directory) =>
         Object.keys(project.variables(project.roleFile(directory, `${part}/main`))),
       ),
     );
+  // The `vars` of an included role apply only inside it, so the other tasks still need the host's values.
+  const listed = use === null ? [] : resolveRoleDependencies(project, use.directory, play.directory, play);
   return {
     roles: [...(generated.length === 0 ? [] : [wrapper]), ...roles.directories.keys()],
     files,
@@ -115,9 +118,26 @@ export function bridgedRun(
       use?.parameters ?? {},
     ]),
     secretDefaults: ansibleMap(roles.copies.map(({ secrets }) => secrets.defaults).toReversed()),
-    ownDefaults: definedIn("defaults"),
-    ownVars: definedIn("vars"),
+    ownDefaults: definedIn("defaults", roles.directories.values()),
+    ownVars: definedIn(
+      "vars",
+      listed.map(({ directory }) => directory),
+    ),
   };
+}
+
+/** A variable can stand for a template's secret only if Ansible renders that file. */
+function refuseUnrenderedSecrets(files: readonly CopiedFile[]): void {
+  const changed = files.filter(({ secrets, isWithheld }) => secrets !== undefined && !isWithheld);
+  const copied = changed.length === 0 ? [] : referencesIn(files).filter(({ subdirectory }) => subdirectory === "files");
+  const file = changed.find(({ name }) =>
+    copied.some((one) => one.name.includes("/") && name.endsWith(`/${one.name.split("/").slice(-2).join("/")}`)),
+  );
+  if (file !== undefined)
+    cannotBridge(
+      `${file.name} seems to hold a secret, and is copied unrendered`,
+      "Move it to files/ and import again.",
+    );
 }
 
 function enclosingKeywords({ play, section }: RoleOccurrence, use: RoleUse | null): TemplateValueMap {
@@ -135,7 +155,12 @@ function enclosingKeywords({ play, section }: RoleOccurrence, use: RoleUse | nul
     ...ansibleList(play.written[key]),
     ...ansibleList(use?.keywords[key]),
   ];
-  const all: TemplateValueMap = { ...written, when: joined("when"), environment: joined("environment") };
+  const all: TemplateValueMap = {
+    ...written,
+    when: joined("when"),
+    environment: joined("environment"),
+    module_defaults: joined("module_defaults"),
+  };
   const stated = ENCLOSING_KEYWORDS.filter(
     (key) => ansibleList(all[key]).length > 0 && !(key === "become_user" && all[key] === "root"),
   );
@@ -211,39 +236,6 @@ class UsedRoles {
         read.some((name) => text.includes(name) || text.includes("include_vars")),
     );
   }
-}
-
-/** Returns the handlers of the play or its other roles that these files notify. */
-function foreignHandlers(
-  { handlers }: RoleOccurrence,
-  files: ShippedFiles,
-  roleFiles: ShippedFiles,
-): readonly TemplateValueMap[] {
-  const notified = new Set(roleTasks(files).flatMap(({ keywords }) => [keywords.notify ?? []].flat().map(String)));
-  const own = new Set(
-    roleTasks(roleFiles)
-      .filter(({ file }) => /^[^/]+\/handlers\//.test(file))
-      .map(({ name, module }) => `${name} ${module}`),
-  );
-  const ownNames = new Set([...own].map((key) => key.slice(0, key.lastIndexOf(" "))));
-  const wanted = handlers.filter(({ task: { name, written } }) => {
-    const isOwn = name === "" ? Object.keys(written).some((key) => own.has(` ${key}`)) : ownNames.has(name);
-    return !isOwn && [name, ...ansibleList(written.listen)].some((topic) => notified.has(String(topic)));
-  });
-  return [...new Map(wanted.map(({ task }) => [JSON.stringify(task.written), task.written])).values()];
-}
-
-const CONTROLLER_VALUE =
-  /\b(inventory_dir|inventory_file|(ansible_)?play_hosts\w*|ansible_play_batch)\b|\(\s*["'](ansible\.builtin\.)?(env)["']/;
-
-/** Refuses Jinja that reads the controller or the other hosts of the run, which the node would answer differently. */
-export function refuseControllerValues(expressions: string): void {
-  const [, name, , , lookup] = CONTROLLER_VALUE.exec(expressions) ?? [];
-  if (name !== undefined || lookup !== undefined)
-    cannotBridge(
-      `it reads ${name ?? "the lookup env"}, which belongs to the controller`,
-      "Put the value into a variable or a secret, and import again.",
-    );
 }
 
 /** Returns the Jinja of these files, except that of handlers which nothing notifies. */

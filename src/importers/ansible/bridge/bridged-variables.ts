@@ -1,3 +1,5 @@
+import { expressionsInValue } from "../../../resources/ansible-role/analyze-role.ts";
+import { inventoryReads } from "../../../resources/ansible-role/role-problems.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
@@ -10,6 +12,8 @@ import { containsJinja, mapAnsibleTexts } from "../playbooks/values.ts";
 export interface VariableSources {
   readonly fleet: FleetVariables;
   readonly play: Play;
+  /** The settings of ansible.cfg that travel as variables. */
+  readonly ofSettings: TemplateValueMap;
   /** The variables of the play, with the `defaults` and `vars` of its roles, which Ansible shows to each of them. */
   readonly ofPlay: Pick<AnsibleVariableLayers, "defaults" | "variables">;
   /** The `vars` of the role's entry in the play, which override the role's own. */
@@ -33,7 +37,27 @@ export interface HostVariables {
 
 /** These describe the controller's connection, which a bridged role does not use. */
 const CONNECTION =
-  /^ansible_(connection|host|pass|password|private_key_file|(ssh_(?!user|port)|become|sudo|winrm)\w*|\w+_interpreter)$/;
+  /^ansible_(connection|host|pass|password|private_key_file|(ssh_(?!user|port|host$)|become|sudo|winrm)\w*|\w+_interpreter)$/;
+
+/** The lookup `vars`, and the maps that hold a host's variables, can read a variable by a computed name. */
+const COMPUTED_NAME =
+  /["'](ansible\.builtin\.)?vars["']|\bvarnames\b|(?<![\w.])(vars|hostvars\s*\[\s*inventory_hostname\s*\])\s*(\[(?!\s*["']\w+["']\s*\])|\.(get|items|keys)\(|[|,)}])/;
+
+/** Returns the names of the variables that Jinja may read. */
+export function readableNames(
+  code: string,
+  { fleet, ofPlay, ofEntry, parameters, secretDefaults }: VariableSources,
+): readonly string[] {
+  const computed = COMPUTED_NAME.test(code)
+    ? [
+        ...fleet.names,
+        ...Object.keys({ ...ofPlay.defaults, ...ofPlay.variables, ...ofEntry, ...secretDefaults, ...parameters }),
+      ]
+    : [];
+  // Ansible derives `group_names` from the inventory, which the roster keeps as the variable `groups`.
+  const words = [...(code.match(/\w+/g) ?? []), ...computed].filter((word) => word !== "groups");
+  return inventoryReads(code).groups ? [...words, "groups"] : words;
+}
 
 /** Returns the variables that a role with these words can read on one host, including those that their values read. */
 export function variablesOn(
@@ -50,8 +74,8 @@ export function variablesOn(
     if (key === undefined) continue;
     const value = layer?.[name] ?? null;
     found.push([name, key, value]);
-    for (const word of containsJinja(value) ? (JSON.stringify(value).replaceAll("\\n", " ").match(/\w+/g) ?? []) : [])
-      names.add(word);
+    if (containsJinja(value))
+      for (const word of readableNames(expressionsInValue(value).join("\n"), sources)) names.add(word);
   }
   found.sort(([one], [other]) => (one < other ? -1 : 1));
   const under = (wanted: keyof HostVariables): TemplateValueMap =>
@@ -63,12 +87,13 @@ export function variablesOn(
 function placeOf(
   name: string,
   inRoster: TemplateValueMap,
-  { ofPlay, ofEntry, ownDefaults, ownVars, secretDefaults, parameters }: VariableSources,
+  { ofSettings, ofPlay, ofEntry, ownDefaults, ownVars, secretDefaults, parameters }: VariableSources,
 ): readonly [keyof HostVariables, TemplateValueMap] | null {
   if (Object.hasOwn(parameters, name)) return ["params", parameters];
   if (Object.hasOwn(ofEntry, name)) return [ownVars.has(name) ? "params" : "vars", ofEntry];
   if (ownVars.has(name)) return null;
   if (Object.hasOwn(ofPlay.variables, name)) return ["vars", ofPlay.variables];
+  if (Object.hasOwn(ofSettings, name) && inRoster[name] !== ofSettings[name]) return ["vars", ofSettings];
   if (Object.hasOwn(inRoster, name))
     return [containsJinja(inRoster[name]) || importedVariableName(name) !== name ? "vars" : "inherited", inRoster];
   if (Object.hasOwn(secretDefaults, name)) return ["vars", secretDefaults];

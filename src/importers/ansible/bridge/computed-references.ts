@@ -5,7 +5,7 @@ import { splitAtOutputTags, wholeExpression } from "../playbooks/jinja-tags.ts";
 import type { PlayStep } from "../playbooks/steps.ts";
 import { loopVariableOf } from "../playbooks/task.ts";
 import { baseName } from "../playbooks/values.ts";
-import { argumentReferences, type FileReference, referencesInText } from "./file-references.ts";
+import { argumentReferences, type FileReference, loopReferences, referencesInText } from "./file-references.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
 import { valuesOf } from "./section-variables.ts";
 
@@ -28,6 +28,7 @@ export function computedReferences(
     const names = new PossibleNames(step, (name) => valuesOf(name, step.environment, fleet, play));
     return [
       ...argumentReferences(task.module, task.args, from),
+      ...loopReferences(task.module, { args: task.args, keywords: task.written }, from),
       ...referencesInText(expressionsInValue(task.args).join("\n"), from),
       ...(step === steps.at(-1) ? others : []),
     ]
@@ -51,9 +52,9 @@ class PossibleNames {
     if (!text.startsWith("{{") || KNOWN_DIRECTORY.test(text)) return [text];
     const [, code = "", ...rest] = splitAtOutputTags(text);
     const ending = rest.map((part, index) => (index % 2 === 0 ? part : `{{ ${part} }}`)).join("");
-    return this.#evaluate(code, depth).flatMap((value) =>
-      typeof value === "string" && value !== "" ? this.of(value + ending, depth + 1) : [],
-    );
+    return this.#evaluate(code, depth)
+      .flat()
+      .flatMap((value) => (typeof value === "string" && value !== "" ? this.of(value + ending, depth + 1) : []));
   }
 
   #evaluate(code: string, depth: number): readonly TemplateValue[] {

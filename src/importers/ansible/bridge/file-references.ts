@@ -1,5 +1,5 @@
 import { type PlacedTask, roleTasks, textOf } from "../../../resources/ansible-role/analyze-role.ts";
-import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
+import { asMap, shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
 import type { ShippedFiles } from "../../../resources/contract.ts";
 
 /** A file on the controller that a task or a template reads. Its name may contain Jinja. */
@@ -9,6 +9,8 @@ export interface FileReference {
   readonly subdirectory: string;
   /** The name of the shipped file that has the reference. */
   readonly from: string;
+  /** True if the role would not fail without the file, but use another one. */
+  readonly isOptional?: boolean;
 }
 
 /** The arguments of each module that name a file on the controller, after the subdirectory in which Ansible looks for it. */
@@ -37,10 +39,36 @@ export function argumentReferences(
   return [{ name, subdirectory, from }];
 }
 
-function taskReferences(task: PlacedTask): readonly FileReference[] {
-  const { with_fileglob: globs = [], with_file: names = [] } = task.keywords;
+const FILE_LOOP = /^with_(\w+\.\w+\.)?(file|fileglob|filetree)$/;
+const FIRST_FOUND = /first_found["']\s*,\s*(?:(\w+)\s*[,)]|\[(.*?)\]\s*[,)])/;
+
+/** Returns the files that a task loops over, or chooses from with `first_found`. */
+export function loopReferences(
+  module: string,
+  { args, keywords }: Pick<PlacedTask, "args" | "keywords">,
+  from: string,
+): readonly FileReference[] {
+  const looped = Object.entries(keywords).flatMap(([key, names]) => (FILE_LOOP.test(key) ? names : []));
+  const [, variable = "", list = ""] = FIRST_FOUND.exec([...Object.values(args), keywords.loop].join("\n")) ?? [];
+  const listed = [...list.matchAll(new RegExp(CONCATENATION, "g"))].map(([code]) => concatenated(code));
+  const terms = [keywords.with_first_found ?? asMap(keywords.vars)[variable] ?? listed].flat();
+  const [subdirectory = "files"] = FILE_ARGUMENTS.get(module) ?? [];
   return [
-    ...[globs, names].flat().map((name) => ({ name: String(name), subdirectory: "files", from: task.file })),
+    ...looped.map((name) => ({ name: String(name), subdirectory: "files", from })),
+    ...terms.flatMap(alternativeNames).map((name) => ({ name, subdirectory, from, isOptional: true })),
+  ];
+}
+
+function alternativeNames(term: unknown): readonly string[] {
+  if (typeof term === "string") return [term];
+  const { files = [], paths } = asMap(term);
+  const prefixes = paths === undefined ? [""] : [paths].flat().map((path) => `${String(path).replace(/\/$/, "")}/`);
+  return prefixes.flatMap((prefix) => [files].flat().map((file) => prefix + String(file)));
+}
+
+function taskReferences(task: PlacedTask): readonly FileReference[] {
+  return [
+    ...loopReferences(shortModuleName(task), task, task.file),
     ...argumentReferences(shortModuleName(task), task.args, task.file),
   ];
 }
@@ -56,14 +84,18 @@ const TEMPLATE_INCLUDE = new RegExp(
   "g",
 );
 
+/** Converts a concatenation of strings and variables to a template. */
+function concatenated(code: string): string {
+  const terms = code.match(new RegExp(TERM, "g")) ?? [];
+  return terms.map((term) => (/^["']/.test(term) ? term.slice(1, -1) : `{{ ${term} }}`)).join("");
+}
+
 /** Returns the files that the lookups and includes of some Jinja read. */
 export function referencesInText(text: string, from: string): readonly FileReference[] {
   return [...text.matchAll(FILE_LOOKUP), ...text.matchAll(TEMPLATE_INCLUDE)].map(
     ([, kind = "", code = "", next = ""]) => {
-      const terms = code.match(new RegExp(TERM, "g")) ?? [];
-      const parts = terms.map((term) => (/^["']/.test(term) ? term.slice(1, -1) : `{{ ${term} }}`));
       return {
-        name: parts.join("") + (/[+~|(]/.test(next) ? "{{ rest }}" : ""),
+        name: concatenated(code) + (/[+~|(]/.test(next) ? "{{ rest }}" : ""),
         subdirectory: kind.startsWith("file") ? "files" : "templates",
         from,
       };

@@ -20,6 +20,7 @@ export interface ShippedRoles {
 }
 
 const PLAYBOOK_DIRECTORY = /^\{\{\s*playbook_dir\s*\}\}\//;
+const SYSTEM_NAME = /^\{\{[^}]*(os_family|distribution|system|pkg_mgr)/;
 const ROLE_DIRECTORY = /^\{\{\s*role_path\s*\}\}\//;
 
 /**
@@ -87,7 +88,7 @@ function searchedDirectories(
 function locate(
   project: AnsibleProject,
   directories: readonly Location[],
-  { name: written, from }: FileReference,
+  { name: written, from, isOptional }: FileReference,
 ): readonly Location[] {
   const { source } = project;
   const name = written.replace(PLAYBOOK_DIRECTORY, "").replace(ROLE_DIRECTORY, "").replaceAll("*", "{{ any }}");
@@ -97,8 +98,9 @@ function locate(
   const matches = directories.map(({ path, onNode }) =>
     project.candidates([path], name).map((file) => ({ path: file.path, onNode: source.resolve(onNode, file.name) })),
   );
-  // A name that starts with a variable matches much, so only its nearest matches count.
-  const isOpen = containsJinja(name) && !name.startsWith("{");
+  // A name that starts with a variable matches much, so only its nearest matches count, unless a miss would go
+  // unnoticed. A role has its own files for operating systems.
+  const isOpen = containsJinja(name) && (!name.startsWith("{") || (isOptional && !SYSTEM_NAME.test(name)));
   return (isOpen ? matches.flat() : (matches.find((found) => found.length > 0) ?? [])).flatMap(({ path, onNode }) =>
     source.kind(path) === "directory"
       ? source.list(path).map((file) => ({ path: `${path}/${file}`, onNode: `${onNode}/${file}` }))

@@ -24,7 +24,14 @@ export function valuesOf(
   return [...values, ...definitions.map((one) => one ?? fallback).filter((one) => one !== undefined)];
 }
 
-/** Returns the words of Jinja code that may name a variable, so neither attributes nor the words of strings. */
+/**
+ * Returns the words of Jinja code that may name a variable, so neither attributes nor the words of strings. The keys
+ * of the maps that hold a host's variables do count.
+ */
 export function namesIn(code: string): readonly string[] {
-  return code.replace(/\.\w+|"[^"\n{]*"|'[^'\n{]*'/g, " ").match(/\w+/g) ?? [];
+  const bare = code.replace(
+    /\b(?:ansible_facts|vars|hostvars\[inventory_hostname\])(?:\.(\w+)|\[["'](\w+)["']\])/g,
+    " $1$2 ",
+  );
+  return bare.replace(/\.\w+|"[^"\n{]*"|'[^'\n{]*'/g, " ").match(/\w+/g) ?? [];
 }

@@ -10,7 +10,8 @@ import { untranslatable } from "../playbooks/findings.ts";
 import { findJinjaTags } from "../playbooks/jinja-tags.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
-import { baseName } from "../playbooks/values.ts";
+import { ansibleList, ansibleMap, baseName } from "../playbooks/values.ts";
+import { hasSuspectedTask, hasSuspectedValue, withoutSuspectedComments } from "./suspected-values.ts";
 
 /** A file of a bridged role, without the secrets that it had. */
 export type CopiedFile = ShippedFiles[number] & {
@@ -32,14 +33,41 @@ export function withSecretVariables(value: TemplateValue, secrets: Record<string
 
 const KEY_FILE = /\.(key|p12|pfx|jks|keytab|kdbx)$|(^|\/)(id_[a-z0-9]+|\.?(netrc|pgpass|htpasswd))$/;
 const CODE_FILE = /^[^/]+\/(library|module_utils|\w+_plugins|meta)\//;
+const META_FILE = /^[^/]+\/meta\/main(\.ya?ml)?$/;
 /** Only the first line of such a secret is recognizable. */
 const SECRET_OF_MANY_LINES = /-----BEGIN [^-\n]*(PRIVATE|Static key)/;
 const MAX_SECRET_LINES = 5;
 
-/** Copies a file whose secrets have been looked for already. */
-export function copyAsItIs(project: AnsibleProject, path: string, name: string): CopiedFile {
-  if (hasVaultText(project.text(path))) refuseEncrypted(project.shown(path));
-  return { name, content: byteContent(project.source.read(path)) };
+/** Copies a YAML file whose values hold no secret. Its comments may still have one, such as an earlier password. */
+export function copyCheckedYaml(project: AnsibleProject, path: string, name: string): CopiedFile {
+  const text = project.text(path);
+  if (hasVaultText(text)) refuseEncrypted(project.shown(path));
+  const cleaned = withoutSuspectedComments(text) ?? refuseSuspected(project.shown(path));
+  return { name, content: cleaned === text ? byteContent(project.source.read(path)) : textContent(cleaned) };
+}
+
+/** Copies `meta/main.yml`, in which the parameters of dependencies may be secrets. */
+function copyMeta(project: AnsibleProject, path: string, name: string): CopiedFile {
+  const meta = ansibleMap(project.document(path));
+  const secrets: Record<string, TemplateValue> = {};
+  const dependencies = ansibleList(meta.dependencies).map((entry) =>
+    isMap(entry) ? withSecretVariables(project.inlineVariables(entry, project.placeOf(entry)), secrets) : entry,
+  );
+  if (Object.keys(secrets).length === 0) return copyCheckedYaml(project, path, name);
+  return { name, content: textContent(yamlText({ ...meta, dependencies })), secrets };
+}
+
+function refuseSuspected(place: string): never {
+  return untranslatable(
+    `${place} looks like a secret, which must not be copied`,
+    "Move the value into a variable and import again. If it is no secret, write the ansible_role resource yourself.",
+  );
+}
+
+function hasStructuredSecret(path: string, kind: string, text: string): boolean {
+  if (kind === "tasks" || kind === "handlers") return hasSuspectedTask(text);
+  const isYaml = kind === "vars" || kind === "defaults" || /\.ya?ml(\.j2)?$/.test(path);
+  return isYaml && text.length <= MAX_SECRET_BYTES && hasSuspectedValue(text);
 }
 
 function refuseEncrypted(file: string): never {
@@ -54,20 +82,21 @@ function refuseEncrypted(file: string): never {
  * `templates`.
  */
 export function copyFile(project: AnsibleProject, path: string, name: string, kind: string): CopiedFile {
+  if (META_FILE.test(name)) return copyMeta(project, path, name);
   const bytes = project.source.read(path);
   const text = decodeUtf8(bytes) ?? "";
   const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
   const isWhole = hasVaultText(text) || (isNamed && bytes.length > 0 && !/\{\{|PUBLIC KEY/.test(text));
-  const line = isWhole ? 1 : CODE_FILE.test(name) || text === "" ? null : project.suspectedLine(path);
-  if (line === null) return { name, content: byteContent(bytes) };
+  // Text in another encoding than UTF-8 is searched too.
+  const isSearched = !isWhole && !CODE_FILE.test(name) && (text !== "" || !bytes.includes(0));
+  const line = isSearched ? project.suspectedLine(path) : null;
+  const isStructured = isSearched && line === null && hasStructuredSecret(path, kind, text);
+  if (!isWhole && !isStructured && line === null) return { name, content: byteContent(bytes) };
   const isText = text !== "" && !text.includes("\0") && bytes.length <= MAX_SECRET_BYTES;
-  const copy = isText ? withoutSecrets(project, { path, name, kind, isWhole }) : null;
+  const copy = isText ? withoutSecrets(project, { path, name, kind, isWhole: isWhole || isStructured }) : null;
   if (copy !== null) return copy;
   if (hasVaultText(text)) refuseEncrypted(project.shown(path));
-  return untranslatable(
-    `${project.shown(path)}:${line} looks like a secret, which must not be copied`,
-    "Move the value into a variable and import again. If it is no secret, write the ansible_role resource yourself.",
-  );
+  return refuseSuspected(isStructured ? `a value in ${project.shown(path)}` : `${project.shown(path)}:${line ?? 1}`);
 }
 
 interface SuspectedFile {
@@ -82,9 +111,11 @@ interface SuspectedFile {
 function withoutSecrets(project: AnsibleProject, { path, name, kind, isWhole }: SuspectedFile): CopiedFile | null {
   const text = decodeUtf8(project.source.read(path)) ?? "";
   const secrets: Record<string, TemplateValue> = {};
+  // The name has the role in it, because a later import of another role does not know which names are taken.
+  const wanted = project.shown(path).replace(/^(.*\/)?roles\/|\b(files|templates)\//g, "");
   const secret: SecretPrinter = (line) => {
     const [suffix, part] = line === null ? ["", "the content"] : [`_${line}`, `line ${line}`];
-    const reference = project.secrets.reference(baseName(path) + suffix, `${part} of ${project.shown(path)}`);
+    const reference = project.secrets.reference(wanted + suffix, `${part} of ${project.shown(path)}`);
     return String(withSecretVariables(reference, secrets));
   };
   if (kind === "templates") {

@@ -253,12 +253,12 @@ it("a key file and the suspected line of a template become secrets", () => {
     "line 2 of roles/app/templates/app.j2",
   ]);
   expect(result.file("host-roles/app/files/app/templates/app.j2")).toBe(
-    "port = {{ port }}\n{{ secret_app_j2_2 }}\nend\n",
+    "port = {{ port }}\n{{ secret_app_app_j2_2 }}\nend\n",
   );
   expect(parse(result.file("host-roles/app.yaml")).resources[1].secret_files).toEqual({
-    "app/files/site.key": "{{ secret_site_key }}\n",
+    "app/files/site.key": "{{ secret_app_site_key }}\n",
   });
-  expect(settingsOn(result, "a")).toMatchObject([{ params: { secret_app_j2_2: null } }]);
+  expect(settingsOn(result, "a")).toMatchObject([{ params: { secret_app_app_j2_2: null } }]);
 });
 
 it.each([
