@@ -67,7 +67,10 @@ export function writeRoles(input: BridgeInput): {
     }
   }
   for (const note of bridged().flatMap(({ differences }) => differences)) project.note(note, note);
-  if (isWanted) noteReboots(project, manifests);
+  if (isWanted) {
+    noteReboots(project, manifests);
+    noteMissingVariables(project, manifests, overlayWrites(files, writes));
+  }
   return {
     writes,
     outcomes: roles.map((role) => outcomeOf(role, todos.get(role.name) ?? 0, manifests.get(role.name))),
@@ -109,6 +112,30 @@ function outcomeOf(
     status: doubt === null ? "bridged-verified" : "bridged-claimed",
     reason: redactSecretLines(doubt ?? ""),
   };
+}
+
+/** A roster from an earlier import is left as it is, and may lack what a role now inherits. */
+function noteMissingVariables(
+  project: AnsibleProject,
+  manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>,
+  files: DesiredFiles,
+): void {
+  const texts = files.paths
+    .filter((path) => /^roster\/(groups|nodes)\//.test(path))
+    .map((path) => new TextDecoder().decode(files.read(path)?.bytes() ?? new Uint8Array()));
+  const keys = new Set(texts.flatMap((text) => text.match(/\w+(?=["']?:)/g) ?? []));
+  for (const [role, manifest] of manifests) {
+    const missing = isManifest(manifest) ? [...new Set(manifest.inherited)].filter((name) => !keys.has(name)) : [];
+    if (missing.length > 0)
+      project.note(
+        { file: roleManifestPath(role), line: 1 },
+        {
+          reason: `the bridged role inherits ${missing.join(", ")}, which the roster lacks`,
+          instead:
+            "Add these variables, or delete the imported files of roster/groups/ and roster/nodes/ and import again.",
+        },
+      );
+  }
 }
 
 function noteReboots(project: AnsibleProject, manifests: ReadonlyMap<string, BridgedManifest | Untranslatable>): void {

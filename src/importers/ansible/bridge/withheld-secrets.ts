@@ -64,6 +64,19 @@ function refuseSuspected(place: string): never {
   );
 }
 
+function isWholeSecret(project: AnsibleProject, path: string, text: string): boolean {
+  const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
+  // The translation also suspects a file because of the task that copies it.
+  const isKnown = project.secrets.all.some(({ source }) => source === `the content of ${project.shown(path)}`);
+  return isKnown || hasVaultText(text) || (isNamed && !/\{\{|PUBLIC KEY/.test(text));
+}
+
+/** Code mentions passwords all the time, so only the texts that it assigns to a name are searched. */
+function suspectedConstantLine(code: string): number | null {
+  const constants = code.split("\n").map((line) => (/^\s*\w+ = (["'])[^"']+\1\s*$/.test(line) ? line : ""));
+  return findSuspectedSecretLine(constants.join("\n"));
+}
+
 function hasStructuredSecret(path: string, kind: string, text: string): boolean {
   if (kind === "tasks" || kind === "handlers") return hasSuspectedTask(text);
   const isYaml = kind === "vars" || kind === "defaults" || /\.ya?ml(\.j2)?$/.test(path);
@@ -85,11 +98,10 @@ export function copyFile(project: AnsibleProject, path: string, name: string, ki
   if (META_FILE.test(name)) return copyMeta(project, path, name);
   const bytes = project.source.read(path);
   const text = decodeUtf8(bytes) ?? "";
-  const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
-  const isWhole = hasVaultText(text) || (isNamed && bytes.length > 0 && !/\{\{|PUBLIC KEY/.test(text));
+  const isWhole = bytes.length > 0 && isWholeSecret(project, path, text);
   // Text in another encoding than UTF-8 is searched too.
   const isSearched = !isWhole && !CODE_FILE.test(name) && (text !== "" || !bytes.includes(0));
-  const line = isSearched ? project.suspectedLine(path) : null;
+  const line = isSearched ? project.suspectedLine(path) : isWhole ? null : suspectedConstantLine(text);
   const isStructured = isSearched && line === null && hasStructuredSecret(path, kind, text);
   if (!isWhole && !isStructured && line === null) return { name, content: byteContent(bytes) };
   const isText = text !== "" && !text.includes("\0") && bytes.length <= MAX_SECRET_BYTES;

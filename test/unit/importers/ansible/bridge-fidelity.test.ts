@@ -1,6 +1,16 @@
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
+import { ansibleSource } from "../../../../src/adapters/files/ansible-source.ts";
+import { readInventoryFiles } from "../../../../src/adapters/files/inventory-files.ts";
+import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
+import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
+import { importPlaybooks } from "../../../../src/importers/ansible/playbooks/import-playbooks.ts";
 import { readSettings } from "../../../../src/resources/ansible-role/pack-role.ts";
+import { writeFiles } from "../../../slow/ansible/ansible.ts";
+import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 import { imported } from "./imported.ts";
 
 /** Imports the role `app`, which a command without a guard puts on the bridge. */
@@ -39,6 +49,7 @@ it.each([
   ["mysql_user:\n    name: a\n    password: >-\n      hunter2", {}],
   ["command: x", play("become: yes, environment: { API_KEY: hunter2 }, roles: [app]")],
   ["command: x", { "roles/app/files/a.conf": Buffer.from("# für\npassword = hunter2\n", "latin1") }],
+  ["command: x", { "roles/app/library/notify.py": 'API_TOKEN = "hunter2"\n' }],
   ["copy: { src: ../templates/a.conf, dest: /x }", { "roles/app/templates/a.conf": "a\npassword = hunter2\n" }],
 ])("a role is left over for a secret in or around %j (%#)", (task, more) => {
   const result = bridged([task], more);
@@ -59,6 +70,38 @@ it("a role that is imported later does not take the secret of another role's fil
       true,
     ).secrets.map(({ name }) => name);
   expect([...secretsOf("db"), ...secretsOf("mail")]).toEqual(["db_config_j2_1", "mail_config_j2_1"]);
+});
+
+it("a file that only its task marks as private becomes a secret, as in the translation", () => {
+  const result = bridged(["{ copy: { src: a, dest: /etc/a, mode: '0600' }, no_log: true }"], {
+    "roles/app/files/a": "hunter2\n",
+  });
+  expect(result.outcome.status).toBe("bridged-claimed");
+  expect(result.text).not.toContain("hunter2");
+});
+
+it("the report names an inherited variable that the roster of an earlier import lacks", () => {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-bridge-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFiles(directory, {
+    hosts: "[web]\nWeb1\n",
+    ...play("become: yes, roles: [app]"),
+    "roles/app/tasks/main.yml": "- ufw: comment={{ inventory_hostname }}\n  check_mode: yes",
+  });
+  const inventory = importInventory(readInventoryFiles([join(directory, "hosts")], []).files, {}, []);
+  const request = {
+    source: ansibleSource(directory, []),
+    playbooks: [join(directory, "site.yml")],
+    roles: [],
+    extraVariables: {},
+  };
+  const empty = textFiles({ "roster/fleet.yaml": FLEET });
+  const roster = importPlaybooks(request, inventory, empty).writes.filter(({ path }) => path.startsWith("roster/"));
+  const reasons = (files) =>
+    importPlaybooks({ ...request, bridge: true }, inventory, files).report.notes.map(({ reason }) => reason);
+  const expected = "the bridged role inherits inventory_hostname, which the roster lacks";
+  expect(reasons(overlayWrites(empty, roster))).toContain(expected);
+  expect(reasons(empty)).not.toContain(expected);
 });
 
 it("the defaults beside a secret keep their spelling, and so their types", () => {
