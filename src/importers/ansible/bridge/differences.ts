@@ -53,6 +53,13 @@ export function differencesOf(occurrence: RoleOccurrence, context: ImportedFleet
       "runs with the system's Python, and not with ansible_python_interpreter",
       "Install the libraries that its modules need as packages.",
     ),
+    ...Object.keys(context.extraVariables).flatMap((name) =>
+      at(
+        ({ include, scopedVariables }) => include !== undefined && Object.hasOwn(scopedVariables, name),
+        `lets the vars of an include override the extra variable ${name} here`,
+        "Remove that variable from the include in the copy.",
+      ),
+    ),
     ...overriddenHandlers(occurrence),
   ];
 }

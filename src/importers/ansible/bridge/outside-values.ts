@@ -1,4 +1,5 @@
 import { inventoryReads } from "../../../resources/ansible-role/role-problems.ts";
+import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { remoteUser } from "../playbooks/logins.ts";
 import type { Play } from "../playbooks/plays.ts";
@@ -10,6 +11,7 @@ import type { RoleOccurrence } from "./role-occurrence.ts";
 export interface ImportedFleet {
   readonly project: AnsibleProject;
   readonly fleet: FleetVariables;
+  readonly extraVariables: TemplateValueMap;
 }
 
 const CONTROLLER_VALUE =

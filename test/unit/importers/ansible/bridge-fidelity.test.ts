@@ -80,14 +80,11 @@ it("a file that only its task marks as private becomes a secret, as in the trans
   expect(result.text).not.toContain("hunter2");
 });
 
-it("the report names an inherited variable that the roster of an earlier import lacks", () => {
+/** Writes a project with the role `app`, and returns a function that imports it with further options. */
+function importer(hosts, more) {
   const directory = mkdtempSync(join(tmpdir(), "rollcall-bridge-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  writeFiles(directory, {
-    hosts: "[web]\nWeb1\n",
-    ...play("become: yes, roles: [app]"),
-    "roles/app/tasks/main.yml": "- ufw: comment={{ inventory_hostname }}\n  check_mode: yes",
-  });
+  writeFiles(directory, { hosts, ...play("become: yes, roles: [app]"), ...more });
   const inventory = importInventory(readInventoryFiles([join(directory, "hosts")], []).files, {}, []);
   const request = {
     source: ansibleSource(directory, []),
@@ -95,13 +92,34 @@ it("the report names an inherited variable that the roster of an earlier import 
     roles: [],
     extraVariables: {},
   };
-  const empty = textFiles({ "roster/fleet.yaml": FLEET });
-  const roster = importPlaybooks(request, inventory, empty).writes.filter(({ path }) => path.startsWith("roster/"));
-  const reasons = (files) =>
-    importPlaybooks({ ...request, bridge: true }, inventory, files).report.notes.map(({ reason }) => reason);
+  return (options, writes = []) =>
+    importPlaybooks(
+      { ...request, ...options },
+      inventory,
+      overlayWrites(textFiles({ "roster/fleet.yaml": FLEET }), writes),
+    );
+}
+
+const reasonsOf = ({ report }) => report.notes.map(({ reason }) => reason);
+
+it("the report names an inherited variable that the roster of an earlier import lacks", () => {
+  const run = importer("[web]\nWeb1\n", {
+    "roles/app/tasks/main.yml": "- ufw: comment={{ inventory_hostname }}\n  check_mode: yes",
+  });
+  const roster = run({}).writes.filter(({ path }) => path.startsWith("roster/"));
   const expected = "the bridged role inherits inventory_hostname, which the roster lacks";
-  expect(reasons(overlayWrites(empty, roster))).toContain(expected);
-  expect(reasons(empty)).not.toContain(expected);
+  expect(reasonsOf(run({ bridge: true }, roster))).toContain(expected);
+  expect(reasonsOf(run({ bridge: true }))).not.toContain(expected);
+});
+
+it("the report names an extra variable that an include now overrides", () => {
+  const run = importer("[web]\na\n", {
+    "roles/app/tasks/main.yml": "- { include_tasks: a.yml, vars: { level: 1 } }",
+    "roles/app/tasks/a.yml": "- command: x {{ level }}",
+  });
+  expect(reasonsOf(run({ bridge: true, extraVariables: { level: "2" } }))).toContainEqual(
+    expect.stringContaining("override the extra variable level"),
+  );
 });
 
 it("the defaults beside a secret keep their spelling, and so their types", () => {
