@@ -66,6 +66,7 @@ export function builtinVariable(name: string, keys: string, node = "node"): stri
  */
 export function simplifyFacts(text: string): string {
   return ["os_family", "distribution"].reduce((result, fact) => {
+    if (!result.includes(`facts.${fact}`)) return result;
     const long = escapePattern(builtinVariable(`ansible_${fact}`, "") ?? "");
     const name = `["'](?:Debian|Ubuntu|Fedora|CentOS|Rocky|AlmaLinux${fact === "os_family" ? "|RedHat|Suse" : ""})["']`;
     const comparison = new RegExp(

@@ -1,3 +1,4 @@
+import { cached } from "../../../kit/cached.ts";
 import { TemplateError } from "../../../templates/jinja/template-error.ts";
 import { JinjaTagTokens, type Token } from "../../../templates/jinja/tokens.ts";
 
@@ -17,11 +18,20 @@ export interface JinjaTag {
   readonly tokens: readonly PlacedToken[];
 }
 
+/** A variable is translated again for each task that reads it, so the same texts recur many times. */
+const knownTags = new Map<string, readonly JinjaTag[]>();
+const MAX_KNOWN_TEXTS = 20_000;
+
 /**
  * Finds the tags of a text with the template engine's lexer, skipping comments and raw blocks. It stops at a tag with a
  * syntax error, which validation reports later.
  */
 export function findJinjaTags(text: string): readonly JinjaTag[] {
+  if (knownTags.size > MAX_KNOWN_TEXTS) knownTags.clear();
+  return cached(knownTags, text, () => readTags(text));
+}
+
+function readTags(text: string): readonly JinjaTag[] {
   const tags: JinjaTag[] = [];
   const opening = /\{#.*?#\}|\{%[-+]?\s*raw\s*[-+]?%\}.*?\{%[-+]?\s*endraw\s*[-+]?%\}|(\{[{%][-+]?)/gs;
   for (let found = opening.exec(text); found !== null; found = opening.exec(text)) {
