@@ -44,12 +44,7 @@ limits | to_json; limits | to_nice_json; odd | to_json; odd | tojson; '{"a": [1]
 odd | quote; name | quote; odd | urlencode; odd | b64encode; odd | b64encode | b64decode; odd | e; name | hash("sha256"); name | md5; odd | title; tls | lower; tls | string | upper
 lines | indent(2); lines | indent(2, first=true); lines | trim; lines | comment; name | comment("xml"); name | comment(decoration="// "); lines.splitlines(); "-" * 3
 "%s:%05d %-4s|%.2f %x" | format(name, port, "a", 1, 255); "%s=%s" % (name, port); "{}-{:02d}".format(name, 3); ",".join(words); "a b  c".split(); "a.b.c".split(".", 1); name.startswith("s"); " a ".strip().upper()
-"/a/b.tar.gz" | basename; "/a/b" | dirname; ["/a", "b"] | path_join; version is version("1.9", ">"); port is divisibleby 2; name is iterable; limits is mapping; port is not string; nothing is none; range(3) | list
-"aab" | regex_replace("a{,2}b", "x"); "a]b" | regex_replace("[]a]", "x"); "a]b" | regex_replace("[^]]", "x"); "a\rb\r\n" | regex_replace("a.b|$", "x", multiline=true)
-"%.0f %.2f %.2f" % (2.5, 0.125, 0.375); 2.675 | round(2); -0.5 | round | int; 25 | round(-1); "%s" % words; "1_000" | int; "-5".zfill(4); " a b ".split(none, 1); ["", "b"] | path_join
-["".isdigit(), "12".isdigit(), "".isalpha(), "a1".isalnum(), "a1".islower(), "1".isupper(), "".isspace()]; [["a", "b c"]] | urlencode; [1, none, [[2]]] | flatten(1, false)
-"1.0.0" is version("1.0", "==", strict=true); "1.0a1" is version("1.0", "<", strict=true); "0" is truthy(convert_bool=true); "0" is falsy
-"2001:DB8:0::1/64" | ipaddr; "10.0.0.5/255.255.255.0" | ipv4; "::ffff:10.0.0.1" | ipaddr("address"); "10.0.0.5/" | ipaddr`;
+"/a/b.tar.gz" | basename; "/a/b" | dirname; ["/a", "b"] | path_join; version is version("1.9", ">"); port is divisibleby 2; name is iterable; limits is mapping; port is not string; nothing is none; range(3) | list`;
 
 /** Their output is pinned in jinja.golden, and compared with Ansible's in test/slow. */
 export const TEMPLATES = [

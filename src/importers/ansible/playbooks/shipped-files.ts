@@ -62,7 +62,7 @@ export class ShippedFiles {
     const template = kind === "templates" || undefined;
     const read = (file: string): ShippedSource =>
       template ? this.#template(file, this.#scope.forTemplate(name, file), [], []) : this.#checked(file);
-    const { source, secrets } = this.#project;
+    const { source } = this.#project;
     if (source.kind(path) === "directory") {
       for (const file of source.list(path)) this.#addExactly(`${storedName(name)}/${file}`, read(`${path}/${file}`));
       return { source: storedName(name) };
@@ -73,11 +73,19 @@ export class ShippedFiles {
     }
     const isBareWord = isPrivate && /^\S+\s*$|\0/.test(this.#project.text(path));
     if ((isBareWord || this.#secretIn(path) !== null) && !(template && containsJinja(this.#project.text(path))))
-      return { content: secrets.reference(baseName(path), `the content of ${this.#project.shown(path)}`) };
+      return this.#secretContent(path);
     return {
       source: this.#add(storedName(name), read(path)),
       template: template ?? (name.endsWith(".j2") ? false : undefined),
     };
+  }
+
+  #secretContent(path: string): Readonly<Record<string, TemplateValue>> {
+    const secret = this.#project.secrets.reference(baseName(path), `the content of ${this.#project.shown(path)}`);
+    // `rollcall secret set` drops the final newline of a single line.
+    if (!/^[^\r\n]*\n$/.test(this.#project.text(path))) return { content: secret };
+    const variable = this.#scope.variableFor(`secret_${baseName(path).replace(/\W+/g, "_")}`, secret);
+    return { content: `{{ ${variable} }}\n`, template: true };
   }
 
   #secretIn(path: string): number | null {

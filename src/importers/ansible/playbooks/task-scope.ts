@@ -3,6 +3,7 @@ import { hasJinja } from "../../../templates/jinja/template.ts";
 import { isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { isSecretName } from "../../machine/suspected-secrets.ts";
 import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";
+import { refuseEngineDifferences } from "./engine-differences.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
 import { attributeByNode, EVERY_HOST, withFixedHostVariables } from "./host-variables.ts";
@@ -152,6 +153,11 @@ export class TaskScope {
     return [...reads].some((name) => JSON.stringify(valuesOf(name)).includes('{"secret_ref":'));
   }
 
+  /** Adds a translated value to the role's variables, and returns the name that it gets. */
+  variableFor(name: string, value: TemplateValue): string {
+    return this.#define(name, value);
+  }
+
   /** Returns a scope that also has the variables which Ansible defines while it renders a template. */
   forTemplate(name: string, path: string): TaskScope {
     const variables = { template_path: name, template_fullpath: path };
@@ -171,8 +177,12 @@ export class TaskScope {
   text(text: string, locals: readonly string[] = templateLocalNames(text)): string {
     if (!hasJinja(text)) return text;
     const files = new Set<string>();
-    const prepare = (tag: string): string =>
-      withFixedHostVariables(this.#context.play === null ? tag : inlineLookups(tag, this.#lookupScope(files, locals)));
+    const prepare = (tag: string): string => {
+      refuseEngineDifferences(tag);
+      return withFixedHostVariables(
+        this.#context.play === null ? tag : inlineLookups(tag, this.#lookupScope(files, locals)),
+      );
+    };
     const rename = (name: string, keys: string, isGuarded: boolean): string => {
       if (files.has(name)) return name + keys;
       if (!locals.includes(name)) return this.#reference(name, keys, isGuarded);
@@ -521,12 +531,20 @@ export class TaskScope {
     const { roleVariables, fleet, reads } = this.#context;
     const fits = (one: string): boolean =>
       !fleet.names.has(one) && (!roleVariables.has(one) || isSameJson(roleVariables.get(one), value));
-    const chosen = availableName(importedVariableName(name), fits, "_");
+    const known = cached(chosenNames, roleVariables, () => new Map<string, string>());
+    const key = `${name} ${JSON.stringify(value)}`;
+    const earlier = known.get(key);
+    const chosen =
+      earlier !== undefined && fits(earlier) ? earlier : availableName(importedVariableName(name), fits, "_");
+    known.set(key, chosen);
     roleVariables.set(chosen, value);
     reads.add(chosen);
     return chosen;
   }
 }
+
+/** The name that each value of a variable got in a role. A search would compare it with all earlier values. */
+const chosenNames = new WeakMap<ScopeContext["roleVariables"], Map<string, string>>();
 
 const NODE_POSITIONS =
   "nodes('all') | map(attribute='name') | zip(range(nodes('all') | length)) | items2dict(key_name=0, value_name=1)";

@@ -20,7 +20,6 @@ interface Network {
 
 function parse(text: string): Network | null {
   const [host = "", length] = text.split("/");
-  if (length === "") return null;
   if (!ipaddr.IPv4.isValidFourPartDecimal(host) && !ipaddr.IPv6.isValid(host)) return null;
   const bytes = ipaddr.parse(host).toByteArray();
   const bits = bytes.length * 8;
@@ -37,27 +36,24 @@ function answer(input: TemplateValue, query: string, bits: number | null): Templ
   if (isList(input)) return input.map((item) => answer(item, query, bits)).filter(Boolean);
   const network = parse(String(input));
   if (network === null || network.bits !== (bits ?? network.bits)) return false;
-  const written =
-    addressText(network.address, network.bits) + (String(input).includes("/") ? `/${network.prefix}` : "");
-  if (query === "") return written;
+  if (query === "") return input;
   const outer = parse(query);
   if (outer === null) return property(network, query);
   return (
     outer.bits === network.bits &&
     outer.size >= network.size &&
     network.first - (network.first % outer.size) === outer.first &&
-    written
+    input
   );
 }
 
-function addressText(value: bigint, bits: number): string {
-  if (bits === 128 && value >> 32n === 0xffffn) return `::ffff:${addressText(value, 32)}`;
-  const bytes = Array.from({ length: bits / 8 }, (_, index) => Number((value >> BigInt(bits - 8 - index * 8)) & 255n));
-  return ipaddr.fromByteArray(bytes).toString();
-}
-
 function property({ bits, prefix, address, first, size }: Network, query: string): TemplateValue {
-  const text = (value: bigint): string => addressText(value, bits);
+  const text = (value: bigint): string =>
+    ipaddr
+      .fromByteArray(
+        Array.from({ length: bits / 8 }, (_, index) => Number((value >> BigInt(bits - 8 - index * 8)) & 255n)),
+      )
+      .toString();
   if (/^-?\d+$/.test(query)) {
     if (size === 1n) return text(address);
     const index = BigInt(query);

@@ -54,9 +54,8 @@ export const COLLECTION_FUNCTIONS: FunctionTable = {
   },
   flatten: {
     secrets: "kept",
-    parameters: ["levels", "skip_nulls"],
-    run: (input, levels = null, skipsNulls = true) =>
-      flatten(asList(input), asNumber(levels ?? Infinity), Boolean(skipsNulls)),
+    parameters: ["levels"],
+    run: (input, levels = Infinity) => flatten(asList(input), asNumber(levels)),
   },
   extract: {
     secrets: "kept",
@@ -159,9 +158,6 @@ function combine(base: TemplateValueMap, other: TemplateValueMap, isRecursive: b
   return { ...base, ...Object.fromEntries(merged) };
 }
 
-function flatten(list: readonly TemplateValue[], levels: number, skipsNulls = true): TemplateValue[] {
-  return list.flatMap((item) => {
-    if (item === null && skipsNulls) return [];
-    return isList(item) && levels > 0 ? flatten(item, levels - 1, skipsNulls) : [item];
-  });
+function flatten(list: readonly TemplateValue[], levels: number): TemplateValue[] {
+  return list.flatMap((item) => (item === null ? [] : isList(item) && levels > 0 ? flatten(item, levels - 1) : [item]));
 }

@@ -27,8 +27,8 @@ export const ENCODING_FUNCTIONS: FunctionTable = {
   urlencode: {
     secrets: "deferred",
     run: (input) =>
-      isMap(input) || (isList(input) && input.every(isList))
-        ? (isMap(input) ? Object.entries(input) : input.filter(isList))
+      isMap(input)
+        ? Object.entries(input)
             .map((pair) => pair.map(percentEncoded).join("="))
             .join("&")
             .replaceAll("%20", "+")

@@ -33,15 +33,6 @@ export const PATTERN_FUNCTIONS: FunctionTable = {
   },
 };
 
-/** Rewrites `{,n}` and a `]` at the start of a character class, which JavaScript reads differently than Python. */
-export function withPortableSyntax(pattern: string): string {
-  return pattern.replace(
-    /\\.|(\[\^?)\]((?:\\.|[^\]\\])*\])|\[(?:\\.|[^\]\\])*\]|\{(,\d*\})/gs,
-    (part, opening?: string, members?: string, bound?: string) =>
-      opening !== undefined ? `${opening}\\]${members}` : bound !== undefined ? `{0${bound}` : part,
-  );
-}
-
 /** Converts a Python regular expression to JavaScript, translating inline flags, named groups, `\A`, `\Z` and `$`. */
 export function pythonPattern(
   pattern: TemplateValue = "",
@@ -54,12 +45,10 @@ export function pythonPattern(
     "(?P<": "(?<",
     "\\A": "(?<![^])",
     "\\Z": "(?![^])",
-    // JavaScript also takes a carriage return for the end of a line.
-    $: flags.has("m") ? "(?![^\\n])" : "(?=\\n?$)",
-    ".": flags.has("s") ? "." : "[^\\n]",
+    $: flags.has("m") ? "$" : "(?=\\n?$)",
   };
   return new RegExp(
-    withPortableSyntax(body).replace(/\\.|\[(?:\\.|[^\]\\])*\]|\(\?P<|[$.]/gs, (found) => forms[found] ?? found),
+    body.replace(/\\.|\[(?:\\.|[^\]\\])*\]|\(\?P<|\$/gs, (found) => forms[found] ?? found),
     [...flags].join(""),
   );
 }

@@ -31,11 +31,10 @@ const iterable: TemplateFunction = {
 
 const version: TemplateFunction = {
   parameters: ["version", "operator", "strict"],
-  run(input, other = "", operator = "eq", isStrict = false) {
+  run(input, other = "", operator = "eq") {
     const signs = OPERATORS[String(operator)];
     if (signs === undefined) throw typeError(`there is no version operator ${operator}`, "Use <, <=, ==, !=, >= or >.");
-    const parts = isStrict ? strictVersionParts : versionParts;
-    return signs.includes(Math.sign(compareTemplateValues(parts(input), parts(other))));
+    return signs.includes(Math.sign(compareTemplateValues(versionParts(input), versionParts(other))));
   },
 };
 
@@ -60,8 +59,8 @@ export const TEST_FUNCTIONS: FunctionTable = {
   },
   subset: { run: (input, other) => asList(input).every(memberTest(other, true)) },
   superset: { run: (input, other) => asList(other).every(memberTest(input, true)) },
-  truthy: { parameters: ["convert_bool"], run: isTruthy },
-  falsy: { parameters: ["convert_bool"], run: (input, convertsWords) => !isTruthy(input, convertsWords) },
+  truthy: { run: (input) => isTemplateTruthy(input) },
+  falsy: { run: (input) => !isTemplateTruthy(input) },
   any: { run: (input) => asList(input).some((item) => isTemplateTruthy(item)) },
   all: { run: (input) => asList(input).every((item) => isTemplateTruthy(item)) },
 };
@@ -78,17 +77,4 @@ function versionParts(input: TemplateValue): TemplateValue {
   return (pythonText(input).match(/\d+|[a-z]+|[^\da-z.]+/g) ?? []).map((part) =>
     /^\d/.test(part) ? Number(part) : part,
   );
-}
-
-/** A missing third number is 0, and a release follows its pre-releases. */
-function strictVersionParts(input: TemplateValue): TemplateValue {
-  const [, major, minor, patch = 0, stage = "c", count = 0] =
-    /^(\d+)\.(\d+)(?:\.(\d+))?(?:([ab])(\d+))?$/.exec(pythonText(input)) ?? [];
-  return major === undefined
-    ? versionParts(input)
-    : [Number(major), Number(minor), Number(patch), stage, Number(count)];
-}
-
-function isTruthy(input: TemplateValue, convertsWords: TemplateValue = false): boolean {
-  return !(convertsWords && /^\s*(n|no|off|0|false|f)\s*$/i.test(pythonText(input))) && isTemplateTruthy(input);
 }

@@ -1,15 +1,6 @@
 import { typeError } from "../template-error.ts";
 import { isList, isMap, pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
-import { fixedDecimal } from "./numbers.ts";
-import {
-  asList,
-  asMap,
-  asNumber,
-  asWidth,
-  createOutputSizeGuard,
-  type FunctionTable,
-  type TemplateFunction,
-} from "./signature.ts";
+import { asList, asMap, asNumber, asWidth, createOutputSizeGuard, type FunctionTable } from "./signature.ts";
 
 const COMMENT_STYLES: Readonly<Record<string, TemplateValueMap>> = {
   plain: { decoration: "# " },
@@ -46,19 +37,7 @@ export const TEXT_FUNCTIONS: FunctionTable = {
   ".format": { apply: (input, args, named) => braceFormat(pythonText(input), args, named) },
   ".ljust": { run: (input, width, fill = " ") => pythonText(input).padEnd(asWidth(width), String(fill)) },
   ".rjust": { run: (input, width, fill = " ") => pythonText(input).padStart(asWidth(width), String(fill)) },
-  ".zfill": {
-    run: (input, width) =>
-      pythonText(input)
-        .padStart(asWidth(width), "0")
-        .replace(/^(0+)([-+])/, "$2$1"),
-  },
-  ".isdigit": fits(/^\p{Nd}+$/u),
-  ".isnumeric": fits(/^\p{N}+$/u),
-  ".isalpha": fits(/^\p{L}+$/u),
-  ".isalnum": fits(/^[\p{L}\p{N}]+$/u),
-  ".isspace": fits(/^\s+$/),
-  ".islower": fits(/^(?=.*\p{Ll})\P{Lu}+$/su),
-  ".isupper": fits(/^(?=.*\p{Lu})\P{Ll}+$/su),
+  ".zfill": { run: (input, width) => pythonText(input).padStart(asWidth(width), "0") },
   ".split": { parameters: ["sep", "maxsplit"], run: split },
   _percent: { run: percent },
   basename: { run: (input) => pythonText(input).replace(/^.*\//s, "") },
@@ -73,13 +52,9 @@ export const TEXT_FUNCTIONS: FunctionTable = {
     run: (input) =>
       asList(input)
         .map(pythonText)
-        .reduce((path, part) => (part.startsWith("/") || path === "" ? part : `${path.replace(/\/$/, "")}/${part}`)),
+        .reduce((path, part) => (part.startsWith("/") ? part : `${path.replace(/\/$/, "")}/${part}`)),
   },
 };
-
-function fits(pattern: RegExp): TemplateFunction {
-  return { run: (input) => pattern.test(pythonText(input)) };
-}
 
 function trim(input: TemplateValue, chars: TemplateValue = null): string {
   if (chars === null) return pythonText(input).trim();
@@ -115,7 +90,7 @@ function replace(
 }
 
 function split(input: TemplateValue, separator: TemplateValue = null, limit: TemplateValue = -1): TemplateValue {
-  const text = separator === null ? pythonText(input).trimStart() : pythonText(input);
+  const text = separator === null ? pythonText(input).trim() : pythonText(input);
   const parts = separator === null ? (text.match(/\S+/g) ?? []) : text.split(String(separator));
   const count = asNumber(limit);
   if (count < 0 || parts.length <= count) return parts;
@@ -142,11 +117,7 @@ function comment(text: string, options: TemplateValueMap): string {
 }
 
 function percent(left: TemplateValue, right: TemplateValue = null): TemplateValue {
-  if (typeof left === "string") {
-    // A tuple is a list here, so only a format with one field shows that the list itself is meant.
-    const isTuple = isList(right) && (right.length === 1 || left.replaceAll("%%", "").split("%").length !== 2);
-    return percentFormat(left, isTuple ? right : [right], isMap(right) ? right : {});
-  }
+  if (typeof left === "string") return percentFormat(left, isList(right) ? right : [right], isMap(right) ? right : {});
   const divisor = asNumber(right);
   if (divisor === 0) throw typeError("division by zero");
   return ((asNumber(left) % divisor) + divisor) % divisor;
@@ -179,7 +150,7 @@ function formatted(value: TemplateValue | undefined, form: string): string {
   if (whole === undefined) throw typeError(`the format ${form} is not supported`);
   if (value === undefined) throw typeError("the format has more fields than values");
   let text = pythonText(value).slice(0, digits === undefined ? undefined : Number(digits));
-  if (kind === "f") text = fixedDecimal(asNumber(value), Number(digits ?? 6));
+  if (kind === "f") text = asNumber(value).toFixed(Number(digits ?? 6));
   if (kind in RADIX) text = Math.trunc(asNumber(value)).toString(RADIX[kind]);
   if (kind === "X") text = text.toUpperCase();
   const isLeft = align === "<" || (align === undefined && typeof value === "string");

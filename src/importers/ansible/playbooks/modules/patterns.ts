@@ -1,5 +1,5 @@
-import { withPortableSyntax } from "../../../../templates/jinja/functions/patterns.ts";
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
+import { withPortableSyntax } from "../engine-differences.ts";
 import { untranslatable } from "../findings.ts";
 import { maskJinjaTags } from "../jinja-tags.ts";
 import { containsJinja, withJinjaFilters } from "../values.ts";
