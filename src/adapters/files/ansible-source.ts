@@ -34,14 +34,21 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
     if (stats.isDirectory()) return "directory";
     return stats.isFile() ? "file" : null;
   };
-  const list = (path: string): string[] =>
-    (kind(path) === "directory" ? readdirSync(path, { withFileTypes: true }) : [])
-      .flatMap((entry) => {
-        if (entry.name === ".git") return [];
-        if (entry.isDirectory()) return list(join(path, entry.name)).map((name) => `${entry.name}/${name}`);
-        return kind(join(path, entry.name)) === "file" ? entry.name : [];
-      })
-      .sort();
+  // Ansible follows links to directories. `above` has the real paths of the enclosing ones, which a link may lead back to.
+  const listBelow = (path: string, above: readonly string[]): string[] => {
+    if (kind(path) !== "directory") return [];
+    const real = realpathSync.native(path) + sep;
+    if (above.some((outer) => outer.startsWith(real))) return [];
+    return readdirSync(path)
+      .filter((name) => name !== ".git")
+      .flatMap((name) =>
+        kind(join(path, name)) === "file"
+          ? name
+          : listBelow(join(path, name), [...above, real]).map((inner) => `${name}/${inner}`),
+      );
+  };
+  const listings = new Map<string, readonly string[]>();
+  const list: AnsibleSource["list"] = (path) => cached(listings, path, () => listBelow(path, []).sort());
   const isSame = (path: string, other: string): boolean =>
     path === other || realpathSync.native(path) === realpathSync.native(other);
   return { root, rolePaths, settings, resolve, kind, isSame, list, read: (path) => readFileSync(path) };

@@ -25,3 +25,14 @@ it("a role that a playbook reaches through a link is imported once", () => {
   const { report } = importPlaybooks(request, importInventory([], {}, []), textFiles({ "roster/fleet.yaml": FLEET }));
   expect(report.outcomes).toMatchObject([{ role: "app", status: "translated" }]);
 });
+
+it("the files of a linked directory are listed, except through a link that leads back or out of the project", () => {
+  const outer = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
+  onTestFinished(() => rmSync(outer, { recursive: true }));
+  writeFiles(outer, { "project/tree/own": "", "project/shared/a": "", "private/key": "" });
+  symlinkSync("../shared", join(outer, "project/tree/linked"));
+  symlinkSync("../tree", join(outer, "project/shared/back"));
+  symlinkSync("..", join(outer, "project/tree/up"));
+  symlinkSync("../../private", join(outer, "project/tree/out"));
+  expect(ansibleSource(join(outer, "project"), []).list(join(outer, "project/tree"))).toEqual(["linked/a", "own"]);
+});
