@@ -4,7 +4,7 @@ import type { GeneratedCase } from "./generate.ts";
 
 const ROLE_PARTS = ["tasks", "handlers", "defaults", "vars", "meta"];
 
-/** Reads a file of roles that are written by hand. The head of `examples.yml` describes the format. */
+/** Reads a file of example roles. The head of `examples.yml` describes the format. */
 export function readExamples(file: URL): readonly GeneratedCase[] {
   const text = readFileSync(file, "utf8");
   const { items } = parseDocument(text).contents as YAMLMap<{ value: string }, YAMLMap>;

@@ -1,4 +1,4 @@
-# Roles that are written by hand, by title. `tasks`, `handlers`, `defaults`, `vars` and `meta` become the role's main.yml
+# Example roles, by title. `tasks`, `handlers`, `defaults`, `vars` and `meta` become the role's main.yml
 # files, `files` maps other paths of the role to their text, and `roles` is the play's list of roles.
 # NAME stands for the name of the role and its account, and DIR for its directory on the node.
 # The import must report a role that has `reported: true`, and reproduce all others.
