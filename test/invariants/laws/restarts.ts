@@ -60,7 +60,7 @@ interface Command {
   readonly nodes: readonly string[];
 }
 
-function run(world: World, command: Command, death: Death | null, dryRun = false) {
+export function runRestart(world: World, command: Command, death: Death | null, dryRun = false) {
   const options = { ...command, dryRun, fromStart: false, reason: null, comment: null, actor: "o", holder: "o" };
   return world.ask((ports) => runRestartCommand({ ...ports, interrupted: () => false }, options), death);
 }
@@ -72,10 +72,10 @@ function instances({ nodes }: World, { unit }: Command): Map<string, unknown> {
 
 /** Runs a restart, and checks what the general laws cannot see: what it sends, and what its continuation repeats. */
 async function restart(world: World, command: Command, death: Death | null): Promise<boolean> {
-  const preview = await run(world.clone(), command, null, true);
+  const preview = await runRestart(world.clone(), command, null, true);
   const [texts, before] = [fileTexts(world), instances(world, command)];
   const isPaused = world.board.units.some(({ standing }) => standing === "paused");
-  const result = await run(world, command, death);
+  const result = await runRestart(world, command, death);
   const now = instances(world, command);
   const restarted = [...now.keys()].filter((node) => now.get(node) !== before.get(node));
   const shown = preview.document.nodes?.flatMap(({ node, state }) => (state === "done-earlier" ? [] : node)) ?? [];
@@ -110,7 +110,7 @@ async function repeatedRestarts(world: World, command: Command, restarted: reado
   const failed = own.flatMap((one) => (one.event === "node-failed" && one.outcome !== "unknown" ? one.node : []));
   const again = world.clone();
   again.nowMs -= HOUR_MS / 2;
-  await run(again, command, null);
+  await runRestart(again, command, null);
   const [first, second] = [instances(world, command), instances(again, command)];
   return restarted.flatMap((node) =>
     first.get(node) === second.get(node) || failed.includes(node) ? [] : `${node} was restarted twice`,

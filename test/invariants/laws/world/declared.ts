@@ -59,6 +59,7 @@ const FLEET_OPTIONS = [
   "age",
   "file",
   "recurring",
+  "hours",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
@@ -169,7 +170,9 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
     ? `stages: [{ name: first, match: [class:desktop] }, { name: rest${approval} }]\n`
     : "";
   const secrets = options.includes("file") ? "{ folder: /run/secrets }" : "{ env: [TOKEN] }";
-  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3 }\nsecrets: ${secrets}\n${heal}${stages}`;
+  // No command of a test runs in this minute.
+  const hours = options.includes("hours") ? ', hours: "Sun 05:58-05:59 UTC"' : "";
+  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3${hours} }\nsecrets: ${secrets}\n${heal}${stages}`;
   const encrypted = declared.encrypted && {
     "roster/secrets/token.age": `age-encryption.org/v1\n${declared.encrypted}\n`,
   };

@@ -161,13 +161,13 @@ export class World {
     return this.#run(null, (ports) => runAudit({ ...ports, recheck }, WHOLE_FLEET));
   }
 
-  apply(nodes: readonly string[], death: Death | null = null): Promise<CommandResult | null> {
+  apply(nodes: readonly string[], death: Death | null = null, more = {}): Promise<CommandResult | null> {
     const up = nodes.filter((node) => !this.off.has(node) && !this.isCutOff(node));
     this.harm.retried(up, this.board);
     this.rounds = { ...this.rounds, failedOn: [] };
     const options = { ...WHOLE_FLEET, nodes, dryRun: false, diff: false, allowUnmerged: false, reason: null };
     return this.#run(death, ({ repository, open, store, signatures }) =>
-      runApply(repository, open, options, { store, signatures, actor: "o" }),
+      runApply(repository, open, { ...options, ...more }, { store, signatures, actor: "o" }),
     );
   }
 

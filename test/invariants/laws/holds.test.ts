@@ -1,0 +1,80 @@
+import { describe, expect, it } from "vitest";
+import { withCommit } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { operationsOf } from "./operations.ts";
+import { runRestart } from "./restarts.ts";
+import { operationNamed, settled } from "./search.ts";
+import { fleetOf } from "./world/declared.ts";
+import { NIGHTLY } from "./world/recurring-parcel.ts";
+
+// Each cell runs the real commands: it makes work due on the production node n1, puts one hold in the way, and asks the
+// node whether anything was sent to it.
+
+const FLEET = "n1 d1 | a | served restarted recurring staged gated heal secret";
+
+async function play(world, ...names) {
+  for (const name of names) await operationNamed(operationsOf(world.declared), name).run(world);
+}
+
+const scheduled = (world) => world.reconcile(null, { isScheduled: true });
+const applied = (unit) => (world) => world.apply(["n1"], null, { unit });
+
+const CHANGE = { unit: "a", due: ["edit a", "reconcile"], needsPromotion: true };
+const REPAIR = { unit: "a", due: ["edit a", "reconcile", "tamper a on n1", "audit"] };
+const ROUND = { unit: NIGHTLY, due: ["a night passes", "reconcile"], needsPromotion: true };
+
+const PURPOSES = {
+  change: { ...CHANGE, act: scheduled },
+  "change, by apply": { ...CHANGE, act: applied(null) },
+  repair: { ...REPAIR, act: scheduled },
+  "repair, by apply": { ...REPAIR, act: applied(null) },
+  round: { ...ROUND, act: scheduled },
+  "round, by apply": { ...ROUND, act: applied(`parcel:${NIGHTLY}`) },
+  restart: { ...REPAIR, act: (world) => runRestart(world, { unit: "role:a", nodes: [] }, null) },
+  "restart, of a named node": { ...REPAIR, act: (world) => runRestart(world, { unit: "role:a", nodes: ["n1"] }, null) },
+  reboot: { ...REPAIR, act: (world) => runRestart(world, { unit: null, nodes: ["n1"] }, null) },
+};
+
+const HOLDS = {
+  nothing: () => {},
+  pause: (world, unit) => world.signal("pause", unit),
+  "damaged-log": (world, unit) => {
+    const path = [...world.refs.observed.files.keys()].findLast((one) => one.match(`^rollouts/\\w+/${unit}/`));
+    world.refs.observed = withCommit(world.refs.observed, new Map([[`${path}.jsonl`, "{\n"]]), "damage");
+  },
+  hours: (world) => world.merge({ options: [...world.declared.options, "hours"] }),
+  "stage-gate": () => {},
+  down: (world) => play(world, "down or up n1"),
+  "missing-secret": (world) => play(world, "lose or give the secret"),
+};
+
+/** The holds that keep each purpose from touching the node. */
+const HELD_BY = {
+  change: ["pause", "damaged-log", "hours", "stage-gate", "down", "missing-secret"],
+  "change, by apply": ["pause", "damaged-log", "stage-gate", "missing-secret"],
+  repair: ["damaged-log", "hours", "down"],
+  "repair, by apply": ["damaged-log"],
+  round: ["pause", "damaged-log", "hours", "stage-gate", "down"],
+  "round, by apply": ["pause", "damaged-log", "stage-gate"],
+  restart: ["pause", "damaged-log", "down"],
+  "restart, of a named node": ["pause", "damaged-log"],
+  reboot: ["pause", "damaged-log"],
+};
+
+async function isHeld({ unit, due, needsPromotion, act }, hold) {
+  const world = await settled(fleetOf(FLEET));
+  await play(world, ...due);
+  if (needsPromotion && hold !== "stage-gate") expect((await world.signal("promote", unit)).exitCode).toBe(0);
+  await HOLDS[hold](world, unit);
+  const { boots } = world.nodes.get("n1");
+  await act(world);
+  const isSent = world.told.changes.some(({ node, steps }) => node === "n1" && steps.length > 0);
+  return !isSent && world.nodes.get("n1").boots === boots;
+}
+
+describe("the holds that stop each purpose", () => {
+  it.each(Object.keys(PURPOSES))("%s", async (purpose) => {
+    const held = [];
+    for (const hold of Object.keys(HOLDS)) if (await isHeld(PURPOSES[purpose], hold)) held.push(hold);
+    expect(held).toEqual(HELD_BY[purpose]);
+  });
+});
