@@ -1,4 +1,4 @@
-import { FLEET_STATE_FILE, nodeStatePath } from "../model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE, FREEZES_FILE, nodeStatePath } from "../model/observed/observed-layout.ts";
 import { quote } from "../shell/text.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { rolloutOfSegment } from "./read-segments.ts";
@@ -40,6 +40,7 @@ export function isStateDamaged(node: string, { states, damaged }: ObservedState)
 export function damageHint(path: string, branch: string): string {
   const fix = `restore it with a commit on ${branch} (history: git log -p ${quote(branch)} -- ${quote(path)})`;
   if (path === FLEET_STATE_FILE) return `no run starts until this file is restored: ${fix}`;
+  if (path === FREEZES_FILE) return "it counts as a freeze until `rollcall unfreeze` or a new `rollcall freeze`";
   if (rolloutOfSegment(path) !== null) return `update rollcall if a newer one wrote it, or ${fix}`;
   if (/\/state\.json$/.test(path)) return "the next run verifies everything on this node again";
   return "it is ignored; the next run writes a new one";

@@ -1,4 +1,5 @@
 import { laterOf } from "../kit/compare-text.ts";
+import type { FreezeEvent } from "../model/observed/freeze-event.ts";
 import type { Heartbeat, NodeReport, NodeState, ReconciledRevision } from "../model/observed/node-record.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 
@@ -18,6 +19,8 @@ export interface ObservedState {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   /** The event logs, keyed by rollout id such as `role:edge@0123456789ab`, each ordered by `seq`. */
   readonly rollouts: ReadonlyMap<string, readonly RolloutEvent[]>;
+  /** Every freeze and unfreeze, oldest first. Absent if there are none. */
+  readonly freezes?: readonly FreezeEvent[];
   /** The invalid files, which are treated as absent and reported to the user. */
   readonly damaged: readonly {
     readonly path: string;

@@ -24,6 +24,7 @@ import {
 import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { name as nodeName } from "../model/scalar.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
+import { readFreezeLog } from "./freeze-log.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";
@@ -58,6 +59,8 @@ export function readObservedState(
   const heartbeats = readHeartbeats(live, reading);
   const rollouts = readSegments(observed, damaged, before);
   const reconciled = readReconciled(observed, reading);
+  const freezeLog = readFreezeLog(observed);
+  damaged.push(...freezeLog.damaged);
   return {
     commit: observed.commit,
     reconciled,
@@ -66,6 +69,7 @@ export function readObservedState(
     reports,
     heartbeats,
     rollouts,
+    ...(freezeLog.freezes.length > 0 && { freezes: freezeLog.freezes }),
     damaged: damaged.sort((a, b) => compareText(a.path, b.path) || compareText(a.message, b.message)),
   };
 }

@@ -5,6 +5,7 @@ import { parseUnit } from "../unit.ts";
 /** The paths of files on the observed branches, always with `/` as the separator. */
 export const FLEET_STATE_FILE = "fleet.json";
 export const REPAIRS_FILE = "repairs-allowed";
+export const FREEZES_FILE = "freezes.jsonl";
 export const RENDERED_ROLES_FILE = "rendered-roles.json";
 export const BOARD_FILE = "board.md";
 export const METRICS_FILE = "metrics.prom";

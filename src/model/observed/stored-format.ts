@@ -7,7 +7,7 @@ import { FORMAT_3 } from "./format-3.ts";
 export const RELEASED_FORMATS = [FORMAT_1, FORMAT_2, FORMAT_3] as const;
 
 /** The newest stored format that this build reads and writes, in git and on nodes. */
-export const NEWEST_FORMAT = 3;
+export const NEWEST_FORMAT = 4;
 
 /** The `v` field of a stored document. */
 export const formatVersion = z.int().min(1).max(NEWEST_FORMAT);

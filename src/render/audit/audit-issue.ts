@@ -1,3 +1,4 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { abbreviateList, plural } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
@@ -9,7 +10,6 @@ import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
 import { markdownAdvice } from "../github/comment-advice.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { truncateText } from "../text/truncate-text.ts";

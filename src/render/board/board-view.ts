@@ -1,3 +1,4 @@
+import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
 import { VERIFICATION_GRADES } from "../../model/observed/marker.ts";
@@ -5,7 +6,6 @@ import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { buildNodeListCommand } from "../../plan/fleet/unit-status.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";
-import { shortTimestamp } from "../text/format-timestamp.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
 import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../text/node-groups.ts";
 import { formatNodeNames } from "../text/node-names.ts";

@@ -1,7 +1,7 @@
+import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import type { Board } from "../../model/document/board.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
-import { shortTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { clipToWidth } from "../text/wrap.ts";
 import {

@@ -1,8 +1,8 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
 import type { NodeStatus, UnitOnNodeStatus } from "../../plan/status/node-status.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { describePending, stripReasonPrefix } from "./board-view.ts";
 

@@ -1,10 +1,10 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import { markdownAdvice } from "./comment-advice.ts";

@@ -1,9 +1,9 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import type { CarriedChange } from "../plan/overview/other-changes.ts";
 import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import { carriedParagraph } from "./carried-changes.ts";

@@ -1,6 +1,6 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import type { PlanDocument, PlannedItem, PlannedNode, PlannedUnit } from "../../model/document/plan-document.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { disableAutolinks, markdownCode, markdownText } from "../text/markdown-text.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";

@@ -1,8 +1,8 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { PlanDocument, PlannedNode } from "../../model/document/plan-document.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import { NO_REHEARSAL_SECTION, type RehearsalSection, rehearsalSection } from "../rehearsal/rehearsal-comment.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { markdownCode } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import type { Triggers } from "./overview/course.ts";

@@ -1,3 +1,4 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
@@ -13,7 +14,6 @@ import type { PlannedSchedule } from "../../model/document/planned-schedule.ts";
 import type { Paint } from "../text/colour.ts";
 import { codePointLength } from "../text/columns.ts";
 import { renderContentComparison } from "../text/content-diff.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { clipToWidth, fittedColumns, PAGE_WIDTH, wrapWords } from "../text/wrap.ts";
 import type { Triggers } from "./overview/course.ts";

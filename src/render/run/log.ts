@@ -1,7 +1,7 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import type { LogEntry } from "../../plan/rollout/log-entries.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
 /** Renders `log` with one line per entry, newest first. */

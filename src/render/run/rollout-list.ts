@@ -1,9 +1,9 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { formatRolloutState } from "./rollout.ts";
 

@@ -1,3 +1,4 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
@@ -6,7 +7,6 @@ import { currentWarnings } from "../../plan/rollout/summarize-rollout.ts";
 import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
-import { formatTimestamp } from "../text/format-timestamp.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 

@@ -1,10 +1,10 @@
+import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import { unitId } from "../../model/unit.ts";
 import type { ExcludedFinding, NodeFinding } from "../../plan/status/excluded-findings.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { renderContentComparison } from "../text/content-diff.ts";
-import { shortTimestamp } from "../text/format-timestamp.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
 

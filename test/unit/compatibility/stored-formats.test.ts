@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import * as z from "zod";
 import { ownedResourceSchema } from "../../../src/model/node/owned-resource.ts";
+import { freezeEventSchema } from "../../../src/model/observed/freeze-event.ts";
 import {
   heartbeatSchema,
   nodeReportSchema,
@@ -18,6 +19,7 @@ const CURRENT = {
   heartbeat: heartbeatSchema,
   owned: ownedResourceSchema.in,
   event: rolloutEventSchema,
+  freeze: freezeEventSchema,
 };
 
 /** Drift items allow unknown keys in every format, so only their enumerated values matter. An event's `v` is the marker itself. */

@@ -1,5 +1,5 @@
+import { formatTimestamp } from "../../../kit/format-timestamp.ts";
 import type { PlannedSchedule } from "../../../model/document/planned-schedule.ts";
-import { formatTimestamp } from "../../text/format-timestamp.ts";
 import type { Danger } from "./dangers.ts";
 import { unitNames } from "./effects.ts";
 import { code, joinPhrases, list, nodeNames, phrase } from "./phrase.ts";

@@ -1,0 +1,30 @@
+import * as z from "zod";
+import { label, storedMessage, storedTime } from "../recorded-scalar.ts";
+import { loggedUnitIdSchema } from "../scalar.ts";
+import { formatVersion } from "./stored-format.ts";
+
+/** The oldest stored format that has freezes. A build that ignored them would change a frozen fleet. */
+export const FREEZE_FORMAT = 4;
+
+const shared = {
+  v: formatVersion.optional(),
+  /** The time by the recording machine's clock. Events are ordered by their position in the log. */
+  at: storedTime,
+  actor: label,
+};
+
+/** One line of the freeze log. */
+export const freezeEventSchema = z.discriminatedUnion("event", [
+  z.strictObject({
+    ...shared,
+    event: z.literal("freeze"),
+    reason: storedMessage,
+    /** The time at which the freeze ends by itself, or null if it lasts until an unfreeze. */
+    until: storedTime.nullable(),
+    /** The ids of the units that may still change. */
+    except: z.array(loggedUnitIdSchema),
+  }),
+  z.strictObject({ ...shared, event: z.literal("unfreeze"), reason: storedMessage.nullable() }),
+]);
+
+export type FreezeEvent = z.output<typeof freezeEventSchema>;

@@ -1,0 +1,48 @@
+import { parseJson } from "../kit/parse-json.ts";
+import { stableJson } from "../kit/stable-json.ts";
+import { FREEZE_FORMAT, type FreezeEvent, freezeEventSchema } from "../model/observed/freeze-event.ts";
+import { FREEZES_FILE } from "../model/observed/observed-layout.ts";
+import { newerFormatReason } from "../model/observed/stored-format.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
+import type { ObservedState } from "./observed-state.ts";
+import { describeSchemaError } from "./schema-fault.ts";
+
+type Damage = ObservedState["damaged"][number];
+
+export interface FreezeLog {
+  /** The readable events, oldest first. */
+  readonly freezes: readonly FreezeEvent[];
+  /** The fault of the last line, if it has one. An earlier line has been superseded, so its fault does not matter. */
+  readonly damaged: readonly Damage[];
+}
+
+export function readFreezeLog(files: ObservedFiles): FreezeLog {
+  if (!files.paths.includes(FREEZES_FILE)) return { freezes: [], damaged: [] };
+  const text = files.read(FREEZES_FILE);
+  if (text === undefined) return { freezes: [], damaged: [{ path: FREEZES_FILE, message: "it cannot be read" }] };
+  const lines = text.split("\n").flatMap((line, index) => (line.trim() === "" ? [] : readLine(line, index + 1)));
+  const last = lines.at(-1);
+  return {
+    freezes: lines.filter((line) => "event" in line),
+    damaged: last === undefined || "event" in last ? [] : [last],
+  };
+}
+
+function readLine(line: string, number: number): FreezeEvent | Damage {
+  const damage = (message: string): Damage => ({ path: FREEZES_FILE, message: `line ${number}: ${message}` });
+  const written = parseJson(line);
+  if (written === undefined) return damage("it is not JSON");
+  const newer = newerFormatReason(written);
+  if (newer !== null) return { ...damage(newer), newer: true };
+  const parsed = freezeEventSchema.safeParse(written);
+  if (!parsed.success) return damage(describeSchemaError(parsed.error));
+  const { v: _format, ...event } = parsed.data;
+  return event;
+}
+
+/** Returns the write that appends an event. Call it inside `ObservedStore.record`, so that no other event is lost. */
+export function appendFreezeEvent(files: ObservedFiles, event: FreezeEvent): ObservedWrites {
+  const before = files.paths.includes(FREEZES_FILE) ? (files.read(FREEZES_FILE) ?? "") : "";
+  const separator = before === "" || before.endsWith("\n") ? "" : "\n";
+  return new Map([[FREEZES_FILE, `${before}${separator}${stableJson({ ...event, v: FREEZE_FORMAT })}\n`]]);
+}

@@ -1,0 +1,44 @@
+import { formatTimestamp } from "../kit/format-timestamp.ts";
+import { FREEZES_FILE } from "../model/observed/observed-layout.ts";
+import { restartedRoleOf } from "../model/restart-unit.ts";
+import { unitId } from "../model/unit.ts";
+import type { ObservedState } from "./observed-state.ts";
+
+/** A hold on the whole fleet. */
+export interface Freeze {
+  readonly by: string;
+  readonly at: string;
+  readonly reason: string;
+  /** The time at which it ends by itself, or null if it lasts until an unfreeze. */
+  readonly until: string | null;
+  /** The ids of the units that may still change. Test a unit with {@link isExceptedFromFreeze}. */
+  readonly except: readonly string[];
+}
+
+/** Returns the freeze that is in force at `now`, or null. A last line that cannot be read may be one, so it counts. */
+export function activeFreeze(
+  { freezes = [], damaged }: Pick<ObservedState, "freezes" | "damaged">,
+  now: Date,
+): Freeze | null {
+  const last = freezes.at(-1);
+  if (damaged.some(({ path }) => path === FREEZES_FILE)) {
+    const reason = `the last line of ${FREEZES_FILE} cannot be read`;
+    return { by: "an unknown user", at: last?.at ?? new Date(0).toISOString(), reason, until: null, except: [] };
+  }
+  if (last?.event !== "freeze") return null;
+  if (last.until !== null && Date.parse(last.until) <= now.getTime()) return null;
+  return { by: last.actor, at: last.at, reason: last.reason, until: last.until, except: last.except };
+}
+
+/** Returns whether a unit, a restart or a reboot may run during a freeze. Excepting a role also excepts its restart. */
+export function isExceptedFromFreeze({ except }: Pick<Freeze, "except">, unit: string): boolean {
+  const restarted = restartedRoleOf(unit);
+  return except.includes(unit) || (restarted !== null && except.includes(unitId("role", restarted)));
+}
+
+/** Returns a sentence such as `the fleet is frozen by alice until 2027-01-04 08:00 UTC: holidays`. It is not escaped. */
+export function describeFreeze({ by, reason, until, except }: Freeze): string {
+  const end = until === null ? "" : ` until ${formatTimestamp(until)}`;
+  const exceptions = except.length === 0 ? "" : `, except for ${except.join(", ")}`;
+  return `the fleet is frozen by ${by}${end}${exceptions}: ${reason}`;
+}
