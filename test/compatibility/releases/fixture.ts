@@ -5,9 +5,12 @@ import { fileURLToPath } from "node:url";
 import type { Board } from "../../../src/model/document/board.ts";
 import type { Fleet } from "../../fleet/fleet.ts";
 
-/** The releases that ran the scenario in `write-fixture.ts`. The scenario of 0.2.0 is in `../format-2/`. */
+/** The releases that ran the scenario in `write-fixture.ts`. Later ones ran that of `../full-fleet/`. */
 export const EARLY_RELEASES = ["6bb5089", "c8a4ab4a"] as const;
-const RELEASES = [...EARLY_RELEASES, "be11443d"] as const;
+/** The commit of each later release. */
+export const RELEASE_COMMITS = { "0.2.0": "be11443d", "0.3.0": "244d970d" } as const;
+export type ReleaseVersion = keyof typeof RELEASE_COMMITS;
+const RELEASES = [...EARLY_RELEASES, ...Object.values(RELEASE_COMMITS)] as const;
 export type Release = (typeof RELEASES)[number];
 
 export const SECRETS = { APP_KEY: "a-value-for-tests" };

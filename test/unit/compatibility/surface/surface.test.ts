@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { expect, it } from "vitest";
 import { commandLine } from "../../../../src/cli/program.ts";
-import { JSON_COMMANDS } from "../../../compatibility/format-2/json-commands.ts";
+import { JSON_COMMANDS } from "../../../compatibility/full-fleet/json-commands.ts";
 import { surfaceOf } from "../../../compatibility/surface/surface.ts";
 
 function commandsOf(command: Command, name: string): readonly string[] {
@@ -36,7 +36,9 @@ it("every command of the last release is covered by the JSON compatibility test"
   );
   const commands = released.filter((line) => /^rollcall [a-z -]+$/.test(line) && !line.includes(" -"));
   const leaves = commands.filter((command) => !commands.some((other) => other.startsWith(`${command} `)));
-  const pinned = JSON_COMMANDS.flat().map((call) => `rollcall ${call} `);
+  const pinned = Object.values(JSON_COMMANDS)
+    .flat(2)
+    .map((call) => `rollcall ${call} `);
   expect(leaves.length).toBeGreaterThan(70);
   expect(leaves.filter((command) => !pinned.some((call) => call.startsWith(`${command} `)))).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { fixturePath, RELEASE_COMMITS } from "../../../../compatibility/releases/fixture.ts";
 import { pushedCommits } from "../../../../support/git-remote/pushed-commits.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
 import { fleet, MergeTrial, node, role, site } from "./merge-trial.ts";
@@ -51,25 +52,26 @@ describe("the review check of ci reconcile", () => {
     expect(world.comments(change)).toHaveLength(1);
   });
 
-  it("accepts the plan that release 0.2.0 posted and stored for a destructive change", async () => {
-    const written = JSON.parse(readFileSync("test/compatibility/releases/be11443d/reviewed-plan.json", "utf8"));
-    const world = await settled();
-    const change = world.proposed(removal);
-    const [comment] = [...world.api.world.comments.values()];
-    const [check] = world.api.world.checks;
-    // The release planned the same change in another repository, so only the commit ids are replaced.
-    const commits = /base=\w+ head=\w+ merge=\w+ observed=\w+/;
-    const [own] = commits.exec(comment.body);
-    comment.body = written.comment.replace(commits, own);
-    Object.assign(check, { name: written.check.name, summary: written.check.summary.replace(commits, own) });
-    world.merge(change);
-    const { result } = await world.reconcile();
-    expect(result).toMatchObject({ exitCode: 0, document: { review: { kind: "reviewed", escalations: [] } } });
-    expect(NAMES.map((name) => world.site(name))).toEqual([undefined, undefined]);
-    expect(world.comments(change)).toEqual([
-      expect.stringMatching(/Rollout: applied.*### rollcall · generation 1 → 2/s),
-    ]);
-  });
+  it.each(Object.entries(RELEASE_COMMITS))(
+    "accepts the plan that release %s stored for a destructive change",
+    async (_, release) => {
+      const written = JSON.parse(readFileSync(fixturePath(release, "reviewed-plan.json"), "utf8"));
+      const world = await settled();
+      const change = world.proposed(removal);
+      const [comment] = [...world.api.world.comments.values()];
+      const [check] = world.api.world.checks;
+      // The release planned the same change in another repository, so only the commit ids are replaced.
+      const commits = /base=\w+ head=\w+ merge=\w+ observed=\w+/;
+      const [own] = commits.exec(comment.body);
+      comment.body = written.comment.replace(commits, own);
+      Object.assign(check, { name: written.check.name, summary: written.check.summary.replace(commits, own) });
+      world.merge(change);
+      const { result } = await world.reconcile();
+      expect(result).toMatchObject({ exitCode: 0, document: { review: { kind: "reviewed", escalations: [] } } });
+      expect(NAMES.map((name) => world.site(name))).toEqual([undefined, undefined]);
+      expect(world.comments(change)).toEqual([expect.stringMatching(/Rollout: applied.*### .*generation 1 → 2/s)]);
+    },
+  );
 
   it("logs the approving pull requests, even if the rollout starts in a later run after other merges", async () => {
     const world = await settled();

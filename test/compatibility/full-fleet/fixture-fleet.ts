@@ -4,25 +4,36 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
-import { type FixedAddresses, fixturePath, forwardTo, SECRETS } from "../releases/fixture.ts";
-
-export const RELEASE = "be11443d";
+import { CONTRACT_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
+import {
+  type FixedAddresses,
+  fixturePath,
+  forwardTo,
+  RELEASE_COMMITS,
+  type Release,
+  type ReleaseVersion,
+  SECRETS,
+} from "../releases/fixture.ts";
 
 /** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */
 export class FixtureFleet {
+  readonly version: ReleaseVersion;
+  readonly release: Release;
   readonly nodes: Fleet["nodes"];
   readonly repository: FleetRepository;
   readonly forwarded: FixedAddresses;
-  readonly scratch = mkdtempSync(join(tmpdir(), "rollcall-format-2-"));
+  readonly scratch = mkdtempSync(join(tmpdir(), "rollcall-release-"));
   readonly environment: Record<string, string> = {
     ...SECRETS,
     GITHUB_ACTOR: "operator",
-    ROLLCALL_AGE_KEY_FILE: fixturePath(RELEASE, "age-key.txt"),
     ROLLCALL_SIGNING_KEY_FILE: join(this.scratch, "signer"),
   };
   readonly #fleet: Fleet;
 
-  private constructor(fleet: Fleet, forwarded: FixedAddresses) {
+  private constructor(version: ReleaseVersion, fleet: Fleet, forwarded: FixedAddresses) {
+    this.version = version;
+    this.release = RELEASE_COMMITS[version];
+    this.environment.ROLLCALL_AGE_KEY_FILE = fixturePath(this.release, "age-key.txt");
     this.#fleet = fleet;
     this.nodes = fleet.nodes;
     this.forwarded = forwarded;
@@ -30,9 +41,10 @@ export class FixtureFleet {
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", join(this.scratch, "signer")]);
   }
 
-  static async start(): Promise<FixtureFleet> {
-    const fleet = await startFleet({ id: "format-2", nodes: 3, extraPackages: ["git", "cron", "unzip", "zip"] });
-    return new FixtureFleet(fleet, await forwardTo(fleet, RELEASE));
+  static async start(version: ReleaseVersion): Promise<FixtureFleet> {
+    const extraPackages = version === "0.2.0" ? ["git", "cron", "unzip", "zip"] : CONTRACT_PACKAGES;
+    const fleet = await startFleet({ id: `release-${RELEASE_COMMITS[version]}`, nodes: 3, extraPackages });
+    return new FixtureFleet(version, fleet, await forwardTo(fleet, RELEASE_COMMITS[version]));
   }
 
   get keyFile(): string {
@@ -63,7 +75,8 @@ export class FixtureFleet {
 
   async merge(files: Readonly<Record<string, string>> = {}): Promise<void> {
     this.repository.write(files);
-    await this.succeeds("generation", "bump");
+    if (!this.repository.read("roster/fleet.yaml").includes("counters: derived"))
+      await this.succeeds("generation", "bump");
     this.repository.commit();
   }
 
@@ -74,14 +87,14 @@ export class FixtureFleet {
 cp -r /srv/apt /srv/vendor; apt-get install -qy demo-tool; apt-get upgrade -qy
 groupadd -g 4000 shop; useradd -u 4000 -g shop -c 'The shop' -M shop`);
     for (const node of this.nodes) {
-      const stdin = readFileSync(fixturePath(RELEASE, `${node.name}.tar.gz`));
+      const stdin = readFileSync(fixturePath(this.release, `${node.name}.tar.gz`));
       const { code, stderr } = await node.exec("tar -xzC / --overwrite --xattrs --xattrs-include='*'", { stdin });
       if (code !== 0) throw new Error(stderr);
     }
     await this.everywhere(`set -e
 apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; systemctl start app api releases`);
     await this.nodes[0]?.exec("cd /etc/systemd/system && systemctl start rollcall-agent*.service");
-    repository.git("fetch", "-q", "--update-head-ok", fixturePath(RELEASE, "repository.bundle"), "refs/*:refs/*");
+    repository.git("fetch", "-q", "--update-head-ok", fixturePath(this.release, "repository.bundle"), "refs/*:refs/*");
     repository.git("reset", "-q", "--hard");
     await this.merge({
       "roster/known_hosts": repository.read("roster/known_hosts") + this.forwarded.knownHosts,

@@ -1,24 +1,32 @@
-// Release 0.2.0 wrote the fixture. If a test here fails, fix the code and never the fixture.
+// Released builds wrote the fixtures. If a test here fails, fix the code and never a fixture.
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { FixtureFleet, RELEASE } from "../../compatibility/format-2/fixture-fleet.ts";
-import { printedJsonFields } from "../../compatibility/format-2/json-fields.ts";
-import { cellsOf, fixturePath, printedBy } from "../../compatibility/releases/fixture.ts";
+import { FixtureFleet } from "../../compatibility/full-fleet/fixture-fleet.ts";
+import { printedJsonFields } from "../../compatibility/full-fleet/json-fields.ts";
+import {
+  cellsOf,
+  fixturePath,
+  printedBy,
+  RELEASE_COMMITS,
+  type ReleaseVersion,
+} from "../../compatibility/releases/fixture.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 
-const printed = printedBy(RELEASE);
+const VERSIONS = Object.keys(RELEASE_COMMITS) as ReleaseVersion[];
+const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = { "0.2.0": 2, "0.3.0": 3 };
 let fleet: FixtureFleet;
 
-function useRestoredFleet(): void {
+function useRestoredFleet(version: ReleaseVersion): void {
   beforeAll(async () => {
-    fleet = await FixtureFleet.start();
+    fleet = await FixtureFleet.start(version);
     await fleet.restore();
   });
   afterAll(() => fleet?.stop());
 }
 
-describe("a fleet last managed by 0.2.0, using all its features", () => {
-  useRestoredFleet();
+describe.each(VERSIONS)("a fleet last managed by %s, using all its features", (version) => {
+  const printed = printedBy(RELEASE_COMMITS[version]);
+  useRestoredFleet(version);
 
   test("shows the same board and history, without contacting a node", async () => {
     const board = await fleet.json("board");
@@ -56,6 +64,26 @@ describe("a fleet last managed by 0.2.0, using all its features", () => {
     expect(await fleet.everywhere("ls /srv/out 2>/dev/null || true")).toEqual(["", "", ""]);
   });
 
+  if (version !== "0.2.0") {
+    test("continues the derived generation", async () => {
+      // Restoring the fleet adds one commit.
+      expect((await fleet.json("generation", "show")).generation).toBe(printed.board.generation + 1);
+    });
+
+    test("repairs a node with the version that it had before the waiting change", async () => {
+      await fleet.nodes[1].exec("printf 'by hand' >/srv/waiting");
+      await fleet.repository.rollcall("apply", "n2", "--role", "waiting");
+      expect(await fleet.everywhere("cat /srv/waiting")).toEqual(["2", "1", "1"]);
+    });
+
+    test("finishes the round that waited for promotion, without repeating it in staging", async () => {
+      expect(await fleet.everywhere("wc -l </srv/rounds")).toEqual(["2", "1", "1"]);
+      await fleet.succeeds("rollout", "promote", "parcel:rounds");
+      await fleet.repository.rollcall("reconcile");
+      expect(await fleet.everywhere("wc -l </srv/rounds")).toEqual(["2", "2", "2"]);
+    });
+  }
+
   test("continues the change that waited for promotion, and not the paused one", async () => {
     await fleet.succeeds("rollout", "promote", "role:waiting");
     await fleet.repository.rollcall("reconcile");
@@ -68,7 +96,7 @@ describe("a fleet last managed by 0.2.0, using all its features", () => {
     expect(await fleet.everywhere("busybox wget -qO- http://127.0.0.1:8000/")).toEqual(Array(3).fill("1.0.0 hello"));
   });
 
-  test("removes what 0.2.0 created when a role is unassigned from a node", async () => {
+  test("removes what the release created when a role is unassigned from a node", async () => {
     await fleet.succeeds("node", "set", "n1", "roles-=base");
     fleet.repository.commit();
     await fleet.repository.rollcall("reconcile");
@@ -77,22 +105,22 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
     expect(left.stdout).toBe("first\nlevel=debug\n");
   });
 
-  test("keeps its observed state in format 2", () => {
+  test("keeps its observed state in the same format", () => {
     const stored = fleet.repository.git("grep", "-hoE", '"v": ?[0-9]+', "observed", "observed-live");
-    expect(Math.max(...(stored.match(/\d+/g) ?? []).map(Number))).toBe(2);
+    expect(Math.max(...(stored.match(/\d+/g) ?? []).map(Number))).toBe(STORED_FORMATS[version]);
   });
 });
 
-describe("--json output compatibility", () => {
-  useRestoredFleet();
+describe.each(VERSIONS)("the --json output of %s", (version) => {
+  useRestoredFleet(version);
 
-  test("every command keeps the exit code, fields and types that 0.2.0 printed", async () => {
+  test("every command keeps the exit code, fields and types that the release printed", async () => {
     // The recorded output has an error for n1's tmux server, which restarts in a loop. Between two attempts it briefly
     // counts as drift instead, so it is held in the wait before its next start.
     await fleet.nodes[0].exec(`mkdir /run/systemd/system/service.d
 printf '[Service]\\nRestartSec=1h\\n' >/run/systemd/system/service.d/wait.conf; systemctl daemon-reload
 timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q auto-restart; do sleep 0.1; done'`);
-    const released = readFileSync(fixturePath(RELEASE, "json-fields.txt"), "utf8").trimEnd().split("\n");
+    const released = readFileSync(fixturePath(fleet.release, "json-fields.txt"), "utf8").trimEnd().split("\n");
     const current = new Set(await printedJsonFields(fleet));
     expect(released.filter((line) => !current.has(line))).toEqual([]);
   }, 900_000);

@@ -1,4 +1,4 @@
-// The fleet of the format 2 fixture: every resource type, kind of unit and rollout feature of release 0.2.0.
+// The fleet of the fixtures: every resource type, kind of unit and rollout feature of releases 0.2.0 and 0.3.0.
 import { createHash } from "node:crypto";
 import { program } from "../../fleet/parcels/upgrade-fleet.ts";
 
@@ -95,3 +95,21 @@ target_url: http://127.0.0.1:8080/2.0.0
 target_checksum: sha256:${createHash("sha256").update(program("2.0.0")).digest("hex")}
 strategy: { health_wait: 900ms }
 `;
+
+export const TESTED_PATCHES = `${PARCELS["parcels/patches/parcel.yaml"]}only_tested: true\n`;
+
+/** Each round adds a line to `/srv/rounds`. It has no schedule, so the fixture does not depend on the date. */
+export const RECURRING_PARCEL = `id: rounds
+title: Count the rounds
+targets: [all]
+repeat: manual
+apply: echo "$ROUND_START" >>/srv/rounds
+verify: grep -qx "$ROUND_START" /srv/rounds
+rollback: sed -i "/^$ROUND_START$/d" /srv/rounds
+`;
+
+export const BRIDGED_ROLE = {
+  "host-roles/bridged.yaml":
+    "role: bridged\ndescription: An Ansible role.\nresources: [{ type: ansible_role, source: note }]\n",
+  "host-roles/bridged/files/note/tasks/main.yml": "- copy: { dest: /srv/bridged, content: note }\n",
+};

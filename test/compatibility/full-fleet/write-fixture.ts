@@ -1,19 +1,31 @@
-// Runs release 0.2.0 on real nodes, and saves the repository, the nodes' files and the output.
-// Usage: ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE
+// Runs a release on real nodes, and saves the repository, the nodes' files and the output.
+// Usage: ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE VERSION
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
-import { addressOf, fixturePath, PORT } from "../releases/fixture.ts";
-import { baseRole, drainedRole, fileRole, PARCELS, PUBLISH, SETTINGS, UPGRADE } from "./declared-fleet.ts";
-import { FixtureFleet, RELEASE } from "./fixture-fleet.ts";
+import { addressOf, fixturePath, PORT, type ReleaseVersion } from "../releases/fixture.ts";
+import {
+  BRIDGED_ROLE,
+  baseRole,
+  drainedRole,
+  fileRole,
+  PARCELS,
+  PUBLISH,
+  RECURRING_PARCEL,
+  SETTINGS,
+  TESTED_PATCHES,
+  UPGRADE,
+} from "./declared-fleet.ts";
+import { FixtureFleet } from "./fixture-fleet.ts";
 
 const SAVED = `etc/machine-id etc/api.conf etc/cron.d/rollcall-* etc/sysctl.d/zz-* etc/apt/sources.list.d/vendor.sources
 etc/rollcall* etc/systemd/system/*.service etc/systemd/system/multi-user.target.wants usr/local/bin/api srv var/lib/api var/lib/rollcall`;
 
-rmSync(fixturePath(RELEASE, ""), { recursive: true, force: true });
-mkdirSync(fixturePath(RELEASE, ""));
-const fleet = await FixtureFleet.start();
-const { repository } = fleet;
+const fleet = await FixtureFleet.start(process.argv[2] as ReleaseVersion);
+const { repository, release } = fleet;
+const hasFormat3 = fleet.version !== "0.2.0";
+rmSync(fixturePath(release, ""), { recursive: true, force: true });
+mkdirSync(fixturePath(release, ""));
 
 async function rollcall(...words: string[]): Promise<void> {
   const { code, stdout } = await repository.rollcall(...words);
@@ -48,7 +60,7 @@ async function declareFleet(): Promise<void> {
     repository.write({
       [`roster/nodes/${name}.yaml`]: `name: ${name}
 class: server
-address: ${addressOf(RELEASE, index)}
+address: ${addressOf(release, index)}
 port: ${PORT}
 facts: { os_family: debian }
 roles: [base, waiting, paused, edited${index === 2 ? ", drained" : ""}]
@@ -57,27 +69,44 @@ ${index === 0 ? agents : ""}`,
     });
   await bringService(fleet, { "2.0.0": program("2.0.0") });
   await fleet.succeeds("fleet", "identity", "--new");
-  await fleet.succeeds("secret", "keygen", "--output", fixturePath(RELEASE, "age-key.txt"));
+  await fleet.succeeds("secret", "keygen", "--output", fixturePath(release, "age-key.txt"));
   await fleet.succeeds("workflows", "--write", "--action", `acme/rollcall@${"a".repeat(40)}`);
   repository.pipe("the-first-password", "secret", "set", "password");
   repository.commit();
 }
 
+/** Leaves derived counters, an Ansible role, a restart, a reboot, a finished round and one that waits for promotion. */
+async function useFormat3(): Promise<void> {
+  await fleet.merge({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}counters: derived\n` });
+  repository.write({ ...BRIDGED_ROLE, "parcels/rounds/parcel.yaml": RECURRING_PARCEL });
+  await fleet.succeeds("node", "set", "n3", "roles+=bridged");
+  await fleet.succeeds("register", "rounds");
+  repository.commit();
+  await rollOut("role:bridged");
+  await fleet.succeeds("restart", "role:base", "--reason", "new library");
+  await fleet.nodes[1]?.exec("systemctl add-wants multi-user.target app.service");
+  await fleet.succeeds("reboot", "n2", "--reason", "new kernel");
+  await fleet.succeeds("rollout", "start", "parcel:rounds");
+  await rollOut("parcel:rounds");
+  await fleet.succeeds("rollout", "start", "parcel:rounds");
+  await rollcall("reconcile");
+}
+
 async function save(): Promise<void> {
-  repository.git("bundle", "create", "-q", fixturePath(RELEASE, "repository.bundle"), "--all");
+  repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   for (const node of fleet.nodes) {
     const paths = `$(ls -d ${SAVED.replace("\n", " ")} 2>/dev/null)`;
     const { stdout } = await node.exec(
       `cd / && tar -cz --xattrs --exclude=srv/apt --exclude=srv/vendor ${paths} | base64`,
     );
-    writeFileSync(fixturePath(RELEASE, `${node.name}.tar.gz`), Buffer.from(stdout, "base64"));
+    writeFileSync(fixturePath(release, `${node.name}.tar.gz`), Buffer.from(stdout, "base64"));
   }
   const printed = {
     board: await fleet.json("board"),
     rollouts: await fleet.json("rollout", "list", "--all"),
     log: await fleet.json("log", "--most", "1000"),
   };
-  writeFileSync(fixturePath(RELEASE, "printed.json"), `${JSON.stringify(printed)}\n`);
+  writeFileSync(fixturePath(release, "printed.json"), `${JSON.stringify(printed)}\n`);
 }
 
 try {
@@ -86,6 +115,7 @@ try {
   await rollOut("role:base", "role:waiting", "role:paused", "role:edited", "role:drained");
 
   repository.write({ ...PARCELS, "parcels/api-2/parcel.yaml": UPGRADE });
+  if (hasFormat3) repository.write({ "parcels/patches/parcel.yaml": TESTED_PATCHES });
   for (const id of ["notice", "patches", "api-2"]) await fleet.succeeds("register", id);
   repository.commit();
   await rollOut("parcel:notice", "parcel:patches", "parcel:api-2");
@@ -93,6 +123,7 @@ try {
   repository.pipe("the-second-password", "secret", "set", "password");
   repository.commit();
   await rollOut("role:base");
+  if (hasFormat3) await useFormat3();
 
   await fleet.merge({
     "host-roles/waiting.yaml": fileRole("waiting", 2),

@@ -1,10 +1,11 @@
-import { writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
 import { startGitHub } from "../../support/github/server.ts";
 import { World } from "../../support/github/world.ts";
 import { addressOf, PORT } from "../releases/fixture.ts";
-import { type FixtureFleet, RELEASE } from "./fixture-fleet.ts";
+import type { FixtureFleet } from "./fixture-fleet.ts";
 import { JSON_COMMANDS } from "./json-commands.ts";
 
 const COMMITTER = ["-c", "user.name=t", "-c", "user.email=t@example.org"];
@@ -19,6 +20,9 @@ const SCRATCH_FILES = {
 export async function printedJsonFields(fleet: FixtureFleet): Promise<string[]> {
   const { repository, scratch } = fleet;
   for (const [name, text] of Object.entries(SCRATCH_FILES)) writeFileSync(join(scratch, name), text);
+  const onlyGit = join(scratch, "bin");
+  mkdirSync(onlyGit);
+  symlinkSync(execFileSync("which", ["git"], { encoding: "utf8" }).trim(), join(onlyGit, "git"));
   const world = new World(Date.now());
   const github = await startGitHub(world);
   const permissions = [...ADMIN_PERMISSIONS, "issues:write", "pull_requests:write", "deployments:write"];
@@ -33,8 +37,10 @@ export async function printedJsonFields(fleet: FixtureFleet): Promise<string[]> 
   };
   const lines = new Set<string>();
   try {
-    for (const group of JSON_COMMANDS) {
+    for (const group of JSON_COMMANDS[fleet.version]) {
       if (group.includes("ci audit")) Object.assign(fleet.environment, workflow);
+      // The output must not depend on this machine's container engine, and its rehearsals must stay untouched.
+      fleet.environment.PATH = group.includes("rehearse clean") ? onlyGit : (process.env.PATH ?? "");
       for (const command of group) {
         if (command.startsWith("git ")) repository.git(...COMMITTER, ...command.split(" ").slice(1));
         else for (const line of await fieldsPrintedBy(fleet, command)) lines.add(`${command}: ${line}`);
@@ -48,12 +54,15 @@ export async function printedJsonFields(fleet: FixtureFleet): Promise<string[]> 
   return [...lines];
 }
 
-async function fieldsPrintedBy({ repository, scratch, keyFile }: FixtureFleet, command: string): Promise<string[]> {
+async function fieldsPrintedBy(
+  { repository, scratch, keyFile, release }: FixtureFleet,
+  command: string,
+): Promise<string[]> {
   const words = command
     .replaceAll("$T", scratch)
     .replace("$KEY", keyFile)
     .replace("$ACTION", `acme/rollcall@${"b".repeat(40)}`)
-    .replace("$N3", `${addressOf(RELEASE, 2)} --port ${PORT}`)
+    .replace("$N3", `${addressOf(release, 2)} --port ${PORT}`)
     .split(" ")
     .map((word) => word.replace(/^n2_/, "n2 "));
   const { code, stdout } = command.startsWith("secret set")

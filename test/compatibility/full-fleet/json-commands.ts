@@ -1,9 +1,13 @@
+import type { ReleaseVersion } from "../releases/fixture.ts";
+
+type CommandGroups = readonly (readonly string[])[];
+
 /**
  * Calls of every command, in the order in which they run on the restored fleet. The commands of one group share their edits, and the
  * working tree is reset after each group. `$T` is a scratch directory, `$KEY` the fleet's SSH key, `$ACTION` a pinned action, and `$N3` the address and port of n3.
  * An underscore is a space within one argument.
  */
-export const JSON_COMMANDS: readonly (readonly string[])[] = [
+const SINCE_0_2: CommandGroups = [
   ["validate", "render n2", "vars n2", "secret list", "schemas", "docs", "explain locked-out", "completion bash"],
   ["board", "node list", "node show n2", "log", "log --events", "metrics", "proof true", "migrate --dry-run"],
   ["rollout list --all", "rollout get role:drained", "rollout nodes role:drained", "rollout status role:drained"],
@@ -33,3 +37,15 @@ export const JSON_COMMANDS: readonly (readonly string[])[] = [
   ["key rotate $T/signer"],
   ["node remove n3", "git commit -qam merge", "node leave n3"],
 ];
+
+const SINCE_0_3: CommandGroups = [
+  ["generation show", "log restart:base", "log reboot:nodes", "rollout get parcel:rounds"],
+  ["keep n2 file:/srv/edited"],
+  ["restart role:base n1 --dry-run", "restart role:base n1", "restart role:paused", "reboot n1 --dry-run"],
+  ["rehearse", "rehearse shell n1", "rehearse clean", "ci rehearse --output $T/rehearsal.json"],
+];
+
+export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
+  "0.2.0": SINCE_0_2,
+  "0.3.0": [...SINCE_0_3, ...SINCE_0_2],
+};
