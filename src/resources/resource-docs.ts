@@ -1,6 +1,6 @@
 import type { DriftAction, Severity } from "../model/node/drift-item.ts";
 
-/** The documentation of a resource type. The pages in docs/resources/ are generated from this and the type's schema. */
+/** The documentation of a resource type. The pages in docs/reference/resources/ are generated from this and the type's schema. */
 export interface ResourceDocs {
   /** The keys that the schema makes optional and that only `state: absent` may omit. */
   readonly requiredUnlessAbsent?: readonly string[];

@@ -54,7 +54,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "copied-fleet":
     "This repository is a copy of another fleet, whose machines it would take over. For a fleet of its own: rollcall fleet identity --new.",
   "dirty-tree": "There are uncommitted changes. rollcall applies only what is merged: commit and merge, or stash them.",
-  event: "A ci command was called by a workflow event that it does not answer. See docs/github.md.",
+  event: "A ci command was called by a workflow event that it does not answer. See docs/guides/github.md.",
   "git-failed": "git could not do what was needed; its message says why. Try git status in the repository.",
   "git-missing": "git is not installed on this machine.",
   "git-too-old": "rollcall needs git 2.36 or newer.",
@@ -101,9 +101,9 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "payload-changed":
     "A shipped file changed after the parcel was registered. Before the merge register it again; afterwards the printed command restores it.",
   "push-declined":
-    "A rule of the remote rejected the observed state. Exempt the observed branches: docs/github-security.md.",
+    "A rule of the remote rejected the observed state. Exempt the observed branches: docs/guides/github-security.md.",
   "push-protected":
-    "The observed state's branches are protected against this account. Put it on the bypass list: docs/github-security.md.",
+    "The observed state's branches are protected against this account. Put it on the bypass list: docs/guides/github-security.md.",
   "push-refused": "The remote refused the push; its message says why.",
   "race-lost":
     "Other runs wrote to the observed state again and again. Try again, and look for runs that should not be there.",

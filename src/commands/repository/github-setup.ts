@@ -66,7 +66,7 @@ interface Step {
 
 const BRANCH_FINDINGS = ["required-check", "pull-request-required", "stale-approvals", "no-force-push"];
 const ACCESS_HINT =
-  "use the token of a repository administrator; a private repository needs a paid plan for environments and rulesets (docs/github.md)";
+  "use the token of a repository administrator; a private repository needs a paid plan for environments and rulesets (docs/guides/github.md)";
 
 /**
  * `github setup` lists the missing settings, and creates them with `--apply`. It stops at the first failure, because later steps rely on

@@ -103,7 +103,7 @@ const fleetKeys = z.strictObject({
       "must be an address such as https://ca.example.org/1.0/ssh/sign",
     )
     .optional()
-    .describe("The service that signs each GitHub run's [SSH certificate](certificates.md)."),
+    .describe("The service that signs each GitHub run's [SSH certificate](../guides/certificates.md)."),
   shard_size: positiveInteger
     .optional()
     .describe(
@@ -148,7 +148,7 @@ const fleetKeys = z.strictObject({
     .strictObject({
       url: z
         .strictObject({ secret_ref: secretRef })
-        .describe("The URL of a [webhook](monitoring.md), as a secret reference."),
+        .describe("The URL of a [webhook](../guides/monitoring.md), as a secret reference."),
       on: z
         .array(z.enum(NOTIFICATION_TYPES))
         .default(["paused", "failed", "completed", "incident"])
@@ -168,7 +168,9 @@ const fleetKeys = z.strictObject({
       allow_comments: z
         .array(z.enum(["restart", "reboot"]))
         .optional()
-        .describe("The [commands](restarts.md#in-comments) that everyone with write access may also run as comments."),
+        .describe(
+          "The [commands](../guides/restarts.md#in-comments) that everyone with write access may also run as comments.",
+        ),
     })
     .optional()
     .describe(
@@ -181,7 +183,9 @@ const fleetKeys = z.strictObject({
     .describe("Written by `rollcall migrate`, and needed to read older commits and nodes. Do not edit it."),
   stages: stagesSchema,
   rehearsal: rehearsalSchema,
-  vars: variablesSchema.describe("[Variables](variables.md) of all nodes. They replace the defaults of roles."),
+  vars: variablesSchema.describe(
+    "[Variables](../guides/variables.md) of all nodes. They replace the defaults of roles.",
+  ),
   withdrawn: z
     .array(z.strictObject({ parcel: parcelId, reason: text, by: text, at: moment }))
     .default([])

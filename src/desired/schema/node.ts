@@ -37,7 +37,7 @@ const nodeKeys = z.strictObject({
   profiles: z.array(name).default([]).describe("Kinds of services it runs, for upgrades: `roster/profiles/NAME.yaml`."),
   labels: z.record(name, text).default({}).describe("For selectors: `label:region=eu`."),
   vars: variablesSchema.describe(
-    "Its [variables](variables.md). They replace those of roles, the fleet and groups. A role without `syntax: jinja` reads them as `{{ node.vars.NAME }}`.",
+    "Its [variables](../guides/variables.md). They replace those of roles, the fleet and groups. A role without `syntax: jinja` reads them as `{{ node.vars.NAME }}`.",
   ),
   facts: declaredFactsSchema,
   machine_id: sha256.optional().describe("SHA-256 of its /etc/machine-id: another machine at its address is refused."),
@@ -59,7 +59,7 @@ const nodeKeys = z.strictObject({
   down: z
     .strictObject({ reason: text, recheck: probe.default("reachable"), by: text, since: moment })
     .optional()
-    .describe("Set by `rollcall node down`. Runs [skip the node](nodes.md#exceptions) for at most 30 days."),
+    .describe("Set by `rollcall node down`. Runs [skip the node](../guides/nodes.md#exceptions) for at most 30 days."),
 });
 
 /** A parsed node file, before the fleet's defaults are applied. */

@@ -57,4 +57,4 @@ export const rehearsalSchema = z
     }),
   )
   .optional()
-  .describe("Settings of [`rollcall rehearse`](rehearsal.md).");
+  .describe("Settings of [`rollcall rehearse`](../guides/rehearsal.md).");

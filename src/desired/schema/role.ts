@@ -43,7 +43,7 @@ const ROLE_KEYS = {
     .describe(
       "jinja: resource fields, `health` and content with `template: true` are [Jinja2](templates.md), and resources take `when` and `for_each`.",
     ),
-  vars: variablesSchema.describe("Defaults of its [variables](variables.md)."),
+  vars: variablesSchema.describe("Defaults of its [variables](../guides/variables.md)."),
   rollout: roleRolloutSchema,
   drain: drainSchema,
   health: z

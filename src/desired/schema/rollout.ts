@@ -82,7 +82,7 @@ export const roleRolloutSchema = z
       .enum(["waves", "together"])
       .optional()
       .describe(
-        "together: all nodes of a stage start at once while none of them has the role, as a new [cluster](clusters.md) needs. Later changes go in waves.",
+        "together: all nodes of a stage start at once while none of them has the role, as a new [cluster](../guides/clusters.md) needs. Later changes go in waves.",
       ),
     canary: name.optional().describe("The node that goes first. By default rollcall chooses one."),
     concurrent: boolean

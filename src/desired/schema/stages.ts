@@ -26,7 +26,7 @@ export const stagesSchema = z
       ),
   )
   .default([])
-  .describe("[Stages](stages.md) that every change passes in order.");
+  .describe("[Stages](../guides/stages.md) that every change passes in order.");
 
 const command = z
   .string()
@@ -43,4 +43,4 @@ export const drainSchema = z
     in: command.describe("Puts `$NODE` back. Both commands must be safe to repeat."),
   })
   .optional()
-  .describe("Takes a node [out of service](stages.md#draining) while it is changed.");
+  .describe("Takes a node [out of service](../guides/stages.md#draining) while it is changed.");

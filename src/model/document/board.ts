@@ -115,7 +115,7 @@ export const boardSchema = z.strictObject({
     /** The last time that any node answered. */
     read_at: moment.nullable(),
     /**
-     * Whether the observed branch is unsigned, so that anyone who can push to it controls its content (docs/github-security.md).
+     * Whether the observed branch is unsigned, so that anyone who can push to it controls its content (docs/guides/github-security.md).
      */
     unsigned: z.boolean(),
   }),

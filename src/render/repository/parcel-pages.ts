@@ -23,7 +23,7 @@ export function parcelPages(): ReadonlyMap<string, string> {
   ]);
 }
 
-/** Generates the table of registration checks for docs/parcels.md. */
+/** Generates the table of registration checks for docs/guides/parcels.md. */
 export function gateTable(): string {
   const rows = [...TARGET_GATES, ...STEP_GATES].map(({ name, blocks, overrideFlag: flag }) => [
     inlineCode(name),
@@ -38,7 +38,7 @@ function page(): string {
 
 # Keys of a parcel
 
-[Parcels](parcels.md) shows how one is written. An upgrade has [keys of its own](upgrade-keys.md). JSON Schema for editors: [\`schemas/parcel.json\`](../schemas/parcel.json).
+[Parcels](../guides/parcels.md) shows how one is written. An upgrade has [keys of its own](upgrade-keys.md). JSON Schema for editors: [\`schemas/parcel.json\`](../../schemas/parcel.json).
 
 ## parcel.yaml
 
@@ -65,8 +65,8 @@ function upgradePage(): string {
 
 # Keys of an upgrade
 
-[Upgrades](upgrades.md) shows how one is done. JSON Schemas for editors: [\`schemas/parcel.json\`](../schemas/parcel.json),
-[\`schemas/profile.json\`](../schemas/profile.json).
+[Upgrades](../guides/upgrades.md) shows how one is done. JSON Schemas for editors: [\`schemas/parcel.json\`](../../schemas/parcel.json),
+[\`schemas/profile.json\`](../../schemas/profile.json).
 
 ## roster/profiles/NAME.yaml
 

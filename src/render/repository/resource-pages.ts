@@ -10,7 +10,7 @@ const GENERATED = "<!-- Generated from src/resources/ by `npm run docs`; a test 
 const PROCEDURE = resourceType("procedure");
 const SESSION = resourceType("session");
 
-/** Generates the pages of docs/resources/, one for each resource type plus an index, keyed by file name. */
+/** Generates the pages of docs/reference/resources/, one for each resource type plus an index, keyed by file name. */
 export function resourcePages(): ReadonlyMap<string, string> {
   const types = RESOURCE_CATALOGUE as unknown as readonly ResourceType[];
   return new Map([
@@ -44,19 +44,19 @@ ${markdownTable(
 
 A resource that rollcall created and that no role of the node declares any more is *released*: a \`warn\` whose first reason is
 \`released\`. It is kept unless its role has \`on_release: remove\`. What existed on the node before is never removed. A kept resource is reported until the next
-apply of its role, and a kept [login](../access.md#removing-a-person) until it is gone.
+apply of its role, and a kept [login](../../guides/access.md#removing-a-person) until it is gone.
 
 A parcel is one resource on its nodes, of the type \`procedure\`: ${PROCEDURE.summary}
 
 ${markdownTable(["severity", "reason", "when"], PROCEDURE.docs.reasons.map(reasonRow))}
 
-An [agent](../agents.md) is its environment file, its service, and a resource of the type \`session\`: ${SESSION.summary}
+An [agent](../../guides/agents.md) is its environment file, its service, and a resource of the type \`session\`: ${SESSION.summary}
 
 ${markdownTable(["severity", "reason", "when"], SESSION.docs.reasons.map(reasonRow))}
 
-JSON Schema for editors: [\`schemas/role.json\`](../../schemas/role.json) · drift items:
-[\`schemas/drift-item.v1.json\`](../../schemas/drift-item.v1.json), and with the types of parcels and agents
-[\`schemas/drift-item.v2.json\`](../../schemas/drift-item.v2.json)
+JSON Schema for editors: [\`schemas/role.json\`](../../../schemas/role.json) · drift items:
+[\`schemas/drift-item.v1.json\`](../../../schemas/drift-item.v1.json), and with the types of parcels and agents
+[\`schemas/drift-item.v2.json\`](../../../schemas/drift-item.v2.json)
 `;
 }
 

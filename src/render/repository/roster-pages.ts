@@ -28,7 +28,7 @@ function page(schema: string, what: string, path: ExampleFile, keys: string): st
 
 # Keys of ${what}
 
-[Desired state](desired-state.md) shows how the files work together. JSON Schema for editors: [\`schemas/${schema}.json\`](../schemas/${schema}.json).
+[Desired state](desired-state.md) shows how the files work together. JSON Schema for editors: [\`schemas/${schema}.json\`](../../schemas/${schema}.json).
 
 ${keys}
 

@@ -8,7 +8,7 @@ export const ANSIBLE_ROLE_DOCS: ResourceDocs = {
   verbs: [
     {
       verb: "run",
-      does: "copies the role to the node and runs it there as root, without a rollback; see [Running Ansible roles](../ansible-bridge.md)",
+      does: "copies the role to the node and runs it there as root, without a rollback; see [Running Ansible roles](../../guides/ansible-bridge.md)",
       params: {},
     },
     { verb: "noop", does: "only reported: the role is claimed", params: { warning: "the task, and how to guard it" } },

@@ -18,7 +18,7 @@ export interface Shape {
   /** It removes the undeclared entries of its directory. */
   readonly purges?: "true";
   readonly removalTakesContent?: "true";
-  /** Paths that start with this may differ after a rollback, as docs/rollback.md says. */
+  /** Paths that start with this may differ after a rollback, as docs/reference/rollback.md says. */
   readonly keptByRollback?: string;
   /** Shell that prepares the node, and prints one line for each version. */
   readonly setup?: string;

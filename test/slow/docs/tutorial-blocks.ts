@@ -22,7 +22,7 @@ export function asPattern(output: string): RegExp {
 
 /** Splits the tutorial into its two paths. The one in containers starts a second fleet, and uses the role of the first. */
 export function tutorialBlocks() {
-  const blocks = codeBlocks("docs/tutorial.md");
+  const blocks = codeBlocks("docs/guides/tutorial.md");
   const start = blocks.findLastIndex(({ text }) => text.startsWith("rollcall init"));
   const role = blocks.find(({ language }) => language === "yaml");
   return { onMachines: blocks.slice(0, start), inContainers: [blocks[start], role, ...blocks.slice(start + 1)] };

@@ -1,4 +1,4 @@
-// Follows docs/github.md with written counters, in a subdirectory, on a default branch called trunk. act.test.ts runs it in a network namespace.
+// Follows docs/guides/github.md with written counters, in a subdirectory, on a default branch called trunk. act.test.ts runs it in a network namespace.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

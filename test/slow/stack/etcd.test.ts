@@ -1,4 +1,4 @@
-// Runs the examples of docs/clusters.md with Debian's etcd. Results are verified by asking etcd and the journal.
+// Runs the examples of docs/guides/clusters.md with Debian's etcd. Results are verified by asking etcd and the journal.
 import { afterAll, expect, it } from "vitest";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
@@ -12,7 +12,7 @@ afterAll(async () => {
   await fleet.stop();
 });
 
-const example = (path) => codeBlocks("docs/clusters.md").find((block) => block.path === path).text;
+const example = (path) => codeBlocks("docs/guides/clusters.md").find((block) => block.path === path).text;
 const onAll = (command) => Promise.all(fleet.nodes.map(async (node) => (await node.exec(command)).stdout.trim()));
 
 async function succeed(...words) {

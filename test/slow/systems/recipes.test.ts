@@ -38,8 +38,8 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-it("the recipes in docs/recipes.md apply and work on a real node", async () => {
-  const blocks = [...readFileSync("docs/recipes.md", "utf8").matchAll(/^```yaml\n(.*?)^```/gms)];
+it("the recipes in docs/guides/recipes.md apply and work on a real node", async () => {
+  const blocks = [...readFileSync("docs/guides/recipes.md", "utf8").matchAll(/^```yaml\n(.*?)^```/gms)];
   const resources = blocks.flatMap(([, text]) => parse(text, { schema: "failsafe" }));
   repository.writeFleet({ host: JSON.stringify({ role: "host", version: "1", description: "Recipes.", resources }) });
   repository.write({

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { ParcelFleet } from "../../fleet/parcels/parcel-fleet.ts";
 
 const ROLES = Object.fromEntries(
-  [...readFileSync("docs/shared-passwords.md", "utf8").matchAll(/^```yaml\n# (\S+)\n(.*?)^```/gms)].map(
+  [...readFileSync("docs/guides/shared-passwords.md", "utf8").matchAll(/^```yaml\n# (\S+)\n(.*?)^```/gms)].map(
     ([, path, text]) => [path, text],
   ),
 );
@@ -61,7 +61,7 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-it("the recipe in docs/shared-passwords.md replaces a password on three nodes without a failed request", async () => {
+it("the recipe in docs/guides/shared-passwords.md replaces a password on three nodes without a failed request", async () => {
   await expect.poll(answers, { timeout: 60_000 }).toEqual(["shop_a", "shop_a"]);
   setSecret("shop_b", "second-b");
   await reconcile({ [APP]: ROLES[APP].replace("version: 1", "version: 2").replace("login: a", "login: b") });

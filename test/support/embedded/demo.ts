@@ -66,7 +66,7 @@ function introduce({ fleet }: Stage): void {
 
 function conclude(): void {
   say.title("Next");
-  say.line("docs/tutorial.md       the same workflow on your own machines");
+  say.line("docs/guides/tutorial.md       the same workflow on your own machines");
   say.line("npm start -- --stay    keep these nodes running, and type the commands yourself");
   if (!isFull) say.line("npm start -- --full    a longer tour, with parcels, service upgrades and terminal agents");
   say.line();

@@ -67,6 +67,7 @@ describe("the guard itself", () => {
     ["a pitfall", "src/a.ts", "// (pitfall 25), pitfalls 25, 99", ["pitfall 99"]],
     ["a decision", "src/a.ts", "// decision 001, decision 099", ["decision 099"]],
     ["a link", "docs/b.md", "[a](a.md#part) [b](../src/kit/b.ts) [c](https://example.org)", ["../src/kit/b.ts"]],
+    ["a page in a message", "src/a.ts", 'hint("see docs/a.md");\nhint("see docs/gone.md");', ["docs/gone.md"]],
     ["a file in a comment", "src/a.ts", "/** As `src/kit/a.ts`. */\n// see docs/gone.md", ["docs/gone.md"]],
   ])("follows %s", (_what, path, text, lost) => expect(complaints(path, text)).toEqual(lost));
 });

@@ -26,6 +26,7 @@ const LINK = /\]\((?!https?:|#|mailto:)([^)\s#]+)(?:#[^)]*)?\)/g;
 /** A file of this repository that a comment names. */
 const NAMED_FILE =
   /(?:^\s*(?:\/\/|\/?\*|#)|\/\*\*).*?`?\b((?:src|test|docs|schemas)\/[\w./-]+\.(?:ts|md|mjs|json|sh|yaml))\b/;
+const NAMED_PAGE = /\bdocs\/[\w/-]+\.md\b/;
 
 /** References to a section, a row, a decision or a file that lead nowhere in this repository. */
 export function referenceViolations(files: readonly TextFile[], targets: Targets): string[] {
@@ -51,9 +52,12 @@ function lostIn({ path: file, text }: TextFile, { sections, rows, pitfalls, exis
     for (const [, link = ""] of text.matchAll(LINK))
       if (!exists(path.normalize(path.join(path.dirname(file), link)))) lost.push(link);
   }
-  for (const line of text.split("\n")) {
-    const named = NAMED_FILE.exec(line)?.[1];
-    if (named !== undefined && !exists(named)) lost.push(named);
-  }
-  return lost;
+  return [...lost, ...listNamedFiles(file, text).filter((named) => !exists(named))];
+}
+
+/** Lists the files that comments name, and the pages of the manual that the program's messages name. */
+function listNamedFiles(file: string, text: string): string[] {
+  return text
+    .split("\n")
+    .flatMap((line) => NAMED_FILE.exec(line)?.[1] ?? (file.startsWith("src/") ? NAMED_PAGE.exec(line) : null) ?? []);
 }

@@ -91,12 +91,12 @@ describe("the YAML examples in the documentation", () => {
 });
 
 it.each(["plan/content-and-restart", "board/claimed-and-declined"])(
-  "the example in docs/reading-output.md matches the real output in golden/%s",
+  "the example in docs/guides/reading-output.md matches the real output in golden/%s",
   (name) => {
     const output = readFileSync(`test/golden/${name}.txt`, "utf8")
       .replace(/^exit 0\n/m, "")
       .trimEnd();
-    expect(readFileSync("docs/reading-output.md", "utf8")).toContain(output);
+    expect(readFileSync("docs/guides/reading-output.md", "utf8")).toContain(output);
   },
 );
 
@@ -124,8 +124,17 @@ it("every documentation link to a section points to an existing heading", () => 
   expect(broken).toEqual([]);
 });
 
+/** Released builds print these paths in messages, or wrote them into fleets. */
+const RELEASED_PATHS = ["agents", "github", "github-security", "state-format", "templates", "upgrades"].map(
+  (name) => `docs/${name}.md`,
+);
+
+it("every page that a released build names still exists", () => {
+  expect(RELEASED_PATHS.filter((path) => !MANUAL.includes(path))).toEqual([]);
+});
+
 it("every documentation page is reachable by links from the README", () => {
-  const reached = new Set(["README.md"]);
+  const reached = new Set(["README.md", ...RELEASED_PATHS]);
   for (const page of reached) for (const { target } of linksOf(page)) if (PAGES.includes(target)) reached.add(target);
   expect(PAGES.filter((page) => !reached.has(page))).toEqual([]);
 });

@@ -35,7 +35,7 @@ function sections(command: Command, parents: readonly string[]): string[] {
   ];
 }
 
-it("docs/options.md lists every command and option; `npm run docs` regenerates it", async () => {
+it("docs/reference/options.md lists every command and option; `npm run docs` regenerates it", async () => {
   const program = commandLine("0", () => async () => {});
   const page = [
     GENERATED,
@@ -43,10 +43,10 @@ it("docs/options.md lists every command and option; `npm run docs` regenerates i
     "[Commands](commands.md) has an overview and the exit codes.",
     ...sections(program, []),
   ];
-  await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/options.md");
+  await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/reference/options.md");
 });
 
-it("docs/codes.md lists every error code; `npm run docs` regenerates it", async () => {
+it("docs/reference/codes.md lists every error code; `npm run docs` regenerates it", async () => {
   const groups = [...CODE_GROUPS].flatMap(([heading, meanings]) => {
     const rows = Object.keys(meanings)
       .sort()
@@ -59,5 +59,5 @@ it("docs/codes.md lists every error code; `npm run docs` regenerates it", async 
     "Codes are stable. `rollcall explain CODE` prints one entry. The reasons why a resource differs are on the page of its [type](resources/README.md).",
     ...groups,
   ];
-  await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/codes.md");
+  await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/reference/codes.md");
 });

@@ -21,13 +21,13 @@ const pages = resourcePages();
 const parcels = new Map([...parcelPages(), ...rosterPages()]);
 
 describe("the generated reference pages", () => {
-  it.each([...pages, ...parcels])("docs/%s is up to date; `npm run docs` regenerates it", (file, text) => {
-    expect(readFileSync(`docs/${file}`, "utf8")).toBe(text);
+  it.each([...pages, ...parcels])("docs/reference/%s is up to date; `npm run docs` regenerates it", (file, text) => {
+    expect(readFileSync(`docs/reference/${file}`, "utf8")).toBe(text);
   });
 
   it("include none for a resource type that no longer exists", () => {
     expect(
-      readdirSync("docs/resources")
+      readdirSync("docs/reference/resources")
         .map((name) => `resources/${name}`)
         .sort(),
     ).toEqual([...pages.keys()].sort());
@@ -175,8 +175,8 @@ function cells(line: string): number {
   return line.replaceAll("\\|", "").split("|").length;
 }
 
-it("docs/parcels.md has the current table of registration checks", () => {
-  expect(readFileSync("docs/parcels.md", "utf8")).toContain(gateTable());
+it("docs/guides/parcels.md has the current table of registration checks", () => {
+  expect(readFileSync("docs/guides/parcels.md", "utf8")).toContain(gateTable());
 });
 
 it.each(RESOURCE_CATALOGUE.map((type) => [type.type, type]))(
