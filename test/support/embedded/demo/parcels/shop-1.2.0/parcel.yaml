@@ -1,4 +1,4 @@
-# A new version of a running service: docs/guides/upgrades.md.
+# A new version of a running service: docs/upgrades.md.
 id: shop-1.2.0
 kind: upgrade
 title: Shop 1.2.0, with a new catalogue
