@@ -36,6 +36,13 @@ export const BUDGET_OPTION = [
   parseDurationOption("50m or 1h30m"),
 ] as const;
 
+function oneName(text: string): string {
+  if (/^[^\p{Cc}]{1,200}$/u.test(text.trim())) return text.trim();
+  throw new InvalidArgumentError("It must be one line of at most 200 characters.");
+}
+
+export const BY_OPTION = ["--by <name>", "name of the operator (default: you)", oneName] as const;
+
 /** Parses a date option. A date without a time means the end of that day in UTC. */
 function moment(text: string): Date {
   const isDay = /^\d{4}-\d\d-\d\d$/.test(text);

@@ -5,6 +5,7 @@ import { EXIT, refused } from "../commands/result.ts";
 import { addAgentCommands } from "./agents.ts";
 import { addCiCommands } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
+import { addFreezeCommands } from "./freeze.ts";
 import { addGitHubSetup, addWorkflows } from "./github.ts";
 import { addImportCommands } from "./import.ts";
 import { addMigrate, addMigrationAdvice } from "./migrate.ts";
@@ -101,6 +102,8 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
       "restart",
       "reboot",
       "rollout",
+      "freeze",
+      "unfreeze",
       "revert",
       "generation",
     ],
@@ -130,6 +133,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addRehearse(program, run);
   addRolloutCommands(program, run);
   addRestartCommands(program, run);
+  addFreezeCommands(program, run);
   addRosterCommands(program, run);
   addSecretCommands(program, run);
   addBootstrap(program, run);

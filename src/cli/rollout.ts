@@ -1,7 +1,7 @@
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, Option } from "commander";
 import type { OperatorCommand } from "../commands/rollout/rollout-signal.ts";
 import type { MetricsFormat } from "../render/telemetry/metrics.ts";
-import { BUDGET_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
+import { BUDGET_OPTION, BY_OPTION, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 
 /** Adds the commands that run, inspect and control rollouts. */
@@ -169,7 +169,7 @@ function addSignalCommand(
     command.option("--accept-already-true", "accept nodes that needed no change; needs --reason", false);
   command
     .option("--reason <text>", "reason, kept in the observed state")
-    .option("--by <name>", "name of the operator (default: you)", oneName)
+    .option(...BY_OPTION)
     .action(
       run(async (fleet, unit: string) => {
         const { runRolloutSignal } = await import("../commands/rollout/rollout-signal.ts");
@@ -182,11 +182,6 @@ function addSignalCommand(
         return runPromote(fleet, signal);
       }),
     );
-}
-
-function oneName(text: string): string {
-  if (/^[^\p{Cc}]{1,200}$/u.test(text.trim())) return text.trim();
-  throw new InvalidArgumentError("It must be one line of at most 200 characters.");
 }
 
 function addCompact(observed: Command, run: ActionWrapper): void {

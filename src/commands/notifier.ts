@@ -9,6 +9,13 @@ import type { CommandResult } from "./result.ts";
 /** The time allowed for sending queued notifications at the end of a run, while the fleet lock is still held. */
 const FLUSH_TIMEOUT_MS = 30_000;
 
+/** The events that are sent whatever `notify.on` lists. */
+const ALWAYS_SENT: ReadonlySet<Notification["type"]> = new Set([
+  "rollcall.audit.completed",
+  "rollcall.fleet.frozen",
+  "rollcall.fleet.unfrozen",
+]);
+
 /** Sends a run's events to the `notify` webhook in the background. A delivery failure never fails the run. */
 export class Notifier {
   readonly #fleet: Fleet;
@@ -26,18 +33,19 @@ export class Notifier {
   notify(notifications: readonly Notification[]): void {
     const { notify } = this.#fleet;
     for (const one of notifications)
-      if (notify !== null && (one.type === "rollcall.audit.completed" || notify.on.some((word) => isAbout(word, one))))
+      if (notify !== null && (ALWAYS_SENT.has(one.type) || notify.on.some((word) => isAbout(word, one))))
         this.#sent = this.#sent.then(async (failure) => failure ?? (await this.#post(notify.url, one)));
+  }
+
+  /** Waits for queued deliveries, and returns the reason for the first failure or null. */
+  flush(): Promise<string | null> {
+    this.#until = this.#run.clock.now().getTime() + FLUSH_TIMEOUT_MS;
+    return this.#sent;
   }
 
   /** Waits for queued deliveries, and adds a warning to the result if one failed. */
   async withDeliveryResult(answer: CommandResult): Promise<CommandResult> {
-    this.#until = this.#run.clock.now().getTime() + FLUSH_TIMEOUT_MS;
-    const failure = await this.#sent;
-    if (failure === null) return answer;
-    const line = `warn notify-failed: the webhook was not notified: ${failure}`;
-    const document = { ...(answer.document as object), notify_failed: failure };
-    return { ...answer, document, text: (paint) => `${answer.text(paint).trimEnd()}\n${line}\n` };
+    return withNotifyFailure(answer, await this.flush());
   }
 
   async #post(reference: string, notification: Notification): Promise<string | null> {
@@ -52,6 +60,13 @@ export class Notifier {
     const message = slackMessage(event);
     return message === null ? null : webhook(url.value, message, "application/json");
   }
+}
+
+function withNotifyFailure(answer: CommandResult, failure: string | null): CommandResult {
+  if (failure === null) return answer;
+  const line = `warn notify-failed: the webhook was not notified: ${failure}`;
+  const document = { ...(answer.document as object), notify_failed: failure };
+  return { ...answer, document, text: (paint) => `${answer.text(paint).trimEnd()}\n${line}\n` };
 }
 
 function isAbout(word: NotificationType, { type }: Notification): boolean {

@@ -1,4 +1,5 @@
 import { formatTimestamp } from "../kit/format-timestamp.ts";
+import { abbreviateList } from "../kit/text.ts";
 import { FREEZES_FILE } from "../model/observed/observed-layout.ts";
 import { restartedRoleOf } from "../model/restart-unit.ts";
 import { unitId } from "../model/unit.ts";
@@ -37,8 +38,13 @@ export function isExceptedFromFreeze({ except }: Pick<Freeze, "except">, unit: s
 }
 
 /** Returns a sentence such as `the fleet is frozen by alice until 2027-01-04 08:00 UTC: holidays`. It is not escaped. */
-export function describeFreeze({ by, reason, until, except }: Freeze): string {
+export function describeFreeze(freeze: Freeze): string {
+  return `the fleet is frozen by ${freeze.by}${describeFreezeTerms(freeze)}`;
+}
+
+/** Returns what follows the word "frozen", such as ` until 2027-01-04 08:00 UTC: holidays`. */
+export function describeFreezeTerms({ reason, until, except }: Pick<Freeze, "reason" | "until" | "except">): string {
   const end = until === null ? "" : ` until ${formatTimestamp(until)}`;
-  const exceptions = except.length === 0 ? "" : `, except for ${except.join(", ")}`;
-  return `the fleet is frozen by ${by}${end}${exceptions}: ${reason}`;
+  const exceptions = except.length === 0 ? "" : `, except for ${abbreviateList(except, 8)}`;
+  return `${end}${exceptions}: ${reason}`;
 }

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { parseJson } from "../../kit/parse-json.ts";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
@@ -170,4 +170,21 @@ async function otherDefaultBranch(root: string, isRemote: boolean): Promise<stri
   if ((await gitLine(root, "for-each-ref", "--count=1", `refs/remotes/${REMOTE}`)) === "") return null;
   await runGit(root, ["remote", "set-head", REMOTE, "--auto"]);
   return (await tryGit(root, "symbolic-ref", "--quiet", `refs/remotes/${REMOTE}/HEAD`)) ?? null;
+}
+
+/** Reads the files in .github/workflows on main, as last fetched. */
+export async function mergedWorkflowFiles(
+  directory: string,
+): Promise<readonly { readonly file: string; readonly text: string }[]> {
+  const main = inGit(directory) ? await mainBranchOf(directory) : null;
+  const entries = main === null ? [] : await listTree(directory, main.commit, [".github/workflows"], "top");
+  const files = entries.filter(({ mode, path }) => mode.startsWith("100") && /\.ya?ml$/.test(path));
+  const blobs = await readBlobs(
+    directory,
+    files.map(({ id }) => id),
+  );
+  return files.map(({ id, path }) => ({
+    file: basename(path),
+    text: new TextDecoder().decode(blobs.get(id)?.bytes()),
+  }));
 }

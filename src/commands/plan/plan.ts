@@ -1,6 +1,7 @@
 import { simulateReconcile } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
+import { isExceptedFromFreeze } from "../../observed/freeze.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
 import { boardExitCode, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
@@ -29,11 +30,12 @@ export async function runPlan(ports: PlanPorts, request: PlanRequest, view: Plan
 }
 
 /** Suggests the next command towards applying the plan: commit, get it onto main, or reconcile. */
-function nextStep(repositoryStatus: RepositoryStatus, { counts }: PlanDocument): string | null {
+function nextStep(repositoryStatus: RepositoryStatus, { counts, freeze, units }: PlanDocument): string | null {
+  const isFrozen = freeze !== undefined && !units.some(({ unit }) => isExceptedFromFreeze(freeze, unit));
   return (
     commitCommand(repositoryStatus) ??
     howToReachMainHint(repositoryStatus) ??
-    (counts.units === 0 ? null : "rollcall reconcile")
+    (counts.units === 0 ? null : isFrozen ? "rollcall unfreeze" : "rollcall reconcile")
   );
 }
 

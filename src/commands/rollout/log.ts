@@ -4,6 +4,7 @@ import { logEntries } from "../../plan/rollout/log-entries.ts";
 import { notificationsOf } from "../../plan/rollout/notifications.ts";
 import { renderLog } from "../../render/run/log.ts";
 import { cloudEvent } from "../../render/telemetry/cloud-events.ts";
+import { freezeLogLine, freezeNotifications } from "../freeze/freeze-history.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
@@ -15,14 +16,19 @@ export interface LogOptions {
   readonly most: number;
 }
 
-/** Runs `log`, which lists rollout events, newest first. */
+/** Runs `log`, which lists rollout events and freezes, newest first. */
 export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
   const { state, observedState } = read;
   const unit = about !== null && (parseUnit(about) !== undefined || isRestartUnit(about)) ? about : null;
   const node = unit === null ? about : null;
-  const found = logEntries(observedState.rollouts, { unit, names: node === null ? null : namesOf(node, state.nodes) });
+  const ofRollouts = logEntries(observedState.rollouts, {
+    unit,
+    names: node === null ? null : namesOf(node, state.nodes),
+  });
+  const ofFleet = about === null ? (observedState.freezes ?? []).map(freezeLogLine).toReversed() : [];
+  const found = [...ofFleet, ...ofRollouts].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
   if (found.length === 0 && about !== null && unit === null && !state.nodes.some(({ name }) => name === about)) {
     const hint = "specify a node (see `rollcall node list`) or a unit such as role:edge (see `rollcall board`)";
     return refused(
@@ -47,6 +53,7 @@ export async function runEvents(ports: BoardPorts, about: string | null): Promis
   if ("exitCode" in read) return read;
   const events = [...read.observedState.rollouts.values()]
     .flatMap((log) => notificationsOf(log))
+    .concat(freezeNotifications(read.observedState.freezes ?? []))
     .filter(({ subject, data }) => about === null || about === subject || about === data.unit)
     .sort((a, b) => Date.parse(a.time) - Date.parse(b.time))
     .map((notification) => cloudEvent(notification, read.state.fleet));

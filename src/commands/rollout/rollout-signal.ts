@@ -8,6 +8,7 @@ import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.t
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import { renderRecordedSignal } from "../../render/run/rollout.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
+import { checkReason } from "../reason.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { signalGroup } from "./group.ts";
 import { promoteStage } from "./promote.ts";
@@ -292,12 +293,8 @@ function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorCommand): Re
       message: `${say} applies to the whole rollout; only skip and retry take nodes`,
       hint: `rollcall rollout ${say} UNIT`,
     };
-  if (reason !== null && reason.trim() === "")
-    return { code: "reason-missing", message: "the reason is empty", hint: 'say why: --reason "…"' };
-  if (reason !== null && reason.length > 2000)
-    return { code: "usage", message: "the reason is longer than 2000 characters", hint: "shorten the reason" };
-  if (say === "start" || say === "promote" || reason !== null || !needsReason({ signal: say, acceptAlreadyTrue }))
-    return null;
+  if (reason !== null) return checkReason(reason);
+  if (say === "start" || say === "promote" || !needsReason({ signal: say, acceptAlreadyTrue })) return null;
   const what = acceptAlreadyTrue ? "--accept-already-true" : say;
   const hint = 'it bypasses a gate and stays visible; give a reason: --reason "…"';
   return { code: "reason-missing", message: `${what} needs --reason`, hint };

@@ -23,7 +23,11 @@ export interface RolloutView {
   readonly store: ObservedStore;
   /** The desired state on main, or null if main is missing or invalid. */
   readonly state: DesiredState | null;
+  /** The tip of main, or null if there is no main branch. */
+  readonly main: { readonly branch: string; readonly commit: string } | null;
   readonly observedState: ObservedState;
+  /** The files of the live branch. */
+  readonly live: ObservedFiles;
   /** The plan of each unit on main, or null if main is missing or invalid. */
   readonly plans: readonly UnitPlan[] | null;
   /** The last reconciled commit, or null if there has been no run. */
@@ -51,7 +55,7 @@ export interface RolloutView {
 
 /** Loads all rollouts from the observed state, together with the plans for main. */
 export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
-  const { state, merged } = await desired(ports.repository);
+  const { state, merged, main } = await desired(ports.repository);
   const store = ports.store(state?.fleet.observedBranch ?? DEFAULT_BRANCH);
   const { observed, live } = await store.read();
   const observedState = readObservedState(observed, live);
@@ -59,7 +63,9 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   return {
     store,
     state: merged ? state : null,
+    main,
     observedState,
+    live,
     plans,
     reconciled: observedState.reconciled,
     // Restarts take no signals, and only `log` shows them.
@@ -86,7 +92,7 @@ async function desired(repository: RolloutPorts["repository"]) {
   const main = await repository.main();
   const files = main === null ? undefined : await repository.at(main.commit);
   const { state, diagnostics } = loadDesired(files ?? (await repository.workingTree()));
-  return { state, merged: files !== undefined && !hasErrors(diagnostics) };
+  return { state, main, merged: files !== undefined && !hasErrors(diagnostics) };
 }
 
 /** Reads one unit's rollouts directly from the observed files, which may be newer than a loaded view. */
@@ -108,10 +114,15 @@ export interface NamedUnit {
   readonly digest: string | null;
 }
 
-export function parseUnitArgument(written: string, { rollouts, wanted }: RolloutView): NamedUnit | Refusal {
+/** Returns the units that main declares or that have a rollout. */
+export function knownUnits({ rollouts, wanted }: RolloutView): readonly string[] {
+  return [...new Set([...(wanted?.keys() ?? []), ...rollouts.map((rollout) => rollout.unit)])].sort();
+}
+
+export function parseUnitArgument(written: string, view: RolloutView): NamedUnit | Refusal {
   const at = written.lastIndexOf("@");
   const [unit, digest] = at === -1 ? [written, null] : [written.slice(0, at), written.slice(at + 1)];
-  const known = [...new Set([...(wanted?.keys() ?? []), ...rollouts.map((rollout) => rollout.unit)])].sort();
+  const known = knownUnits(view);
   if (!unitIdSchema.safeParse(unit).success || !known.includes(unit)) return unknownUnitRefusal(unit, known);
   if (digest === null || /^[0-9a-f]{4,64}$/.test(digest)) return { unit, digest };
   const hint = `specify the first digits of the rollout's digest, such as ${unit}@0123456789ab`;

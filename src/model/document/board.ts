@@ -3,6 +3,7 @@ import { STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage } from "../recorded-scalar.ts";
 import { moment, name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
+import { freezeSchema } from "./freeze.ts";
 import { UNIT_STATUS_CODES } from "./unit-status-code.ts";
 
 /** The source of the desired state that the board shows. */
@@ -119,6 +120,8 @@ export const boardSchema = z.strictObject({
      */
     unsigned: z.boolean(),
   }),
+  /** Present while the fleet is frozen. */
+  freeze: freezeSchema.optional(),
   /** All units in rollout order, including those that are only observed. */
   units: z.array(unitSchema),
   /**

@@ -27,8 +27,10 @@ export const cloudEventSchema = z.strictObject({
     ...NODE_NOTICES.map((news) => `rollcall.node.${news}` as const),
     "rollcall.incident",
     "rollcall.audit.completed",
+    "rollcall.fleet.frozen",
+    "rollcall.fleet.unfrozen",
   ]),
-  /** A rollout id such as `role:edge@0123456789ab`, or a node name. */
+  /** A rollout id such as `role:edge@0123456789ab`, a node name, or `fleet`. */
   subject: z.string().optional(),
   time: z.iso.datetime(),
   datacontenttype: z.literal("application/json"),

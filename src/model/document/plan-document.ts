@@ -5,6 +5,7 @@ import { SKIP_REASONS, STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
+import { freezeSchema } from "./freeze.ts";
 import { plannedSchedule } from "./planned-schedule.ts";
 import { printedReasonsSchema } from "./rollout-document.ts";
 import { trustChange } from "./trust-change.ts";
@@ -332,6 +333,8 @@ export const planDocumentSchema = z.strictObject({
   /** The observed state that the plan is based on. `at` is the time of its newest heartbeat. */
   observed: z.strictObject({ commit: commitId.nullable(), at: storedTime.nullable() }),
   live: z.boolean(),
+  /** Present while the fleet is frozen. The plan still lists everything that will run after the freeze. */
+  freeze: freezeSchema.optional(),
   /** The errors that block a merge. If there are any, the rest of the document may be empty. */
   blocks: z.array(finding),
   warnings: z.array(finding),

@@ -11,6 +11,8 @@ const shared = {
   /** The time by the recording machine's clock. Events are ordered by their position in the log. */
   at: storedTime,
   actor: label,
+  /** The id of the comment that asked for it. Absent on the command line. */
+  comment: label.optional(),
 };
 
 /** One line of the freeze log. */

@@ -6,6 +6,8 @@ import { parseUnit } from "../unit.ts";
 export const FLEET_STATE_FILE = "fleet.json";
 export const REPAIRS_FILE = "repairs-allowed";
 export const FREEZES_FILE = "freezes.jsonl";
+/** Holds the number of events in the freeze log that the webhook has received. */
+export const FREEZES_NOTIFIED_FILE = "freezes-notified";
 export const RENDERED_ROLES_FILE = "rendered-roles.json";
 export const BOARD_FILE = "board.md";
 export const METRICS_FILE = "metrics.prom";

@@ -13,6 +13,7 @@ import type {
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import { isRestartUnit, restartedRoleOf } from "../../model/restart-unit.ts";
+import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
@@ -63,12 +64,14 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const units = withOrigins(unitsOf(shown, source, nodes), source);
   const schedules = plannedSchedules(source);
   const { causes = [] } = source;
+  const freeze = activeFreeze(observedState, source.now);
   return {
     plan_version: 1,
     base: source.base,
     head: source.head,
     observed: { commit: observedState.commit, at: latestObservationTime(observedState) },
     live: source.asked !== null,
+    ...(freeze !== null && { freeze }),
     blocks: [...source.blocks],
     warnings: [...source.warnings, ...loginWarnings(source), ...drainWarnings(source), ...restartWarnings(source)],
     trust: [...source.trust],

@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
+import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import { currentWarnings } from "../rollout/summarize-rollout.ts";
@@ -19,11 +20,13 @@ export function boardOf(
   desired: Board["desired"],
 ): Board {
   const plan = currentPlan(state, observedState, now);
+  const freeze = activeFreeze(observedState, now);
   return {
     generation: plan.generation,
     desired,
     at: null,
     observed: { commit: observedState.commit, read_at: lastAnswer(observedState), unsigned: false },
+    ...(freeze !== null && { freeze }),
     units: plan.units.filter(({ unit }) => unit.targets.length > 0 || unit.recurrence !== undefined).map(unitOf),
     silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((one) => ({
       ...one,

@@ -1,4 +1,5 @@
 import type { Board } from "../../model/document/board.ts";
+import { freezeAlert } from "../github/freeze-alert.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import {
   type BoardBlock,
@@ -21,6 +22,7 @@ export function boardMarkdown(board: Board): string {
     "# Board",
     "",
     `Generation ${board.generation}. **${boardSummary(board)}**`,
+    ...freezeAlert(board.freeze).flatMap((alert) => ["", alert]),
     ...damagedLines(board),
     ...(enforced.length === 0 ? [] : ["", ...table(enforced)]),
     ...enforced.flatMap(section),

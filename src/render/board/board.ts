@@ -1,5 +1,6 @@
 import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import type { Board } from "../../model/document/board.ts";
+import { describeFreeze } from "../../observed/freeze.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { escapeUnprintable } from "../text/printable.ts";
@@ -52,7 +53,7 @@ function unreachableLines(board: Board, paint: Paint): readonly string[] {
 
 const MAX_UNREACHABLE = 20;
 
-function top({ generation, desired, at: then, observed, damaged }: Board, paint: Paint): readonly string[] {
+function top({ generation, desired, at: then, observed, damaged, freeze }: Board, paint: Paint): readonly string[] {
   const at = desired.commit === null ? "" : ` at ${desired.commit.slice(0, 7)}`;
   const seen =
     observed.commit === null
@@ -63,6 +64,7 @@ function top({ generation, desired, at: then, observed, damaged }: Board, paint:
   const when = then === null ? read : `as it was known at ${shortTimestamp(then)}; when nodes answered is not kept`;
   return [
     `generation ${generation}${at} · ${seen} · ${when}`,
+    ...(freeze === undefined ? [] : [paint.yellow(escapeUnprintable(describeFreeze(freeze)))]),
     ...boardSourceWarnings(desired).map((line) => paint.yellow(line)),
     ...damagedLines(damaged).map((line) => paint.red(escapeUnprintable(line))),
   ];

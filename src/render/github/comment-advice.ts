@@ -14,6 +14,7 @@ const BUMP = "open a pull request with any edit in roster/, and comment /rollcal
 const REWRITES: readonly (readonly [RegExp, string])[] = [
   [command("rollout (?:nodes|get) "), "/rollcall status "],
   [command("rollout "), "/rollcall "],
+  [command(String.raw`(freeze|unfreeze)\b`), "/rollcall $1"],
   [command("board(?! -)"), "/rollcall status"],
   [command(String.raw`reconcile\b(?! --)`), "/rollcall reconcile"],
   [command("revert COMMIT"), "/rollcall revert on the merged pull request"],

@@ -1,5 +1,6 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
+import type { Freeze } from "../../observed/freeze.ts";
 import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import type { CarriedChange } from "../plan/overview/other-changes.ts";
@@ -8,6 +9,7 @@ import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import { carriedParagraph } from "./carried-changes.ts";
 import { markdownAdvice, withCommentCommands } from "./comment-advice.ts";
+import { freezeAlert } from "./freeze-alert.ts";
 import { failureLine, type MergeRow } from "./merge-summary.ts";
 import { packageListsMarkdown } from "./package-lists.ts";
 
@@ -24,6 +26,7 @@ export interface MergeStatusView {
   readonly replaced: readonly { readonly unit: string; readonly commit: string; readonly pullRequest: number | null }[];
   /** The earlier changes that a promotion would release too. */
   readonly carried?: readonly CarriedChange[];
+  readonly freeze?: Freeze | null;
   /** True if main was invalid after the merge, so that no run applied it on its own. */
   readonly wasInvalid?: boolean;
   /** Why the run refused to apply the merge, or null if it did not. */
@@ -96,6 +99,7 @@ export function renderMergeStatus(view: MergeStatusView): string {
     );
   return paragraphs(
     [`### Rollout: ${headline(view)}`],
+    freezeAlert(view.freeze),
     carriedLines(view),
     refusal === null ? [] : refusalLines(refusal),
     rows.length === 0 ? [] : table(rows),

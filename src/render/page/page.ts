@@ -1,6 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { plural } from "../../kit/text.ts";
 import type { Board } from "../../model/document/board.ts";
+import { describeFreeze } from "../../observed/freeze.ts";
 import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { boardSourceWarnings } from "../board/board.ts";
 import { boardSummary } from "../board/board-view.ts";
@@ -32,7 +33,7 @@ export function renderBoardPage(view: PageView): string {
 <link rel=icon href="data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 16 16'%3E%3Cpath ${ICONS[verdict.kind]}/%3E%3C/svg%3E">
 <title>${verdict.text} · rollcall board</title><style>${rawHtml(PAGE_STYLE)}</style>
 ${header(view)}
-<main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${boardSourceWarnings(board.desired).map((line) => html`<p class=you>${line}</p>`)}</section>
+<main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${[...(board.freeze ? [describeFreeze(board.freeze)] : []), ...boardSourceWarnings(board.desired)].map((line) => html`<p class=you>${line}</p>`)}</section>
 <div class=two>${todo(causes)}${inProgressSection(view, causes)}</div>
 ${mapSection(view)}${differencesSection(view)}${updatesSection(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
 <script>${rawHtml(PAGE_SCRIPT)}</script>

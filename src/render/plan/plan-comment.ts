@@ -2,6 +2,7 @@ import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { PlanDocument, PlannedNode } from "../../model/document/plan-document.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
+import { freezeAlert } from "../github/freeze-alert.ts";
 import { NO_REHEARSAL_SECTION, type RehearsalSection, rehearsalSection } from "../rehearsal/rehearsal-comment.ts";
 import { markdownCode } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
@@ -72,6 +73,7 @@ function withDetail(
   return [
     ...(frame.mark === null ? [] : planMarkLines(frame.mark)),
     `### ${headline(overview, detail)}`,
+    ...freezeAlert(document.freeze).flatMap((alert) => ["", alert]),
     ...blockLines(document, frame, detail),
     ...(carried === "" ? [] : ["", "> [!WARNING]", `> ${carried}`]),
     ...trust.shown,

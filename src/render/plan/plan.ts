@@ -11,6 +11,7 @@ import type {
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
 import type { PlannedSchedule } from "../../model/document/planned-schedule.ts";
+import { describeFreeze } from "../../observed/freeze.ts";
 import type { Paint } from "../text/colour.ts";
 import { codePointLength } from "../text/columns.ts";
 import { renderContentComparison } from "../text/content-diff.ts";
@@ -65,6 +66,11 @@ export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView 
   ];
   return [
     ...headline(document, overview, paint),
+    ...section(
+      "Freeze",
+      document.freeze ? wrappedLines(escapeUnprintable(describeFreeze(document.freeze))) : [],
+      paint,
+    ),
     ...section("Blocks", findingLines(blocks, paint.red, paint), paint),
     ...section("Earlier changes", phraseLines(carried), paint),
     ...section("Warnings", findingLines(warnings, paint.yellow, paint), paint),

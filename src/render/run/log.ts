@@ -4,8 +4,11 @@ import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
+/** An entry of a rollout or of the freeze log. */
+export type LogLine = Omit<LogEntry, "event"> & { readonly event: string };
+
 /** Renders `log` with one line per entry, newest first. */
-export function renderLog(entries: readonly LogEntry[], more: number, paint: Paint): string {
+export function renderLog(entries: readonly LogLine[], more: number, paint: Paint): string {
   if (entries.length === 0) return "nothing is recorded yet\nnext: rollcall reconcile\n";
   const rows = alignColumns(
     entries.map(({ at, rollout, node, actor, what }) =>

@@ -5,6 +5,8 @@ import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { rolloutProgress } from "../../plan/rollout/notifications.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout, type RolloutNodeState } from "../../plan/rollout/rollout.ts";
 import type { NodePendingUpdates } from "../text/pending-updates.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { truncateText } from "../text/truncate-text.ts";
 
 type Labels = Readonly<Record<string, string>>;
 interface Sample {
@@ -27,7 +29,7 @@ const NODE_STATES: readonly RolloutNodeState[] = ["pending", "in_progress", "suc
  * both.
  */
 export function metricsText(
-  { units }: Pick<Board, "units">,
+  { units, freeze }: Pick<Board, "units" | "freeze">,
   logs: ReadonlyMap<string, readonly RolloutEvent[]>,
   profileOf: (unit: string) => string,
   format?: MetricsFormat,
@@ -106,9 +108,21 @@ export function metricsText(
         })),
       ),
     ),
+    ...freezeGauges(freeze),
     ...(updates.length === 0 ? [] : updateGauges(updates)),
     "# EOF\n",
   ].join("");
+}
+
+function freezeGauges(freeze: Board["freeze"]): readonly string[] {
+  const frozen = gauge("rollcall_frozen", "1 while the fleet is frozen.", [{ labels: {}, value: freeze ? 1 : 0 }]);
+  if (freeze === undefined) return [frozen];
+  const labels = { by: escapeUnprintable(freeze.by), reason: escapeUnprintable(truncateText(freeze.reason, 200)) };
+  const value = freeze.until === null ? 0 : Date.parse(freeze.until) / 1000;
+  return [
+    frozen,
+    gauge("rollcall_freeze_end_timestamp_seconds", "When the freeze ends, or 0 if it has no end.", [{ labels, value }]),
+  ];
 }
 
 /** A node without package lists has no count of updates, because a zero would claim that it is up to date. */
@@ -197,5 +211,5 @@ function formatLabels(labels: Labels): string {
   const pairs = Object.entries(labels).map(
     ([name, value]) => `${name}="${value.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n")}"`,
   );
-  return `{${pairs.join(",")}}`;
+  return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 }

@@ -1,3 +1,4 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import type { CloudEvent } from "../../model/document/cloud-event.ts";
 
 /** The body that a Slack incoming webhook expects. Mattermost accepts it too. */
@@ -25,6 +26,14 @@ function headlineOf({ type, data }: CloudEvent): string | null {
     case "rollcall.audit.completed":
       if (data.drift === 0 && data.not_observed === 0) return null;
       return `audit of ${data.nodes} nodes: differences ${data.drift}, nodes not observed ${data.not_observed}`;
+    case "rollcall.fleet.frozen": {
+      const until = typeof data.until === "string" ? ` until ${formatTimestamp(data.until)}` : "";
+      const except =
+        Array.isArray(data.except) && data.except.length > 0 ? `, except for ${data.except.join(", ")}` : "";
+      return `${data.actor} froze the fleet${until}${except}`;
+    }
+    case "rollcall.fleet.unfrozen":
+      return `${data.actor} unfroze the fleet`;
     case "rollcall.incident":
       return `${data.node} needs an operator for ${data.unit}: ${data.outcome}`;
     case "rollcall.node.upgrade_phase_changed":

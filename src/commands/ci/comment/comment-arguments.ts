@@ -6,19 +6,23 @@ export interface CommentArguments {
   /** The names of the options that were given, without dashes. */
   readonly flags: readonly string[];
   readonly reason: string | null;
+  readonly until: string | null;
+  /** The number of operands that precede `--except`, or all of them if it is absent. */
+  readonly beforeExcept: number;
 }
 
 /** Matches an option. En and em dashes are accepted because phones substitute them for `--`. */
 const OPTION = /^(?:--|[\u2013\u2014])([^\s=]*)(?:=(.*))?$/s;
 
-/** Separates operands from options, or returns what is wrong. Only `--reason` takes a value. */
+/** Separates operands from options, or returns what is wrong. Only `--reason` and `--until` take a value. */
 export function readCommentArguments(
   words: readonly Token[],
   allowed: readonly string[],
 ): CommentArguments | { readonly problem: string } {
   const operands: string[] = [];
   const flags: string[] = [];
-  let reason: string | null = null;
+  const values = new Map<string, string>();
+  let beforeExcept: number | null = null;
   for (let index = 0; index < words.length; index++) {
     const { text, quoted } = words[index] as Token;
     const option = quoted ? null : OPTION.exec(text);
@@ -27,14 +31,18 @@ export function readCommentArguments(
       continue;
     }
     const [, flag = "", inline] = option;
-    if (!allowed.includes(flag) || flags.includes(flag) || (flag !== "reason" && inline !== undefined))
+    const takesValue = flag === "reason" || flag === "until";
+    if (!allowed.includes(flag) || flags.includes(flag) || (!takesValue && inline !== undefined))
       return { problem: `${quoteInMessage(text)} cannot be used here` };
     flags.push(flag);
-    if (flag !== "reason") continue;
-    reason = inline ?? optionValue(words[++index]);
-    if (reason.trim() === "") return { problem: "--reason has no text" };
+    if (flag === "except") beforeExcept = operands.length;
+    if (!takesValue) continue;
+    const value = inline ?? optionValue(words[++index]);
+    if (value.trim() === "") return { problem: `--${flag} has no text` };
+    values.set(flag, value);
   }
-  return { operands, flags, reason };
+  const [reason = null, until = null] = [values.get("reason"), values.get("until")];
+  return { operands, flags, reason, until, beforeExcept: beforeExcept ?? operands.length };
 }
 
 /** Another option is never taken as a value, because it would then have no effect. */

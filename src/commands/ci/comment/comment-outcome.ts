@@ -12,6 +12,11 @@ export function printedOutcome(headline: string, result: CommandResult): Comment
   return { headline, output: result.text(PLAIN), after: [], result };
 }
 
+/** Removes the advice to reconcile from a reply that itself says that a run was started, or how to start one. */
+export function withoutReconcileAdvice(outcome: CommentOutcome): CommentOutcome {
+  return { ...outcome, output: outcome.output?.replace(/^next: rollcall reconcile\n/gm, "") ?? null };
+}
+
 /** Replies that the command was refused before it changed anything. */
 export function refusedOutcome(refusal: Refusal): CommentOutcome {
   return printedOutcome("Nothing was done.", refused(refusal, EXIT.refused));

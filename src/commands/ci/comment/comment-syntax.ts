@@ -91,6 +91,22 @@ export const COMMENT_SYNTAX = {
     "let the other nodes follow a claimed canary, or the canary of a breaking upgrade",
   ),
   rollback: signal("rollback", "", "upgrades only: restore the previous version"),
+  freeze: {
+    usage: 'freeze --reason "…" [--until TIME] [--except UNIT…]',
+    does: "stop all changes to the fleet; `TIME` is `2h`, `3d`, `2027-01-04` or `2027-01-04T08:00+01:00`",
+    flags: ["reason", "until", "except"],
+    read: ({ operands: except, beforeExcept, flags, reason, until }: CommentArguments) =>
+      reason === null || beforeExcept > 0 || (flags.includes("except") && except.length === 0)
+        ? null
+        : ({ kind: "freeze", reason, until, except } as const),
+  },
+  unfreeze: {
+    usage: 'unfreeze [--reason "…"]',
+    does: "end a freeze, and start a run",
+    flags: ["reason"],
+    read: ({ operands, reason }: CommentArguments) =>
+      operands.length === 0 ? ({ kind: "unfreeze", reason } as const) : null,
+  },
   reconcile: withoutArguments("reconcile", "start a run that applies everything that is due"),
   revert: {
     usage: 'revert [UNIT or COMMIT] [--reason "…"]',

@@ -15,6 +15,7 @@ import {
 import { type CommentOutcome, needsPullRequestOutcome, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { COMMENT_SYNTAX, type CommandOfKind, type ValidCommand } from "./comment-syntax.ts";
 import { forwardToReconcile, startReconcile } from "./dispatch-comment.ts";
+import { recordFreeze } from "./freeze-comment.ts";
 import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
 import { forwardRestart } from "./restart-comment.ts";
@@ -47,6 +48,8 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   accept: acceptPlan,
   status: answerStatus,
   signal: recordSignals,
+  freeze: recordFreeze,
+  unfreeze: recordFreeze,
   run: forwardToReconcile,
   restart: forwardRestart,
   reboot: forwardRestart,

@@ -11,7 +11,13 @@ import { MergeHistory } from "../status/merge-history.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { usageHint } from "./comment-command.ts";
 import { type CiCommentPorts, type CommentEvent, textCommandResult } from "./comment-event.ts";
-import { type CommentOutcome, joinResults, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
+import {
+  type CommentOutcome,
+  joinResults,
+  printedOutcome,
+  refusedOutcome,
+  withoutReconcileAdvice,
+} from "./comment-outcome.ts";
 import { type CommentScope, pinMain, readCommentScope } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
 import { dispatchWorkflow, RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
@@ -80,9 +86,7 @@ export async function recordSignals(
   const released = carried.filter(({ unit }) => accepted.some((one) => one.split("@")[0] === unit));
   const headline = `${carriedReply(released, true)}${recordedHeadline([say, ...accepted], results)}`;
   const outcome = printedOutcome(headline, joinResults(results));
-  // The reply itself says that a run was started, or how to start one.
-  const output = startsRun ? (outcome.output?.replace(RECONCILE_ADVICE, "") ?? null) : outcome.output;
-  return { ...outcome, output, after };
+  return { ...(startsRun ? withoutReconcileAdvice(outcome) : outcome), after };
 }
 
 async function carriedBy(
@@ -95,8 +99,6 @@ async function carriedBy(
   const promoted = plans?.filter(({ unit }) => named.has(unit.id)) ?? [];
   return state === null ? [] : findCarriedChanges(merges, promoted, { state, observedState }, now);
 }
-
-const RECONCILE_ADVICE = /^next: rollcall reconcile\n/gm;
 
 type SendSignal = (ports: RolloutPorts, unit: string) => Promise<CommandResult>;
 

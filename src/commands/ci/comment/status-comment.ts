@@ -1,5 +1,7 @@
+import { activeFreeze } from "../../../observed/freeze.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { markdownAdvice } from "../../../render/github/comment-advice.ts";
+import { freezeAlert } from "../../../render/github/freeze-alert.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { runRolloutStatus } from "../../rollout/rollout-read.ts";
@@ -22,9 +24,13 @@ export async function answerStatus(
   const plans = view.plans ?? [];
   const scope = named.length > 0 ? null : await readCommentScope(ports, event, main, view.wanted);
   const units = named.length > 0 ? named : (scope?.units ?? unsettledUnits(plans));
+  const frozen = freezeAlert(activeFreeze(view.observedState, ports.clock.now()));
   if (units.length === 0) {
     const text = view.plans === null ? "the main branch is not valid" : "no rollout is unfinished here";
-    return printedOutcome("`status`:", textCommandResult(EXIT.ok, { answered: true, units }, text));
+    return {
+      ...printedOutcome("`status`:", textCommandResult(EXIT.ok, { answered: true, units }, text)),
+      after: frozen,
+    };
   }
   const results: CommandResult[] = [];
   for (const unit of units) results.push(await runRolloutStatus(ports, unit));
@@ -34,5 +40,8 @@ export async function answerStatus(
     const isShown = units.includes(plan.unit.id) && steps.length > 0;
     return isShown ? `**next** for ${markdownCode(plan.unit.id)}: ${steps.map(markdownAdvice).join(", or ")}` : [];
   });
-  return { ...printedOutcome(`\`status\` of ${units.map(markdownCode).join(", ")}:`, joinResults(results)), after };
+  return {
+    ...printedOutcome(`\`status\` of ${units.map(markdownCode).join(", ")}:`, joinResults(results)),
+    after: [...frozen, ...after],
+  };
 }

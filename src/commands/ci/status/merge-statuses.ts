@@ -3,6 +3,7 @@ import { stageOf } from "../../../desired/stage-of.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { ForgeComment } from "../../../model/github/forge.ts";
+import { activeFreeze } from "../../../observed/freeze.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
@@ -123,6 +124,7 @@ export class MergeStatuses {
         rows,
         replaced: merge.replaced,
         wasInvalid: merge.wasInvalid,
+        freeze: activeFreeze(fleet.observedState, new Date(now)),
         carried: moment === "progress" ? [] : await this.#carriedBy(fleet, own),
         refusal: null,
         run: this.#ports.page,

@@ -7,6 +7,12 @@ import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-sto
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
+import {
+  type FreezeRequest,
+  runFreeze,
+  runUnfreeze,
+  type UnfreezeRequest,
+} from "../../../../src/commands/freeze/freeze.ts";
 import { runApply } from "../../../../src/commands/nodes/apply.ts";
 import { runFactQuery } from "../../../../src/commands/nodes/ask.ts";
 import { runAudit } from "../../../../src/commands/nodes/audit.ts";
@@ -258,6 +264,14 @@ export class FleetDesk {
       runId: `word-${++this.#runs}`,
     };
     return this.#answer(runRolloutSignal(this.#doors(), { ...word, ...more }));
+  }
+
+  freeze(reason: string | null, more: Partial<FreezeRequest> = {}): Promise<Answer> {
+    return this.#answer(runFreeze(this.#doors(), { reason, until: null, except: [], by: "alice", ...more }));
+  }
+
+  unfreeze(more: Partial<UnfreezeRequest> = {}): Promise<Answer> {
+    return this.#answer(runUnfreeze(this.#doors(), { reason: null, by: "bob", ...more }));
   }
 
   #doors() {

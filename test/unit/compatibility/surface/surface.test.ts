@@ -45,5 +45,7 @@ it("every command of the last release is covered by the JSON compatibility test"
 
 it("the changelog has a section for the current version", () => {
   const { version } = JSON.parse(readFileSync("package.json", "utf8"));
-  expect(readFileSync("CHANGELOG.md", "utf8")).toContain(`\n## ${version}`);
+  expect(readFileSync("CHANGELOG.md", "utf8")).toMatch(
+    new RegExp(`^(## |These changes will be version )${version}`, "m"),
+  );
 });

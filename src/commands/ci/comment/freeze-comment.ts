@@ -1,0 +1,35 @@
+import { markdownCode } from "../../../render/text/markdown-text.ts";
+import { runFreeze, runUnfreeze } from "../../freeze/freeze.ts";
+import { EXIT } from "../../result.ts";
+import { readRollouts } from "../../rollout/rollout-view.ts";
+import { unsettledUnits } from "../status/merge-statuses.ts";
+import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
+import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
+import { type CommentOutcome, printedOutcome, withoutReconcileAdvice } from "./comment-outcome.ts";
+import { pinMain } from "./comment-scope.ts";
+import type { CommandOfKind } from "./comment-syntax.ts";
+import { dispatchWorkflow, RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
+
+/** Records a freeze or an unfreeze in the comment's own job, which does not wait for a merge run. */
+export async function recordFreeze(
+  given: CiCommentPorts,
+  event: CommentEvent,
+  command: CommandOfKind<"freeze" | "unfreeze">,
+): Promise<CommentOutcome> {
+  const { ports } = await pinMain(given);
+  const origin = { by: event.author, comment: String(event.comment) };
+  const result =
+    command.kind === "freeze"
+      ? await runFreeze(ports, { ...command, ...origin })
+      : await runUnfreeze(ports, { ...command, ...origin });
+  if (result.exitCode !== EXIT.ok) return printedOutcome("Nothing was done.", result);
+  const title = markdownCode(command.kind);
+  if (!(result.document as { readonly recorded: boolean }).recorded)
+    return printedOutcome(`${title}: there was nothing to record.`, result);
+  const { state, plans } = await readRollouts(ports);
+  await refreshMergeStatuses(ports, unsettledUnits(plans ?? []));
+  // A run applies what may now change. It also has the webhook's secret, which this job lacks.
+  const startsRun = command.kind === "unfreeze" || command.except.length > 0 || Boolean(state?.fleet.notify);
+  const after = startsRun ? [await dispatchWorkflow(ports, event.forge, RECONCILE_WORKFLOW)] : [];
+  return { ...withoutReconcileAdvice(printedOutcome(`${title} is recorded.`, result)), after };
+}
