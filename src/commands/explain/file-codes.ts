@@ -7,6 +7,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unsafe-first-install":
     "A role with first_install: together may reboot or lock out SSH. Move that part to a role that it requires.",
   "invalid-stage": "A stage has no node, no match, or the name of another. Correct stages: in roster/fleet.yaml.",
+  "misleading-schedule":
+    "A schedule or its time zone probably means something other than intended. A clear mistake is refused unless it is already merged.",
   "only-tested-without-stages":
     "A patch parcel has only_tested, but no stage can test for it. Add stages: to roster/fleet.yaml.",
   "stage-not-ready": "An earlier stage is not applied, or its soak has not ended. Wait, or promote with --reason.",
@@ -66,6 +68,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "two-checksums":
     "The address of an image holds its digest, and target_checksum names another one. Remove target_checksum.",
   "ansible-consent": "A part of an Ansible role really runs in check mode, and so in every audit. List it under allow.",
+  "ansible-lost-password":
+    "An Ansible role stores a generated password in a directory that lasts for one run. Use a secret, or an absolute path.",
   "ansible-unsupported": "An Ansible role needs another machine or a vault password, so it cannot run on a node alone.",
   "role-name": "role: differs from the file's name. They must be the same.",
   "role-version": "The role changed, and its version did not. rollcall generation bump increments both.",

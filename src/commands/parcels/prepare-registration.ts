@@ -64,9 +64,9 @@ export function prepareRegistration(
     entry === undefined ? [] : [...checkParcelReferences(entry, draft), ...checkDraftDependencies(entry, draft)];
   const isReported = ({ code, key }: Diagnostic) =>
     code === "unregistered" || names.some((finding) => finding.code === code && finding.key === key);
-  const own = validateDraft(draft).diagnostics.filter(
-    (one) => one.file.startsWith(parcelDirectory(id)) && !isReported(one),
-  );
+  const own = validateDraft(draft)
+    .diagnostics.filter((one) => one.file.startsWith(parcelDirectory(id)) && !isReported(one))
+    .map((one): Diagnostic => (one.isErrorIfNew ? { ...one, severity: "error" } : one));
   if (entry === undefined || draft.fleet === null) return { diagnostics: own.length > 0 ? own : draft.diagnostics };
   if (draft.fleet.value.withdrawn.some(({ parcel }) => parcel === id)) return refuseEdit(path, withdrawn(id));
   const facts = gateFacts(entry.value, draft);

@@ -1,12 +1,10 @@
 import { diagnosticAtEntry, type ValidationRule } from "../rules/rule.ts";
+import { endedParcels } from "./ended-parcels.ts";
 
 /** Rejects a patch parcel with `only_tested` in a fleet without stages, where it would install everything. */
 export const checkOnlyTestedParcels: ValidationRule = ({ fleet, parcels }) => {
   if (fleet === null || fleet.value.stages.length > 1) return [];
-  const ended = new Set([
-    ...fleet.value.withdrawn.map(({ parcel }) => parcel),
-    ...parcels.flatMap(({ value }) => (value.registration === null ? [] : value.supersedes)),
-  ]);
+  const ended = endedParcels({ fleet, parcels });
   return parcels
     .filter(({ stem, value: { change } }) => change.kind === "patch" && change.onlyTested && !ended.has(stem))
     .map((entry) =>

@@ -33,6 +33,7 @@ import {
   validateReadOnlyChecks,
 } from "./resource-references.ts";
 import type { ValidationRule } from "./rule.ts";
+import { checkSchedules } from "./schedules.ts";
 import { checkDrainSelectors, checkStageMembers } from "./stages.ts";
 import { checkTemplateVariables } from "./templates.ts";
 import { checkNetworkReload } from "./unloaded-network.ts";
@@ -65,6 +66,7 @@ const RULES: readonly ValidationRule[] = [
   checkDraftParcels,
   checkRegisteredUpgrades,
   checkRecurringParcels,
+  checkSchedules,
 ];
 
 /** The validation rules for resources. They receive drafts in which Jinja roles are already expanded. */

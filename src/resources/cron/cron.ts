@@ -22,7 +22,7 @@ import {
 } from "../paths/regular-file.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import { isCronSchedule } from "./schedule.ts";
+import { isCronSchedule, scheduleWarnings } from "./schedule.ts";
 
 const schema = z
   .strictObject({
@@ -75,6 +75,7 @@ function problems(spec: CronSpec): readonly ResourceProblem[] {
   const message = `the escaped command has ${size} bytes, and cron's limit is ${COMMAND_BYTES}`;
   return [
     ...requiredWhenPresent(spec, "schedule", "run"),
+    ...scheduleWarnings(spec.schedule ?? ""),
     ...(size > COMMAND_BYTES
       ? [resourceError("invalid-value", "run", message, "put it in a script, and run that")]
       : []),

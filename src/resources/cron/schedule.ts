@@ -1,3 +1,6 @@
+import { describeBothDays } from "../../kit/schedule-slips.ts";
+import type { ResourceProblem } from "../contract.ts";
+
 const KEYWORD = /^@(reboot|yearly|annually|monthly|weekly|daily|midnight|hourly)$/;
 
 interface Field {
@@ -19,6 +22,19 @@ export function isCronSchedule(schedule: string): boolean {
   const parts = schedule.toLowerCase().split(/ +/);
   if (parts.length !== FIELDS.length) return KEYWORD.test(schedule);
   return FIELDS.every((field, index) => parts[index]?.split(",").every((range) => isRange(range, field)));
+}
+
+/** Warns about valid schedules that rarely mean what they seem to. */
+export function scheduleWarnings(schedule: string): readonly ResourceProblem[] {
+  const [minute, hour = "*", day = "*", , weekday = "*"] = schedule.split(/ +/);
+  const warn = (message: string, hint: string): readonly ResourceProblem[] => [
+    { code: "misleading-schedule", severity: "warning", key: "schedule", message, hint },
+  ];
+  if (minute === "*" && /^(\d+|\*\/\d+)$/.test(hour))
+    return warn("the job runs in every minute of those hours", "name the minute, or write 0-59 if that is intended");
+  // cron requires both fields to match only if one of them starts with a star.
+  if (day.startsWith("*") || weekday.startsWith("*")) return [];
+  return warn(describeBothDays(day, weekday), "put * in the weekday field, and test `date +%u` in the command");
 }
 
 function isRange(range: string, { least, max, names = [] }: Field): boolean {

@@ -1,0 +1,40 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { TimeWindow } from "../../kit/hours.ts";
+import { roundSlips, type ScheduleSlip, zoneSlips } from "../../kit/schedule-slips.ts";
+import type { DraftEntry } from "../draft.ts";
+import { endedParcels } from "../parcels/ended-parcels.ts";
+import type { YamlPath } from "../yaml/place.ts";
+import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
+
+/** Reports schedules and time zones that do not mean what they seem to. A mistake is refused unless it is already merged. */
+export const checkSchedules: ValidationRule = (draft) => {
+  const { fleet, roles, parcels } = draft;
+  const ended = endedParcels(draft);
+  return [
+    ...(fleet === null ? [] : checkHours(fleet, fleet.value.rollout.hours)),
+    ...roles.flatMap((entry) => checkHours(entry, entry.value.rollout.hours ?? null)),
+    ...parcels.flatMap((entry) => {
+      const { fields = null, zone = "UTC" } = entry.value.repeat ?? {};
+      if (fields === null || ended.has(entry.stem)) return [];
+      const replace =
+        entry.value.registration === null ? "" : ` Do that in a new parcel with \`supersedes: [${entry.stem}]\`.`;
+      const slips = [...zoneSlips(zone), ...roundSlips(fields)];
+      return slips.map((slip) => diagnose(entry, ["repeat"], { ...slip, hint: slip.hint + replace }));
+    }),
+  ];
+};
+
+function checkHours(entry: DraftEntry<unknown>, hours: TimeWindow | null): readonly Diagnostic[] {
+  return hours === null ? [] : zoneSlips(hours.zone).map((slip) => diagnose(entry, ["rollout", "hours"], slip));
+}
+
+function diagnose(entry: DraftEntry<unknown>, path: YamlPath, { message, hint, isMistake }: ScheduleSlip): Diagnostic {
+  const refusal = isMistake ? ({ isErrorIfNew: true } as const) : {};
+  return diagnosticAtEntry(entry, path, {
+    code: "misleading-schedule",
+    severity: "warning",
+    message,
+    hint,
+    ...refusal,
+  });
+}
