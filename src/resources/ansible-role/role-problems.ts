@@ -2,6 +2,7 @@ import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import { analyzeRole, type Consents, expressionsInValue, lookupsIn } from "./analyze-role.ts";
 import { type AnsibleRoleSpec, lastName } from "./ansible-role-spec.ts";
+import { lostPasswordFiles } from "./lost-passwords.ts";
 import { readSettings } from "./pack-role.ts";
 import { asMap } from "./role-tasks.ts";
 
@@ -29,6 +30,8 @@ export function roleProblems({
     ...analysis.consents,
     lookups: [...new Set([...analysis.consents.lookups, ...lookupsIn(expressions)])],
   };
+  const variables = { ...asMap(settings.vars), ...asMap(settings.params) };
+  const lost = lostPasswordFiles(files, `${analysis.expressions}\n${expressions}`, variables);
   return [
     ...(files.some(
       ({ name }) => name.startsWith(`${spec.name}/tasks/main`) || name.startsWith(`${spec.name}/meta/main`),
@@ -51,7 +54,8 @@ export function roleProblems({
       ),
     ),
     ...dependencyProblems(spec, analysis.roles),
-    ...consentProblems(spec, consents),
+    ...lost.map(lostPasswordProblem),
+    ...consentProblems(spec, consents, lost.length > 0),
     ...inventoryProblems(`${analysis.expressions}\n${expressions}`, settings),
     ...reservedParameters(settings),
   ];
@@ -83,7 +87,19 @@ const WHAT_RUNS: Readonly<Record<keyof Consents, (name: string) => string>> = {
   plugins: (name) => `${name} is a module or plugin`,
 };
 
-function consentProblems({ allow = {} }: AnsibleRoleSpec, needed: Consents): readonly ResourceProblem[] {
+const USE_A_SECRET = "pass a secret in vars instead, or give the lookup an absolute path on the node";
+
+function lostPasswordProblem(path: string): ResourceProblem {
+  const message = `the password lookup stores its value at ${path}, inside a directory that is deleted after each run, so every run sets a new password`;
+  const hint = `for ${path}, ${USE_A_SECRET}`;
+  return { code: "ansible-lost-password", severity: "warning", isErrorIfNew: true, key: "source", message, hint };
+}
+
+function consentProblems(
+  { allow = {} }: AnsibleRoleSpec,
+  needed: Consents,
+  losesPassword: boolean,
+): readonly ResourceProblem[] {
   return (["tasks", "lookups", "plugins"] as const).flatMap((kind) =>
     needed[kind]
       .filter((name) => !allow[kind]?.includes(name))
@@ -92,7 +108,9 @@ function consentProblems({ allow = {} }: AnsibleRoleSpec, needed: Consents): rea
           "ansible-consent",
           "source",
           `${WHAT_RUNS[kind](name)}, so every check and audit would really run it`,
-          `read it, and if it may run then, add ${JSON.stringify(name)} to allow.${kind}`,
+          losesPassword && name === "password"
+            ? USE_A_SECRET
+            : `read it, and if it may run then, add ${JSON.stringify(name)} to allow.${kind}`,
         ),
       ),
   );

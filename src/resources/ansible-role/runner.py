@@ -156,6 +156,8 @@ def environment(home, shared):
         "ANSIBLE_PIPELINING": "1",
         "ANSIBLE_NO_TARGET_SYSLOG": "1",
         "ANSIBLE_NOCOLOR": "1",
+        # Since 2.19, a condition that is not a boolean is an error. The role must behave alike on every node.
+        "ANSIBLE_ALLOW_BROKEN_CONDITIONALS": "1",
         "ANSIBLE_DEPRECATION_WARNINGS": "0",
     }
 

@@ -69,6 +69,24 @@ describe("validation of an Ansible role", () => {
     expect(await planText(roleFiles, { allow: { [kind]: [name] } })).toMatch(/^exit 0/);
   });
 
+  const password = (term) => `- copy:\n    dest: /etc/db\n    content: "{{ lookup('password', ${term}) }}"\n`;
+  const DIRECTORIES = "near: '{{ playbook_dir }}/keys'\nfar: /var/lib/keys\n";
+
+  it.each([
+    [password("'credentials/db length=9'"), "credentials/db"],
+    [password("'credentials/' + inventory_hostname"), "credentials/"],
+    [password("role_path ~ '/db'"), "{{ role_path }}"],
+    [password("near + '/db'"), "{{ playbook_dir }}"],
+    ["- debug: { var: item }\n  with_password: keys/db\n", "keys/db"],
+    [password("'/root/db'"), null],
+    [password("far + '/db'"), null],
+    [password("'db', seed=inventory_hostname"), null],
+  ])("the password of %j is lost at %j", async (tasks, path) => {
+    const roleFiles = { "tasks/main.yml": tasks, "defaults/main.yml": DIRECTORIES };
+    const text = await planText(roleFiles, { allow: { lookups: ["password"] } });
+    expect(/stores its value at (.*?), inside/.exec(text)?.[1] ?? null, text).toBe(path);
+  });
+
   it("needs consent for a lookup that arrives in a variable", async () => {
     const vars = { a: "{% raw %}{{ lookup('pipe', 'id') }}{% endraw %}" };
     expect(await planText({ "tasks/main.yml": COPY }, { vars })).toContain('add "pipe" to allow.lookups');

@@ -10,6 +10,7 @@ import { becomesByDefault, type ImportedFleet, logsInAsRoot } from "./outside-va
 import type { RoleOccurrence } from "./role-occurrence.ts";
 
 const WITHOUT_ACCOUNT = /^(set_fact|debug|assert|fail|meta|include_vars)$/;
+const NOTICE_PLACEHOLDER = /\{(file|host|uid)\}|%[A-Za-z]/;
 
 /** Returns the ways in which a bridged role behaves differently than in its play, each at the first task concerned. */
 export function differencesOf(occurrence: RoleOccurrence, context: ImportedFleet): readonly ImportNote[] {
@@ -27,6 +28,7 @@ export function differencesOf(occurrence: RoleOccurrence, context: ImportedFleet
   const hasOwnPython = interpreters.some(
     (path) => !/^(auto\w*|\/usr\/bin\/(env )?python3?)$/.test(String(path ?? "auto")),
   );
+  const notice = context.project.source.settings.get("ansible_managed") ?? "";
   return [
     ...at(
       (step) => !isRoot && lacksBecome(step),
@@ -52,6 +54,11 @@ export function differencesOf(occurrence: RoleOccurrence, context: ImportedFleet
       () => hasOwnPython,
       "runs with the system's Python, and not with ansible_python_interpreter",
       "Install the libraries that its modules need as packages.",
+    ),
+    ...at(
+      ({ task }) => task.module === "template" && NOTICE_PLACEHOLDER.test(notice),
+      "gets ansible_managed with a placeholder, which ansible-core 2.19 and later write as it is",
+      "Replace the placeholder with fixed text in the manifest, or each such file changes with the node's Ansible.",
     ),
     ...Object.keys(context.extraVariables).flatMap((name) =>
       at(
