@@ -26,6 +26,8 @@ export interface Repository {
    * for advice.
    */
   lastReconciled?(observedBranch: string): Promise<string | null>;
+  /** Returns whether git would turn CRLF into LF when this file is committed. */
+  convertsLineEndings?(path: string): Promise<boolean>;
 }
 
 export interface Origin {

@@ -46,6 +46,7 @@ export function gitRepository(directory: string): Repository {
     origin,
     fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
     lastReconciled: (branch) => lastReconciled(root, branch),
+    convertsLineEndings: async (path) => inGit(root) && convertsLineEndings(root, path),
     lineage: async (head, recorded) => {
       const query = `${head} ${recorded}`;
       const known = lineages.get(query) ?? (await lineageOf(root, head, recorded, at));
@@ -65,6 +66,14 @@ const OUTSIDE: RepositoryStatus = {
   behind: null,
   unpushed: false,
 };
+
+async function convertsLineEndings(root: string, path: string): Promise<boolean> {
+  const [, , text, , , eol] = (await gitLine(root, "check-attr", "-z", "text", "eol", "--", path)).split("\0");
+  if (text !== "unspecified") return text !== "unset";
+  return (
+    eol !== "unspecified" || /^(true|yes|on|1|input)$/i.test((await tryGit(root, "config", "core.autocrlf")) ?? "")
+  );
+}
 
 function inGit(directory: string): boolean {
   return gitDirectoryOf(directory) !== null;

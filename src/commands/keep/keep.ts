@@ -88,7 +88,21 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
   if (waiting !== null) return refuseKeep(item, { code: "keep-waiting", why: waiting });
   const notAdmitted = (await target.admit?.(item, change)) ?? null;
   if (notAdmitted !== null) return refused(notAdmitted, EXIT.refused);
-  return editFor(fleet, observed, entry, change);
+  const kept = await editFor(fleet, observed, entry, change);
+  const converted = "exitCode" in kept ? null : await findConvertedFile(kept, ports.repository);
+  if (converted === null) return kept;
+  const why = `it has CRLF line endings, which git would convert in ${converted}; mark that file -text in .gitattributes`;
+  return refuseKeep(item, { code: "keep-unsupported", why });
+}
+
+/** Returns a written file that a commit would alter, so that the next run would overwrite the node's file after all. */
+async function findConvertedFile({ writes }: KeptEdit, repository: KeepPorts["repository"]): Promise<string | null> {
+  for (const { path, text } of writes) {
+    // YAML reads both line endings alike.
+    if (typeof text !== "string" || !text.includes("\r\n") || !path.includes("/files/")) continue;
+    if (await repository.convertsLineEndings?.(path)) return path;
+  }
+  return null;
 }
 
 async function editFor(

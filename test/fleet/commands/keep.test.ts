@@ -22,6 +22,7 @@ resources:
     content: "[Service]\\nExecStart=/bin/sleep infinity\\n"
   - { type: systemd_unit, name: shop.service, state: started, restart_on: ["file:/etc/shop.conf"] }
   - { type: directory, path: /srv/later }
+  - { type: file, path: /etc/shipped, source: shipped }
   - { type: file, path: /etc/apt/apt.conf.d/90shop, content: "// old\\n" }
   - { type: file, path: /etc/with-secret, content: "key {{ key }}\\n", template: true, mode: "0644" }
 ${PLAIN.map((name) =>
@@ -57,6 +58,7 @@ beforeAll(async () => {
   fleet = await startFleet({ id: "keep", nodes: 2 });
   repository = new FleetRepository(fleet, { APP_KEY: SECRET });
   repository.writeFleet({ host: role(1) });
+  repository.write({ "host-roles/host/files/shipped": "old\n", ".gitattributes": "* text=auto\n" });
   repository.commit();
   await succeeds("reconcile");
   await merge(role(2, { secret: false }));
@@ -114,6 +116,7 @@ describe("keep on real nodes", () => {
     ["a file with a secret", "/etc/with-secret", "echo new >>$f", "keep-secret"],
     ["a file that has held a secret", "/etc/was-secret", "echo new >$f", "keep-secret"],
     ["binary content", "/etc/binary", "printf 'a\\0' >$f", "keep-unsupported"],
+    ["line endings that git would convert", "/etc/shipped", "printf 'new\\r\\n' >$f", "CRLF"],
     ["a computed line, with its diff", "/etc/shop.conf", "sed -i 's/^name .*/name x/' $f", "| +name x\n"],
     ["a file that the role does not declare", "/etc/hostname", "true", "keep-nothing"],
   ])("refuses %s, and writes nothing", async (_name, path, edit, text) => {
