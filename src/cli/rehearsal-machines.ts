@@ -1,4 +1,5 @@
 import { realpathSync } from "node:fs";
+import { machine as hostProcessor } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { memorySimulator } from "../adapters/memory/simulator.ts";
 import { type ContainerEngine, type EngineName, findContainerEngine } from "../adapters/rehearsal/container-engine.ts";
@@ -57,6 +58,8 @@ export async function rehearseInContainers(
     const services = { engine, cache, sessions, images, login: await cache.remember("login", newKeyPair) };
     const ports = {
       provider: new ContainerProvider(services, (activity) => announce("base", activity)),
+      // Containers have the processor of their host, which macOS names differently.
+      architecture: hostProcessor().replace("arm64", "aarch64"),
       dummyOf,
       announce,
       clock: fleet.clock,

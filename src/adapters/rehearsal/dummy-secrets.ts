@@ -22,7 +22,7 @@ export function dummySecrets(cache: RehearsalCache): DummySecrets {
       case "base64":
         return bytes.toString("base64");
       case "password-hash":
-        return (await openssl(["passwd", "-6", "-salt", hex.slice(0, 16), hex])).trim();
+        return sha512CryptLookalike(reference);
       case "ssh-key":
         return cache.remember(`ssh-${hex.slice(0, 24)}`, () => newKeyPair().private);
       case "tls-key":
@@ -33,6 +33,12 @@ export function dummySecrets(cache: RehearsalCache): DummySecrets {
         return (await tls()).certificate + (await tls()).key;
     }
   };
+}
+
+/** Returns a well-formed hash that no password matches. The LibreSSL of macOS cannot compute a real one. */
+function sha512CryptLookalike(reference: string): string {
+  const digits = createHash("sha512").update(reference).digest("hex");
+  return `$6$${digits.slice(0, 16)}$${digits.slice(16, 101)}.`;
 }
 
 /** All TLS secrets share one key, so that any certificate fits any key. */

@@ -61,6 +61,7 @@ export async function runWorkflows(
     directory,
     reports,
     schedule: neededSchedule(state),
+    rehearsesOnArm: isMostlyArm(state.nodes.map(({ facts }) => facts.architecture)),
     rehearses:
       rehearses || present.some(({ file, text }) => file === REHEARSAL_WORKFLOW && readVersionStamp(text) !== null),
   };
@@ -141,7 +142,22 @@ function setupIn(text: string): WorkflowSetup | null {
   const branch = nameIn(/^ +branches: \[([\w./-]+|"[^"\\]*")\]$/m) || "main";
   const directory = nameIn(/^ +directory: ([\w./-]+|"[^"\\]*")$/m);
   const reports = REPORTS.filter((name) => text.includes(` ${name}: write\n`));
-  return { controller: { kind: "released", action, version }, secrets, signer, shardSize, branch, directory, reports };
+  const rehearsesOnArm = text.includes("runs-on: ubuntu-24.04-arm\n");
+  return {
+    controller: { kind: "released", action, version },
+    secrets,
+    signer,
+    shardSize,
+    branch,
+    directory,
+    reports,
+    rehearsesOnArm,
+  };
+}
+
+function isMostlyArm(architectures: readonly (string | number | undefined)[]): boolean {
+  const known = architectures.filter((one) => one !== undefined);
+  return known.filter((one) => one === "aarch64").length > known.length / 2;
 }
 
 async function writeChanged(changes: readonly WorkflowChange[], write: NonNullable<Options["write"]>): Promise<void> {

@@ -19,6 +19,7 @@ export function findOtherCauses(
   network: readonly NetworkProblem[],
   tried: TriedFleet,
   plan: RehearsalPlan,
+  architecture: string | undefined,
 ): OtherCauses {
   const problems = [...failures, ...doubts];
   const nodes = new Set(problems.flatMap(({ node }) => node ?? []));
@@ -28,7 +29,8 @@ export function findOtherCauses(
     kind !== "unlisted" ||
     problems.some(({ message }) => message.includes(host)) ||
     (words.has(host) && !earlierWords.has(host) && !plan.network.roster.includes(host));
-  const outside = network.filter(({ kind, host }) => kind !== "unlisted" || /\.(?!arpa$)[^.]+$/.test(host));
+  // A name that starts with an underscore is a service record, such as the one that apt asks for before each mirror.
+  const outside = network.filter(({ kind, host }) => kind !== "unlisted" || /^(?!_).*\.(?!arpa$)[^.]+$/.test(host));
   const others = outside.flatMap((one) => (isSuspect(one) || plan.network.roster.includes(one.host) ? [] : one.host));
   const general = [
     ...outside.filter(isSuspect).map(({ host, detail }) => `${host} ${detail}`),
@@ -38,10 +40,31 @@ export function findOtherCauses(
     .filter((unit) => failures.some((failure) => failure.unit === unit))
     .map((unit) => ({ node: null, unit, message: "it runs containers, which may be why it fails here" }));
   return {
-    doubts: [...general.map((message) => ({ node: null, unit: null, message })), ...containers],
+    doubts: [
+      ...general.map((message) => ({ node: null, unit: null, message })),
+      ...containers,
+      ...otherProcessors(problems, tried.state, architecture),
+    ],
     notes:
       others.length === 0 ? [] : [`The machines looked up ${abbreviateList(others)}, which rehearsal.hosts lacks.`],
   };
+}
+
+/** What a program, a package or a fact for another processor leads to. */
+const PROCESSOR_PROBLEM =
+  /exec format|203\/EXEC|cannot execute|architecture|wrong-program|package-unknown|not the system/i;
+
+function otherProcessors(
+  problems: readonly RehearsalProblem[],
+  state: DesiredState | null,
+  architecture: string | undefined,
+): readonly RehearsalProblem[] {
+  return (state?.nodes ?? []).flatMap(({ name, facts }) => {
+    if (architecture === undefined || (facts.architecture ?? architecture) === architecture) return [];
+    if (!problems.some(({ node, message }) => node === name && PROCESSOR_PROBLEM.test(message))) return [];
+    const message = `the node is ${facts.architecture}, but its machine is ${architecture}; rehearse on a host with the node's processor`;
+    return { node: name, unit: null, message };
+  });
 }
 
 function wordsOn(state: DesiredState | null, nodes: ReadonlySet<string>): ReadonlySet<string> {

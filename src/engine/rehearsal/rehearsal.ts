@@ -11,6 +11,8 @@ import { NO_HISTORY, type RehearsalRuns, RehearsedFleet } from "./rehearsed-flee
 
 export interface RehearsalContext extends RehearsalRuns {
   readonly provider: MachineProvider;
+  /** The processor of the machines, as Linux names it. */
+  readonly architecture?: string;
   readonly sleep: (milliseconds: number) => Promise<void>;
   /** Tells the user what happens next. */
   readonly announce: (phase: RehearsalPhase, activity: string) => void;
@@ -201,7 +203,9 @@ export class Rehearsal {
     const { base, head } = this.#plan;
     const proved = phase === "rollback" || phase === "scratch" ? head : base;
     const tried = phase === "base" ? { state: base ?? head, proved: null } : { state: head, proved };
-    const others = hasPassed(findings) ? null : findOtherCauses(findings, network, tried, this.#plan);
+    const others = hasPassed(findings)
+      ? null
+      : findOtherCauses(findings, network, tried, this.#plan, this.#context.architecture);
     const doubts = [...findings.doubts, ...(others?.doubts ?? [])];
     this.notes.push(...(others?.notes ?? []));
     const result = hasPassed(findings) ? "passed" : doubts.length > 0 ? "inconclusive" : "failed";

@@ -17,6 +17,8 @@ export interface WorkflowSetup {
   readonly shardSize: number | null;
   /** How often reconcile.yml runs by itself. The default is hourly. */
   readonly schedule?: ScheduleInterval;
+  /** Whether rehearsals need a runner with an ARM processor, because the nodes have one. */
+  readonly rehearsesOnArm?: boolean;
   /** Whether pull requests are rehearsed, which takes two more workflows. */
   readonly rehearses?: boolean;
 }

@@ -35,7 +35,7 @@ concurrency:
 
 jobs:
   rehearse:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-24.04${setup.rehearsesOnArm ? "-arm" : ""}
     timeout-minutes: 45
     permissions:
       contents: read

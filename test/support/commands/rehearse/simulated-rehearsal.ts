@@ -33,6 +33,7 @@ export async function rehearseInMemory(main: Files, edits: Files, simulation: Si
   let [now, runs] = [Date.UTC(2026, 0, 1), 0];
   const ports = {
     provider: memoryProvider(simulation),
+    architecture: "x86_64",
     dummyOf,
     announce: () => {},
     clock: { now: () => new Date(now) },

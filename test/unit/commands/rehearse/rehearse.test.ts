@@ -176,6 +176,16 @@ it("a rehearsal is inconclusive if the image contradicts a fact that the change 
   expect([code, text]).toEqual([4, expect.stringContaining("the image is not the system")]);
 });
 
+it("a rehearsal names the processor if the node has another one than its machine", async () => {
+  const main = {
+    "roster/nodes/live.yaml": node("live", "roles: [web]\nvars: { size: 1 }\nfacts: { architecture: aarch64 }\n"),
+    ...web("one"),
+  };
+  const onBoot = (machine) => machine.saying.set("facts", "architecture=x86_64\n");
+  const { code, text } = await rehearseInMemory(main, web("{{ facts.architecture }}"), { onBoot });
+  expect([code, text]).toEqual([4, expect.stringContaining("the node is aarch64, but its machine is x86_64")]);
+});
+
 it("the rollback of every changed role is proved", async () => {
   const host = (text) => jinjaRole("host", [file(text, "/etc/host")]);
   const { phases, text } = await rehearseInMemory({ ...MAIN, ...host("one") }, { ...web("two"), ...host("two") });
