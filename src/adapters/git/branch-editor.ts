@@ -8,6 +8,7 @@ import { buildCommits } from "../observed/build-commits.ts";
 import { repositoryPrefixOf } from "./git-directory.ts";
 import { gitHistory } from "./git-history.ts";
 import { classifyGitFailure, REMOTE, runRemoteGit } from "./git-remote.ts";
+import { WORKFLOW_EMAIL } from "./workflow-email.ts";
 
 /**
  * Returns an editor that commits to a remote branch, and fails if the branch has moved meanwhile. The branch is never
@@ -35,6 +36,7 @@ export function branchEditor(
     const commit = {
       message,
       at: clock.now(),
+      email: WORKFLOW_EMAIL,
       parent,
       tree: "parent" as const,
       writes: new Map(fromRoot.map(({ path, text }) => [path, text])),

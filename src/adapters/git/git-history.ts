@@ -6,6 +6,7 @@ import type { ChangedFile, History, MergeTexts } from "../../ports/history.ts";
 import { workTreeOf } from "./git-directory.ts";
 import { parentsOf, resolveCommit } from "./git-objects.ts";
 import { gitLine, runGit, runGitOrThrow, tryGit } from "./git-process.ts";
+import { WORKFLOW_EMAIL } from "./workflow-email.ts";
 
 /** Gives access to the git history of a fleet, which may be a subdirectory of a larger repository. */
 export function gitHistory(directory: string): History {
@@ -52,7 +53,7 @@ async function changedFiles(
 async function merged(root: string, base: string, head: string): Promise<string | null> {
   const tree = await tryGit(root, "merge-tree", "--write-tree", base, head);
   if (tree === undefined) return null;
-  const author = ["-c", "user.name=rollcall", "-c", "user.email=rollcall@users.noreply.invalid"];
+  const author = ["-c", "user.name=rollcall", "-c", `user.email=${WORKFLOW_EMAIL}`];
   return gitLine(root, ...author, "commit-tree", "-p", base, "-p", head, "-m", `Merge ${head} into ${base}`, tree);
 }
 

@@ -6,6 +6,8 @@ export interface NewCommit {
   /** The commit message. For a lock commit, this is the lock record as JSON. */
   readonly message: string;
   readonly at: Date;
+  /** The committer's address. By default it belongs to no account. */
+  readonly email?: string;
   readonly parent: string | null;
   /** The tree to start from: a tree ID, the parent's tree, or an empty tree. */
   readonly tree: string | "parent" | "empty";
@@ -13,7 +15,7 @@ export interface NewCommit {
 }
 
 /** rollcall commits under its own name, so `user.name` need not be set. The events record the actual user. */
-const COMMITTER = "rollcall <rollcall@users.noreply.invalid>";
+const NO_ACCOUNT = "rollcall@users.noreply.invalid";
 
 /** The IDs of the new commits in order, or the git failure. */
 export type BuiltCommits = { readonly kind: "built"; readonly ids: readonly string[] } | GitRefusal;
@@ -33,13 +35,13 @@ export async function buildCommits(directory: string, commits: readonly NewCommi
 }
 
 function commitCommands(commit: NewCommit, mark: number): (string | Uint8Array)[] {
-  const { message, at, parent, tree, writes } = commit;
+  const { message, at, email = NO_ACCOUNT, parent, tree, writes } = commit;
   const name = `refs/rollcall/building/${mark}`;
   const seconds = Math.floor(at.getTime() / 1000);
   // Deletions come first, because a write may replace a directory with a file.
   const removals = [...writes].flatMap(([path, text]) => (text === null ? `D ${checkedPath(path)}\n` : []));
   return [
-    `commit ${name}\nmark :${mark}\ncommitter ${COMMITTER} ${seconds} +0000\n`,
+    `commit ${name}\nmark :${mark}\ncommitter rollcall <${email}> ${seconds} +0000\n`,
     ...data(message),
     parent === null ? "" : `from ${parent}\n`,
     tree === "parent" ? "" : tree === "empty" ? "deleteall\n" : `M 040000 ${tree} \n`,
