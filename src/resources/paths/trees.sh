@@ -28,7 +28,7 @@ for record; do
     [ "$(readlink /proc/self/fd/4; echo .)" = "$file
 ." ] || { echo "$file changed meanwhile"; exit 255; }
     [ "$owner" = - ] || chown "$owner" /proc/self/fd/4 || exit 255
-    chmod "0000$mode" /proc/self/fd/4 || exit 255
+    [ "$mode" = - ] || chmod "0000$mode" /proc/self/fd/4 || exit 255
   } 4<"$file"
 done'
 
@@ -48,9 +48,19 @@ rc_my_set_attributes() {
       ${rc_my_directory_mode:+-o -type d ! -perm "$rc_my_directory_mode"} \
       ${rc_my_file_mode:+-o -type f ! -perm "$rc_my_file_mode"} ')' -printf "%U:%G %m $rc_my_base/%p\\0" >"$rc_my_saved" || return 1
   fi
-  rc_timed find "$@" '(' -false ${rc_my_user:+-o ! -user "$rc_my_user"} ${rc_my_group:+-o ! -group "$rc_my_group"} ')' \
-    -execdir chown -h "$rc_my_user${rc_my_group:+:$rc_my_group}" '{}' + || return 1
+  rc_my_set_owners "$rc_my_user${rc_my_group:+:$rc_my_group}" "$@" \
+    '(' -false ${rc_my_user:+-o ! -user "$rc_my_user"} ${rc_my_group:+-o ! -group "$rc_my_group"} ')' || return 1
   rc_my_set_modes d "$rc_my_directory_mode" "$@" && rc_my_set_modes f "$rc_my_file_mode" "$@"
+}
+
+# OWNER FIND_ARGUMENT...: `chown -h` of uutils 0.8 follows a link to a directory, so it gets the slower way through descriptors.
+rc_my_set_owners() {
+  rc_my_owner=$1
+  shift
+  case $(chown --version 2>&1) in
+    *uutils*) find "$@" -printf "$rc_my_owner - $rc_my_base/%p\0" | rc_my_apply_records ;;
+    *) rc_timed find "$@" -execdir chown -h "$rc_my_owner" '{}' + ;;
+  esac
 }
 
 rc_my_set_modes() {

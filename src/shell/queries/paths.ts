@@ -191,11 +191,10 @@ function account(name: string | undefined, number: string | undefined): string {
 function targetOf(path: string, line: string): string | null {
   const quoted = /^"(?:[^"\\]|\\.)*" -> "((?:[^"\\]|\\.)*)"$/.exec(line)?.[1];
   if (quoted !== undefined) return latin1ToText(unescapeC(quoted));
-  // The `stat` of uutils uses double quotes but no escapes.
-  const unescaped = `"${path}" -> "`;
-  if (line.startsWith(unescaped)) return latin1ToText(line.slice(unescaped.length, -1));
-  const plain = `'${path}' -> '`;
-  return line.startsWith(plain) && line.endsWith("'") ? latin1ToText(line.slice(plain.length, -1)) : null;
+  // The `stat` of uutils chooses the quotes of each name separately, and escapes nothing.
+  const start = [`"${path}" -> `, `'${path}' -> `].find((one) => line.startsWith(one));
+  const target = start === undefined ? undefined : /^(["'])(.*)\1$/s.exec(line.slice(start.length))?.[2];
+  return target === undefined ? null : latin1ToText(target);
 }
 
 const C_ESCAPES: Readonly<Record<string, string>> = {

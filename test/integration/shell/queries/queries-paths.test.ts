@@ -156,6 +156,14 @@ describe("parsing the path query's output", () => {
     expect(facts.get("/g")?.found).toMatchObject({ owner: "domain user", group: "ü" });
   });
 
+  it.each([
+    [`'/l' -> "it's"`, "it's"],
+    [`"/l" -> 'a"b'`, 'a"b'],
+    ["/l -> a", null],
+  ])("reads the link %s as %j", (line, target) => {
+    expect(parse(`stat\n${root}a1ff:4:0:0:root:root:/l\n${line}\n`, "/l").get("/l")?.found).toMatchObject({ target });
+  });
+
   it("(35) reads the hash whether or not sha256sum escaped the file name", () => {
     const sum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
     const stats = `stat\n${root}81a4:0:0:0:root:root:/a\\b\n"/a\\\\b"\n`;

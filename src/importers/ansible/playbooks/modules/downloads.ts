@@ -50,8 +50,9 @@ const UNPACK_INSTEAD = "Write a download with sha256 and unpack: true.";
 function attributeCommands(args: ModuleArguments, list: string): readonly string[] {
   const { owner, group, mode } = taskFileAttributes(args);
   if ([owner, group, mode].some(mayBeOmitted)) untranslatable("an attribute may be omitted", UNPACK_INSTEAD);
-  const changes = Object.entries({ "chown -h": owner, "chgrp -h": group, 'test -L "./$name" || chmod': mode }).flatMap(
-    ([command, value]) => (value === undefined ? [] : `  ${command} ${shellWord(value)} "./$name"`),
+  // Links are skipped, because `chown -h` of uutils 0.8 follows a link to a directory.
+  const changes = Object.entries({ chown: owner, chgrp: group, chmod: mode }).flatMap(([command, value]) =>
+    value === undefined ? [] : `  test -L "./$name" || ${command} ${shellWord(value)} "./$name"`,
   );
   return changes.length === 0 ? [] : [`${list} | grep . | while IFS= read -r name; do`, ...changes, "done"];
 }
