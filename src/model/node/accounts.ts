@@ -1,6 +1,6 @@
 import type { NodeFacts } from "./node-facts.ts";
 
-/** The files that list a machine's local accounts. rollcall does not manage accounts from a directory service. */
+/** The files that list a machine's local accounts. */
 export const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"] as const;
 
 export interface Account {
@@ -22,7 +22,6 @@ export function accountOf(name: string, { texts }: Pick<NodeFacts, "texts">): Ac
   const row = users.find(([login]) => login === name);
   if (row === undefined) return null;
   const [, , uid = "", gid = "", comment = "", home = "", shell = ""] = row;
-  const member = groups.filter(([, , , members = ""]) => members.split(",").includes(name));
   return {
     uid: Number(uid),
     gid: Number(gid),
@@ -30,8 +29,17 @@ export function accountOf(name: string, { texts }: Pick<NodeFacts, "texts">): Ac
     home,
     shell,
     group: groups.find(([, , id]) => id === gid)?.[0] ?? gid,
-    groups: member.map(([group = ""]) => group).sort(),
+    groups: groupsWith(name, groups),
   };
+}
+
+/** Returns the local groups that list an account, which need not be local itself. */
+export function localGroupsOf(name: string, { texts }: Pick<NodeFacts, "texts">): readonly string[] {
+  return groupsWith(name, rowsOf(texts.get("/etc/group") ?? null) ?? []);
+}
+
+function groupsWith(name: string, rows: readonly (readonly string[])[]): readonly string[] {
+  return rows.flatMap(([group = "", , , members = ""]) => (members.split(",").includes(name) ? group : [])).sort();
 }
 
 export function sharesHome(name: string, facts: Pick<NodeFacts, "texts">): boolean {

@@ -7,6 +7,7 @@ import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote, quoteWords } from "../../shell/text.ts";
 import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
 import type { ResourceType } from "../contract.ts";
+import { DIRECTORY_REASON, directoryFinding, directoryQuery, idInDirectory } from "../directory-accounts.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
@@ -83,7 +84,7 @@ export const group: ResourceType<GroupSpec> = {
   type: "group",
   summary: "A local group.",
   provides: "group",
-  query: "the content of /etc/group",
+  query: "the content of /etc/group, and getent for other groups",
   docs: {
     example: "- type: group\n  name: deployers\n  gid: 2000",
     verbs: [
@@ -95,6 +96,7 @@ export const group: ResourceType<GroupSpec> = {
       MISSING_REASON,
       { codes: ["gid"], severity: "drift", means: "its id differs" },
       EXISTS_REASON,
+      DIRECTORY_REASON,
       IN_USE,
       NOT_OBSERVED,
     ],
@@ -106,16 +108,22 @@ export const group: ResourceType<GroupSpec> = {
   mayLockOut: ({ state }) => state === "absent",
   // A gid must be the same in both, because files that the first role creates would keep the old one.
   agrees: (one, other) => one.gid === other.gid && haveSameValuesExcept(one, other, "system"),
-  stands: ({ spec }, facts) => Boolean(find(spec.name, facts)),
+  stands: ({ spec }, facts) => Boolean(find(spec.name, facts)) || idInDirectory("group", spec.name, facts) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  queries: () => ({ ...NO_QUERIES, texts: ["/etc/group"] }),
+  queries: ({ name }) => ({ ...NO_QUERIES, texts: ["/etc/group"], probes: [directoryQuery("group", name)] }),
   observe: ({ spec }, facts) => {
-    const found = find(spec.name, facts);
-    return found ? { exists: true, gid: found.gid } : null;
+    const gid = find(spec.name, facts)?.gid ?? idInDirectory("group", spec.name, facts);
+    return typeof gid === "number" ? { exists: true, gid } : null;
   },
   compare: ({ spec: { name, gid, state } }, facts) => {
     const found = find(name, facts);
-    if (found === undefined) return unsatisfiableFinding("not-observed");
+    const directoryGid = idInDirectory("group", name, facts);
+    if (found === undefined || directoryGid === "unknown") return unsatisfiableFinding("not-observed");
+    if (directoryGid !== null) {
+      if (state === "absent") return directoryFinding(`${name} still exists in a directory service; remove it there`);
+      const detail = `${name} comes from a directory service, where its gid is ${directoryGid}`;
+      return gid === undefined || gid === directoryGid ? null : directoryFinding(detail);
+    }
     if (state === "absent") return found === null ? null : driftFinding("remove", ["exists"]);
     if (found === null) return driftFinding("install", ["missing"], { gid });
     return gid === undefined || gid === found.gid ? null : driftFinding("write", ["gid"], { gid });

@@ -4,7 +4,13 @@
 # An option on the command line overrides every file. A line is therefore in force if passing it there changes nothing,
 # and sshd itself takes care of units, synonyms and lists.
 
-rc_sshd_effective() { sshd -T "$@" || sshd -G "$@"; }
+# Keywords have mixed case since OpenSSH 10.4. Every version prints StrictModes, so output without it is not understood.
+rc_sshd_effective() {
+  { sshd -T "$@" || sshd -G "$@"; } | awk '
+    { print tolower($1) substr($0, length($1) + 1) }
+    tolower($1) == "strictmodes" { is_understood = 1 }
+    END { exit !is_understood }'
+}
 
 # FILE: prints "ROUND NUMBER SECTION LINE" for each setting. A keyword that occurs again belongs to the next round.
 rc_sshd_lines() {
@@ -14,9 +20,11 @@ rc_sshd_lines() {
     keyword ~ /^[a-z]/ && keyword != "include" && keyword != "subsystem" { print ++seen[keyword], NR, section + 0, $0 }' "$1"
 }
 
-rc_sshd_now=$(rc_sshd_effective) || return 0
+command -v sshd >/dev/null || return 0
+rc_sshd_now=$(rc_sshd_effective) || rc_sshd_now=''
 for rc_key; do
   [ -f "$rc_key" ] || continue
+  [ -n "$rc_sshd_now" ] || { rc_answer "$rc_key" unchecked && continue; }
   rc_sshd_all=$(rc_sshd_lines "$rc_key")
   for rc_round in 1 2 3; do
     set --

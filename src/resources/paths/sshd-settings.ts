@@ -16,7 +16,7 @@ export const SSHD_REASON: ReasonDoc = {
   codes: [NOT_IN_FORCE],
   severity: "drift",
   means:
-    "`sshd -T` shows another value, because an earlier line or file sets it, or because the line landed in a `Match` section. A role that is already applied only gets a warning until it changes",
+    "`sshd -T` shows another value, because an earlier line or file sets it, or because the line landed in a `Match` section. A role that is already applied only gets a warning until it changes. So does a file whose settings sshd cannot show",
 };
 
 /** A line of an sshd configuration file whose value is not the global setting. Line indexes start at 0. */
@@ -57,7 +57,10 @@ export function sshdSettingFinding(
   isMeantGlobally: (setting: IgnoredSetting) => boolean,
 ): ResourceFinding | null {
   const path = declaredPath(resource) ?? "";
-  const setting = isDeclaredPresent(resource) ? ignoredSettings(path, facts).find(isMeantGlobally) : undefined;
+  if (!isDeclaredPresent(resource)) return null;
+  if (probeAnswerLines({ probe: SSHD_SETTINGS, key: path }, facts).includes("unchecked"))
+    return warningFinding(NOT_IN_FORCE, `${path} was not checked, because sshd -T fails or is not understood`);
+  const setting = ignoredSettings(path, facts).find(isMeantGlobally);
   if (setting === undefined) return null;
   const { index, section, source, effective } = setting;
   const value = resource.marked === undefined && effective !== "" ? `"${effective}"` : "another value";

@@ -17,6 +17,29 @@ const RESETS: ReadonlyMap<string, string> = new Map([
   ["net.ipv6.conf.all.disable_ipv6", "net.ipv6.conf."],
 ]);
 
+interface LowerBound {
+  /** The parameter that must never be below this one. Its name sorts first. */
+  readonly upper: string;
+  readonly atBoot: number;
+  readonly upperAtBoot: number;
+}
+
+const MIB = 1024 * 1024;
+
+/**
+ * The parameters that the kernel keeps below another one. A value that fits below the other's default can always be set
+ * first, and a higher one always second.
+ */
+const LOWER_BOUNDS: ReadonlyMap<string, LowerBound> = new Map([
+  ...["net.ipv4.ipfrag", "net.ipv6.ip6frag", "net.netfilter.nf_conntrack_frag6"].map((stem): [string, LowerBound] => [
+    `${stem}_low_thresh`,
+    { upper: `${stem}_high_thresh`, atBoot: 3 * MIB, upperAtBoot: 4 * MIB },
+  ]),
+  ["net.ipv4.ip_unprivileged_port_start", { upper: "net.ipv4.ip_local_port_range", atBoot: 1024, upperAtBoot: 32_768 }],
+  ["net.sctp.rto_min", { upper: "net.sctp.rto_max", atBoot: 1000, upperAtBoot: 60_000 }],
+  ["kernel.sched_rt_runtime_us", { upper: "kernel.sched_rt_period_us", atBoot: 950_000, upperAtBoot: 1_000_000 }],
+]);
+
 export const SYSCTL_CONF = "/etc/sysctl.conf";
 
 function fileNamed(stem: string, { name, value, state }: Parameter): RegularFile {
@@ -24,22 +47,35 @@ function fileNamed(stem: string, { name, value, state }: Parameter): RegularFile
 }
 
 /** Returns the file named after the parameter. It sorts after the usual `99-…` files, because the last file wins at boot. */
-export function plainFile(parameter: Parameter): RegularFile {
+function plainFile(parameter: Parameter): RegularFile {
   return fileNamed(parameter.name.replaceAll("/", "_"), parameter);
 }
 
 /**
- * Returns the file of a parameter that resets others, which is loaded before theirs, or null for any other parameter.
- * Releases before 0.3.0 wrote the plain file for these too.
+ * Returns the files that may hold the parameter, starting with the one that is written. Some parameters must be loaded
+ * before others, and have an early file. Earlier releases wrote the plain file for these too.
  */
-export function earlyFile(parameter: Parameter): RegularFile | null {
-  return RESETS.has(parameter.name) ? fileNamed(`0-${parameter.name}`, parameter) : null;
+export function parameterFiles(parameter: Parameter): readonly [RegularFile, ...RegularFile[]] {
+  const { name, value } = parameter;
+  const [plain, early] = [plainFile(parameter), fileNamed(`0-${name}`, parameter)];
+  if (RESETS.has(name)) return [early, plain];
+  const bound = LOWER_BOUNDS.get(name);
+  if (bound === undefined) return [plain];
+  return Number(value) > bound.upperAtBoot ? [plain, early] : [early, plain];
 }
 
-/** Returns the first of `names` that the parameter may reset at boot if it is loaded from its plain file. */
-export function firstResetAtBoot({ name }: Parameter, names: readonly string[]): string | undefined {
+/** Describes what goes wrong at boot if the parameter is loaded from its plain file, or returns null if nothing does. */
+export function describeBootConflict({ name }: Parameter, others: readonly Parameter[]): string | null {
   const prefix = RESETS.get(name);
-  return names.find((other) => prefix !== undefined && other.startsWith(prefix) && other < name && !RESETS.has(other));
+  const reset = others.find(
+    (other) => prefix !== undefined && other.name.startsWith(prefix) && other.name < name && !RESETS.has(other.name),
+  );
+  if (reset !== undefined) return `it may reset ${reset.name} at the next boot`;
+  const bound = LOWER_BOUNDS.get(name);
+  const upper = others.find(
+    (other) => other.name === bound?.upper && Number.parseInt(other.value ?? "", 10) < bound.atBoot,
+  );
+  return upper === undefined ? null : `the kernel will reject ${upper.name} at the next boot, which is loaded first`;
 }
 
 /** Returns the other value that /etc/sysctl.conf gives the parameter, or undefined. */

@@ -13,7 +13,6 @@ import { requiredWhenPresent } from "../key-problems.ts";
 import { warningFinding } from "../not-in-force.ts";
 import { generatedFileWrite } from "../path-write.ts";
 import { pathExistsOnNode } from "../paths/path-comparison.ts";
-import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
   pathQueries,
@@ -25,7 +24,7 @@ import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { isSameValue, kernelValue } from "./kernel-value.ts";
 import liveValues from "./live-values.sh";
-import { conflictingValue, earlyFile, firstResetAtBoot, plainFile, SYSCTL_CONF } from "./sysctl-files.ts";
+import { conflictingValue, describeBootConflict, parameterFiles, SYSCTL_CONF } from "./sysctl-files.ts";
 
 const schema = z
   .strictObject({
@@ -97,14 +96,8 @@ function procPath({ name }: SysctlSpec): string {
   return `/proc/sys/${name.replace(/[./]/g, (sign) => (sign === "." ? "/" : "."))}`;
 }
 
-/** Returns the files that may hold the parameter, starting with the one that is written. */
-function filesOf(spec: SysctlSpec): readonly [RegularFile, ...RegularFile[]] {
-  const early = earlyFile(spec);
-  return early === null ? [plainFile(spec)] : [early, plainFile(spec)];
-}
-
 function isStored(spec: SysctlSpec, facts: NodeFacts): boolean {
-  return filesOf(spec).some(({ path }) => pathExistsOnNode(path, facts));
+  return parameterFiles(spec).some(({ path }) => pathExistsOnNode(path, facts));
 }
 
 export const sysctl: ResourceType<SysctlSpec> = {
@@ -117,7 +110,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
     verbs: [
       {
         verb: "write",
-        does: "sets the live value and writes `/etc/sysctl.d/zz-rollcall-NAME.conf`, or `zz-rollcall-0-NAME.conf` for a parameter that resets others",
+        does: "sets the live value and writes `/etc/sysctl.d/zz-rollcall-NAME.conf`, or `zz-rollcall-0-NAME.conf` for a parameter that must be loaded before others",
         params: {},
       },
       { verb: "remove", does: "removes the file; the live value stays until the next boot", params: {} },
@@ -133,7 +126,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
         codes: ["boot-order"],
         severity: "drift",
         means:
-          "an earlier release gave it a file that is loaded after a parameter which it resets. A role that is already applied only gets a warning until it changes",
+          "an earlier release gave it a file that is loaded after a parameter which it resets or limits. A role that is already applied only gets a warning until it changes",
       },
       { codes: ["overridden"], severity: "warn", means: "`/etc/sysctl.conf` has another value for it" },
       {
@@ -148,15 +141,16 @@ export const sysctl: ResourceType<SysctlSpec> = {
   kernelPath: procPath,
   problems: ({ spec }) => requiredWhenPresent(spec, "value"),
   claims: (spec) =>
-    filesOf(spec)
+    parameterFiles(spec)
       .map(({ path }) => `path:${path}`)
+      .sort()
       .reverse(),
   mayLockOut: ({ name }) => name.startsWith("net."),
   stands: ({ spec }, facts) => isStored(spec, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  writes: ({ spec }) => filesOf(spec).map(generatedFileWrite),
+  writes: ({ spec }) => parameterFiles(spec).map(generatedFileWrite),
   queries: (spec) => ({
-    ...mergeQueries(filesOf(spec).map(({ path }) => pathQueries(path, { hash: true }))),
+    ...mergeQueries(parameterFiles(spec).map(({ path }) => pathQueries(path, { hash: true }))),
     texts: [SYSCTL_CONF],
     probes: coupledPaths(procPath(spec)).map((key) => ({ probe: LIVE, key })),
   }),
@@ -166,7 +160,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
   }),
   compare,
   actions: ({ spec }, { verb }, facts) => {
-    const [file, ...former] = filesOf(spec);
+    const [file, ...former] = parameterFiles(spec);
     return singleAction(verb, [
       ...(verb === "remove" ? [] : [setLive({ path: procPath(spec), value: spec.value ?? "" })]),
       putRegularFile(file),
@@ -176,7 +170,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
     ]);
   },
   describe: ({ value }, { verb }) => (verb === "write" ? `= ${value}` : ""),
-  seed: (node, spec, isLeaving) => seedRegularFile(node, filesOf(spec)[0].path, isLeaving),
+  seed: (node, spec, isLeaving) => seedRegularFile(node, parameterFiles(spec)[0].path, isLeaving),
 };
 
 function compare(
@@ -184,7 +178,7 @@ function compare(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  const found = filesOf(spec).findLast(({ path }) => pathExistsOnNode(path, facts)) ?? filesOf(spec)[0];
+  const found = parameterFiles(spec).findLast(({ path }) => pathExistsOnNode(path, facts)) ?? parameterFiles(spec)[0];
   const stored = compareRegularFile(found, facts, context);
   if (spec.state === "absent") return stored;
   const live = liveValue(procPath(spec), facts);
@@ -192,21 +186,19 @@ function compare(
   const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(spec.name, spec.value ?? "", live));
   if (stored !== null || !isLive) return stored ?? driftFinding("write", ["live-value"]);
   return (
-    (found.path === filesOf(spec)[0].path ? null : bootOrderFinding(spec, context)) ?? conflictWarning(spec, facts)
+    (found.path === parameterFiles(spec)[0].path ? null : bootOrderFinding(spec, context)) ??
+    conflictWarning(spec, facts)
   );
 }
 
-/** Reports a parameter whose file, written by an earlier release, is loaded after that of a parameter which it resets. */
+/** Reports a parameter whose file, written by an earlier release, is loaded too late. */
 function bootOrderFinding(spec: SysctlSpec, { everyResource = [], isApplied }: CompareContext): ResourceFinding | null {
-  const names = everyResource.flatMap((one) => (one.spec.type === spec.type ? (one.spec as SysctlSpec).name : []));
-  const reset = firstResetAtBoot(spec, names);
-  if (reset === undefined) return null;
+  const others = everyResource.flatMap((one) => (one.spec.type === spec.type ? (one.spec as SysctlSpec) : []));
+  const conflict = describeBootConflict(spec, others);
+  if (conflict === null) return null;
   return isApplied === false
     ? driftFinding("write", ["boot-order"])
-    : warningFinding(
-        "boot-order",
-        `it may reset ${reset} at the next boot; the next change of the role renames its file`,
-      );
+    : warningFinding("boot-order", `${conflict}; the next change of the role renames its file`);
 }
 
 function conflictWarning(spec: SysctlSpec, facts: NodeFacts): ResourceFinding | null {

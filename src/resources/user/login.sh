@@ -4,7 +4,12 @@ rc_sshd_settings() {
   # -T needs the privilege separation directory. -G does not, but only exists since OpenSSH 9.3.
   set -- -C "user=$1,host=unknown.invalid,addr=192.0.2.1"
   # Without the lists of algorithms the result fits into a pipe, so dash needs no process to read it for each account.
-  { sshd -T "$@" || sshd -G "$@"; } | grep -v '^[a-z]*algorithms '
+  # Keywords have mixed case since OpenSSH 10.4. Every version prints StrictModes, so output without it is not understood.
+  { sshd -T "$@" || sshd -G "$@"; } | awk '
+    { $0 = tolower($1) substr($0, length($1) + 1) }
+    $1 == "strictmodes" { is_understood = 1 }
+    $1 !~ /algorithms$/ { text = text $0 "\n" }
+    END { if (is_understood) printf "%s", text }'
 }
 
 rc_key_file() {

@@ -1,3 +1,4 @@
+import { DIRECTORY_REASON } from "../directory-accounts.ts";
 import { IN_USE, NOT_OBSERVED } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 
@@ -87,6 +88,7 @@ export const USER_DOCS: ResourceDocs = {
       severity: "error",
       means: "authorized_keys is declared without home, and its home is not the usual one; declare home",
     },
+    DIRECTORY_REASON,
     IN_USE,
     NOT_OBSERVED,
   ],

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { directoryOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
-import { ACCOUNT_FILES, type Account, accountOf } from "../../model/node/accounts.ts";
+import { ACCOUNT_FILES, type Account, accountOf, localGroupsOf } from "../../model/node/accounts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { NodeQueries } from "../../model/node/node-query.ts";
@@ -16,11 +16,13 @@ import type {
   ResourceProblem,
   ResourceType,
 } from "../contract.ts";
+import { directoryQuery, idInDirectory } from "../directory-accounts.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { accountPartsToKeep, removalOperations } from "./account-removal.ts";
 import { differingKeyFiles, isSameSet, keyObstacle, keyOperations } from "./authorized-keys.ts";
+import { compareDirectoryUser, membershipOperations } from "./directory-user.ts";
 import type { SshLoginSettings } from "./login.ts";
 import {
   defaultHome,
@@ -105,13 +107,14 @@ const schema = z
 
 const PRIMARY_GROUP = "primary group ";
 
-/** The `user` resource type, which manages a local account. Accounts from a directory service are not supported. */
+/** The `user` resource type, which manages a local account, or the local groups of one from a directory service. */
 export const user: ResourceType<UserSpec> = {
   type: "user",
   alwaysHashed: ["system", "state"],
   provides: "account",
   summary: "A system or login account: its uid, home, shell, groups and the keys that may log in as it.",
-  query: "/etc/passwd, /etc/group, sshd's effective settings, and every key file that sshd reads for the account",
+  query:
+    "/etc/passwd, /etc/group, getent for other accounts, sshd's effective settings, and every key file that sshd reads for the account",
   docs: USER_DOCS,
   schema,
   problems,
@@ -159,7 +162,7 @@ export const user: ResourceType<UserSpec> = {
   mayLockOut: () => true,
   readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined,
   agrees: (one, other) => haveSameValuesExcept(one, other, "groups", "append", "system"),
-  stands: ({ spec }, facts) => (accountOf(spec.name, facts) ?? null) !== null,
+  stands: ({ spec }, facts) => (accountOf(spec.name, facts) ?? idInDirectory("passwd", spec.name, facts)) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
   queries,
   observe,
@@ -170,13 +173,15 @@ export const user: ResourceType<UserSpec> = {
 };
 
 function queries(spec: UserSpec): NodeQueries {
-  if (spec.authorized_keys === undefined && spec.state === "present") return { ...NO_QUERIES, texts: ACCOUNT_FILES };
+  const directory = directoryQuery("passwd", spec.name);
+  if (spec.authorized_keys === undefined && spec.state === "present")
+    return { ...NO_QUERIES, texts: ACCOUNT_FILES, probes: [directory] };
   const file = defaultKeyFile(spec);
   return {
     ...NO_QUERIES,
     texts: [...ACCOUNT_FILES, file],
     paths: [defaultHome(spec), directoryOf(file), file].map((path) => ({ path, hash: false, entries: false })),
-    probes: [loginQuery(spec)],
+    probes: [loginQuery(spec), directory],
   };
 }
 
@@ -198,7 +203,10 @@ function problems({ spec }: DeclaredResource<UserSpec>): readonly ResourceProble
 function observe({ spec }: DeclaredResource<UserSpec>, facts: NodeFacts): ObservedResourceState | null {
   const found = accountOf(spec.name, facts);
   if (found === undefined) return { exists: null };
-  if (found === null) return null;
+  if (found === null) {
+    const isInDirectory = typeof idInDirectory("passwd", spec.name, facts) === "number";
+    return isInDirectory ? { exists: true, groups: localGroupsOf(spec.name, facts) } : null;
+  }
   const { uid, home, shell, groups } = found;
   const lines = readSshLoginSettings(spec, facts).own.flatMap(({ keys }) => keys ?? []);
   const keys = lines.filter((key) => publicKey.safeParse(key).success);
@@ -218,12 +226,16 @@ function observe({ spec }: DeclaredResource<UserSpec>, facts: NodeFacts): Observ
  * Adds the existing memberships that other roles of the node declare, so that one role does not remove another's
  * groups.
  */
-function withSharedGroups(spec: UserSpec, found: Account, { everyResource = [] }: CompareContext): UserSpec {
+function withSharedGroups(
+  spec: UserSpec,
+  current: readonly string[],
+  { everyResource = [] }: CompareContext,
+): UserSpec {
   if (spec.groups === undefined) return spec;
   const shared = everyResource
     .map((other) => other.spec as UserSpec)
     .flatMap(({ type, name, groups = [] }) => (type === spec.type && name === spec.name ? groups : []));
-  return { ...spec, groups: [...new Set([...spec.groups, ...shared.filter((one) => found.groups.includes(one))])] };
+  return { ...spec, groups: [...new Set([...spec.groups, ...shared.filter((one) => current.includes(one))])] };
 }
 
 function compare(
@@ -232,7 +244,10 @@ function compare(
   context: CompareContext,
 ): ResourceFinding | null {
   const found = accountOf(spec.name, facts);
-  if (found === undefined) return unsatisfiableFinding("not-observed");
+  const directoryUid = idInDirectory("passwd", spec.name, facts);
+  if (found === undefined || directoryUid === "unknown") return unsatisfiableFinding("not-observed");
+  if (directoryUid !== null)
+    return compareDirectoryUser(withSharedGroups(spec, localGroupsOf(spec.name, facts), context), directoryUid, facts);
   const login = readSshLoginSettings(spec, facts);
   if (spec.state === "absent") return compareAbsent(spec.name, found, login, context);
   const obstacle = keyObstacle(spec, login);
@@ -245,7 +260,8 @@ function compare(
   if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(spec))
     return unsatisfiableFinding("home-elsewhere");
   return (
-    difference(withSharedGroups(spec, found, context), found, login, facts) ?? loginWarning(spec, found, login, facts)
+    difference(withSharedGroups(spec, found.groups, context), found, login, facts) ??
+    loginWarning(spec, found, login, facts)
   );
 }
 
@@ -326,6 +342,7 @@ function operations(
 ): readonly NodeOperation[] {
   const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = spec;
   const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
+  if (idInDirectory("passwd", name, facts) !== null) return membershipOperations(spec, groups ?? [], facts);
   const login = readSshLoginSettings(spec, facts);
   if (finding.verb === "remove") return removalOperations(name, finding, login, facts);
   const setAccount: NodeOperation = {
