@@ -370,6 +370,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * state was read back.
    */
   evidence?(resource: DeclaredResource<R>, facts: NodeFacts): string;
+  /** Returns what the result of a successful apply must tell the operator. */
+  remarks?(resource: DeclaredResource<R>, facts: NodeFacts): readonly string[];
   /** Returns why the node cannot verify the resource, or null if it can. Its unit is then claimed there, and not applied. */
   whyUnverified?(resource: DeclaredResource<R>, facts: NodeFacts): string | null;
   /** Predicts {@link whyUnverified} from the declaration, for plans. */

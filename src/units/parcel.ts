@@ -7,7 +7,7 @@ import type { DeclaredResource } from "../resources/contract.ts";
 import type { ParcelKindSettings } from "./command-parcel.ts";
 import { commandParcelResources, commandUnit, isManualParcel } from "./command-parcel.ts";
 import type { ApplicableUnit, Assignment, Unit, UnitKind, UpgradeGroupPosition } from "./contract.ts";
-import { patchSpec, patchUnit } from "./patch-parcel.ts";
+import { patchResource, patchUnit } from "./patch-parcel.ts";
 import { unitTarget } from "./unit-target.ts";
 import { upgradeResources, upgradeUnit } from "./upgrade-parcel.ts";
 
@@ -173,10 +173,9 @@ function resourcesOf(
   parcel: ActiveParcel,
   node: Node | null,
   state: DesiredState,
-): readonly Pick<DeclaredResource, "spec">[] {
+): readonly Pick<DeclaredResource, "spec" | "marked">[] {
   const { change } = parcel;
-  if (change.kind === "patch")
-    return [{ spec: patchSpec({ ...parcel, digest: digestOf(parcel) }, change, node, state) }];
+  if (change.kind === "patch") return [patchResource({ ...parcel, digest: digestOf(parcel) }, change, node, state)];
   return change.kind === "upgrade"
     ? upgradeResources(parcel, change, node, state)
     : commandParcelResources(parcel, change, node);

@@ -1,9 +1,12 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
 import { stageOf } from "../desired/stage-of.ts";
-import { resourceProvides } from "../resources/index.ts";
+import type { PatchRestart } from "../model/node/node-operation.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
+import { resourceProvides, resourceType } from "../resources/index.ts";
 import type { PatchSpec } from "../resources/patch/patch-spec.ts";
 import type { ParcelKindSettings } from "./command-parcel.ts";
+import type { Assignment } from "./contract.ts";
 import { ROLE_KIND } from "./role.ts";
 
 export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollout }: Fleet): ParcelKindSettings {
@@ -24,29 +27,44 @@ export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollou
   };
 }
 
-export function patchSpec(
-  { id, digest }: Parcel,
-  { updates, exclude, timeoutMs, onlyTested }: Patch,
+export function patchResource(
+  { id, digest, reboot }: Parcel,
+  { updates, exclude, timeoutMs, onlyTested, restart }: Patch,
   node: Node | null,
   state: DesiredState,
-): PatchSpec {
-  const pinned = node === null ? [] : pinnedPackages(node, state);
+): Pick<DeclaredResource, "spec" | "marked"> {
+  const roles = node === null ? [] : ROLE_KIND.assignments(node, state);
+  const services = restart === "never" ? null : startedServices(roles);
   const { stages } = state.fleet;
   const stage = node === null ? 0 : stageOf(node, stages, state.roles);
-  return {
+  const spec: PatchSpec = {
     type: "patch",
     id: `patch:${id}`,
     receipt: `patches/${id}-${digest.slice(0, 12)}`,
     updates,
-    exclude: [...new Set([...exclude, ...pinned])],
+    exclude: [...new Set([...exclude, ...pinnedPackages(roles)])],
     timeoutMs,
+    services: services?.map(({ unit, validate }) => ({ unit, validate })) ?? null,
+    mayReboot: reboot === "if-needed",
     ...(onlyTested && { onlyTested: { hasEarlierStage: stage > 0, hasLaterStage: stage < stages.length - 1 } }),
   };
+  const marked = services?.flatMap((service) => service.marked) ?? [];
+  return { spec, ...(marked.length > 0 && { marked }) };
+}
+
+/** Returns the units that enforced roles keep running, and that run code, with the secrets in their validators. */
+function startedServices(roles: readonly Assignment[]): readonly (PatchRestart & { marked: readonly string[] })[] {
+  return roles
+    .flatMap(({ mode, resources }) => (mode === "enforce" ? resources : []))
+    .flatMap(({ spec, marked = [] }) => {
+      const started = resourceType(spec.type).startedUnit?.(spec) ?? null;
+      return started !== null && /\.(service|target|socket)$/.test(started.unit.name) ? { ...started, marked } : [];
+    });
 }
 
 /** Returns the packages whose version a role pins, since updating them would only create drift. */
-function pinnedPackages(node: Node, state: DesiredState): readonly string[] {
-  const specs = ROLE_KIND.assignments(node, state).flatMap(({ resources }) => resources.map(({ spec }) => spec));
+function pinnedPackages(roles: readonly Assignment[]): readonly string[] {
+  const specs = roles.flatMap(({ resources }) => resources.map(({ spec }) => spec));
   return specs.flatMap((spec) =>
     resourceProvides(spec, "package") && "name" in spec && "version" in spec && spec.version !== "present"
       ? [String(spec.name).replace(/:.*/, "")]

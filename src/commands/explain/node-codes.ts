@@ -81,7 +81,7 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "not-replaceable":
     "The container cannot be replaced without a loss, so it was not touched. The message says why and what to do.",
   "package-failed":
-    "apt or dpkg failed; its output is in the message. On the node: dpkg --configure -a, apt-get -f install.",
+    "The package manager failed. The message names the package and quotes its error. Fix that cause, then retry; an unfinished package is repaired first.",
   "package-held": "The package is on hold. Release it (apt-mark unhold NAME), or declare the installed version.",
   "package-owned":
     "A package of the system brought this program and would replace it again. Upgrade the package with a role, or install the program elsewhere.",
@@ -89,6 +89,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
     "No source of the node has this package or version. Check the name, the release and apt-get update.",
   "parent-missing": "The parent directory does not exist. Declare it above the file.",
   "read-only": "The file system is mounted read-only. Look at the machine: it may have a disk fault.",
+  "restart-failed":
+    "The updates are installed, but a service could not be restarted with them. Fix the cause that the message names, then retry the rollout.",
   "special-in-the-way": "The path is neither a file nor a directory. Move it away by hand.",
   "step-timeout":
     "The step took longer than step_timeout and was stopped. Raise it in roster/fleet.yaml, or find out why it hangs.",

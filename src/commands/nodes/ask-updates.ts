@@ -18,7 +18,9 @@ export function runUpdatesQuery(ports: NodePorts, selection: Selection): Promise
       node,
       updates: redactSecretsDeep(readUpdates(facts, ""), run.secrets.redact),
     }));
-    const groups = groupBy(nodes, ({ updates }) => JSON.stringify([summarizeUpdates(updates), updates?.updates]));
+    const groups = groupBy(nodes, ({ updates }) =>
+      JSON.stringify([summarizeUpdates(updates), updates?.updates, updates?.running.stale]),
+    );
     const answers = [...groups.values()]
       .map((alike): UpdateAnswer => ({ answer: summarizeUpdates(alike[0]?.updates ?? null), nodes: alike }))
       .sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.answer, b.answer));
@@ -33,11 +35,20 @@ export function runUpdatesQuery(ports: NodePorts, selection: Selection): Promise
 
 function answerJson({ answer, nodes }: UpdateAnswer): JsonObject {
   const found = nodes[0]?.updates;
+  const kernel = found?.running.unbootedKernel ?? null;
   return {
     answer,
     nodes: nodes.map(({ node }) => node),
-    updates: (found?.updates ?? []).map(({ name, version, isSecurity }) => ({ name, version, security: isSecurity })),
+    updates: (found?.updates ?? []).map(({ name, version, isSecurity, isPhased }) => ({
+      name,
+      version,
+      security: isSecurity,
+      ...(isPhased && { phased: true }),
+    })),
     reboot: found?.needsReboot ?? false,
+    stale: found?.running.stale ?? [],
+    stale_checked: found?.running.isComplete ?? false,
+    unbooted_kernel: kernel && { expected: kernel.expected, running: kernel.running },
     lists_at: Object.fromEntries(nodes.map(({ node, updates }) => [node, updates?.listsAt ?? null])),
   };
 }

@@ -76,6 +76,7 @@ export interface Patch {
   readonly updates: "all" | "security";
   readonly exclude: readonly string[];
   readonly onlyTested: boolean;
+  readonly restart: "never" | "if-needed";
   readonly timeoutMs: number;
 }
 

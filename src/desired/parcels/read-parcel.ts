@@ -142,6 +142,7 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
           updates: keys.updates,
           exclude: keys.exclude,
           onlyTested: keys.only_tested,
+          restart: keys.restart,
           timeoutMs: keys.timeout,
         }
       : stepsOf(keys);

@@ -68,5 +68,6 @@ targets: [all]
 updates: all # or security
 exclude: [] # such as "postgresql-*"
 reboot: if-needed # or never
+restart: if-needed # services that have replaced files loaded; or never
 `;
 }

@@ -143,6 +143,12 @@ export const patchSchema = z.strictObject({
     .enum(["never", "if-needed"])
     .default("if-needed")
     .describe("if-needed: reboot for a newer kernel, or when the system asks for it."),
+  restart: z
+    .enum(["never", "if-needed"])
+    .default("never")
+    .describe(
+      "if-needed: restart the services of the node's roles that have replaced files loaded. never: only report them.",
+    ),
   timeout: duration.prefault("30m").describe("How long the installation may take on one node."),
   risk: z.enum(["risky", "safe"]).default("risky").describe("safe: all targets in one wave."),
   waves: commandSchema.shape.waves,

@@ -7,6 +7,12 @@ import type { OwnedChange } from "./owned-resource.ts";
 import type { Overwrite } from "./saved-copy.ts";
 import type { StepText } from "./step.ts";
 
+export interface PatchRestart {
+  readonly unit: UnitName;
+  /** The command that must pass before a restart, or null if there is none. */
+  readonly validate: string | null;
+}
+
 /**
  * An operation on a node, described as data. Every operation is idempotent. The SSH adapter renders operations as shell
  * code, and the in-memory adapter interprets them.
@@ -20,6 +26,10 @@ export type NodeOperation =
       /** The versions of earlier stages, one on each line. If absent, any version may be installed. */
       readonly tested?: string;
       readonly exclude: readonly string[];
+      /** The units whose services are restarted if they have replaced files loaded. */
+      readonly restarts?: readonly PatchRestart[];
+      /** If true, a reboot follows when one is needed, and takes the place of the restarts. */
+      readonly mayReboot?: boolean;
     }
   | UpgradeOperation
   | ContainerOperation

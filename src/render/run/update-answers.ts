@@ -1,5 +1,6 @@
 import { plural } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { describeRunningCode, MAX_STALE_NAMES } from "../../model/node/running-code.ts";
 import type { NodeUpdates, PackageUpdate } from "../../shell/queries/updates.ts";
 import type { Paint } from "../text/colour.ts";
 import { describeListAge, listAgeMs } from "../text/pending-updates.ts";
@@ -15,10 +16,12 @@ export interface UpdateAnswer {
 /** Summarizes a node's updates in one line, such as `3 updates (1 security), reboot required`. */
 export function summarizeUpdates(found: NodeUpdates | null): string {
   if (found === null) return "neither apt nor dnf";
-  const { listsAt, updates, needsReboot } = found;
-  const security = updates?.filter(({ isSecurity }) => isSecurity).length;
-  const known = updates?.length ? `${plural(updates.length, "update")} (${security} security)` : "no update";
-  return `${listsAt === null ? "updates unknown" : known}${needsReboot ? ", reboot required" : ""}`;
+  const { listsAt, needsReboot, running } = found;
+  const updates = (found.updates ?? []).filter(({ isPhased }) => !isPhased);
+  const security = updates.filter(({ isSecurity }) => isSecurity).length;
+  const known = updates.length > 0 ? `${plural(updates.length, "update")} (${security} security)` : "no update";
+  const pending = `${listsAt === null ? "updates unknown" : known}${needsReboot ? ", reboot required" : ""}`;
+  return [pending, ...describeRunningCode(running)].join("; ");
 }
 
 /** Renders the result of `ask updates`: one block for each group, followed by the nodes that could not be read. */
@@ -32,6 +35,7 @@ export function renderUpdateAnswers(
     const found = nodes.flatMap(({ updates }) => updates ?? []);
     const age = found.length === 0 ? "" : `; ${describeListAge(found.map(({ listsAt }) => listAgeMs(listsAt, now)))}`;
     const updates = found[0]?.updates ?? [];
+    const stale = found[0]?.running.stale ?? [];
     return [
       paint.bold(`${plural(nodes.length, "node")}: ${answer}${age}`),
       ...wrapAndIndent(nodes.map(({ node }) => node).join(", "), "  "),
@@ -41,8 +45,13 @@ export function renderUpdateAnswers(
       ).map(paint.yellow),
       ...packageLines(
         "other",
-        updates.filter(({ isSecurity }) => !isSecurity),
+        updates.filter(({ isSecurity, isPhased }) => !isSecurity && !isPhased),
       ),
+      ...packageLines(
+        "phased",
+        updates.filter(({ isPhased }) => isPhased),
+      ),
+      ...(stale.length > MAX_STALE_NAMES ? wrapAndIndent(`replaced files: ${stale.join(", ")}`, "  ") : []),
     ];
   });
   return [...blocks, renderAnswers({ answers: [], outcomes }, paint)].join("\n");

@@ -20,10 +20,12 @@ const HOUR_MS = 3_600_000;
 /** Older lists are reported even if they show no update, because they cannot show a recent one. */
 const STALE_MS = 7 * 24 * HOUR_MS;
 
-/** Groups the nodes that have security updates, need a reboot, or whose lists are too old to tell. */
+/** Groups the nodes that have security updates, need a reboot, run replaced code, or whose lists are too old to tell. */
 export function groupPendingUpdates(nodes: readonly NodePendingUpdates[]): readonly UpdateGroup[] {
   const ageOf = ({ lists_at, read_at }: PendingUpdates): number | null => listAgeMs(lists_at, read_at);
-  const notable = nodes.filter((one) => one.security > 0 || one.reboot || (ageOf(one) ?? Infinity) > STALE_MS);
+  const notable = nodes.filter(
+    (one) => one.security > 0 || one.reboot || one.old_code !== undefined || (ageOf(one) ?? Infinity) > STALE_MS,
+  );
   return [...groupBy(notable, describePending)]
     .map(([what, alike]) => ({
       nodes: alike.map(({ node }) => node),
@@ -34,11 +36,12 @@ export function groupPendingUpdates(nodes: readonly NodePendingUpdates[]): reado
     .sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.what, b.what));
 }
 
-function describePending({ lists_at, security, security_names: names, reboot }: PendingUpdates): string {
+function describePending({ lists_at, security, security_names: names, reboot, old_code }: PendingUpdates): string {
   const more = security > names.length ? ` and ${security - names.length} more` : "";
   const updates =
     security === 0 ? "no security update" : `${plural(security, "security update")} (${names.join(", ")}${more})`;
-  return `${lists_at === null ? "updates unknown" : updates}${reboot ? ", reboot required" : ""}`;
+  const pending = `${lists_at === null ? "updates unknown" : updates}${reboot ? ", reboot required" : ""}`;
+  return old_code === undefined ? pending : `${pending}; ${old_code}`;
 }
 
 export function listAgeMs(listsAt: string | null, readAt: string): number | null {

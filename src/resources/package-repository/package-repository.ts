@@ -170,7 +170,7 @@ export const packageRepository: ResourceType<RepositorySpec> = {
     verbs: [
       {
         verb: "write",
-        does: "writes the key and the definition, then refreshes its lists; it fails if they cannot be read or lack a component",
+        does: "writes the key and the definition, then refreshes its lists; it fails if they cannot be read or lack a component or an architecture",
         params: {},
       },
       {

@@ -1,3 +1,4 @@
+import type { PatchRestart } from "../../model/node/node-operation.ts";
 import type { PatchResult } from "../../model/observed/patch-result.ts";
 
 export interface PatchSpec {
@@ -9,6 +10,9 @@ export interface PatchSpec {
   /** The names of the packages not to update, which may contain wildcards. */
   readonly exclude: readonly string[];
   readonly timeoutMs: number;
+  /** The started units of the node's roles, or null if the parcel restarts nothing. */
+  readonly services: readonly PatchRestart[] | null;
+  readonly mayReboot: boolean;
   /** Set for a parcel with `only_tested`. It says where the node's stage is among the others. */
   readonly onlyTested?: { readonly hasEarlierStage: boolean; readonly hasLaterStage: boolean };
   /** What the patch did in earlier stages. A visit sets it, because it comes from observed state. */

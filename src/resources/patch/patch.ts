@@ -1,6 +1,10 @@
 import * as z from "zod";
+import { abbreviateList } from "../../kit/text.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { describeRunningCode } from "../../model/node/running-code.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
+import { RUNNING_CODE_QUERY, readRunningCode } from "../../shell/queries/running-code.ts";
 import type { ResourceType } from "../contract.ts";
 import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
@@ -49,6 +53,7 @@ export const patch: ResourceType<PatchSpec> = {
     ...NO_QUERIES,
     paths: [receiptPath(spec), ...resultPaths(spec)].map((path) => ({ path, hash: false, entries: false })),
     texts: [receiptPath(spec), ...resultPaths(spec)],
+    probes: [RUNNING_CODE_QUERY],
   }),
   observe: ({ spec }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(spec))?.found) }),
   compare: ({ spec }, facts) => {
@@ -57,24 +62,45 @@ export const patch: ResourceType<PatchSpec> = {
     if (fact.found !== null) return hasOversizedResult(spec, facts) ? unsatisfiableFinding("too-many-packages") : null;
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
     const limit = spec.onlyTested?.hasEarlierStage ? ", in the versions that earlier stages have" : "";
-    const run = `install ${spec.updates} updates${except}${limit}`;
+    const names = [...new Set(spec.services?.map(({ unit }) => unit.name))];
+    const restarts = names.length === 0 ? "" : `; may restart ${abbreviateList(names)}`;
+    const run = `install ${spec.updates} updates${except}${limit}${restarts}`;
     return refuseDnf5(driftFinding("run", ["not-patched"], { run }), facts);
   },
-  actions: ({ spec: { receipt, updates, exclude, timeoutMs, onlyTested, earlierResults = [] } }, _finding, facts) => {
+  actions: ({ spec }, _finding, facts) => {
+    const { receipt, updates, exclude, timeoutMs, onlyTested, services, mayReboot, earlierResults = [] } = spec;
     const limit = onlyTested?.hasEarlierStage ? { tested: testedVersions(earlierResults, facts) } : {};
-    const operation = { do: "patch-packages", receipt, updates, exclude, ...limit } as const;
+    const restarts = services === null ? {} : { restarts: services, mayReboot };
+    const operation = { do: "patch-packages", receipt, updates, exclude, ...limit, ...restarts } as const;
     return [{ name: "patch", operations: [operation], timeoutMs, undo: null }];
   },
   forVisit: (spec, { earlierResults = [] }) => (spec.onlyTested === undefined ? spec : { ...spec, earlierResults }),
   patchResult: ({ spec }, facts) => readPatchResult(spec, facts),
-  evidence: ({ spec }, { texts, identity }) => {
-    const lines = new TextDecoder()
-      .decode(texts.get(receiptPath(spec)) ?? new Uint8Array())
-      .trim()
-      .split("\n");
-    return [...(identity.rebootRequired ? ["reboot required"] : []), ...lines].join("; ").slice(0, EVIDENCE_LENGTH);
-  },
+  evidence: ({ spec }, facts) =>
+    [...describeOldCode(spec, facts), ...receiptLines(spec, facts)].join("; ").slice(0, EVIDENCE_LENGTH),
+  remarks: ({ spec }, facts) => [
+    ...receiptLines(spec, facts).filter((line) => line.startsWith("restarted: ")),
+    ...describeOldCode(spec, facts),
+  ],
 };
+
+/** Describes what the node still runs in a version that has been replaced. */
+function describeOldCode({ services }: PatchSpec, facts: NodeFacts): readonly string[] {
+  const running = readRunningCode(facts);
+  const isAdvised = services === null && running.stale.some((name) => name.endsWith(".service"));
+  return [
+    ...(facts.identity.rebootRequired ? ["reboot required"] : []),
+    ...describeRunningCode(running),
+    ...(isAdvised ? ["a patch with `restart: if-needed` restarts declared services"] : []),
+  ];
+}
+
+function receiptLines(spec: PatchSpec, { texts }: NodeFacts): readonly string[] {
+  return new TextDecoder()
+    .decode(texts.get(receiptPath(spec)) ?? new Uint8Array())
+    .trim()
+    .split("\n");
+}
 
 function receiptPath({ receipt }: PatchSpec): string {
   return `${STATE_DIRECTORY}/${receipt}/done`;

@@ -101,6 +101,10 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   ],
   trigger: (resource, other, facts, siblings) =>
     triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
+  describe: ({ name }, finding) =>
+    name.endsWith(".socket") && serviceInterruptionOf(finding) !== null
+      ? "also restarts its service, if that runs"
+      : "",
   unit: unitName,
   enablesUnit: ({ enabled }) => enabled,
   startedUnit: (spec) => (spec.state === "started" ? { unit: unitName(spec), validate: spec.validate ?? null } : null),

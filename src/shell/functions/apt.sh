@@ -95,6 +95,38 @@ rc_my_finish() {
   [ $? -ne 124 ]
 }
 
+# Prints "STATUS NAME" for each package that dpkg has not finished.
+rc_my_unfinished() {
+  dpkg-query -W -f='${db:Status-Status} ${binary:Package}\n' 2>/dev/null | grep -vE '^(installed|not-installed|config-files) '
+}
+
+# Prints one line with the package that failed first in the step's last failed call of apt or dpkg, what its script printed, and dpkg's
+# reason. apt itself only says that dpkg failed. Long lines are left out, because a part of a secret would not be redacted.
+rc_my_dpkg_error() {
+  awk 'function quote(   at, text, shown) {
+      for (at = 1; at <= count && shown < 3; at++)
+        if (tolower(lines[at]) ~ /error|fail|cannot|could not|unable|no space|no such|not found|denied|invalid|depends/) {
+          text = text lines[at] " | "
+          shown++
+        }
+      if (!shown) for (at = count > 3 ? count - 2 : 1; at <= count; at++) text = text lines[at] " | "
+      return text
+    }
+    length($0) > 400 { next }
+    needs_reason { sub(/^ +/, ""); cause = cause $0; needs_reason = 0 }
+    /^Reading package lists/ { has_failed = 0 }
+    /^(Reading package lists|Setting up|Preparing to unpack|Unpacking|Removing|Purging|Processing triggers) / { count = 0; next }
+    /^dpkg: error processing / && !has_failed {
+      name = $5
+      if ($4 == "archive") { sub(/.*\/([0-9]+-)?/, "", name); sub(/_.*/, "", name) }
+      cause = name " failed: " quote()
+      has_failed = needs_reason = 1
+    }
+    /^dpkg: (error: |unrecoverable fatal error)/ && !has_failed { cause = $0; has_failed = 1; needs_reason = /:$/ }
+    NF > 0 { $1 = $1; lines[++count] = $0 }
+    END { print cause }' "${rc_log:-/dev/null}"
+}
+
 rc_my_sources_digest() {
   cat /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/dpkg/arch 2>/dev/null | sha256sum
 }
@@ -141,8 +173,17 @@ rc_my_refresh() {
 rc_my_refresh_source() {
   ! rc_my_sources_broken || rc_fail package-failed "apt cannot read its sources: $rc_my_said" || return 1
   rc_my_limit_sources "$1"
+  # A quiet apt hides its notices.
+  rc_my_only_sources="$rc_my_only_sources -o quiet=0"
   rc_my_refresh || return 1
-  # apt only warns about a component that the repository lacks.
-  rc_my_said=$(printf '%s\n' "$rc_my_said" | grep -m 1 '^W: Skipping acquire') || return 0
-  rc_fail package-failed "$rc_my_said"
+  # apt only warns about a component that the repository lacks, and only notes a missing architecture.
+  rc_my_skipped=$(printf '%s\n' "$rc_my_said" | grep -m 1 '^W: Skipping acquire') || rc_my_skipped=$(rc_my_missing_architecture "$1")
+  [ -z "$rc_my_skipped" ] || rc_fail package-failed "$rc_my_skipped"
+}
+
+# FILE: prints apt's notice about a declared architecture that the repository lacks. Without a declaration, it is enough that the
+# repository has packages for one of the node's architectures, or for all.
+rc_my_missing_architecture() {
+  grep -q '^Architectures:' "$1" || [ -z "$(apt-get $rc_my_only_sources indextargets 'Created-By: Packages' | head -n 1)" ] || return 0
+  printf '%s\n' "$rc_my_said" | grep -m 1 '^N: Skipping acquire.* architecture '
 }

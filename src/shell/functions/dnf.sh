@@ -117,7 +117,9 @@ rc_my_dnf_lacks() {
 
 # ALLOWED: prints the other packages that the last simulation would remove. dnf can list a package as replacing its own older version.
 rc_my_dnf_obsoleted() {
-  awk -v allowed="$1 " '/^ [^ ]/ { stays[$1] }
+  awk -v allowed="$1 " -v erases="${rc_my_erasing-}" '/^[^ ]/ { is_removal = /^Removing/ }
+    /^ [^ ]/ && !is_removal { stays[$1] }
+    /^ [^ ]/ && is_removal && erases && !index(allowed, " " $1 " ") && !index(allowed, " " $1 "." $2 " ") { replaced[$1] }
     $1 == "replacing" && NF == 3 {
       name = $2
       sub(/\.[^.]*$/, "", name)
@@ -130,7 +132,7 @@ rc_my_dnf_obsoleted() {
 rc_my_dnf_install() {
   rc_my_spend
   rc_my_coming=$(rc_my_rpm_specs "$@") rc_my_first=''
-  rc_my_run_dnf --refresh --assumeno install $rc_my_coming || [ -z "$rc_code" ] || return 1
+  rc_my_run_dnf --refresh --assumeno install $rc_my_erasing $rc_my_coming || [ -z "$rc_code" ] || return 1
   while [ $# -gt 0 ] && ! rc_my_dnf_lacks "$1"; do
     rc_my_first="$rc_my_first $1"
     shift
@@ -145,25 +147,30 @@ rc_my_dnf_install() {
   fi
   rc_my_more=$(rc_my_dnf_obsoleted "$rc_my_going")
   [ -z "$rc_my_more" ] || rc_fail would-remove-others "installing$rc_my_coming would remove:$rc_my_more" || return 1
-  rc_my_dnf install $rc_my_coming
+  rc_my_dnf install $rc_my_erasing $rc_my_coming
 }
 
 # CHANGE...: installs earlier versions, even where a newer package obsoletes them.
 rc_my_dnf_reinstate() {
   rc_my_coming=$(rc_my_rpm_specs "$@")
-  rc_my_dnf --setopt=obsoletes=false install $rc_my_coming
+  if [ -n "$rc_my_erasing" ]; then
+    rc_my_run_dnf --setopt=obsoletes=false --assumeno install $rc_my_erasing $rc_my_coming
+    [ -z "$(rc_my_dnf_obsoleted "$rc_my_going")" ] || rc_my_erasing=''
+  fi
+  rc_my_dnf --setopt=obsoletes=false install $rc_my_erasing $rc_my_coming
 }
 
 # INSTALLER: runs the removals and the installs as one transaction each. Removals go first if they can, to make room for
-# a replacement.
+# a replacement. One that other packages need, such as curl-minimal, is swapped for its replacement in a single transaction.
 rc_my_dnf_transaction() {
-  rc_my_going=$(rc_my_rpm_specs $rc_my_going)
+  rc_my_going=$(rc_my_rpm_specs $rc_my_going) rc_my_erasing=''
   for rc_my_one in $rc_my_due; do
     rc_my_parse_change "$rc_my_one"
     [ -n "$rc_my_removes" ] || set -- "$@" "$rc_my_one"
   done
   if [ $# -gt 1 ]; then
     if [ -n "$rc_my_going" ] && rpm -e --test --allmatches $rc_my_going 2>/dev/null; then rc_my_dnf_remove || return 1; fi
+    rc_my_erasing=${rc_my_going:+--allowerasing}
     "$@" || return 1
     # The new packages may already have replaced some of the packages to remove.
     rc_my_going=$(for rc_my_one in $rc_my_going; do if rpm -q --quiet "$rc_my_one"; then printf ' %s' "$rc_my_one"; fi; done)

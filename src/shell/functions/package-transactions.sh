@@ -105,7 +105,7 @@ rc_my_explain_failure() {
       return 0
     elif rc_my_query "$rc_my_one" | grep -qE ' (half-|unpacked)'; then
       echo "dpkg could not configure $rc_my_one"
-      rc_fail package-failed
+      rc_fail package-failed "$(rc_my_dpkg_error)"
       return 0
     fi
   done
@@ -117,6 +117,8 @@ rc_my_apt_transaction() {
     rc_my_finish || return 1
     rc_my_select "$@"
     [ -n "$rc_my_due" ] || return 0
+    # A package that dpkg cannot finish may have a fixed version by now.
+    [ -z "$(rc_my_unfinished)" ] || rc_my_update || [ -z "$rc_code" ] || return 1
   fi
   if [ -n "$rc_my_coming" ] && rc_my_sources_changed; then rc_my_refresh || return 1; fi
   rc_my_try_transaction && return 0
@@ -169,7 +171,8 @@ rc_my_explain_unknown() {
     rc_fail package-unknown "no source of the node offers $rc_my_package${rc_my_pin:+ in version $rc_my_pin}"
     return 1
   done
-  rc_fail package-failed "$rc_my_update_error"
+  rc_my_said=$(rc_my_dpkg_error)
+  rc_fail package-failed "${rc_my_said:-$rc_my_update_error}"
 }
 
 # Prints NAME=VERSION of every package that is at least partly installed.
@@ -276,6 +279,6 @@ rc_my_revert_transaction() {
   rc_my_select "$@"
   [ -n "$rc_my_due" ] || return 0
   rc_my_try_transaction && return 0
-  rc_my_explain_failure || rc_fail package-failed
+  rc_my_explain_failure || rc_fail package-failed "$(rc_my_dpkg_error)"
   return 1
 }

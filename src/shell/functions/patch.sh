@@ -25,8 +25,9 @@ rc_pa_patch() {
   [ "$rc_pa_status" = 0 ] || return 1
   if rc_pa_is_limited; then rc_pa_list_exceptions || { rc_fail write-failed; return 1; }; fi
   rc_pa_remove_old_receipts
-  # Debian writes this file only if unattended-upgrades is installed. With rpm, the check compares installation times instead.
-  if ! rc_my_uses_dnf && rc_pa_has_newer_kernel; then : >>/run/reboot-required; fi
+  # Debian writes this file only if unattended-upgrades is installed, and rpm systems never do.
+  if rc_pa_needs_reboot; then : >>/run/reboot-required; fi
+  if "$rc_pa_restarts" && ! { "$rc_pa_may_reboot" && [ -e /run/reboot-required ]; }; then rc_pa_restart_stale || return 1; fi
   rc_store "$rc_pa_name/done" "$(rc_pa_summary)" || rc_fail write-failed
 }
 
@@ -44,14 +45,23 @@ rc_pa_compare() {
 
 rc_pa_summary() {
   echo "$(grep -c . "$rc_pa_home/changes") changed, listed in $rc_pa_home/changes"
+  [ ! -s "$rc_pa_home/restarted" ] || echo "restarted:" $(sort -u "$rc_pa_home/restarted") | cut -c 1-500
   [ -z "$rc_pa_kept" ] || echo "not updated:" $rc_pa_kept | cut -c 1-500
   head -n 100 "$rc_pa_home/changes"
 }
 
-rc_pa_has_newer_kernel() {
-  if grep -q '^linux-image-' "$rc_pa_home/changes"; then return 0; fi
-  rc_pa_newest=$(ls /boot 2>/dev/null | sed -n 's/^vmlinu[xz]-//p' | sort -V | tail -n 1)
-  [ -n "$rc_pa_newest" ] && [ "$(printf '%s\n' "$rc_pa_newest" "$(uname -r)" | sort -V | tail -n 1)" != "$(uname -r)" ]
+rc_pa_needs_reboot() {
+  rc_pa_kernel=$(rc_newer_kernel)
+  if [ -n "$rc_pa_kernel" ] && ! rc_kernel_did_not_boot "$rc_pa_kernel"; then return 0; fi
+  if rc_my_uses_dnf; then
+    [ -n "$(rc_print_rpm_reboot)" ]
+  elif rc_pa_kernel=$(rc_kernel_package "$(uname -r)"); then
+    # An update can replace the running kernel without changing its release.
+    cut -d ' ' -f 1 "$rc_pa_home/changes" | cut -d : -f 1 | grep -qxF -- "$rc_pa_kernel"
+  else
+    # No package owns the running kernel, so any new one may be its successor.
+    grep -q '^linux-image-' "$rc_pa_home/changes"
+  fi
 }
 
 rc_pa_apt_inventory() { rc_my_inventory; }
@@ -60,7 +70,7 @@ rc_pa_apt() { rc_my_apt -o "Dir::Etc::Preferences=$rc_pa_home/preferences" "$@";
 rc_pa_apt_update() {
   rc_pa_scope=$1
   shift
-  rc_my_finish && rc_pa_apt_is_clean && rc_my_refresh || return 1
+  rc_my_finish && rc_my_refresh || return 1
   rc_pa_excluded=$(rc_pa_apt_pins "$@") rc_pa_lower='' rc_pa_hidden=''
   if rc_pa_is_limited; then rc_pa_apt_tested_pins || rc_fail package-failed "apt could not list its packages" || return 1; fi
   rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" "$rc_pa_hidden" || return 1
@@ -68,15 +78,17 @@ rc_pa_apt_update() {
     rc_fail package-failed "the node has no source of security updates; add one, or use updates: all"
     return 1
   fi
-  rc_pa_apt_due || return 1
+  rc_pa_apt_repair || return 1
+  rc_pa_apt_due || { rc_pa_apt_is_clean; return 1; }
   if [ -n "$rc_pa_due" ]; then
     if [ "$rc_pa_scope" = security ]; then set -- install --only-upgrade $rc_pa_due; else set -- upgrade --with-new-pkgs; fi
     # Naming a dependency makes apt mark it as manually installed.
     rc_pa_automatic=$(apt-mark showauto $rc_pa_due)
-    rc_pa_apt --no-remove "$@" || [ -n "$rc_code" ] || rc_fail package-failed
+    rc_pa_apt --no-remove "$@" || [ -n "$rc_code" ] || rc_fail package-failed "$(rc_my_dpkg_error)"
     [ -z "$rc_pa_automatic" ] || apt-mark auto $rc_pa_automatic >/dev/null
-    [ -z "$rc_code" ] && rc_pa_apt_is_clean && rc_pa_apt_due || return 1
+    [ -z "$rc_code" ] && rc_pa_apt_due || return 1
   fi
+  rc_pa_apt_is_clean || return 1
   if [ -n "$rc_pa_due" ]; then
     rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due); update them by hand, or exclude them"
     return 1
@@ -95,9 +107,24 @@ rc_pa_apt_prefer() {
     rc_fail write-failed
 }
 
+# Lets apt finish what dpkg could not: it adds missing dependencies, and replaces a broken package with a newer version. A failure is
+# not final, because the fix may be among the other updates.
+rc_pa_apt_repair() {
+  rc_pa_broken=$(rc_my_unfinished | cut -d ' ' -f 2)
+  rc_pa_apt -s check >/dev/null 2>&1 || rc_pa_apt --no-remove --fix-broken install
+  if [ -n "$rc_pa_broken" ] && [ -z "$rc_code" ]; then
+    rc_pa_automatic=$(apt-mark showauto $rc_pa_broken)
+    rc_pa_apt --no-remove install --only-upgrade $rc_pa_broken
+    [ -z "$rc_pa_automatic" ] || apt-mark auto $rc_pa_automatic >/dev/null
+  fi
+  [ -z "$rc_code" ]
+}
+
 rc_pa_apt_is_clean() {
-  rc_pa_said=$(dpkg-query -W -f='${db:Status-Status} ${binary:Package}\n' | grep -vE '^(installed|not-installed|config-files) ')
-  [ -z "$rc_pa_said" ] || rc_fail package-failed "dpkg is unfinished: $(echo $rc_pa_said); repair it with dpkg --configure -a"
+  rc_pa_said=$(rc_my_unfinished)
+  [ -n "$rc_pa_said" ] || return 0
+  rc_pa_cause=$(rc_my_dpkg_error)
+  rc_fail package-failed "dpkg is unfinished: $(echo $rc_pa_said); ${rc_pa_cause:-apt cannot repair it}; fix the cause or remove the package, then retry"
 }
 
 # Prints apt pins for the excluded packages. Unlike holds, pins in a private file leave nothing behind if a run is
@@ -136,6 +163,9 @@ rc_pa_dnf_inventory() { rc_my_rpm_inventory; }
 rc_pa_dnf_update() {
   rc_pa_scope=$1
   shift
+  ! rc_is_release_locked ||
+    rc_fail package-failed "Amazon Linux is locked to one release, which gets no updates; let a role write latest to /etc/dnf/vars/releasever" ||
+    return 1
   for rc_pa_pattern in "$@"; do
     shift
     set -- "$@" "--exclude=$rc_pa_pattern"

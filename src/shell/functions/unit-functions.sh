@@ -1,4 +1,5 @@
 rc_my_manager() {
+  rc_my_user=$1
   if [ -z "$1" ]; then
     [ -d /run/systemd/system ] || {
       rc_fail manager-unreachable "systemd is not running here"
@@ -51,12 +52,61 @@ rc_my_explain_unit_failure() {
 rc_my_reset_failed() { rc_my_manager "$1" && { rc_my_ask reset-failed -- "$2" >/dev/null 2>&1 || :; }; }
 rc_my_run() {
   rc_my_reset_failed "$1" "$3" || return 1
-  rc_my_systemctl "${rc_again:-$2}" -- "$3" || rc_my_explain_unit_failure "$3"
+  case $3 in *.socket) rc_my_run_socket "${rc_again:-$2}" "$3" ;; *) rc_my_job "${rc_again:-$2}" "$3" ;; esac ||
+    rc_my_explain_unit_failure "${rc_my_culprit:-$3}"
+}
+
+# VERB SOCKET: systemd refuses to start a socket whose service is running, and the service would keep the old socket. So the service
+# is stopped first, and started afterwards. The names are stored, because a failed or interrupted attempt must not lose them.
+rc_my_run_socket() {
+  rc_my_culprit='' rc_my_stopped=$rc_state/stopped-for-${rc_my_user:+$rc_my_user-}$2
+  if [ "$1" = start ] && rc_my_ask is-active -q -- "$2"; then return 0; fi
+  for rc_my_service in $(rc_my_ask show --value -p Triggers -- "$2"); do
+    case $(rc_my_ask is-active -- "$rc_my_service") in inactive | failed | '') continue ;; esac
+    printf '%s\n' "$rc_my_service" >>"$rc_my_stopped"
+    # With the socket open, a connection would start the service again.
+    rc_my_job stop "$2" && rc_my_job stop "$rc_my_service" || return 1
+  done
+  rc_my_job "$1" "$2" || return 1
+  [ -e "$rc_my_stopped" ] || return 0
+  for rc_my_service in $(cat "$rc_my_stopped"); do
+    rc_my_ask reset-failed -- "$rc_my_service" >/dev/null 2>&1
+    rc_my_job start "$rc_my_service" || { rc_my_culprit=$rc_my_service && return 1; }
+  done
+  rm -f "$rc_my_stopped"
+}
+
+# VERB UNIT: runs a job of systemd, and waits as long as the unit's own timeouts allow, if that is longer than the step's.
+rc_my_job() {
+  rc_my_step_timeout=$rc_timeout
+  rc_timeout=$(rc_my_ask show -p TimeoutStartUSec,TimeoutStopUSec -- "$2" 2>/dev/null | rc_my_job_seconds "$1")
+  rc_my_systemctl "$1" -- "$2"
+  set -- $? "$1" "$2"
+  [ "$rc_code" != step-timeout ] ||
+    rc_detail="the $2 of $3 has not finished after $rc_timeout seconds, and systemd continues it; to wait longer, raise the unit's timeouts or defaults.step_timeout"
+  rc_timeout=$rc_my_step_timeout
+  return "$1"
+}
+
+# VERB: adds up the timeouts from its input that apply to a job. A unit without a limit, or with systemd's default of 90 seconds, has
+# not asked for time, so the step's timeout applies to it.
+rc_my_job_seconds() {
+  awk -v verb="$1" -v step="$rc_timeout" '
+    BEGIN { size["s"] = 1; size["min"] = 60; size["h"] = 3600; size["d"] = 86400; size["w"] = 604800 }
+    (verb == "stop" && /^TimeoutStart/) || (verb == "start" && /^TimeoutStop/) { next }
+    {
+      sub(/.*=/, "")
+      seconds = 0
+      for (at = 1; at <= NF; at++) { unit = $at; sub(/^[0-9.]*/, "", unit); seconds += $at * size[unit] }
+      total += seconds
+      if (seconds > 90) has_asked = 1
+    }
+    END { print (has_asked && total + 10 > step ? int(total) + 10 : step) }'
 }
 
 rc_my_stop() {
   rc_my_manager "$1" || return 1
-  rc_my_systemctl stop -- "$2" && return 0
+  rc_my_job stop "$2" && return 0
   case $(rc_my_ask show -p ActiveState -- "$2" 2>/dev/null) in ActiveState=inactive | ActiveState=failed) return 0 ;; esac
   rc_my_explain_unit_failure "$2"
 }

@@ -2,6 +2,9 @@ import { NOT_NEEDED } from "../../model/node/node-facts.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
 import type { OperationBlock } from "../block.ts";
 import { DIRECTORY_FUNCTIONS } from "../functions/directories.ts";
+import kernelFunctions from "../functions/kernels.sh";
+import { PACKAGE_FUNCTIONS } from "../functions/packages.ts";
+import rebootFunction from "../functions/reboot.sh";
 import { hereDocumentOnFd5, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { renderRunStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
@@ -18,10 +21,6 @@ const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
   const path = quote(creates);
   return `if [ -e ${path} ] || [ -L ${path} ]; then rc_code=${NOT_NEEDED}; return 0; fi\n${timed}`;
 };
-
-/** Schedules a reboot in one second, so that the script can finish and report its result first. */
-const reboot: OperationBlock<"reboot"> = () =>
-  "systemd-run --quiet --collect --on-active=1s --timer-property=AccuracySec=100ms systemctl --no-block reboot || rc_fail manager-unreachable";
 
 export const COMMAND_OPERATIONS = {
   "run-command": {
@@ -42,7 +41,8 @@ export const COMMAND_OPERATIONS = {
     mayStartServices: true,
   },
   reboot: {
-    shell: reboot,
+    shell: () => "rc_reboot",
+    functions: [PACKAGE_FUNCTIONS, kernelFunctions, rebootFunction],
     simulate: (node) => {
       node.boots += 1;
       node.lastEndMs = node.nowMs;

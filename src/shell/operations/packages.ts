@@ -5,6 +5,8 @@ import * as simulatedFiles from "../../simulation/files/file-operations.ts";
 import * as simulatedPackages from "../../simulation/packages/packages.ts";
 import type { OperationBlock } from "../block.ts";
 import { PACKAGE_FUNCTIONS, packageShellArguments } from "../functions/packages.ts";
+import { STEP_FUNCTIONS } from "../functions/steps.ts";
+import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { PATCH_FUNCTIONS, patchPackages } from "../parcels/patch.ts";
 import { quoteWords } from "../text.ts";
 import type { OperationDefinitions, RollbackStep } from "./contract.ts";
@@ -66,7 +68,7 @@ export const PACKAGE_OPERATIONS = {
   },
   "patch-packages": {
     shell: patchPackages,
-    functions: [PACKAGE_FUNCTIONS, PATCH_FUNCTIONS],
+    functions: [PACKAGE_FUNCTIONS, UNIT_FUNCTIONS, STEP_FUNCTIONS, PATCH_FUNCTIONS],
     simulate: (node, { receipt }) => {
       const inventory = [...node.packages.values()].map(({ name, version }) => `${name}=${version}\n`);
       simulatedFiles.putFile(node, `${STATE_DIRECTORY}/${receipt}/after`, inventory.join(""));

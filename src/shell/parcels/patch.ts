@@ -1,9 +1,38 @@
+import type { PatchRestart } from "../../model/node/node-operation.ts";
 import type { OperationBlock } from "../block.ts";
+import kernels from "../functions/kernels.sh";
 import patch from "../functions/patch.sh";
+import restartFunctions from "../functions/patch-restarts.sh";
 import testedVersions from "../functions/patch-tested.sh";
+import releaseLock from "../functions/release-lock.sh";
+import staleProcesses from "../functions/stale-processes.sh";
+import { runValidation } from "../functions/validation.ts";
+import rpmReboot from "../queries/rpm-reboot.sh";
 import { quoteWords } from "../text.ts";
 
-export const PATCH_FUNCTIONS: string = [patch, testedVersions].join("\n");
+export const PATCH_FUNCTIONS: string = [
+  patch,
+  testedVersions,
+  restartFunctions,
+  staleProcesses,
+  kernels,
+  releaseLock,
+  rpmReboot,
+].join("\n");
 
-export const patchPackages: OperationBlock<"patch-packages"> = ({ receipt, tested = "*", updates, exclude }) =>
-  `rc_pa_patch ${quoteWords(receipt, tested, updates, ...exclude)}`;
+export const patchPackages: OperationBlock<"patch-packages"> = (operation) => {
+  const { receipt, tested = "*", updates, exclude, restarts = [], mayReboot = false } = operation;
+  return `${defineServices(restarts)}
+rc_pa_restarts=${restarts.length > 0} rc_pa_may_reboot=${mayReboot}
+rc_pa_patch ${quoteWords(receipt, tested, updates, ...exclude)}`;
+};
+
+function defineServices(restarts: readonly PatchRestart[]): string {
+  const validators = restarts.map(
+    ({ validate }, index) => `rc_pa_validator_${index}() {\n${validate === null ? ":" : runValidation(validate)}\n}`,
+  );
+  const calls = restarts.map(
+    ({ unit }, index) => `"$1" ${quoteWords(unit.user ?? "", unit.name)} rc_pa_validator_${index} &&`,
+  );
+  return [...validators, "rc_pa_each_service() {", ...calls, ":", "}"].join("\n");
+}

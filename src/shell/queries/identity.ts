@@ -29,8 +29,7 @@ const LEFT_BEHIND = "left-behind";
 export function renderIdentity(): string {
   return `${READ_FENCE}
 rc_section ${IDENTITY}
-${script}rc_print_rpm_reboot() {
-${rpmReboot}}
+${script}${rpmReboot}
 rc_print_identity
 ${PRINT_FORMAT}
 ${PRINT_UNDO_RECORDS}

@@ -19,10 +19,11 @@ rc_updates_apt() {
     # apt lists the versions of a package newest first, and marks the installed one with stars.
     printf '%s\n' "$rc_updates_text" | awk '
       /^[^ ]/ { name = substr($1, 1, length($1) - 1); kind = "other"; is_newer = 0; is_open = 1 }
-      $1 == "Candidate:" { candidate = $2 }
-      is_open && /^     [^ ]/ && $1 == candidate { is_newer = 1 }
+      $1 == "Candidate:" { candidate = $2; is_understood = 1 }
+      is_open && /^     [^ ]/ && $1 == candidate { is_newer = 1; if (/\(phased /) kind = "phased" }
       is_open && is_newer && /^       / && /[Ss]ecurity/ { kind = "security" }
-      /^ \*\*\* / { if (is_newer) print "update", name, candidate, kind; is_open = 0 }'
+      /^ \*\*\* / { if (is_newer) print "update", name, candidate, kind; is_open = 0 }
+      END { exit !is_understood }' || return 0
   fi
   echo "stamp $rc_updates_stamp"
   echo "lists $rc_updates_lists"
@@ -42,12 +43,9 @@ rc_updates_dnf() {
   if command -v dpkg-query >/dev/null && command -v apt-cache >/dev/null; then
     echo manager
     rc_updates_apt
-    # Debian writes /run/reboot-required for a new kernel only if unattended-upgrades is installed.
-    rc_updates_text=$(ls /boot | sed -n 's/^vmlinu[xz]-//p')
-    [ "$(printf '%s\n' $rc_updates_text "$(uname -r)" | sort -V | tail -n 1)" = "$(uname -r)" ] || echo newer-kernel
   elif command -v dnf >/dev/null; then
     echo manager
-    # dnf 5 has other options, and its updates stay unknown.
-    [ /usr/bin/dnf -ef /usr/bin/dnf5 ] || rc_updates_dnf
+    # dnf 5 has other options, and a locked release never shows a fix. Their updates stay unknown.
+    [ /usr/bin/dnf -ef /usr/bin/dnf5 ] || rc_is_release_locked || rc_updates_dnf
   fi
 } | rc_updates_say

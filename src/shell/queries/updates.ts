@@ -2,13 +2,18 @@ import { compareText } from "../../kit/compare-text.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import type { RunningCode } from "../../model/node/running-code.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
+import releaseLock from "../functions/release-lock.sh";
+import { RUNNING_CODE_QUERY, readRunningCode } from "./running-code.ts";
 import script from "./updates.sh";
 
 export interface PackageUpdate {
   readonly name: string;
   readonly version: string;
   readonly isSecurity: boolean;
+  /** Whether Ubuntu offers the update only to a share of all machines so far, so that a patch may leave it out. */
+  readonly isPhased: boolean;
 }
 
 /** What a node's own package lists say. */
@@ -19,11 +24,12 @@ export interface NodeUpdates {
   readonly updates: readonly PackageUpdate[] | null;
   readonly needsReboot: boolean;
   readonly stamp: string;
+  readonly running: RunningCode;
 }
 
 const UPDATES = defineProbe({
   name: "updates",
-  script,
+  script: `${releaseLock}${script}`,
   simulate: (node) => node.values.get("updates")?.split("\n") ?? [],
 });
 
@@ -33,7 +39,7 @@ function query(stamp: string): ProbeQuery {
 
 /** Returns the queries for a node's pending updates. `stamp` is that of an earlier answer, or empty. */
 export function updateQueries(stamp: string): NodeQueries {
-  return { ...NO_QUERIES, probes: [query(stamp)] };
+  return { ...NO_QUERIES, probes: [query(stamp), RUNNING_CODE_QUERY] };
 }
 
 /** Returns a node's answer to {@link updateQueries}, or null if it has neither apt nor dnf. */
@@ -47,12 +53,15 @@ export function readUpdates(facts: NodeFacts, stamp: string): NodeUpdates | null
     name,
     version,
     isSecurity: kind === "security" || security.has(name),
+    isPhased: kind === "phased",
   }));
   const seconds = matching(/^lists (\d{1,10})$/)[0]?.[1];
+  const running = readRunningCode(facts);
   return {
+    running,
     listsAt: seconds === undefined ? null : new Date(Number(seconds) * 1000).toISOString(),
     updates: lines.includes("unchanged") ? null : updates.sort((a, b) => compareText(a.name, b.name)),
-    needsReboot: facts.identity.rebootRequired || lines.includes("newer-kernel"),
+    needsReboot: facts.identity.rebootRequired || running.hasNewerKernel,
     stamp: matching(/^stamp (\d{1,20})$/)[0]?.[1] ?? "",
   };
 }

@@ -4,8 +4,9 @@ import type { FleetNode } from "../fleet-node.ts";
 /**
  * Shell functions for flat apt repositories in /srv/SUITE on a node.
  *
- * - `release SUITE NAME VERSION [CONTROL_LINE]` publishes a package with a conffile. It cannot be configured while
- *   /run/broken exists, and its installation waits while /run/slow exists, after creating /run/waiting.
+ * - `release SUITE NAME VERSION [CONTROL_LINE [SHELL]]` publishes a package with a conffile. It cannot be configured while
+ *   /run/broken exists, and its installation waits while /run/slow exists, after creating /run/waiting. SHELL runs in the
+ *   package's directory, and may add files.
  * - `withdraw SUITE NAME VERSION` stops offering a version.
  * - `use_suites SUITE...` makes these the node's only sources.
  */
@@ -17,7 +18,7 @@ release() (
   printf 'Package: %s\\nVersion: %s\\nArchitecture: all\\nMaintainer: x\\nDescription: x\\n%s\\n' $2 $3 "$4" | grep . >DEBIAN/control
   echo $3 >etc/$2.conf && echo /etc/$2.conf >DEBIAN/conffiles
   printf '#!/bin/sh\\nwhile test -e /run/slow; do touch /run/waiting; sleep 0.1; done\\n! test -e /run/broken\\n' >DEBIAN/postinst
-  chmod 755 DEBIAN/postinst
+  chmod 755 DEBIAN/postinst && eval "$5"
   deb=/srv/$1/$2_$3.deb && dpkg-deb -Znone -b . $deb >/dev/null
   { cat DEBIAN/control; printf 'Filename: ./%s\\nSize: %s\\nSHA256: %.64s\\n\\n' $2_$3.deb $(stat -c %s $deb) "$(sha256sum $deb)"; } >>/srv/$1/Packages
   sign_suite $1

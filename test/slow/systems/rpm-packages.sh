@@ -12,6 +12,10 @@ done
 build_rpm kernel-core 3 'Provides: installonlypkg(kernel)'
 build_rpm legacy 1
 build_rpm successor 1 'Obsoletes: legacy < 2'
+build_rpm tool-minimal 1 'Provides: any-tool'
+build_rpm tool 1 'Provides: any-tool\nConflicts: tool-minimal'
+build_rpm tool-less 1 'Conflicts: any-tool'
+build_rpm tool-user 1 'Requires: any-tool'
 build_rpm whole 1
 build_rpm whole 2 'Requires: part\nObsoletes: whole < 2'
 build_rpm part 2 'Obsoletes: whole < 2'

@@ -79,6 +79,15 @@ describe("RPM packages with dnf", () => {
     await host.applies([absent("legacy"), of("successor")]);
     expect(await installed()).toBe("successor-1");
   });
+
+  it("a package that others need is swapped for a conflicting one that serves them too", async () => {
+    await preinstall("tool-minimal-1", "tool-user-1");
+    await host.fails([absent("tool-minimal"), of("tool-less")], /would-remove-others.*tool-user/);
+    await rollsBack(absent("tool-minimal"), of("tool"));
+    expect(await installed()).toBe("tool-minimal-1 tool-user-1");
+    await host.applies([absent("tool-minimal"), of("tool")]);
+    expect(await installed()).toBe("tool-1 tool-user-1");
+  });
 });
 
 describe("RPM configuration files", () => {
@@ -200,6 +209,16 @@ it("a dnf patch parcel updates a role's packages, and fails rather than replace 
   expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
   expect(await installed()).toBe("buggy-1 part-2 successor-1 whole-2");
   await host.applies([]);
+});
+
+it("Amazon Linux is neither patched nor called up to date while it is locked to a release", async () => {
+  await host.sh("sed -i 's/^ID=.*/ID=\"amzn\"/' /etc/os-release");
+  expect((await host.rollcall("ask", "updates")).text).toContain("updates unknown");
+  host.fleet.merge("locked", { kind: "patch", reboot: "never" });
+  expect((await host.rollcall("reconcile")).text).toContain("Amazon Linux is locked to one release");
+  await host.sh("echo latest >/etc/dnf/vars/releasever");
+  expect(await host.rollcall("apply", "--unit", "parcel:locked")).toMatchObject({ code: 0 });
+  await host.sh("sed -i 's/^ID=.*/ID=debian/' /etc/os-release");
 });
 
 it("node import on an RPM system lists requested packages and edited files, but no dependency or kernel", async () => {

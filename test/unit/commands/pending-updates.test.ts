@@ -12,10 +12,11 @@ async function withUpdates() {
     n1: [...pending, lists(2)],
     n2: [...pending, lists(5)],
     n3: [lists(24 * 30)],
-    n4: ["newer-kernel"],
+    n4: [],
   };
   for (const [name, lines] of Object.entries(answers))
     desk.nodes.get(name).values.set("updates", ["manager", ...lines].join("\n"));
+  desk.nodes.get("n4").values.set("running-code", "listed\nnewer-kernel");
   return desk;
 }
 
@@ -69,4 +70,21 @@ it("an audit keeps the counts of a node whose packages have not changed, and of 
   expect((await desk.metrics()).text).toContain(
     'rollcall_node_updates{node="n1"} 2\nrollcall_node_updates{node="n2"} 2',
   );
+});
+
+it("a phased update is listed, and does not count as pending", async () => {
+  const desk = await withUpdates();
+  desk.nodes.get("n3").values.set("updates", "manager\nupdate grub 2.1 phased\nlists 1");
+  expect((await desk.ask("updates")).text).toMatch(/no update; lists .*\n {2}n3\n {2}phased: grub=2.1/);
+});
+
+it.each([
+  ["stale app.service\nstale bash\nlisted", "replaced files in use by app.service, bash"],
+  ["unbooted-kernel 6.2 6.1\nlisted", "kernel 6.2 did not boot, and 6.1 still runs"],
+  ["unchecked\nlisted", "processes not checked for replaced files"],
+  ["awk: not found", "processes not checked for replaced files"],
+])("the answer %j about running code is reported as %j", async (answer, expected) => {
+  const desk = await withUpdates();
+  desk.nodes.get("n1").values.set("running-code", answer);
+  expect((await desk.ask("updates")).text).toContain(`1 node: 2 updates (1 security); ${expected};`);
 });

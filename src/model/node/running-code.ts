@@ -1,0 +1,34 @@
+/** The code that a node still runs although a newer version is installed. */
+export interface RunningCode {
+  /** The services that have replaced files loaded, and the names of such processes outside any service. */
+  readonly stale: readonly string[];
+  /** False if some processes could not be read, so that `stale` may lack them. */
+  readonly isComplete: boolean;
+  /** Whether a reboot is expected to start a newer kernel. */
+  readonly hasNewerKernel: boolean;
+  readonly unbootedKernel: UnbootedKernel | null;
+}
+
+/** A newer kernel that a reboot did not start. */
+export interface UnbootedKernel {
+  readonly expected: string;
+  readonly running: string;
+}
+
+/** The most names of stale processes in a summary. `ask updates` lists all of them. */
+export const MAX_STALE_NAMES = 10;
+
+function describeUnbootedKernel({ expected, running }: UnbootedKernel): string {
+  return `kernel ${expected} did not boot, and ${running} still runs`;
+}
+
+/** Returns one phrase for each kind of old code. */
+export function describeRunningCode({ stale, isComplete, unbootedKernel }: RunningCode): readonly string[] {
+  const names = stale.slice(0, MAX_STALE_NAMES);
+  const more = stale.length > names.length ? ` and ${stale.length - names.length} more` : "";
+  return [
+    ...(unbootedKernel === null ? [] : [describeUnbootedKernel(unbootedKernel)]),
+    ...(stale.length === 0 ? [] : [`replaced files in use by ${names.join(", ")}${more}`]),
+    ...(isComplete ? [] : ["processes not checked for replaced files"]),
+  ];
+}

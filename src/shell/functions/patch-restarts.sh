@@ -1,0 +1,93 @@
+# Restarts the declared services that have replaced files loaded. The step defines rc_pa_each_service FUNCTION, which calls
+# FUNCTION USER UNIT VALIDATOR for each declared unit.
+
+# All validators run first, so that a broken configuration leaves every service running.
+rc_pa_restart_stale() {
+  rc_pa_list_stale && rc_pa_each_service rc_pa_validate_if_due && rc_pa_each_service rc_pa_restart_if_due
+}
+
+# Sets rc_pa_stale to the lines "UNIT INODE FILE" that a restart may cure. Those that survived an earlier one are left out.
+rc_pa_list_stale() {
+  rc_pa_stale=$(rc_stale_mappings | grep '^[^ ]*\.service ' | rc_pa_drop_excluded) ||
+    rc_fail restart-failed "the exclusions in /etc/needrestart cannot be read; check them with needrestart -r l" || return 1
+  rc_pa_stale=$(printf '%s\n' "$rc_pa_stale" | cut -d ' ' -f 1,3- | awk -v file="$rc_state/stale-after-restart" '
+    BEGIN { while ((getline line <file) > 0) known[line] } !($0 in known)')
+}
+
+# Filters the output of rc_stale_mappings. needrestart's configuration is a Perl program. Without it, the services stay whose restart
+# would end sessions, connections or guests.
+rc_pa_drop_excluded() {
+  if [ ! -e /etc/needrestart/needrestart.conf ]; then
+    sed -E '/^(dbus|systemd-logind|(serial-)?getty@|networking|NetworkManager|openvpn|docker|libvirt|virtlo[cg]|(g|sd|light)dm)[^ ]* /d'
+    return
+  fi
+  perl -e '
+    our (%nrconf, $LOGPREF) = (verbosity => 0);
+    do "/etc/needrestart/needrestart.conf";
+    die $@ if $@;
+    sub matches { my ($text, $patterns) = @_; grep { $text =~ /$_/ } @{$patterns || []} }
+    my $overrides = $nrconf{override_rc} || {};
+    my @units = (@{$nrconf{blacklist_rc} || []}, grep { !$overrides->{$_} } keys %$overrides);
+    while (my $line = <STDIN>) {
+      my ($unit, $pid, undef, $file) = split / /, $line =~ s/\n//r, 4;
+      my $program = (readlink("/proc/$pid/exe") // "") =~ s/ \(deleted\)$//r;
+      print $line unless matches($unit =~ s,.*/,,r, \@units) || matches($program, $nrconf{blacklist})
+        || matches($file, $nrconf{blacklist_mappings}) || matches("$file (deleted)", $nrconf{blacklist_mappings});
+    }'
+}
+
+# USER UNIT: sets rc_pa_due to the services to restart among a unit, its parts, and what it starts if it is a socket.
+rc_pa_select_services() {
+  rc_pa_due='' rc_pa_prefix=${1:+$(id -u "$1")/} rc_pa_relations=Id,ConsistsOf
+  [ -n "$rc_pa_stale" ] || [ -s "$rc_pa_home/restarted" ] || return 0
+  # A user's manager that is not running has no service to restart.
+  rc_my_manager "$1" || { rc_code='' rc_detail='' && return 0; }
+  case $2 in *.socket) rc_pa_relations=Triggers ;; esac
+  for rc_pa_unit in $(rc_my_ask show --value -p "$rc_pa_relations" -- "$2" | sed 's/"//g; s/\\\\/\\/g'); do
+    if rc_pa_is_due "$rc_pa_prefix$rc_pa_unit" "$rc_pa_unit"; then rc_pa_due="$rc_pa_due $rc_pa_unit"; fi
+  done
+}
+
+# KEY UNIT: succeeds if a service is stale and can be restarted, or if an earlier attempt of this patch left it stopped.
+rc_pa_is_due() {
+  if ! printf '%s\n' "$rc_pa_stale" | cut -d ' ' -f 1 | grep -qxF -- "$1"; then
+    grep -qsxF -- "$1" "$rc_pa_home/restarted" && ! rc_my_ask is-active -q -- "$2"
+    return
+  fi
+  rc_pa_said=" $(rc_my_ask show -p ActiveState,Type,RemainAfterExit,RefuseManualStop,RefuseManualStart,KillMode -- "$2" | tr '\n' ' ')"
+  case $rc_pa_said in *RefuseManualStop=yes* | *RefuseManualStart=yes* | *ActiveState=inactive*) return 1 ;; esac
+  # A restart would repeat the work of a job, or end this step together with the service that runs it.
+  case $rc_pa_said in *Type=oneshot*) case $rc_pa_said in *RemainAfterExit=no*) return 1 ;; esac ;; esac
+  case $rc_pa_said in *KillMode=process*) return 0 ;; esac
+  ! sed 's,$,/,' /proc/self/cgroup | grep -qF -- "/$2/"
+}
+
+rc_pa_validate_if_due() {
+  rc_pa_select_services "$1" "$2"
+  [ -z "$rc_pa_due" ] || "$3" >"$rc_pa_home/validation" 2>&1
+  set -- $? "$2" "$(rc_tail "$rc_words_kept" 2>/dev/null <"$rc_pa_home/validation" | tail -n 3 | tr '\n' ' ')"
+  rm -f "$rc_pa_home/validation"
+  [ "$1" = 0 ] || rc_fail restart-failed "$2 still runs replaced files, because its validate command failed: $3"
+}
+
+rc_pa_restart_if_due() {
+  rc_pa_select_services "$1" "$2"
+  [ -n "$rc_pa_due" ] || return 0
+  for rc_pa_unit in $rc_pa_due; do
+    printf '%s\n' "$rc_pa_prefix$rc_pa_unit" >>"$rc_pa_home/restarted" && sync "$rc_pa_home/restarted" || rc_fail write-failed || return 1
+    rc_my_run "$1" restart "$rc_pa_unit" ||
+      rc_fail restart-failed "$rc_pa_unit did not start with the updated files: $(printf '%s\n' "$rc_detail" | tail -n 4 | tr '\n' ' ')" ||
+      return 1
+    rc_pa_note_survivors "$rc_pa_prefix$rc_pa_unit" || rc_fail write-failed || return 1
+  done
+  # systemd has also restarted the services that depend on these.
+  rc_pa_list_stale
+}
+
+# KEY: records what a restart left behind, such as the children of a service with KillMode=process, so that no later round repeats it.
+rc_pa_note_survivors() {
+  rc_store stale-after-restart "$(
+    grep -s . "$rc_state/stale-after-restart" | rc_key=$1 awk '$1 != ENVIRON["rc_key"]'
+    rc_stale_mappings | cut -d ' ' -f 1,3- | rc_key=$1 awk '$1 == ENVIRON["rc_key"]' | sort -u
+  )"
+}

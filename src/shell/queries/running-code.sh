@@ -1,0 +1,13 @@
+# Reports the processes that have replaced files loaded, and a kernel that is installed and not running.
+rc_stale_mappings | awk '
+  $1 == "unchecked" { name = "" }
+  $1 ~ /\.service$/ { name = $1 }
+  $1 == "-" { file = "/proc/" $2 "/comm"; if ((getline name <file) <= 0) name = "?"; close(file) }
+  !seen[name]++ && ++count <= 500 { print (name == "" ? "unchecked" : "stale " name) }
+  END { print "listed" }' | while IFS= read -r rc_line; do rc_answer "$1" "$rc_line"; done
+rc_kernel_newer=$(rc_newer_kernel)
+if rc_kernel_did_not_boot "$rc_kernel_newer"; then
+  rc_answer "$1" "unbooted-kernel $rc_kernel_newer $(uname -r)"
+elif [ -n "$rc_kernel_newer" ]; then
+  rc_answer "$1" newer-kernel
+fi

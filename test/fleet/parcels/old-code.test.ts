@@ -1,0 +1,159 @@
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { installedVersions, withRepository } from "./apt-repository.ts";
+import { ParcelFleet } from "./parcel-fleet.ts";
+
+let fleet: ParcelFleet;
+
+const ask = (command: string): Promise<string> => withRepository(fleet.canary, command);
+const everywhere = (command: string): Promise<string[]> =>
+  Promise.all(fleet.nodes.map((node) => withRepository(node, command)));
+
+const LIBRARY = "/usr/lib/libdemo.so";
+const releaseLibrary = (version: number): string =>
+  `release main demo ${version} '' 'mkdir -p usr/lib; cp /usr/lib/*/libz.so.1 .${LIBRARY}'`;
+
+const unitFile = (name: string, more = ""): string =>
+  `[Service]\nEnvironment=LD_PRELOAD=${LIBRARY}\nExecStartPre=test ! -e /run/no-${name}\nExecStart=sleep infinity\n${more}[Install]\nWantedBy=multi-user.target\n`;
+
+const service = (name: string, content: string, keys: object = {}): object[] => [
+  { type: "file", path: `/etc/systemd/system/${name}.service`, content },
+  { type: "systemd_unit", name: `${name}.service`, state: "started", enabled: true, ...keys },
+];
+
+/** Asks the kernel which services have a deleted copy of the library loaded. */
+const STALE = `for name in app db@main excluded other; do
+if grep -qs 'libdemo.*(deleted)' /proc/$(systemctl show --value -p MainPID $name)/maps; then echo $name; fi; done`;
+const INSTANCES = "systemctl show -p InvocationID app db@main excluded other; cat /proc/sys/kernel/random/boot_id";
+
+function patch(id: string, keys: object = {}): ReturnType<ParcelFleet["run"]> {
+  fleet.merge(id, { kind: "patch", restart: "if-needed", nodes: [fleet.canary.name], ...keys });
+  return fleet.run("reconcile");
+}
+
+function retry(id: string): ReturnType<ParcelFleet["run"]> {
+  return fleet.run("apply", "--unit", `parcel:${id}`, fleet.canary.name);
+}
+
+beforeAll(async () => {
+  fleet = await ParcelFleet.start("old-code", 2);
+  await everywhere(`${releaseLibrary(1)}; use_suites main; apt-get -q update; apt-get -qy install demo
+cd /etc/systemd/system
+echo '${unitFile("other")}' >other.service
+echo '${unitFile("db", "[Unit]\nPartOf=db.service\n")}' >db@.service
+systemctl enable --now other db@main
+mkdir /etc/needrestart
+echo '$nrconf{override_rc} = { qr(^exclu) => 0, qr(^app) => 1 };' >/etc/needrestart/needrestart.conf`);
+  const resources = [
+    ...service("app", unitFile("app"), { validate: "! ls /run/bad-config" }),
+    ...service("excluded", unitFile("excluded")),
+    ...service(
+      "db",
+      "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=true\n[Install]\nWantedBy=multi-user.target\n",
+    ),
+  ];
+  const role = { role: "host", version: 1, description: "Base.", resources };
+  const settings = `${fleet.repository.read("roster/fleet.yaml")}rollout: { health_wait: 100ms }\n`;
+  fleet.repository.write({ "roster/fleet.yaml": settings });
+  fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
+  const run = await fleet.run("reconcile");
+  expect(run.code, run.text).toBe(0);
+});
+afterAll(() => fleet?.stop());
+
+describe("replaced libraries", () => {
+  it("a patch without `restart` restarts nothing, and the services are named", async () => {
+    await ask(releaseLibrary(2));
+    const run = await patch("report", { restart: undefined });
+    expect([run.code, await ask(STALE)], run.text).toEqual([0, "app db@main excluded other"]);
+    const named = "replaced files in use by app.service, db@main.service, excluded.service, other.service";
+    expect((await fleet.run("ask", "updates")).text).toContain(`1 node: no update; ${named};`);
+  });
+
+  it("a failing validator leaves every service running, and the failure quotes it", async () => {
+    const before = await ask(`touch /run/bad-config; ${INSTANCES}`);
+    const run = await patch("validated");
+    expect([run.code, await ask(INSTANCES)]).toEqual([1, before]);
+    expect(run.text).toContain(
+      "app.service still runs replaced files, because its validate command failed: /run/bad-config",
+    );
+  });
+
+  it("a patch restarts declared services and their parts, except those that needrestart excludes", async () => {
+    await ask("rm /run/bad-config");
+    const run = await retry("validated");
+    expect([run.code, await ask(STALE)], run.text).toEqual([0, "excluded other"]);
+  });
+
+  it("a patch with nothing to update restarts and reboots nothing", async () => {
+    const before = await ask(INSTANCES);
+    const run = await patch("idle");
+    expect([run.code, await ask(INSTANCES)], run.text).toEqual([0, before]);
+  });
+
+  it("a failed restart stops at the canary, and a retry has to start the service", async () => {
+    await everywhere(`${releaseLibrary(3)}; touch /run/no-app`);
+    const run = await patch("failing", { nodes: undefined, waves: { canary: fleet.canary.name } });
+    expect(run).toMatchObject({
+      code: 1,
+      text: expect.stringContaining("app.service did not start with the updated files"),
+    });
+    expect((await retry("failing")).code).toBe(1);
+    expect(await Promise.all(fleet.nodes.map((node) => installedVersions(node, "demo")))).toEqual(["demo=3", "demo=1"]);
+    await everywhere("rm /run/no-app");
+    await retry("failing");
+    const again = await fleet.run("reconcile");
+    expect([again.code, await everywhere(`systemctl is-active app; ${STALE}`)], again.text).toEqual([
+      0,
+      ["active excluded other", "active excluded other"],
+    ]);
+  });
+});
+
+describe("broken packages", () => {
+  it("a failure names the package and quotes its script, and the node is not rebooted", async () => {
+    const { bootId } = fleet.canary;
+    await ask(`release main tool 1; apt-get -q update; apt-get -qy install tool
+release main tool 2 '' 'echo "echo preparing; cp /etc/hostname /dev/full" >>DEBIAN/postinst'`);
+    const run = await patch("broken");
+    expect(run.text).toMatch(
+      /tool failed: cp: error writing '\/dev\/full': No space left on device \| installed tool package post-inst/,
+    );
+    const reboot = await fleet.run("reboot", fleet.canary.name);
+    expect([run.code, reboot.code, fleet.canary.bootId]).toEqual([1, 1, bootId]);
+  });
+
+  it("a retry installs the fixed version, and the missing dependency of an unpacked package", async () => {
+    await ask(`release main tool 3; release main needed 1; release main needy 1 'Depends: needed'
+dpkg --unpack /srv/main/needy_1.deb`);
+    const run = await retry("broken");
+    expect([run.code, await installedVersions(fleet.canary, "needed needy tool")], run.text).toEqual([
+      0,
+      "needed=1 needy=1 tool=3",
+    ]);
+  });
+});
+
+describe("kernels", () => {
+  const releaseKernel = (name: string, release: string): string =>
+    `release main ${name} 1 '' "mkdir boot; touch boot/vmlinuz-${release}"; apt-get -q update; apt-get -qy install ${name}`;
+  const NEWER = "99.$(uname -r | cut -d . -f 2-)";
+
+  it("neither another flavor nor a file without a package causes a reboot", async () => {
+    const { bootId } = fleet.canary;
+    await ask(`${releaseKernel("kernel-rt", `${NEWER}-rt`)}; touch /boot/vmlinuz-1${NEWER}`);
+    const run = await patch("flavor");
+    expect([run.code, fleet.canary.bootId], run.text).toEqual([0, bootId]);
+    expect((await fleet.run("ask", "updates")).text).not.toContain("reboot required");
+  });
+
+  it("a newer kernel causes one reboot, and is named if it does not boot", async () => {
+    await ask(releaseKernel("kernel-next", NEWER));
+    expect((await fleet.run("ask", "updates")).text).toContain("reboot required");
+    await Promise.all([patch("kernel"), fleet.canary.awaitReboot(fleet.canary.bootId, 90_000)]);
+    const named = await ask(`echo "kernel ${NEWER} did not boot, and $(uname -r) still runs"`);
+    expect((await fleet.run("ask", "updates")).text).toContain(`no update; ${named}`);
+    const { bootId } = fleet.canary;
+    const later = await patch("later");
+    expect([later.code, fleet.canary.bootId], later.text).toEqual([0, bootId]);
+  });
+});
