@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { Command, CommanderError, Help, type Option } from "commander";
+import { Command, CommanderError } from "commander";
 import { isolateEnvironment } from "../adapters/system/environment.ts";
 import { EXIT, refused } from "../commands/result.ts";
 import { addAgentCommands } from "./agents.ts";
@@ -7,6 +7,7 @@ import { addCiCommands } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
 import { addFreezeCommands } from "./freeze.ts";
 import { addGitHubSetup, addWorkflows } from "./github.ts";
+import { addHelp, FULL_HELP } from "./help.ts";
 import { addImportCommands } from "./import.ts";
 import { addMigrate, addMigrationAdvice } from "./migrate.ts";
 import { addNodeCommands } from "./nodes.ts";
@@ -67,8 +68,7 @@ export async function runProgram(argv: readonly string[], version: string): Prom
  * `--help`.
  */
 function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[]): boolean {
-  if (word === undefined || word === "help" || command.commands.length === 0 || command.registeredArguments.length > 0)
-    return false;
+  if (word === undefined || command.commands.length === 0 || command.registeredArguments.length > 0) return false;
   if (word.startsWith("-")) {
     const takesValue = word === "-C" || command.options.some((option) => option.long === word && !option.isBoolean());
     return namesUnknownCommand(command, rest.slice(Number(takesValue)));
@@ -81,38 +81,9 @@ function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[
 function commandPath(command: Command, words: readonly string[]): readonly string[] {
   const [word, ...rest] = words;
   if (word === undefined) return [];
-  const next = command.commands.find((one) => one.name() === word);
+  const next = command.commands.find((one) => one.name() === word && word !== "help");
   return next === undefined ? commandPath(command, rest) : [word, ...commandPath(next, rest)];
 }
-
-/** The headings and order of the commands in `--help`. */
-const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] = [
-  ["Setup:", ["init", "import", "node", "bootstrap", "workflows", "github", "doctor", "key", "fleet"]],
-  [
-    "Changes:",
-    [
-      "validate",
-      "render",
-      "vars",
-      "secret",
-      "plan",
-      "rehearse",
-      "reconcile",
-      "apply",
-      "restart",
-      "reboot",
-      "rollout",
-      "freeze",
-      "unfreeze",
-      "revert",
-      "generation",
-    ],
-  ],
-  ["Inspection:", ["board", "check", "audit", "keep", "ask", "log", "metrics"]],
-  ["Parcels (one-time changes):", ["parcel", "register", "proof"]],
-  ["Terminal agents:", ["agent", "status", "verify"]],
-];
-const OTHERS = "Other:";
 
 /** Builds the command tree with all arguments and options. `run` wraps each handler as an action. */
 export function commandLine(version: string, run: ActionWrapper): Command {
@@ -121,9 +92,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
     .version(version)
     .option("-C <dir>", "where to look for the fleet repository, upwards as git does", ".")
     .option("--json", "one JSON document on stdout", false)
-    .commandsGroup(OTHERS)
-    .helpCommand("help [command]", "show how a command is used")
-    .configureHelp(HELP)
+    .configureHelp(FULL_HELP)
     .exitOverride()
     .configureOutput({ writeErr: () => {} });
   addInit(program, run);
@@ -148,20 +117,9 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addAgentCommands(program, run);
   addCompletion(program, run);
   addExplain(program, run);
-  for (const [heading, names] of GROUPS)
-    for (const command of program.commands) if (names.includes(command.name())) command.helpGroup(heading);
-  // Commander lists commands in array order, so they are sorted to match `GROUPS`.
-  const order = GROUPS.flatMap(([, names]) => names);
-  const placeOf = (command: Command) => [...order, command.name()].indexOf(command.name());
-  (program.commands as Command[]).sort((a, b) => placeOf(a) - placeOf(b));
+  addHelp(program);
   return program;
 }
-
-/** Hides the uninformative "(default: false)" from the help for boolean flags. */
-const HELP = {
-  optionDescription: (option: Option) =>
-    option.defaultValue === false ? option.description : new Help().optionDescription(option),
-};
 
 /** Ignores EPIPE, which is normal when the output is piped to a program such as `head`. */
 function endQuietlyWhenReaderLeft(error: NodeJS.ErrnoException): void {

@@ -8,7 +8,8 @@ const root = process.argv[2] ?? ".";
 const file = new URL("released.txt", import.meta.url);
 
 function commandsOf(words: readonly string[]): readonly string[] {
-  const help = execFileSync(process.execPath, [`${root}/dist/main.js`, ...words, "--help"], { encoding: "utf8" });
+  const request = words.length === 0 ? ["help", "--all"] : [...words, "--help"];
+  const help = execFileSync(process.execPath, [`${root}/dist/main.js`, ...request], { encoding: "utf8" });
   const name = ["rollcall", ...words].join(" ");
   const terms = [...help.slice(help.indexOf("\nOptions:")).matchAll(/^ {2}(?:-\w, )?([\w-]+)/gm)].map(
     ([, term = ""]) => term,

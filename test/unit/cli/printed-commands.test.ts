@@ -15,7 +15,7 @@ async function complaintOf(words: readonly string[]): Promise<string | null> {
     await program.parseAsync(words, { from: "user" });
     return null;
   } catch (error) {
-    if (error instanceof CommanderError) return error.message;
+    if (error instanceof CommanderError) return error.exitCode === 0 ? null : error.message;
     throw error;
   }
 }

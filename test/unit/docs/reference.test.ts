@@ -26,7 +26,7 @@ function sections(command: Command, parents: readonly string[]): string[] {
         prose(help.optionDescription(option).replace(/ ?\(default: (false|\[\])\)/, "")),
       ]),
   ];
-  const children = help.visibleCommands(command).filter((child) => child.name() !== "help");
+  const children = help.visibleCommands(command).filter((child) => command.commands.includes(child));
   return [
     `${parents.length < 2 ? "##" : "###"} ${names.join(" ")}`,
     prose(command.description()),

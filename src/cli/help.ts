@@ -1,0 +1,111 @@
+import { type Command, Help, type HelpConfiguration, type Option } from "commander";
+
+/** The commands that `--help` shows, each with a summary that fits on one line. A test keeps the list on one screen. */
+const EVERYDAY_COMMANDS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  Describe: {
+    init: "create a fleet repository",
+    node: "add, list and edit nodes",
+    secret: "store encrypted secrets",
+    validate: "check the fleet's files",
+  },
+  Change: {
+    plan: "show what a merge would do; contacts no node",
+    rehearse: "try the change in containers",
+    reconcile: "apply what is merged, canary first, and verify it",
+    rollout: "promote, pause or retry a rollout",
+    revert: "prepare a change that undoes an earlier one",
+  },
+  Inspect: {
+    board: "show where each change is applied, and what to do next",
+    audit: "find what has changed on the nodes",
+    check: "compare nodes with your working tree",
+    log: "show what happened",
+  },
+  Operate: {
+    apply: "repair drift on a node",
+    restart: "restart a role's services in waves",
+    reboot: "reboot nodes in waves",
+    freeze: "stop all changes",
+    unfreeze: "allow changes again",
+  },
+};
+
+/** The headings and order of the commands in `help --all`. */
+const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] = [
+  ["Setup:", ["init", "import", "node", "bootstrap", "workflows", "github", "doctor", "key", "fleet"]],
+  [
+    "Changes:",
+    [
+      "validate",
+      "render",
+      "vars",
+      "secret",
+      "plan",
+      "rehearse",
+      "reconcile",
+      "apply",
+      "restart",
+      "reboot",
+      "rollout",
+      "freeze",
+      "unfreeze",
+      "revert",
+      "generation",
+    ],
+  ],
+  ["Inspection:", ["board", "check", "audit", "keep", "ask", "log", "metrics"]],
+  ["Parcels (one-time changes):", ["parcel", "register", "proof"]],
+  ["Terminal agents:", ["agent", "status", "verify"]],
+];
+
+/** Hides the uninformative "(default: false)" from the help for boolean flags. */
+export const FULL_HELP: HelpConfiguration = {
+  optionDescription: (option: Option) =>
+    option.defaultValue === false ? option.description : new Help().optionDescription(option),
+};
+
+/** Adds the `help` command and shortens the top-level help. Call it last, because later commands would inherit that. */
+export function addHelp(program: Command): void {
+  program
+    .command("help")
+    .description("show how a command is used")
+    .argument("[command...]", "such as plan, or node add")
+    .option("--all", "list every command", false)
+    .action((names: readonly string[], options: { readonly all: boolean }) => {
+      if (options.all) program.configureHelp(FULL_HELP);
+      findCommand(program, names).help();
+    });
+  groupCommands(program);
+  program.configureHelp({ formatHelp: formatEverydayHelp });
+}
+
+/** Follows the names down the tree of commands. Words after a command without subcommands are its arguments. */
+function findCommand(command: Command, [name, ...rest]: readonly string[]): Command {
+  if (name === undefined || command.commands.length === 0) return command;
+  const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
+  return next === undefined ? command.error(`unknown command '${name}'`) : findCommand(next, rest);
+}
+
+function groupCommands(program: Command): void {
+  for (const command of program.commands)
+    command.helpGroup(GROUPS.find(([, names]) => names.includes(command.name()))?.[0] ?? "Other:");
+  // Commander lists commands in array order, so they are sorted to match `GROUPS`.
+  const order = GROUPS.flatMap(([, names]) => names);
+  const placeOf = (command: Command): number => [...order, command.name()].indexOf(command.name());
+  (program.commands as Command[]).sort((a, b) => placeOf(a) - placeOf(b));
+}
+
+function formatEverydayHelp(): string {
+  const rows = Object.entries(EVERYDAY_COMMANDS).flatMap(([heading, commands]) =>
+    Object.entries(commands).map(
+      ([name, summary], index) => `${(index === 0 ? heading : "").padEnd(10)}${name.padEnd(11)}${summary}`,
+    ),
+  );
+  return `Usage: rollcall [-C DIR] [--json] [--version] COMMAND
+
+${rows.join("\n")}
+
+rollcall help plan     shows how one command is used
+rollcall help --all    lists every command
+`;
+}

@@ -1,0 +1,38 @@
+import { spawnSync } from "node:child_process";
+import { expect, it } from "vitest";
+import { commandLine } from "../../../src/cli/program.ts";
+
+const COMMANDS = commandLine("0", () => async () => {}).commands.map((command) => command.name());
+
+function rollcall(...words: string[]): { status: number | null; text: string } {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["dist/main.js", ...words], { encoding: "utf8" });
+  return { status, text: stdout + stderr };
+}
+
+it.each(["--help", "-h", "help"])("%s fits on a screen of 80 by 24, and lists only commands that exist", (word) => {
+  const { status, text } = rollcall(word);
+  const lines = text.trimEnd().split("\n");
+  const listed = [...text.matchAll(/^\w* {2,}(\S+) {2,}/gm)].map(([, name]) => name);
+  expect(status).toBe(0);
+  expect(lines.length).toBeLessThan(24);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  expect(listed).toContain("reconcile");
+  expect(listed.filter((name) => !COMMANDS.includes(name))).toEqual([]);
+  expect(text).toContain("rollcall help --all");
+});
+
+it("help --all lists every command", () => {
+  const { status, text } = rollcall("help", "--all");
+  expect(status).toBe(0);
+  expect(COMMANDS.filter((name) => !text.includes(`\n  ${name} `))).toEqual([]);
+});
+
+it.each(["metrics", "node", "node add"])("help %s prints the same as that command's --help", (command) => {
+  const help = rollcall("help", ...command.split(" "));
+  expect(help).toEqual({ status: 0, text: expect.stringContaining(`Usage: rollcall ${command} `) });
+  expect(help).toEqual(rollcall(...command.split(" "), "--help"));
+});
+
+it("help for an unknown command is a usage error", () => {
+  expect(rollcall("help", "nope")).toEqual({ status: 64, text: expect.stringContaining("unknown command 'nope'") });
+});
