@@ -144,7 +144,7 @@ it("migrate keeps signed observed state when it is rerun without the first run's
   expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
 });
 
-it("migrate keeps a rollout completed that skipped a node marked down", () => {
+it("migrate keeps a rollout completed that skipped a node marked down, and no longer counts that node", () => {
   const fleet = new ClonedFleet("6bb5089");
   const skipped = '"detail":"moved","event":"node-skipped","node":"n3","reason":"down"';
   fleet.editStored("observed", /role\/app/, /.*"node-started","node":"n3".*\n/, "");
@@ -152,7 +152,9 @@ it("migrate keeps a rollout completed that skipped a node marked down", () => {
   expect(fleet.rollcall("migrate").code).toBe(0);
   fleet.push();
   const { rollouts } = fleet.json("rollout", "list", "--all");
-  expect(rollouts.filter(({ unit }) => unit === "role:app")).toMatchObject([{ state: "completed" }]);
+  expect(rollouts.filter(({ unit }) => unit === "role:app")).toMatchObject([
+    { state: "completed", targets: 2, applied: 2 },
+  ]);
   expect(fleet.remote.git("grep", "-h", "left_out", "observed", "--", "rollouts/role/app")).toContain("down: moved");
 });
 
