@@ -42,7 +42,9 @@ export const fleetRolloutSchema = z
     health_timeout: duration.prefault("60s").describe(MEANING.health_timeout),
     heartbeat_stale: duration
       .prefault("24h")
-      .describe("Time without a response before a node is reported as unreachable."),
+      .describe(
+        "Time without any contact before the board reports a node as not checked. A failed contact is reported at once.",
+      ),
     maintenance_max: duration.optional().meta({ deprecated: true }),
     on_failure: onFailure.default("rollback"),
     hours: hours.optional(),

@@ -47,7 +47,7 @@ export interface BoardBlock {
 const MAX_LINES = 12;
 
 /**
- * Builds the display block for one unit. `lasting` omits volatile details such as check times, for a page that is
+ * Builds the display block for one unit. `stableOnly` omits volatile details such as check times, for a page that is
  * committed.
  */
 export function boardBlock(unit: BoardUnit, stableOnly: boolean): BoardBlock {
@@ -106,7 +106,7 @@ export function countUnreachable(unreachable: readonly { readonly behind: readon
   return unreachable.reduce((count, { behind }) => count + 1 + behind.length, 0);
 }
 
-/** Describes since when a node has been unreachable or unchecked. `lasting` omits the error from the last attempt. */
+/** Describes since when a node has been unreachable or unchecked. `stableOnly` omits the error from the last attempt. */
 export function describeUnreachable(
   { since, detail, behind }: Readonly<UnreachableWords>,
   stableOnly: boolean,

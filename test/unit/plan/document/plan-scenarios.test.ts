@@ -9,8 +9,8 @@ import { doorsOf, readScenario, type Scenario } from "../../../support/plan/docu
 const DIRECTORY = "test/fixtures/scenarios/plan";
 const names = readdirSync(DIRECTORY).filter((name) => name.endsWith(".txt"));
 
-function registrationOptions({ arguments: asked }: Scenario) {
-  return { base: asked.includes("--base") ? "base" : null, scheduleMs: 900_000 };
+function planRequest({ arguments: asked }: Scenario) {
+  return { base: asked.includes("--base") ? "base" : null, scheduleMs: null };
 }
 
 describe("the plan scenarios", () => {
@@ -18,7 +18,7 @@ describe("the plan scenarios", () => {
 
   it.each(names)("%s prints its golden output and a valid JSON document", async (name) => {
     const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
-    const result = await runPlan(doorsOf(scenario), registrationOptions(scenario), {
+    const result = await runPlan(doorsOf(scenario), planRequest(scenario), {
       diff: scenario.arguments.includes("--diff"),
     });
     const told = `${result.text(PLAIN)}exit ${result.exitCode}\n`;
@@ -39,7 +39,7 @@ describe("the plan scenarios", () => {
       heartbeats: turned(heartbeats),
     };
     const bytes = async (told: Scenario): Promise<string> => {
-      const answer = await planDocumentOf(doorsOf(told), registrationOptions(told));
+      const answer = await planDocumentOf(doorsOf(told), planRequest(told));
       if ("refusal" in answer) throw new Error(answer.refusal.message);
       return JSON.stringify(answer.document satisfies PlanDocument);
     };
