@@ -49,3 +49,13 @@ it("the changelog has a section for the current version", () => {
     new RegExp(`^(## |These changes will be version )${version}`, "m"),
   );
 });
+
+it("every release in the changelog that follows another opens with its required actions and refusals", () => {
+  const releases = readFileSync("CHANGELOG.md", "utf8").split(/^## /m).slice(1, -1);
+  expect(releases.length).toBeGreaterThan(1);
+  for (const release of releases)
+    expect(release.match(/^### .*/gm)?.slice(0, 2), release.split("\n")[0]).toEqual([
+      "### Action required",
+      "### Now refused",
+    ]);
+});
