@@ -1,4 +1,5 @@
 import type { DesiredState } from "../desired/desired-state.ts";
+import { readRoleEntry } from "../desired/draft.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { loadWithCurrentNodes } from "../desired/with-current-nodes.ts";
 import type { EarlierCommits } from "../engine/deployed/deployed-fleet.ts";
@@ -20,19 +21,27 @@ interface Main {
  * an unreviewed commit, so only ancestors of main are read. Without `signatures`, parcels are not verified.
  */
 export function earlierCommits(
-  repository: Pick<Repository, "at" | "lineage">,
+  repository: Pick<Repository, "at" | "lineage" | "deepen">,
   main: Main,
   signatures: SignatureVerifier | null,
   now: Date,
 ): EarlierCommits {
   const ancestors = new Map<string, Promise<DesiredFiles | undefined>>();
   const states = new Map<string, Promise<DesiredState | null>>();
+  const isAncestor = async (commit: string, of: string): Promise<boolean> => {
+    const { descends, shallow } = await repository.lineage(of, commit);
+    if (descends || !shallow || (await repository.deepen?.(of)) !== true) return descends;
+    return (await repository.lineage(of, commit)).descends;
+  };
   const readAncestor = async (commit: string): Promise<DesiredFiles | undefined> =>
-    main.commit !== null && (await repository.lineage(main.commit, commit)).descends
-      ? repository.at(commit)
-      : undefined;
+    main.commit !== null && (await isAncestor(commit, main.commit)) ? repository.at(commit) : undefined;
   const filesAt = (commit: string) => cached(ancestors, commit, () => readAncestor(commit));
   return {
+    isAncestor,
+    async rulesOf(commit, role) {
+      const files = (await repository.at(commit)) ?? (await filesAt(commit));
+      return (files && readRoleEntry(files, role).value?.value) ?? null;
+    },
     async load(commit, unit, currentNodes) {
       const files = await filesAt(commit);
       if (files === undefined) return null;

@@ -22,6 +22,11 @@ export interface DesiredState {
   readonly profiles: ReadonlyMap<string, Profile>;
   /** The roles, keyed and sorted by name. */
   readonly roles: ReadonlyMap<string, Role>;
+  /**
+   * The earlier versions of roles that nodes still have, keyed by digest, if their `drain` or `max_unavailable` is not
+   * that of `roles`. Null stands for one whose commit cannot be read. Commands add them once they know observed state.
+   */
+  readonly earlierRoles?: ReadonlyMap<string, Role | null>;
   /** The parcels, including drafts and withdrawn parcels, keyed and sorted by id. */
   readonly parcels: ReadonlyMap<string, Parcel>;
   /** The encrypted secrets and their recipients, by path. */

@@ -13,6 +13,11 @@ export interface ObservedState {
    * `apply`, because upgrading rollcall alone must not change a node.
    */
   readonly allowsRepairs?: true;
+  /**
+   * The last commit that a release up to 0.3.0 reconciled, or an empty string if there is none. Those releases used the
+   * `drain` of main for every node at once. Absent until a later one has reconciled a new commit of a fleet that drains.
+   */
+  readonly rulesBaseline?: string;
   readonly states: ReadonlyMap<string, NodeState>;
   /** The newest report of each node, from `observed-live` if present and otherwise from `observed`. */
   readonly reports: ReadonlyMap<string, NodeReport>;

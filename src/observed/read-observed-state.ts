@@ -20,8 +20,10 @@ import {
   nodeReportPath,
   nodeStatePath,
   REPAIRS_FILE,
+  RULES_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
+import { commitId } from "../model/recorded-scalar.ts";
 import { name as nodeName } from "../model/scalar.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { readFreezeLog } from "./freeze-log.ts";
@@ -65,6 +67,9 @@ export function readObservedState(
     commit: observed.commit,
     reconciled,
     ...(observed.paths.includes(REPAIRS_FILE) && { allowsRepairs: true }),
+    ...(observed.paths.includes(RULES_BASELINE_FILE) && {
+      rulesBaseline: commitId.safeParse(observed.read(RULES_BASELINE_FILE)?.trim()).data ?? "",
+    }),
     states,
     reports,
     heartbeats,

@@ -7,7 +7,13 @@ import {
   nodeStateSchema,
   type ReconciledRevision,
 } from "../model/observed/node-record.ts";
-import { FLEET_STATE_FILE, nodeReportPath, nodeStatePath, REPAIRS_FILE } from "../model/observed/observed-layout.ts";
+import {
+  FLEET_STATE_FILE,
+  nodeReportPath,
+  nodeStatePath,
+  REPAIRS_FILE,
+  RULES_BASELINE_FILE,
+} from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import { isRestartUnit } from "../model/restart-unit.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
@@ -23,6 +29,7 @@ export type RecordedChange =
   /** Moves a renamed node's data to its new name. */
   | (RenamedNode & { readonly kind: "renamed" })
   | { readonly kind: "repairs-allowed" }
+  | { readonly kind: "rules-baseline"; readonly commit: string }
   | { readonly kind: "reconciled"; readonly reconciled: ReconciledRevision };
 
 /** The mutable parts of observed state that a `RecordedChange` affects. */
@@ -31,6 +38,7 @@ export interface MutableObservedParts {
   readonly reports: Map<string, NodeReport>;
   reconciled: ReconciledRevision | null;
   allowsRepairs?: true;
+  rulesBaseline?: string;
   /** An optional index of the nodes that have a marker for each address. */
   readonly visitedAt?: Map<string, Set<string>>;
 }
@@ -85,6 +93,9 @@ export function applyChange(observedState: MutableObservedParts, change: Recorde
     case "repairs-allowed":
       observedState.allowsRepairs = true;
       return;
+    case "rules-baseline":
+      observedState.rulesBaseline = change.commit;
+      return;
     case "reconciled":
       observedState.reconciled = change.reconciled;
   }
@@ -128,12 +139,14 @@ export function changedFiles({
   reports,
   reconciled,
   allowsRepairs,
+  rulesBaseline,
 }: MutableObservedParts): Map<string, string> {
   return new Map([
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
     ...(reconciled === null ? [] : [[FLEET_STATE_FILE, reconciledText(reconciled)] as const]),
     ...(allowsRepairs ? [[REPAIRS_FILE, REPAIRS_TEXT] as const] : []),
+    ...(rulesBaseline === undefined ? [] : [[RULES_BASELINE_FILE, `${rulesBaseline}\n`] as const]),
   ]);
 }
 

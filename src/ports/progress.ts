@@ -6,3 +6,5 @@ export interface Progress {
   /** Ends the display and removes any temporary lines from the terminal. */
   end(): void;
 }
+
+export const NO_PROGRESS: Progress = { event: () => {}, end: () => {} };

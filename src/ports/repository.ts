@@ -19,6 +19,8 @@ export interface Repository {
   origin?(): Promise<Origin | null>;
   /** Compares the commit `head` with `recorded`, the last reconciled commit, which is null before the first run. */
   lineage(head: string, recorded: string | null): Promise<Lineage>;
+  /** Fetches the history that a shallow clone lacks before `commit`. Returns false if that is not possible. */
+  deepen?(commit: string): Promise<boolean>;
   /** Lists the commits in `since..head` that edit fleet.yaml, including those on merged branches. */
   fleetFileEdits?(since: string, head: string): Promise<readonly FleetFileEdit[]>;
   /**

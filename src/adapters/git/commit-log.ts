@@ -5,20 +5,14 @@ import { readCommitChanges } from "./commit-changes.ts";
 import { gitDirectoryOf } from "./git-directory.ts";
 import { parentsOf, resolveCommit } from "./git-objects.ts";
 import { gitLine, tryGit } from "./git-process.ts";
-import { fetchRefs, hasRemote } from "./git-remote.ts";
+import { deepenOnce } from "./git-remote.ts";
 import { mainBranchOf } from "./git-repository.ts";
 
 /** Reads first-parent history. Replacement objects are ignored, because other clones do not have them. */
 export function gitCommitLog(directory: string): CommitLog {
   const root = resolve(directory);
-  const deepened = new Set<string>();
+  const deepen = deepenOnce(root);
   const bases = new Map<string, string>();
-
-  async function deepen(commit: string): Promise<boolean> {
-    if (deepened.has(commit) || !(await hasRemote(root))) return false;
-    deepened.add(commit);
-    return (await fetchRefs(root, [commit], ["--unshallow"])).code === 0;
-  }
 
   async function findBase(commit: string, main: string): Promise<string> {
     const mergeBase = () => tryGit(root, "--no-replace-objects", "merge-base", commit, main);

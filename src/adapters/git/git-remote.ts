@@ -150,3 +150,13 @@ export function classifyGitFailure({ code, err, timedOut }: GitResult, extraOutp
     hint: kind?.hint ?? "run git fetch and fix what it reports",
   };
 }
+
+/** Returns a function that fetches the history which a shallow clone lacks before a commit, and tries each commit once. */
+export function deepenOnce(directory: string): (commit: string) => Promise<boolean> {
+  const tried = new Set<string>();
+  return async (commit) => {
+    if (tried.has(commit) || !(await hasRemote(directory))) return false;
+    tried.add(commit);
+    return (await fetchRefs(directory, [commit], ["--unshallow"])).code === 0;
+  };
+}

@@ -11,7 +11,7 @@ import { gitDirectoryOf } from "./git-directory.ts";
 import { fetchMainBranch, fleetFileEdits, lineageOf } from "./git-lineage.ts";
 import { listTree, readBlobs, resolveCommit } from "./git-objects.ts";
 import { gitLine, runGit, tryGit } from "./git-process.ts";
-import { hasRemote, REMOTE } from "./git-remote.ts";
+import { deepenOnce, hasRemote, REMOTE } from "./git-remote.ts";
 import { readGitSetting } from "./git-settings.ts";
 import { readOrigin } from "./remote-origin.ts";
 
@@ -44,6 +44,7 @@ export function gitRepository(directory: string): Repository {
     main: async () => (inGit(root) ? fetchMainBranch(root, () => mainBranchOf(root)) : null),
     remote: async () => (await origin())?.names[0] ?? null,
     origin,
+    deepen: deepenOnce(root),
     fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
     lastReconciled: (branch) => lastReconciled(root, branch),
     convertsLineEndings: async (path) => inGit(root) && convertsLineEndings(root, path),

@@ -33,7 +33,9 @@ export async function runCiAudit(ports: CiAuditPorts): Promise<CommandResult> {
   const answer = await runAudit(ports, WHOLE_FLEET, (audited) => reportAudit(ports, reporter, audited));
   if (answer.exitCode !== EXIT.ok) {
     const text =
-      answer.exitCode === EXIT.failed ? "nodes have drifted" : "the audit is incomplete: some nodes were not checked";
+      answer.exitCode === EXIT.failed
+        ? "nodes have drifted or are out of service"
+        : "the audit is incomplete: some nodes were not checked";
     run.annotate({ level: "error", title: "rollcall audit", text });
   }
   return answer;

@@ -60,7 +60,8 @@ export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>
   "never-reported": "The node has never been read. The next run reads it.",
   stale: "The node has not answered for too long.",
   "waits-for-secret": "The last run did not have a secret that the unit names. Set it for the next run.",
-  drained: "The node was taken out of service for a change. The next run puts it back if it is healthy.",
+  drained:
+    "The node was taken out of service for a change. No other node of its role is drained until a run has put it back.",
   "stale-secret":
     "A run had an earlier value of a secret, and did not apply it. Update the value, or name it in ROLLCALL_RESTORE_SECRETS.",
   unhealthy: "A service stopped running or failed a health check. The message has its last output.",
@@ -68,6 +69,7 @@ export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>
     "It was applied, and changed on the node since. rollcall check NODE shows how, rollcall apply NODE fixes it.",
   "not-repeated":
     "The parcel ran before the node's name or address changed. Run it here with rollcall apply --unit UNIT NODE, or decline it.",
+  "missed-round": "The round ended while the node was down or unreachable. The node gets the next one.",
   "other-machine": "A different machine now answers at the node's address, and nothing is applied on it yet.",
   unfinished: "A run was interrupted. The next one continues.",
   unread: "The node was not read since it or what is asked of it changed. The next run reads it.",

@@ -31,6 +31,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     silence: result.unreachable.map((node) =>
       pickJsonFields(node, "node", "reason", "since", "hint", "behind", "detail"),
     ),
+    drained: result.drained.map((one) => pickJsonFields(one, "node", "unit", "since", "detail", "hint")),
     at_work: result.atWork.map((node) => pickJsonFields(node, "node", "unit", "run_id")),
     units: result.units.map((unit) => ({
       unit: unit.unit,

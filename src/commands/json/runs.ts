@@ -1,5 +1,5 @@
 import type { RecordedApply } from "../../engine/run/apply-recorded.ts";
-import type { ReconcileResult } from "../../engine/run/reconcile.ts";
+import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
 import type { ShardedWaveSummary } from "../../render/run/reconcile.ts";

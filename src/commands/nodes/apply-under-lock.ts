@@ -1,27 +1,25 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
+import type { RecordedApplyRequest } from "../../engine/run/apply-recorded.ts";
 import { applyRecorded, type RecordedApply } from "../../engine/run/apply-recorded.ts";
 import type { RefusedApply } from "../../engine/run/apply-turns.ts";
-import { RunRecorder } from "../../engine/run/run-recorder.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderRecordedApply } from "../../render/run/apply.ts";
 import type { ShownOverride } from "../../render/text/overrides.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
-import { earlierCommits } from "../earlier-commits.ts";
 import { uncheckedScopeJson } from "../json/checks.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { applyJson } from "../json/runs.ts";
-import { Notifier } from "../notifier.ts";
+import type { AppliedFiles } from "../locked-run.ts";
+import { openLockedRun } from "../locked-run.ts";
 import type { RunFactory } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { withTrustedParcels } from "../trusted-parcels.ts";
 import { withFleetLock } from "../under-lock.ts";
 import { applyExitCode } from "./apply-exit.ts";
 import { loadSelectedFleet, type SelectedFleet } from "./selected-fleet.ts";
@@ -56,12 +54,11 @@ export async function applyUnderLock(apply: LockedApply): Promise<CommandResult>
 
 interface Current {
   readonly fleet: SelectedFleet;
-  readonly files: DesiredFiles;
-  readonly commit: string | null;
+  readonly source: AppliedFiles;
 }
 
 async function unmerged({ fleet, repository }: LockedApply): Promise<Current> {
-  return { fleet, files: await repository.workingTree(), commit: null };
+  return { fleet, source: { state: fleet.state, files: await repository.workingTree(), branch: null, commit: null } };
 }
 
 async function fleetOfMain({ repository, open, signatures, selection }: LockedApply): Promise<Current | CommandResult> {
@@ -69,7 +66,7 @@ async function fleetOfMain({ repository, open, signatures, selection }: LockedAp
   const files = main === null ? undefined : await repository.at(main.commit);
   if (main === null || files === undefined) return refused(NO_MAIN, EXIT.refused);
   const fleet = await loadSelectedFleet(files, { repository, open, signatures }, selection, EXIT.refused, files);
-  return "exitCode" in fleet ? fleet : { fleet, files, commit: main.commit };
+  return "exitCode" in fleet ? fleet : { fleet, source: { ...main, state: fleet.state, files } };
 }
 
 interface Held {
@@ -78,45 +75,28 @@ interface Held {
   readonly tookOver: string | null;
 }
 
-async function run(apply: LockedApply, { fleet, files, commit }: Current, held: Held): Promise<CommandResult> {
+async function run(apply: LockedApply, { fleet, source }: Current, held: Held): Promise<CommandResult> {
   const { actor, escapes, repository, selection } = apply;
-  const { secrets, works, view } = fleet;
+  const { secrets, view } = fleet;
   const locked = { ...fleet.run, lock: held.lock };
-  const { runId, clock } = locked;
-  const notifier = new Notifier(fleet.state.fleet, locked);
-  const recorder = await RunRecorder.open(held.store, {
-    runId,
-    actor,
-    clock,
-    secrets: locked.secrets,
-    lock: held.lock,
-    nodes: fleet.state.nodes,
-    isMain: commit !== null,
-    notify: (notifications) => notifier.notify(notifications),
-  });
+  const { files, commit } = source;
+  const request = { source, store: held.store, run: locked, actor, named: selection.unit };
+  const { recorder, notifier, commits, ...opened } = await openLockedRun(apply, request);
   // `apply` enforces the same checks as `reconcile`, or it could revert the fleet to an older state.
   const stale =
     commit === null
       ? newerStateRefusal(recorder.observedState, fleet.state.fleet.observedBranch)
       : (await checkMergeFence(repository, { state: fleet.state, commit, files }, recorder.observedState)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
-  const trust = {
-    files,
-    trusted: files,
-    verifier: apply.signatures,
-    now: clock.now(),
-    observedState: recorder.observedState,
-  };
-  const trusted = await withTrustedParcels(fleet.state, { ...trust, named: selection.unit });
-  const state = withRecordedRounds(trusted, recorder.observedState);
+  const state = withRecordedRounds(opened.state, recorder.observedState);
   const barred = refusedParcel(selection.unit, state);
   if (barred !== null) return refused(barred, EXIT.refused);
-  const named = namesOf(selection, fleet);
-  const asked = { nodes: works.map(({ node }) => node.name), units: unitsOf(works), named };
-  const commits = earlierCommits(repository, { commit, files }, apply.signatures, clock.now());
-  const result = await applyRecorded({ state, secrets, commits, ...asked, commit, actor, recorder }, locked);
+  const result = await applyRecorded(
+    { state, secrets, commits, ...selectedWork(selection, fleet), commit, actor, recorder },
+    locked,
+  );
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
-  const applied = withoutExcludedFindings(result, state, clock.now());
+  const applied = withoutExcludedFindings(result, state, locked.clock.now());
   const shown = { ...applied, escapes, tookOver: held.tookOver };
   return notifier.withDeliveryResult({
     exitCode: recordedExit(result),
@@ -133,6 +113,17 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
 function refusedParcel(unit: string | null, { parcels }: DesiredState): Refusal | null {
   const { refusal = null } = parcels.get(parseUnit(unit ?? "")?.name ?? "") ?? {};
   return refusal === null ? null : { code: "signature", message: `${unit}: ${refusal.detail}`, hint: refusal.hint };
+}
+
+export function selectedWork(
+  selection: Selection,
+  fleet: SelectedFleet,
+): Pick<RecordedApplyRequest, "nodes" | "units" | "named"> {
+  return {
+    nodes: fleet.works.map(({ node }) => node.name),
+    units: unitsOf(fleet.works),
+    named: namesOf(selection, fleet),
+  };
 }
 
 /** Returns the selected units, or null if all units on these nodes are selected. */

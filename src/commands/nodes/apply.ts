@@ -5,14 +5,12 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
-import { renderCheck } from "../../render/run/fleet-result.ts";
-import { checkJson } from "../json/checks.ts";
+import type { AppliedFiles } from "../locked-run.ts";
 import { commitCommand, howToReachMainHint } from "../next-step-to-main.ts";
 import type { RunFactory } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { applyExitCode } from "./apply-exit.ts";
+import { runApplyDryRun } from "./apply-dry-run.ts";
 import { applyUnderLock } from "./apply-under-lock.ts";
-import { checkSelectedNodes } from "./check-selected-nodes.ts";
 import { refuseRecurringUnit, runOverNodes, type SelectedFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
@@ -53,11 +51,17 @@ export async function runApply(
   if (options.diff && !options.dryRun) return refused(DIFF_OF_APPLY, EXIT.usage);
   const ports = { repository, open, signatures: record.signatures };
   return runOverNodes(ports, options, EXIT.refused, async (fleet) => {
-    if (options.dryRun) return refuseRecurringUnit(fleet, options) ?? dryRun(fleet, options);
     const repositoryStatus = await repository.status(fleet.files);
     const objection = refuseUnmergedCheckout(repositoryStatus);
-    if (objection !== null && (!allowUnmerged || repositoryStatus.head === null))
-      return refused(objection, EXIT.refused);
+    const isRefused = objection !== null && (!allowUnmerged || repositoryStatus.head === null);
+    if (options.dryRun) {
+      const source = isRefused ? null : filesToApply(fleet, objection === null ? repositoryStatus : null);
+      return (
+        refuseRecurringUnit(fleet, options) ??
+        runApplyDryRun({ repository, ...record, fleet, selection: options, source })
+      );
+    }
+    if (isRefused) return refused(objection, EXIT.refused);
     const escapes = [
       ...(objection === null ? [] : [{ gate: objection.code, reason: reason ?? "" }]),
       ...(allowUnrecorded ? [{ gate: "unrecorded", reason: reason ?? "" }] : []),
@@ -96,15 +100,12 @@ const withUnrecordedHint = ({ code, message, hint }: Refusal): Refusal => ({
   hint: `${hint}; or go on without it: --allow-unrecorded --reason "…"`,
 });
 
-/** Reports the same differences as `check`, but with the exit codes of `apply`. */
-async function dryRun(fleet: SelectedFleet, options: ApplyOptions): Promise<CommandResult> {
-  const { view } = fleet;
-  const result = await checkSelectedNodes(fleet, options);
-  return {
-    exitCode: applyExitCode(result.outcomes),
-    document: { ...checkJson(result, view.leftOut), escapes: [] },
-    text: (paint) => renderCheck(result, view, paint),
-  };
+/** `merged` is the status of a checkout that equals main, or null for unmerged files. */
+function filesToApply({ state, files }: SelectedFleet, merged: RepositoryStatus | null): AppliedFiles {
+  const { mainBranch: branch = null, head: commit = null } = merged ?? {};
+  return branch === null || commit === null
+    ? { state, files, branch: null, commit: null }
+    : { state, files, branch, commit };
 }
 
 const reasonMissing = (flag: string): Refusal => ({

@@ -1,3 +1,4 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { type AuditResult, audit } from "../../engine/audit/audit.ts";
 import type { AuditScope } from "../../engine/audit/audit-scope.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
@@ -40,7 +41,7 @@ export async function runAudit(
     const locked = objection === null ? ((await store?.objection()) ?? null) : null;
     if (locked !== null) return refused(locked, EXIT.notObserved);
     const { mainBranch: branch, head: commit } = repositoryStatus;
-    const pages = (observedState: ObservedState) =>
+    const pages = (state: DesiredState, observedState: ObservedState) =>
       renderBoardAndMetricsFiles(
         { state, branch: branch ?? "main", commit: commit ?? "" },
         observedState,
@@ -119,7 +120,7 @@ function auditStatus(works: readonly NodeWork[], result: AuditResult): AuditStat
 function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): number {
   const { corrective, intentional, hadObservedState, recorded, damaged } = result;
   // Without earlier observed state, drift cannot be distinguished from a pending change, so both count.
-  const drift = corrective.length > 0 || (!hadObservedState && intentional.length > 0);
+  const drift = corrective.length > 0 || result.drained.length > 0 || (!hadObservedState && intentional.length > 0);
   if (drift && recorded.ok === false) return EXIT.unreported;
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));

@@ -6,7 +6,7 @@ import type { SelectedFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 /**
- * Checks the nodes for `check` and `apply --dry-run`. Declined, claimed, ignored and observe-only differences are not
+ * Checks the nodes for `check`. Declined, claimed, ignored and observe-only differences are not
  * drift. An unreachable node that is marked down is skipped unless it was named.
  */
 export async function checkSelectedNodes(

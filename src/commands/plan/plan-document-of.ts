@@ -4,6 +4,7 @@ import { formerNames } from "../../desired/former-names.ts";
 import { loadDesired, validateDraft } from "../../desired/load-desired.ts";
 import { refuseNewWarnings } from "../../desired/refuse-new-warnings.ts";
 import type { EarlierCommits } from "../../engine/deployed/deployed-fleet.ts";
+import { withEarlierRoles } from "../../engine/deployed/earlier-roles.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { indexDesiredState, withoutMachineData } from "../../engine/predict/known-state.ts";
 import { expectedVisitsByNode, findOlderAppliedCommits, planItems } from "../../engine/predict/plan-items.ts";
@@ -169,7 +170,10 @@ async function planChange(
   const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust, causes } });
   return "refusal" in answer
     ? answer
-    : { document: answer.document, made: { state, input: answer.input, observed, live, repositoryStatus } };
+    : {
+        document: answer.document,
+        made: { state: answer.state, input: answer.input, observed, live, repositoryStatus },
+      };
 }
 
 interface Base {
@@ -215,13 +219,14 @@ async function planned(
   { repository, simulator, clock, open }: PlanPorts,
   { state: declared, observedState: before, commits, base, source }: PlanInputs,
 ): Promise<
-  | { readonly document: PlanDocument; readonly input: PlanSources["input"] }
+  | { readonly document: PlanDocument; readonly input: PlanSources["input"]; readonly state: DesiredState }
   | { readonly refusal: Refusal; readonly exitCode: number }
 > {
   const now = clock.now();
   const replaced = replacedMachines(source.trust);
   const started = withDueRounds(declared, before, now);
-  const state = withRecordedRounds(declared, started);
+  const withRules = await withEarlierRoles(declared, before, commits);
+  const state = withRecordedRounds(withRules, started);
   const observedState = withoutMachineData(withAllSecrets(started), replaced);
   const plan = planAsRun(state, observedState, now);
   const visits = expectedVisitsByNode(plan);
@@ -256,7 +261,7 @@ async function planned(
     repairs: await predictRepairs(plan, input, commits),
     asked: live === null ? null : asked,
   });
-  return { document, input };
+  return { document, input, state: withRules };
 }
 
 /** The next run may have the secrets that the last one lacked, so the plan shows what it would do then. */
@@ -287,11 +292,13 @@ function replacedMachines(trust: PlanDocument["trust"]): ReadonlySet<string> {
  * which matters for nodes that were never contacted.
  */
 function planAsRun(state: DesiredState, observedState: ObservedState, now: Date): FleetPlan {
-  const plan = planFleet(state, observedState, now);
+  // These holds end without another review, so reviewers must see what follows them.
+  const options = { heal: state.fleet.drift.heal, ignoredHolds: ["out-of-service"] } as const;
+  const plan = planFleet(state, observedState, now, options);
   const unread = new Set(plan.units.flatMap((unit) => unit.unread));
   if ([...unread].every((name) => observedState.heartbeats.has(name))) return plan;
   const after = (readFirst: ReadonlySet<string>) =>
-    planFleet(state, observedState, now, { heal: state.fleet.drift.heal, readFirst }).units;
+    planFleet(state, observedState, now, { ...options, readFirst }).units;
   const [units, later] = [after(unread), after(new Set(state.nodes.map(({ name }) => name)))];
   const first = units.findIndex(({ next }) => next.kind === "start");
   const markerOn = (node: string, id: string): Marker | undefined =>

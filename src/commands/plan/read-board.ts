@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { withEarlierRoles } from "../../engine/deployed/earlier-roles.ts";
 import type { Board } from "../../model/document/board.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
 import { readPendingUpdates } from "../../observed/pending-updates.ts";
@@ -8,6 +9,7 @@ import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
 import type { NodePendingUpdates } from "../../render/text/pending-updates.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
+import { earlierCommits } from "../earlier-commits.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
@@ -41,7 +43,9 @@ export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | Comm
   if (begins !== undefined) return notKept(now, begins);
   const observedState = ports.isPast ? { ...recorded, heartbeats: lastVisits(loaded, recorded, now) } : recorded;
   const trust = { files, trusted: files, verifier: ports.signatures, now, observedState, named: null };
-  const state = await withTrustedParcels(ports.isPast ? neverStale(loaded) : loaded, trust);
+  const trusted = await withTrustedParcels(ports.isPast ? neverStale(loaded) : loaded, trust);
+  const commits = earlierCommits(ports.repository, { commit: desired.commit, files }, null, now);
+  const state = await withEarlierRoles(trusted, observedState, commits);
   const refusal = ports.isPast
     ? null
     : await refusalOf(ports.repository, { desired, files, state: loaded }, observedState);

@@ -53,7 +53,14 @@ export async function admitMerge(
   if (stateMissing !== null) return stateMissing;
 
   const recorded = observedState.reconciled;
-  const approval = await observer?.judge({ ...merged, observedState, recorded, lineage });
+  const { earlierRoles } = state;
+  const approval = await observer?.judge({
+    ...merged,
+    state: { ...merged.state, ...(earlierRoles && { earlierRoles }) },
+    observedState,
+    recorded,
+    lineage,
+  });
   if (approval !== undefined && "code" in approval) return approval;
 
   const lostRemark = stateLost && recorded === null ? `no earlier state: ${reason}` : null;

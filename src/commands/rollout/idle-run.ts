@@ -1,5 +1,6 @@
 import type { RunContext } from "../../engine/node/run-context.ts";
 import type { HeldLock, ObservedFiles, ObservedStore, ObservedWrites } from "../../ports/observed-store.ts";
+import { NO_PROGRESS } from "../../ports/progress.ts";
 import type { Transport } from "../../ports/transport.ts";
 
 /** The ports for a trial run without the fleet lock. Any attempt to write state or contact a node aborts the trial. */
@@ -59,12 +60,10 @@ export async function runIfNothingIsDue<Answer>(
         objection: async () => null,
       },
       somethingIsDue: due,
-      run: { ...run, lock, transport, progress: SILENT },
+      run: { ...run, lock, transport, progress: NO_PROGRESS },
     });
   } catch (error) {
     if (error instanceof SomethingIsDue) return null;
     throw error;
   }
 }
-
-const SILENT: RunContext["progress"] = { event: () => {}, end: () => {} };

@@ -1,7 +1,7 @@
 import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
-import { firstClosedStage } from "../../plan/stages/plan-staged-round.ts";
+import { firstClosedStage } from "../../plan/waves/plan-stages.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
 import { type RolloutView, unknownUnitRefusal } from "./rollout-view.ts";

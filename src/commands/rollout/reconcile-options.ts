@@ -1,4 +1,4 @@
-import type { ReconcileResult } from "../../engine/run/reconcile.ts";
+import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import type { RolloutRun } from "../../engine/run/rollout-run.ts";
 import type { CollectedShardResults, ShardAssignment } from "../../engine/shards/collect.ts";
 import type { WaveShardSet } from "../../engine/shards/sharded-wave.ts";

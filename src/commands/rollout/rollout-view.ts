@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { findClosestName } from "../../desired/schema/nearest.ts";
+import { withEarlierRoles } from "../../engine/deployed/earlier-roles.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { isRestartUnit } from "../../model/restart-unit.ts";
 import { unitIdSchema } from "../../model/scalar.ts";
@@ -14,6 +15,7 @@ import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { Unit } from "../../units/contract.ts";
+import { earlierCommits } from "../earlier-commits.ts";
 import type { Ports } from "../ports.ts";
 import type { Refusal } from "../result.ts";
 
@@ -55,10 +57,12 @@ export interface RolloutView {
 
 /** Loads all rollouts from the observed state, together with the plans for main. */
 export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
-  const { state, merged, main } = await desired(ports.repository);
-  const store = ports.store(state?.fleet.observedBranch ?? DEFAULT_BRANCH);
+  const { state: declared, merged, main, files } = await desired(ports.repository);
+  const store = ports.store(declared?.fleet.observedBranch ?? DEFAULT_BRANCH);
   const { observed, live } = await store.read();
   const observedState = readObservedState(observed, live);
+  const commits = earlierCommits(ports.repository, { commit: main?.commit ?? null, files }, null, ports.clock.now());
+  const state = declared && (await withEarlierRoles(declared, observedState, commits));
   const plans = state === null || !merged ? null : currentPlan(state, observedState, ports.clock.now()).units;
   return {
     store,
@@ -91,8 +95,14 @@ const DEFAULT_BRANCH = "observed";
 async function desired(repository: RolloutPorts["repository"]) {
   const main = await repository.main();
   const files = main === null ? undefined : await repository.at(main.commit);
-  const { state, diagnostics } = loadDesired(files ?? (await repository.workingTree()));
-  return { state, main, merged: files !== undefined && !hasErrors(diagnostics) };
+  const read = files ?? (await repository.workingTree());
+  const { state, diagnostics } = loadDesired(read);
+  return {
+    state,
+    merged: files !== undefined && !hasErrors(diagnostics),
+    main,
+    files: read,
+  };
 }
 
 /** Reads one unit's rollouts directly from the observed files, which may be newer than a loaded view. */

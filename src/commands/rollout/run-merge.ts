@@ -1,7 +1,8 @@
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { missingSecrets } from "../../engine/node/secret-values.ts";
-import { type ReconcileRequest, type ReconcileResult, reconcile } from "../../engine/run/reconcile.ts";
-import { RunRecorder } from "../../engine/run/run-recorder.ts";
+import { reconcile } from "../../engine/run/reconcile.ts";
+import type { ReconcileRequest } from "../../engine/run/reconcile-request.ts";
+import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import { startDueRounds } from "../../engine/run/start-rounds.ts";
 import type { WaveShardSet } from "../../engine/shards/sharded-wave.ts";
 import { Visits } from "../../engine/visit/visits.ts";
@@ -10,16 +11,14 @@ import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import { renderReconcile, type ShardedWaveSummary } from "../../render/run/reconcile.ts";
-import { earlierCommits } from "../earlier-commits.ts";
 import { reconcileJson, shardedWaveJson } from "../json/runs.ts";
+import { openLockedRun } from "../locked-run.ts";
 import type { MergedState } from "../merged-state.ts";
 import { howToReachMainHint } from "../next-step-to-main.ts";
-import { Notifier } from "../notifier.ts";
 import { withPhaseNotifications } from "../phase-notifications.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { withTrustedParcels } from "../trusted-parcels.ts";
 import { admitMerge } from "./admit-merge.ts";
-import { renderBoardAndMetricsFiles, renderedRolesFile } from "./observed-pages.ts";
+import { renderedRolesFile } from "./observed-pages.ts";
 import { reconcileExitCode } from "./reconcile-exit-code.ts";
 import type { ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
 import { handWaveToJobs, recordShardResults } from "./reconcile-shards.ts";
@@ -47,35 +46,20 @@ export async function runMerge(
 ): Promise<CommandResult> {
   const { merged, store, lock, repositoryStatus } = locked;
   const { actor, shards, ending } = options;
-  let { state } = merged;
-  const notifier = new Notifier(state.fleet, locked.run);
+  const opened = await openLockedRun(ports, {
+    source: merged,
+    store,
+    run: { ...locked.run, lock },
+    actor,
+    pages: renderedRolesFile(merged),
+  });
+  const { recorder, notifier, commits } = opened;
   const notify = (notifications: readonly Notification[]): void => notifier.notify(notifications);
   const run = { ...locked.run, progress: withPhaseNotifications(locked.run.progress, { ...locked.run, notify }) };
-
-  const rendered = renderedRolesFile(merged);
-  const recorder = await RunRecorder.open(store, {
-    runId: run.runId,
-    actor,
-    clock: run.clock,
-    secrets: run.secrets,
-    lock,
-    nodes: state.nodes,
-    isMain: true,
-    pages: (observedState) =>
-      new Map([...renderBoardAndMetricsFiles({ ...merged, state }, observedState, run.clock.now()), ...rendered]),
-    notify,
-  });
   const shardVisits = ending === undefined ? null : await recordShardResults(ending, recorder, lock);
   const { observedState } = recorder;
   const recorded = observedState.reconciled;
-  state = await withTrustedParcels(state, {
-    files: merged.files,
-    trusted: merged.files,
-    verifier: ports.signatures,
-    now: run.clock.now(),
-    observedState,
-    named: null,
-  });
+  let { state } = opened;
 
   const admitted = await admitMerge(ports, options, { merged, state, observedState, run, repositoryStatus });
   if ("code" in admitted) return refused(admitted, EXIT.refused);
@@ -94,7 +78,7 @@ export async function runMerge(
     actor,
     recorder,
     visits: new Visits({ state, secrets, observedState, now: run.clock.now() }),
-    commits: earlierCommits(ports.repository, merged, ports.signatures, run.clock.now()),
+    commits,
     budgetMs: options.budgetMs,
     options: { heal: state.fleet.drift.heal, respectsHours: options.isScheduled ?? false },
     marksReconciled: true,

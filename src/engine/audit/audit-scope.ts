@@ -17,7 +17,11 @@ export interface AuditScope {
    * nodes, and reports `why`. `pages` renders the files that are stored with observed state, keyed by path.
    */
   readonly main:
-    | { readonly is: true; readonly recheck: Recheck; pages(observedState: ObservedState): ReadonlyMap<string, string> }
+    | {
+        readonly is: true;
+        readonly recheck: Recheck;
+        pages(state: DesiredState, observedState: ObservedState): ReadonlyMap<string, string>;
+      }
     | { readonly is: false; readonly why: string };
 }
 

@@ -5,6 +5,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { LockHolder } from "../../model/observed/lock-record.ts";
 import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
 import type { PendingUpdates } from "../../model/observed/pending-updates.ts";
+import { ownerOf } from "../../model/unit.ts";
 import { mergedReport } from "../../observed/merge-report.ts";
 import { nextHeartbeat } from "../../observed/next-heartbeat.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
@@ -21,14 +22,16 @@ import { repairAdvice } from "../../plan/deployed/repairs.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type UnreachableNode, unreachableNodes } from "../../plan/fleet/unreachable-nodes.ts";
-import { type BusyNode, findBusyNodes } from "../../plan/rollout/busy-nodes.ts";
+import { activeRun, type BusyNode, findBusyNodes } from "../../plan/rollout/busy-nodes.ts";
 import { type AuditFindings, auditFindings } from "../../plan/status/audit-findings.ts";
 import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
 import { delayAlerts } from "../../plan/status/delay-alerts.ts";
+import type { DrainCause } from "../../plan/status/drain-cause.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
 import { auditDeployedVersions } from "../deployed/audit-deployed.ts";
+import { withEarlierRoles } from "../deployed/earlier-roles.ts";
 import { buildNodeReport, withMarkerIds } from "../node/node-report.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { observeFleet } from "../node/observe-fleet.ts";
@@ -54,6 +57,8 @@ export interface AuditResult extends AuditFindings {
   readonly repairHints: readonly string[];
   /** The pending updates and reboots of the nodes that answered. They are not drift. */
   readonly updates: readonly (PendingUpdates & { readonly node: string })[];
+  /** The audited nodes that a run has taken out of service and not put back. */
+  readonly drained: readonly (DrainCause & { readonly unit: string })[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -63,8 +68,9 @@ export interface AuditResult extends AuditFindings {
 /**
  * Checks the given nodes for drift and compares the findings with observed state. It changes no node and takes no lock.
  */
-export async function audit(all: readonly NodeWork[], run: RunContext, scope: AuditScope): Promise<AuditResult> {
-  const { observedState, observed, live, trouble, holder } = await loadObservedState(scope);
+export async function audit(all: readonly NodeWork[], run: RunContext, asked: AuditScope): Promise<AuditResult> {
+  const { observedState, observed, live, trouble, holder } = await loadObservedState(asked);
+  const scope = { ...asked, state: await withEarlierRoles(asked.state, observedState, asked.commits) };
   const newer = newerStateRefusal(observedState, scope.state.fleet.observedBranch);
   if (newer !== null) throw new RefusedError(newer);
   const busy = new Map(findBusyNodes(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
@@ -109,7 +115,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
   );
   const verdicts = await recheckDownNodes(works, { observedState, outcomes, main: scope.main, run });
   const heartbeats = heartbeatsOf(outcomes, { observedState, verdicts, startedAt, run, counts });
-  const asked = works.map(({ node }) => node);
+  const nodes = works.map(({ node }) => node);
   const doubts = doubtsOf(nodeReports, observedState, addressesOf(scope.state.nodes));
   const seen = {
     ...observedState,
@@ -126,9 +132,16 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     ...findings,
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),
     verdicts,
-    unreachable: unreachableNodes(asked, heartbeats, scope.state, units, run.clock.now()),
+    unreachable: unreachableNodes(nodes, heartbeats, scope.state, units, run.clock.now()),
     units: units.map((plan) => ({ unit: plan.unit.id, ...unitStatus(plan) })),
     updates: [...updates].map(([node, pending]) => ({ node, ...pending })),
+    drained: units.flatMap(({ unit, drained }) =>
+      drained
+        .filter(
+          ({ node, runId }) => nodes.some(({ name }) => name === node) && runId !== activeRun(holder, run.clock.now()),
+        )
+        .flatMap((cause) => (only?.has(ownerOf(unit.id)) === false ? [] : { ...cause, unit: unit.id })),
+    ),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,
     recorded:

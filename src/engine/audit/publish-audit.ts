@@ -50,7 +50,8 @@ export async function publishAudit(
   if (live.kind === "failed" || live.kind === "lock-lost" || drift(observed).size === 0) return toSaveResult(live);
   const edit = (files: ObservedFiles) => {
     const writes = drift(files);
-    const pages = writes.size === 0 ? [] : main.pages(readObservedState(filesWithWrites(files, writes), live.files));
+    const pages =
+      writes.size === 0 ? [] : main.pages(state, readObservedState(filesWithWrites(files, writes), live.files));
     return new Map([...writes, ...pages]);
   };
   return toSaveResult(await store.record(edit, { message: "observe: drift on nodes changed", lock: null }));

@@ -14,12 +14,13 @@ import {
   type RecordedItem,
   unitOfItem,
 } from "../../observed/recorded-items.ts";
-import { type DeployedVersion, describeVersion } from "../../plan/deployed/deployed-version.ts";
+import { type DeployedVersion, describeUnreadable, describeVersion } from "../../plan/deployed/deployed-version.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
 import { type DeployedComparison, differenceKey, type UncheckedResource } from "../../plan/status/audit-findings.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { NO_PROGRESS } from "../../ports/progress.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { isWithinRecheckPeriod } from "../../units/index.ts";
@@ -65,7 +66,12 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
     return own.size === 0 ? [] : { ...nodeWork(fleet.state, node, own, secrets, isAsked), markers };
   });
   const drift = fleet.unreadable.flatMap((version) => failingHealthChecks(version, reports.get(version.node)));
-  const unchecked = fleet.unreadable.map((version) => uncheckedVersion(version, "is not readable in main's history"));
+  const unchecked = fleet.unreadable.map((version) => ({
+    node: version.node,
+    unit: version.unit,
+    resource: null,
+    why: describeUnreadable(version),
+  }));
   const stored = new Map(reports);
   for (const observation of await observeFleet(works, { ...run, progress: NO_PROGRESS })) {
     if (observation.kind === "left") {
@@ -96,7 +102,10 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
   return { drift, unchecked, reports: stored };
 }
 
-/** Records how the nodes that an `apply` has just checked differ from their deployed versions, so that it repairs them. */
+/**
+ * Records how the nodes that an `apply` has just checked differ from their deployed versions, so that it repairs
+ * them. Returns the versions that could not be compared at all.
+ */
 export async function recordDeployedDrift(
   checks: readonly NodeCheck[],
   {
@@ -105,7 +114,7 @@ export async function recordDeployedDrift(
   }: Pick<DeployedAuditInput, "state" | "secrets" | "commits"> & { readonly units: ReadonlySet<string> | null },
   recorder: RunRecorder,
   run: RunContext,
-): Promise<void> {
+): Promise<readonly UncheckedResource[]> {
   for (const check of checks) if (check.outcome === null) recorder.recordCheck(check);
   const { observedState } = recorder;
   const names = new Set(checks.flatMap(({ node, outcome }) => (outcome === null ? node : [])));
@@ -114,9 +123,8 @@ export async function recordDeployedDrift(
   const compared = await auditDeployedVersions({ ...input, observedState, only, reports }, run);
   for (const [node, report] of compared.reports)
     if (report !== reports.get(node)) recorder.report(node, { report, isCompared: () => true });
+  return compared.unchecked.filter(({ resource }) => resource === null);
 }
-
-const NO_PROGRESS: RunContext["progress"] = { event: () => {}, end: () => {} };
 
 function plansToCompare({ state, observedState, only, reports }: DeployedAuditInput, now: Date) {
   const seen = { ...observedState, reports: new Map([...observedState.reports, ...reports]) };

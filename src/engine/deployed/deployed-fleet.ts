@@ -3,8 +3,15 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { type DeployedVersion, versionKey } from "../../plan/deployed/deployed-version.ts";
-import { claimsTakenFrom, indexResources, withoutRevokedAccess } from "../../plan/deployed/revoked-resources.ts";
+import {
+  claimsTakenFrom,
+  filesThatServicesLack,
+  indexResources,
+  withoutRevokedAccess,
+} from "../../plan/deployed/revoked-resources.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { AvailabilityRules } from "../../plan/waves/role-versions.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
@@ -16,6 +23,12 @@ export interface EarlierCommits {
    * are taken from main. If `unit` is a parcel, its signature is verified with main's signers.
    */
   load(commit: string, unit: string, currentNodes?: ReadonlySet<string>): Promise<DesiredState | null>;
+  /**
+   * Reads only a role's `drain` and `max_unavailable`, which is much cheaper. The commit need not be an ancestor of main,
+   * so the result may only be compared. Returns null if the role cannot be read there.
+   */
+  rulesOf(commit: string, role: string): Promise<AvailabilityRules | null>;
+  isAncestor(commit: string, of: string): Promise<boolean>;
 }
 
 /** A deployed version as it was read from its commit. */
@@ -26,6 +39,8 @@ export interface LoadedVersion {
   readonly unit: Unit;
   readonly assignment: Assignment;
   readonly source: DesiredState;
+  /** The withheld files without which a new machine must not get this version. */
+  readonly lacks: readonly string[];
 }
 
 export interface DeployedFleet {
@@ -35,31 +50,38 @@ export interface DeployedFleet {
   readonly unreadable: readonly DeployedVersion[];
 }
 
-/** Reads the deployed versions of these nodes from their commits. */
+/**
+ * Reads the deployed versions of these nodes from their commits. With `keepsAdopted`, the edits that the waiting version
+ * declares are withheld, because healing them would restart their services twice, only to arrive at the same content.
+ */
 export async function loadDeployedFleet(
   main: DesiredState,
   plans: readonly Pick<UnitPlan, "unit" | "deployed">[],
   names: ReadonlySet<string>,
   commits: EarlierCommits,
+  keepsAdopted = false,
 ): Promise<DeployedFleet> {
   const nodes = new Map(main.nodes.map((node) => [node.name, node]));
-  const loaded: LoadedVersion[] = [];
+  const found: ReadVersion[] = [];
   const unreadable: DeployedVersion[] = [];
   for (const { unit, deployed } of plans) {
     const wanted = deployed.filter(({ node }) => names.has(node));
     for (const versions of groupBy(wanted, versionKey).values()) {
-      const found = await loadVersions(versions, { waiting: unit, nodes, commits });
-      const read = new Set(found.map(({ version }) => version));
-      loaded.push(...found);
+      const own = await loadVersions(versions, { waiting: unit, nodes, commits });
+      const read = new Set(own.map(({ version }) => version));
+      found.push(...own);
       unreadable.push(...versions.filter((version) => !read.has(version)));
     }
   }
-  const pinned = [...groupBy(loaded, ({ version }) => version.node)].flatMap(([name, own]) => {
+  const byNode = [...groupBy(found, ({ version }) => version.node)].flatMap(([name, own]) => {
     const node = nodes.get(name);
-    return node === undefined ? [] : [[name, pinnedAssignments(node, own, main)] as const];
+    return node === undefined ? [] : { name, ...pinVersions(node, own, main, keepsAdopted) };
   });
-  return { state: { ...main, pinned: new Map(pinned) }, loaded, unreadable };
+  const pinned = new Map(byNode.map(({ name, assignments }) => [name, assignments]));
+  return { state: { ...main, pinned }, loaded: byNode.flatMap(({ loaded }) => loaded), unreadable };
 }
+
+type ReadVersion = Omit<LoadedVersion, "lacks">;
 
 interface LoadContext {
   readonly waiting: Unit;
@@ -68,7 +90,7 @@ interface LoadContext {
 }
 
 /** Loads one version for several nodes. Nodes for which it cannot be rendered are left out. */
-async function loadVersions(versions: readonly DeployedVersion[], context: LoadContext): Promise<LoadedVersion[]> {
+async function loadVersions(versions: readonly DeployedVersion[], context: LoadContext): Promise<ReadVersion[]> {
   const { waiting, nodes, commits } = context;
   const [first] = versions;
   const source = first === undefined ? null : await commits.load(first.proof.commit, first.unit);
@@ -132,21 +154,33 @@ class AssignmentIndex {
 }
 
 /** Returns a node's assignments with each waiting unit replaced by its deployed version. */
-function pinnedAssignments(node: Node, loaded: readonly LoadedVersion[], main: DesiredState): readonly Assignment[] {
+function pinVersions(
+  node: Node,
+  loaded: readonly ReadVersion[],
+  main: DesiredState,
+  keepsAdopted: boolean,
+): { readonly assignments: readonly Assignment[]; readonly loaded: readonly LoadedVersion[] } {
   const current = assignmentsOf(node, main);
   const resources = indexResources(current.flatMap((one) => one.resources));
   const others = current.filter(({ unit }) => !loaded.some(({ waiting }) => waiting === unit));
   const enforced = others.flatMap((one) => (one.registeredAt === null && one.mode === "enforce" ? one.resources : []));
-  const pinned = loaded.map(({ assignment, source, version, waiting }) => {
+  const pinned = loaded.map((read) => {
+    const { assignment, source, version, waiting } = read;
     const formerPasswords = source.exposedSecrets.filter((value) => !main.exposedSecrets.includes(value));
     const takenClaims = claimsTakenFrom(assignment, enforced);
     const declarations = { resources, takenClaims, formerPasswords };
-    const kept = assignment.resources.map((one) => withoutRevokedAccess(one, declarations, version.isInstall));
-    return { waiting, assignment: { ...assignment, resources: kept } };
+    const isKept = ({ spec }: DeclaredResource): boolean => keepsAdopted && version.adopted.includes(spec.id);
+    const kept = assignment.resources.map((one) =>
+      isKept(one) ? { ...one, isWithheld: true as const } : withoutRevokedAccess(one, declarations, version.isInstall),
+    );
+    const drains = source.roles.get(assignment.name)?.drain !== undefined;
+    const lacks = version.isInstall ? filesThatServicesLack(kept, takenClaims, drains) : [];
+    return { waiting, assignment: { ...assignment, resources: kept }, loaded: { ...read, lacks } };
   });
   const leaving = pinned.filter(({ waiting }) => !current.some(({ unit }) => unit === waiting));
-  return [
+  const assignments = [
     ...current.map((one) => pinned.find(({ waiting }) => waiting === one.unit)?.assignment ?? one),
     ...leaving.map(({ assignment }) => assignment),
   ];
+  return { assignments, loaded: pinned.map((one) => one.loaded) };
 }

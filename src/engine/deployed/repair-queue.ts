@@ -1,6 +1,6 @@
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { visitKey } from "../../plan/fleet/planner.ts";
+import { visitKey } from "../../plan/waves/purpose.ts";
 
 /** Decides when a run restores deployed versions, and makes sure that it tries each node and unit once. */
 export class RepairQueue {

@@ -19,7 +19,7 @@ export async function predictRepairs(
   const due = new Set(units.flatMap(({ repairs }) => repairs));
   if (due.size === 0) return new Map();
   const { state } = input.head;
-  const fleet = await loadDeployedFleet(state, units, new Set([...due].map(({ node }) => node)), commits);
+  const fleet = await loadDeployedFleet(state, units, new Set([...due].map(({ node }) => node)), commits, true);
   const head = indexDesiredState(fleet.state);
   const earlier = [...new Set(fleet.loaded.map(({ source }) => source))].map((source) => {
     const known = new Set(source.nodes.map(({ name }) => name));
@@ -31,7 +31,7 @@ export async function predictRepairs(
   // What is on a new machine, or on one whose repair did not finish, is unknown.
   const isKnown = ({ version }: LoadedVersion): boolean => version.condition === "drifted";
   const alike = groupBy(
-    fleet.loaded.filter(({ version }) => due.has(version)),
+    fleet.loaded.filter(({ version, lacks }) => due.has(version) && lacks.length === 0),
     (one) => `${versionKey(one.version)} ${isKnown(one)}`,
   );
   const predicted: (PredictedRepair & { readonly waiting: string })[] = [];

@@ -1,5 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
+import { NO_PROGRESS } from "../../ports/progress.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -23,7 +24,7 @@ export function simulatedRun(transport: RunContext["transport"], now: Date): Run
     transport,
     secrets: SIMULATED_SECRETS,
     clock: { now: () => now },
-    progress: { event: () => {}, end: () => {} },
+    progress: NO_PROGRESS,
     parallel: 1,
   };
 }

@@ -2,7 +2,7 @@ import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { RehearsalProblem } from "../../model/rehearsal/report.ts";
 import { hasReason } from "../../observed/recorded-items.ts";
-import type { ReconcileResult } from "../run/reconcile.ts";
+import type { ReconcileResult } from "../run/reconcile-result.ts";
 
 /** What a phase found. It has passed if both lists are empty. */
 export interface Findings {

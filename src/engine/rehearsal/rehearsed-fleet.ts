@@ -6,12 +6,15 @@ import type { Clock } from "../../ports/clock.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
 import type { Progress } from "../../ports/progress.ts";
+import { NO_PROGRESS } from "../../ports/progress.ts";
 import type { MachineHistory, MachineSet } from "../../ports/rehearsal.ts";
 import type { Simulator } from "../../ports/simulator.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { nodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type Planner, type ReconcileResult, reconcile } from "../run/reconcile.ts";
+import { reconcile } from "../run/reconcile.ts";
+import type { Planner } from "../run/reconcile-request.ts";
+import type { ReconcileResult } from "../run/reconcile-result.ts";
 import { RunRecorder } from "../run/run-recorder.ts";
 import { Visits } from "../visit/visits.ts";
 import { type Difference, findDifferences } from "./differences.ts";
@@ -104,7 +107,7 @@ export class RehearsedFleet {
   check(state: DesiredState): Promise<readonly Difference[]> {
     return this.#overSsh((run, secrets) => {
       const works = state.nodes.map((node) => nodeWork(state, node, null, secrets));
-      const quiet = { ...run, progress: { event: () => {}, end: () => {} } };
+      const quiet = { ...run, progress: NO_PROGRESS };
       return findDifferences(works, state, quiet);
     });
   }

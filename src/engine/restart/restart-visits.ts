@@ -6,8 +6,10 @@ import type { Unit } from "../../units/contract.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
+import type { CheckedFleet } from "../visit/check-cache.ts";
+import type { AppliedVisit } from "../visit/late-failures.ts";
 import { type ApplyAttemptContext, differingMarker, type VisitResult } from "../visit/markers.ts";
-import { type AppliedVisit, notVisited, Visits, type VisitsOptions } from "../visit/visits.ts";
+import { notVisited, Visits } from "../visit/visits.ts";
 import { judgeRestartedNode } from "./judge-restarted-node.ts";
 import { instancesOf, type RestartAction, restartNode } from "./restart-node.ts";
 
@@ -21,7 +23,7 @@ export interface RestartScope {
 export class RestartVisits extends Visits {
   readonly #scope: RestartScope;
 
-  constructor(options: VisitsOptions, scope: RestartScope) {
+  constructor(options: CheckedFleet, scope: RestartScope) {
     super(options);
     this.#scope = scope;
   }
@@ -50,7 +52,7 @@ export class RestartVisits extends Visits {
     run: RunContext,
   ): Promise<VisitResult> {
     const { node } = target;
-    const [check] = await this.check([node], run);
+    const [check] = await this.checks.check([node], run);
     const before = this.#observed(node);
     if (before === null || check?.outcome !== null) return notVisited(node, check);
     const { outcome, after } = await restartNode(withHealthExpectation(before), run, {
@@ -59,9 +61,9 @@ export class RestartVisits extends Visits {
       wasInterrupted: attempt.earlier?.digest === target.digest && attempt.earlier.instances !== undefined,
     });
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
-    this.forgetChecks([node]);
+    this.checks.forget([node]);
     if (after === null || OUTCOMES[outcome.outcome].open) return { outcome, marker: null, newReport: null, drift: [] };
-    this.keepAsCheck(after, run);
+    this.checks.keep(after, run);
     return this.#result(unit, { target, marker: attempt.marker }, outcome, after, run);
   }
 
@@ -72,8 +74,8 @@ export class RestartVisits extends Visits {
     run: RunContext,
   ): Promise<readonly VisitResult[]> {
     const names = applied.map(({ target }) => target.node);
-    this.forgetChecks(names);
-    await this.check(names, run);
+    this.checks.forget(names);
+    await this.checks.check(names, run);
     return applied.flatMap(({ target }) => {
       const now = this.#observed(target.node);
       const outcome = now && judgeRestartedNode(now, this.#scope.action, run);
@@ -93,10 +95,10 @@ export class RestartVisits extends Visits {
     const visited = { unit, target, node: work.node, machineId: facts.identity.machineId, at: finishedAt, run };
     const failed = differingMarker(begun, visited);
     const marker: Marker = outcome.outcome === "converged" ? { ...failed, result: "converged", failures: 0 } : failed;
-    return { outcome, marker, newReport: this.latestCheck(target.node, run).newReport, drift: [] };
+    return { outcome, marker, newReport: this.checks.latest(target.node, run).newReport, drift: [] };
   }
 
   #observed(node: string): ObservedNode | null {
-    return this.observedWith(node, this.#scope.rolesByNode.get(node) ?? []);
+    return this.checks.observed(node, new Set(this.#scope.rolesByNode.get(node)));
   }
 }

@@ -1,12 +1,15 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { restartUnitId } from "../../model/restart-unit.ts";
-import { findPause, planRestart, type Restart } from "../../plan/restart/plan-restart.ts";
+import { planRestart, type Restart, restartWork } from "../../plan/restart/plan-restart.ts";
 import { isExpired, type RestartLog, restartLogs, surplusLogs } from "../../plan/restart/restart-logs.ts";
 import { buildRestartUnit } from "../../plan/restart/restart-unit.ts";
+import { Holds } from "../../plan/waves/holds.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { withDeployedSecrets } from "../deployed/deployed-secrets.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type Planner, type ReconcileResult, reconcile } from "../run/reconcile.ts";
+import { reconcile } from "../run/reconcile.ts";
+import type { Planner } from "../run/reconcile-request.ts";
+import type { ReconcileResult } from "../run/reconcile-result.ts";
 import type { RunRecorder } from "../run/run-recorder.ts";
 import { endRestart } from "./end-restarts.ts";
 import { RestartVisits } from "./restart-visits.ts";
@@ -53,8 +56,8 @@ export async function prepareRestart(
   const nodes = selection.selected.map(({ node }) => node);
   const unit = buildRestartUnit(request.role, continued?.digest ?? sha256Hex(`${id} ${runId}`), nodes, fleet.state);
   const restart = { unit, guards: selection.guards, runId, retries: rerun === undefined };
-  const pause = findPause(restart, fleet);
-  if (pause !== null) return { code: "paused", message: pause.detail, hint: pause.hint };
+  const hold = new Holds(fleet.state, fleet.observedState, fleet.now).find(restartWork(restart));
+  if (hold !== null) return { code: "paused", message: hold.detail, hint: hold.hint };
   return { request, selection, restart, continued };
 }
 

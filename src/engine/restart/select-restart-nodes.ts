@@ -1,10 +1,13 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { parseUnit, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { describeUnreadable } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { currentPlan, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { declaredServices } from "../../plan/restart/declared-services.ts";
-import { downStatus } from "../../plan/status/down-verdict.ts";
+import { isMarkedDown } from "../../plan/status/down-verdict.ts";
+import type { Circumstances } from "../../plan/waves/hold-table.ts";
+import { obeys } from "../../plan/waves/hold-table.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type DeployedFleet, type EarlierCommits, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
@@ -56,12 +59,22 @@ export async function selectRestartNodes(
   }));
   const deployed = await loadDeployedFleet(state, installed, new Set(state.nodes.map(({ name }) => name)), commits);
   const declining = new Set(own?.cells.flatMap(({ node, state }) => (state === "not-for-me" ? node : [])));
+  const work = {
+    purpose: role === null ? "reboot" : "restart",
+    trigger: "operator",
+    isNamed: named.length > 0,
+  } as const;
   const assessed = state.nodes
     .filter(({ name }) => names.has(name))
     .map((node) => {
       const roles = verifiedRoles(node, deployed, observedState).filter(({ name }) => role === null || name === role);
-      const absent = declining.has(node.name) ? "it declines the role" : whyUnavailable(node, named.length > 0, fleet);
-      return { node, roles, absent, reason: absent ?? (role === null ? null : whyNoServices(role, roles)) };
+      const absent = declining.has(node.name) ? "it declines the role" : whyUnavailable(node, work, fleet);
+      return {
+        node,
+        roles,
+        absent,
+        reason: absent ?? (role === null ? null : (whyUnreadable(role, node, deployed) ?? whyNoServices(role, roles))),
+      };
     });
   const concerned = own ? [own] : plans.filter(({ unit }) => unit.targets.some(({ node }) => names.has(node)));
   const changing = own ? [own, ...plans.filter(({ unit }) => !unit.repeats)] : concerned;
@@ -96,11 +109,15 @@ function verifiedRoles(node: Node, { state }: DeployedFleet, observedState: Obse
 }
 
 /** Like `apply`, a restart tries a node that is marked down if the operator names it. */
-function whyUnavailable(node: Node, isNamed: boolean, { observedState, now }: RestartFleet): string | null {
+function whyUnavailable(node: Node, work: Circumstances, { observedState, now }: RestartFleet): string | null {
   if (node.inactive !== undefined) return `it is ${node.inactive} in its node file`;
   if (node.os !== "linux") return `it runs ${node.os}`;
-  const { standing } = downStatus(node.down, observedState.heartbeats.get(node.name), now);
-  return standing === "down" && !isNamed ? "it is marked down" : null;
+  return isMarkedDown(node, observedState, now) && obeys("down", work) ? "it is marked down" : null;
+}
+
+function whyUnreadable(role: string, { name }: Node, { unreadable }: DeployedFleet): string | null {
+  const version = unreadable.find(({ node, unit }) => node === name && unit === unitId("role", role));
+  return version === undefined ? null : `it waits for a change, and ${describeUnreadable(version)}`;
 }
 
 function whyNoServices(role: string, [verified]: readonly Assignment[]): string | null {

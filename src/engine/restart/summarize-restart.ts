@@ -5,11 +5,11 @@ import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { declaredServices } from "../../plan/restart/declared-services.ts";
 import { planRestart, stopsRestart } from "../../plan/restart/plan-restart.ts";
 import type { RestartNodeSummary, RestartSummary } from "../../plan/restart/restart-summary.ts";
-import { Availability } from "../../plan/stages/availability.ts";
-import { recordedDrainRoles } from "../../plan/stages/drain-record.ts";
+import { Availability } from "../../plan/waves/availability.ts";
+import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { ReconcileResult } from "../run/reconcile.ts";
+import type { ReconcileResult } from "../run/reconcile-result.ts";
 import type { PreparedRestart } from "./run-restart.ts";
 
 type Outcomes = ReconcileResult["outcomes"];
@@ -23,16 +23,17 @@ export function summarizeRestart(
 ): RestartSummary {
   const { request, selection, restart, continued } = prepared;
   const { state } = selection.deployed;
-  const plan = planRestart(restart, { state, observedState, now });
-  const availability = new Availability(state, observedState);
+  // The run puts drained nodes back before its first wave.
+  const ignoredHolds = outcomes === null ? (["out-of-service"] as const) : [];
+  const plan = planRestart(restart, { state, observedState, now, ignoredHolds });
+  const availability = new Availability(state, observedState, now);
   const nodes = selection.selected.map(({ node: { name }, roles }): RestartNodeSummary => {
-    const markers = observedState.states.get(name)?.markers ?? [];
     return {
       node: name,
       ...resultOn(name, plan, outcomes ?? []),
       services: request.role === null ? [] : roles.flatMap(declaredServices).map(({ unit }) => unit.name),
       drains: availability.drained(restart.unit, name).map((role) => role.name),
-      isDrained: recordedDrainRoles(markers).length > 0,
+      isDrained: hasDrainRecord(observedState, name),
     };
   });
   const { next } = plan;

@@ -2,10 +2,10 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { visitKey } from "../../plan/fleet/planner.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
 import type { StageResult } from "../../plan/stages/tested-patches.ts";
+import { visitKey } from "../../plan/waves/purpose.ts";
 import type { RolloutRun } from "./rollout-run.ts";
 
 /** The part of a unit's plan that is needed to run its next wave. */
@@ -13,7 +13,7 @@ export interface WavePlan extends Pick<UnitPlan, "unit" | "proved"> {
   /** The results of earlier stages, for a shard job, whose observed state has only its own nodes. */
   readonly stageResults?: readonly StageResult[];
   readonly rollout: Pick<Rollout, "acceptsAlreadyTrue" | "forced"> | null;
-  readonly next: Pick<ReadyUnitPlan["next"], "strategy" | "waves" | "targets" | "together">;
+  readonly next: Pick<ReadyUnitPlan["next"], "strategy" | "waves" | "targets" | "together" | "concurrent">;
   /**
    * The number of processes that share the wave. The others are assumed to fail at the same rate. Absent for a single
    * process.

@@ -1,4 +1,4 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { describeCopies } from "../../model/node/saved-copy.ts";
@@ -6,7 +6,9 @@ import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { FleetPlan, PlanOptions } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
-import { downStatus } from "../../plan/status/down-verdict.ts";
+import type { UncheckedResource } from "../../plan/status/audit-findings.ts";
+import { isMarkedDown } from "../../plan/status/down-verdict.ts";
+import { obeys } from "../../plan/waves/hold-table.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { recordDeployedDrift } from "../deployed/audit-deployed.ts";
 import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
@@ -15,7 +17,8 @@ import { missingSecrets } from "../node/secret-values.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import { Visits } from "../visit/visits.ts";
 import { type DeferredUnit, deferredUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
-import { type ReconcileResult, reconcile } from "./reconcile.ts";
+import { reconcile } from "./reconcile.ts";
+import type { ReconcileResult } from "./reconcile-result.ts";
 import { failedUnits, type RetriedUnit, retryFailed } from "./retry-failed.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import type { RunStopReason } from "./stop-check.ts";
@@ -65,6 +68,7 @@ export interface RecordedApply {
 export async function applyRecorded(
   request: RecordedApplyRequest,
   run: RunContext,
+  visits = new Visits({ ...request, observedState: request.recorder.observedState, now: run.clock.now() }),
 ): Promise<RecordedApply | RefusedApply> {
   const { recorder, secrets, commit, commits, actor, units } = request;
   const state = withoutDownMarks(request.state, request.named);
@@ -75,10 +79,9 @@ export async function applyRecorded(
   const all: PlanOptions = { heal: true, isExplicit: true, atOnce: commit === null };
   const everywhere = units === null ? all : { ...all, units };
   const options = asked.size === state.nodes.length ? everywhere : { ...everywhere, nodes: asked };
-  const visits = new Visits({ state, secrets, observedState: recorder.observedState, now: run.clock.now() });
   const failed = commit === null ? [] : failedUnits(planWith(all), { nodes: asked, units });
   // Unreachable nodes are not retried, so they stay failed.
-  const met = await visits.check([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
+  const met = await visits.checks.check([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
   const retried = retryFailed(
     failed,
     new Set(met.flatMap(({ node, outcome }) => (outcome === null ? node : []))),
@@ -89,21 +92,24 @@ export async function applyRecorded(
     if (commit !== null) await publishChecks(met, recorder);
     return refusal;
   }
-  const down = request.nodes.filter((name) => isDown(name, state, recorder, run));
+  const isDown = (node: Node): boolean =>
+    asked.has(node.name) && isMarkedDown(node, recorder.observedState, run.clock.now());
+  const down = state.nodes.filter(isDown).map(({ name }) => name);
   const checkFirst = request.nodes.filter((name) => !down.includes(name));
-  const before = await visits.check(checkFirst, run);
-  if (commit !== null) await recordDeployedDrift(before, { state, secrets, commits, units }, recorder, run);
+  const before = await visits.checks.check(checkFirst, run);
+  const unchecked =
+    commit === null ? [] : await recordDeployedDrift(before, { state, secrets, commits, units }, recorder, run);
   const turns = { commits, visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
   const held = deferredUnits(asked, planWith(options));
-  await visits.completeChecks(checkFirst, run);
-  const after = checkFirst.map((name) => visits.latestCheck(name, run));
+  await visits.checks.completeChecks(checkFirst, run);
+  const after = checkFirst.map((name) => visits.checks.latest(name, run));
   return {
     kind: "applied",
     reports: request.nodes
       .flatMap((name) => reportsOf(name, { before, after }, units))
       .map((report) => visits.skippedCommands.removeFrom(report)),
-    outcomes: request.nodes.map((name) => outcomeOf(name, { result, before, held, down, state })),
+    outcomes: request.nodes.map((name) => outcomeOf(name, { result, before, held, down, state, unchecked })),
     held,
     units: result.units,
     retried,
@@ -124,13 +130,9 @@ async function publishChecks(checks: readonly NodeCheck[], recorder: RunRecorder
 
 /** Clears the down mark of explicitly named nodes, so that they are tried. */
 function withoutDownMarks(state: DesiredState, named: ReadonlySet<string>): DesiredState {
-  return { ...state, nodes: state.nodes.map((node) => (named.has(node.name) ? { ...node, down: null } : node)) };
-}
-
-function isDown(name: string, state: DesiredState, recorder: RunRecorder, run: RunContext): boolean {
-  const node = state.nodes.find((one) => one.name === name);
-  const heartbeat = recorder.observedState.heartbeats.get(name);
-  return downStatus(node?.down ?? null, heartbeat, run.clock.now()).standing === "down";
+  const isHeld = ({ name }: Node): boolean =>
+    obeys("down", { purpose: "change", trigger: "operator", isNamed: named.has(name) });
+  return { ...state, nodes: state.nodes.map((node) => (isHeld(node) ? node : { ...node, down: null })) };
 }
 
 /** Returns a node's drift reports from before and after the apply, limited to the selected units. */
@@ -152,11 +154,12 @@ interface ApplySummary {
   readonly before: readonly NodeCheck[];
   readonly held: readonly DeferredUnit[];
   readonly down: readonly string[];
+  readonly unchecked: readonly UncheckedResource[];
   readonly state: DesiredState;
 }
 
 /** Summarizes a node's outcome. A failure takes precedence over units that are held back, and those over success. */
-function outcomeOf(name: string, { result, before, held, down, state }: ApplySummary): NodeOutcome {
+function outcomeOf(name: string, { result, before, held, down, state, unchecked }: ApplySummary): NodeOutcome {
   if (down.includes(name)) {
     const reason = state.nodes.find((node) => node.name === name)?.down?.reason ?? "";
     return { node: name, outcome: "skipped", message: `marked down: "${reason}"; to try it anyway, name it` };
@@ -165,7 +168,10 @@ function outcomeOf(name: string, { result, before, held, down, state }: ApplySum
   if (left !== null) return left;
   const failed = result.outcomes.find(({ node, outcome }) => node === name && !OUTCOMES[outcome].good);
   const behind = held.filter(({ node, unit }) => node === name && unit !== failed?.unit);
-  const waits = behind.map(({ unit, why }) => `${unit} waits: ${why}`);
+  const waits = [
+    ...behind.map(({ unit, why }) => `${unit} waits: ${why}`),
+    ...unchecked.flatMap(({ node, why }) => (node === name ? `not repaired: ${why}` : [])),
+  ];
   const own = result.outcomes.filter(({ node }) => node === name);
   const saved = own.flatMap((one) => one.saved ?? []);
   if (failed === undefined) {

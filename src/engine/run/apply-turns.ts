@@ -49,8 +49,8 @@ export function deferredUnits(nodes: ReadonlySet<string>, plan: FleetPlan): read
   );
 }
 
-/** Pending reasons that come from the node's roster entry rather than from the rollout order. */
-const NOT_HELD: ReadonlySet<string> = new Set(["down", "disabled", "unsupported-os"]);
+/** Pending reasons that come from the node's roster entry or its absence, rather than from the rollout order. */
+const NOT_HELD: ReadonlySet<string> = new Set(["down", "disabled", "unsupported-os", "missed-round"]);
 
 function whyHeld(
   { next, asked }: UnitPlan,

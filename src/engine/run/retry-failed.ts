@@ -20,10 +20,11 @@ interface FailedUnit extends RetriedUnit {
   readonly logged: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Returns the stopped units that failed on any selected node. Rollouts that an operator stopped are excluded. */
+/** Returns the stopped units that failed on any selected node. Rollouts that a hold stops are excluded. */
 export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): readonly FailedUnit[] {
-  return plan.units.flatMap(({ unit, next, rollout, open, held }) => {
-    if (next.kind !== "stopped" || rollout === null || held !== null || units?.has(unit.id) === false) return [];
+  return plan.units.flatMap(({ unit, next, rollout, open }) => {
+    if (next.kind !== "stopped" || next.hold !== undefined || rollout === null || units?.has(unit.id) === false)
+      return [];
     const asked = unit.targets.flatMap(({ node }) => (nodes.has(node) ? [node] : []));
     const loggedAs = (node: string) => [
       ...[rollout.failures.get(node)?.node, open.get(node)].filter((name) => name !== undefined),

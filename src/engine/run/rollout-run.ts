@@ -1,11 +1,14 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
+import type { DesiredState, Role } from "../../desired/desired-state.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { EarlierCommits } from "../deployed/deployed-fleet.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { CompanionRequest, CompanionResult } from "../visit/companion-visit.ts";
-import type { AppliedVisit, Visits } from "../visit/visits.ts";
+import type { AppliedVisit } from "../visit/late-failures.ts";
+import type { Visits } from "../visit/visits.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import type { StopCheck } from "./stop-check.ts";
 
@@ -48,12 +51,19 @@ export type WaveContext = Omit<RolloutRun, "actor" | "overrides" | "reviews" | "
   readonly recorder: WaveRecorder;
 };
 
-export type DrainContext = Pick<RolloutRun, "state" | "recorder" | "visits" | "run">;
+export interface DrainContext extends Pick<RolloutRun, "state" | "recorder" | "visits" | "run"> {
+  /** Reads the versions that waiting nodes have. */
+  readonly commits: EarlierCommits | undefined;
+  /** Returns the plans of all units, also those that the run was not asked for. */
+  readonly allPlans: () => readonly UnitPlan[];
+  /** The versions that the nodes which were out of service ran when this run began, by node and role. */
+  readonly versionsAtStart: ReadonlyMap<string, ReadonlyMap<string, Role | undefined>>;
+}
 
 export type WaveRecorder = Pick<
   RunRecorder,
-  "append" | "mark" | "markerOn" | "report" | "heartbeat" | "mayAnswer" | "flush" | "flushedAt"
-> & { readonly observedState: Pick<ObservedState, "rollouts"> };
+  "append" | "mark" | "markerOn" | "report" | "heartbeat" | "mayAnswer" | "flush" | "flushedAt" | "hasNews"
+> & { readonly observedState: Pick<ObservedState, "rollouts" | "freezes"> };
 
 /** A gate that an operator bypassed before the rollout began. */
 export interface PreRolloutOverride {
@@ -65,6 +75,6 @@ export interface FinishedVisit {
   readonly unit: string;
   readonly outcome: NodeOutcome;
   readonly reports: readonly DriftReport[];
-  /** Set if the visit restored the node's deployed version instead of applying the newest. */
+  /** Set if the visit restored the node's deployed version or its place in the load balancer. */
   readonly isRepair?: true;
 }

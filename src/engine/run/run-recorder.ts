@@ -1,5 +1,6 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressesOf } from "../../desired/node-address.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ReconciledRevision } from "../../model/observed/node-record.ts";
@@ -216,6 +217,21 @@ export class RunRecorder {
   /** Records that runs may repair deployed versions by themselves from now on. */
   allowRepairs(): void {
     if (this.#known.allowsRepairs !== true) this.#change({ kind: "repairs-allowed" });
+  }
+
+  /** Records the last commit whose `drain` and `max_unavailable` took effect without a rollout. */
+  setRulesBaseline(commit: string): void {
+    this.#change({ kind: "rules-baseline", commit });
+  }
+
+  /** Returns whether somebody else has written to observed state since the last flush. An outage shows at the next one. */
+  async hasNews(): Promise<boolean> {
+    try {
+      return (await this.#store.read()).observed.commit !== this.#known.commit;
+    } catch (error) {
+      if (error instanceof ExpectedError) return false;
+      throw error;
+    }
   }
 
   /** Returns the nodes whose visits have finished but are not yet stored in git. */

@@ -1,8 +1,9 @@
 import { cached } from "../../kit/cached.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { type Companion, predecessorsOf } from "../../plan/fleet/companions.ts";
-import { visitKey } from "../../plan/fleet/planner.ts";
-import { isOnHold } from "../../plan/rollout/holder.ts";
+import { Holds } from "../../plan/waves/holds.ts";
+import { visitKey } from "../../plan/waves/purpose.ts";
+import type { Unit } from "../../units/contract.ts";
 import type { CompanionRequest, CompanionResult } from "../visit/companion-visit.ts";
 import type { VisitResult } from "../visit/markers.ts";
 import { announceRound } from "./announce-wave.ts";
@@ -51,12 +52,18 @@ export class WaveCompanions {
   }
 
   #select(node: string, { unhealthy }: CompanionRequest, begun: readonly string[]): Companion | undefined {
-    const { visited, recorder } = this.#context;
+    const { visited, recorder, state, run } = this.#context;
+    const holds = new Holds(state, recorder.observedState, run.clock.now());
+    // A companion belongs to a visit in progress, which a hold that only postpones starts does not cut short.
+    const isHeld = (unit: Unit): boolean => {
+      const hold = holds.find({ purpose: "change", trigger: "reconcile", unit });
+      return hold !== null && !hold.postpones;
+    };
     const able = this.#companions.filter(
       ({ plan: { unit }, nodes }) =>
         nodes.has(node) &&
         !visited.has(visitKey(unit.id, node)) &&
-        !isOnHold(unit.id, recorder.observedState) &&
+        !isHeld(unit) &&
         predecessorsOf(unit).every((id) => begun.includes(id) || !this.#due.has(id)),
     );
     return able.find(({ plan }) => unhealthy.includes(plan.unit.id)) ?? able.find(({ isRelated }) => isRelated);

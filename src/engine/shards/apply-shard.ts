@@ -11,6 +11,7 @@ import type { SecretValues } from "../../resources/contract.ts";
 import { withRedactedText } from "../node/masked.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { FinishedVisit, WaveRecorder } from "../run/rollout-run.ts";
+import { runWaves } from "../run/run-waves.ts";
 import { RunningWave } from "../run/running-wave.ts";
 import { StopCheck } from "../run/stop-check.ts";
 import { Visits } from "../visit/visits.ts";
@@ -47,6 +48,7 @@ export async function applyShard(
     heartbeat: (outcome) => claims.end(outcome),
     mayAnswer: () => shard.othersFollow,
     flush: async () => ({ kind: "unchanged", files: NO_FILES }),
+    hasNews: async () => false,
     flushedAt: run.clock.now(),
     observedState: { rollouts: new Map() },
   };
@@ -54,7 +56,7 @@ export async function applyShard(
   const alone = { visited: new Set<string>(), signalCount: 0, canaries: new Map() };
   const context = { state, commit, visits, stopCheck, run, recorder, onNode, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
-  await new RunningWave(plan, { number: 1, nodes }, context).run();
+  await runWaves([new RunningWave(plan, { number: 1, nodes }, context)], context);
   await visits.forgetRollbacks(run);
   const { id: unit, digest } = plan.unit;
   const claim: ShardClaim = {

@@ -3,8 +3,8 @@ import { groupBy } from "../../kit/group-by.ts";
 import { collectFileContents } from "../../model/file-content.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
-import { mayInterrupt } from "../../plan/stages/availability.ts";
 import { stageResults } from "../../plan/stages/tested-patches.ts";
+import { Availability } from "../../plan/waves/availability.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 import { announceWave, type WavePlan } from "../run/announce-wave.ts";
 import type { RolloutRun } from "../run/rollout-run.ts";
@@ -45,14 +45,14 @@ export function summarizeShardedWave({ unit, shards }: WaveShardSet) {
 export function shouldShardWave(
   { unit, next, asked, proved }: ReadyUnitPlan,
   size: number,
-  state: DesiredState,
+  { state, recorder, run }: RolloutRun,
 ): boolean {
   if (asked !== null || (unit.mustFailFirst && proved.length === 0)) return false;
   // Jobs start at different times, so they cannot start nodes together.
-  if ((next.waves[0]?.length ?? 0) <= size || next.together) return false;
+  if ((next.waves[0]?.length ?? 0) <= size || next.together || next.concurrent) return false;
   // Drains are run and recorded by the job that holds the lock.
-  if ([...state.roles.values()].some((role) => role.drain !== undefined && mayInterrupt(unit, role, state)))
-    return false;
+  const availability = new Availability(state, recorder.observedState, run.clock.now());
+  if (next.waves[0]?.some((node) => availability.drained(unit, node).length > 0)) return false;
   return (
     collectFileContents([state.roles, state.parcels]).reduce((sum, content) => sum + content.size, 0) <=
     SHARD_CONTENT_LIMIT

@@ -5,11 +5,12 @@ import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
-import { adoptsAllDrift } from "../keep/adopted-drift.ts";
+import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
 import type { BoardCell } from "../status/cell.ts";
 import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
+import { hasOtherRules } from "../waves/role-versions.ts";
 import { StageVersions } from "./stage-versions.ts";
 
 /** A version that was verified on a node, and can be read from a commit. */
@@ -38,6 +39,8 @@ export interface DeployedVersion extends VerifiedVersion {
   readonly drift: readonly RecordedItem[];
   /** Whether the waiting version declares exactly those differences, as it does after `keep`. */
   readonly isAdopted: boolean;
+  /** The ids of the differing resources that the waiting version adopts. A repair leaves them alone, unless it is an `apply`. */
+  readonly adopted: readonly string[];
 }
 
 export interface DeployedContext extends ProofContext {
@@ -72,7 +75,8 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     const install = stageInstallOf(last, stages, facts);
     if (install !== null || last === undefined || last.machine_id !== seen.machine) return install ?? [];
     const isNewest = last.unit === unit.id && last.proved?.digest === target.digest;
-    return isNewest && proofs[index]?.kind !== "secret-changed" ? [] : (ownVersionOf(last, facts) ?? []);
+    const waits = !isNewest || proofs[index]?.kind === "secret-changed" || hasOtherRules(context.state, last.proved);
+    return waits ? (ownVersionOf(last, facts) ?? []) : [];
   });
 }
 
@@ -111,8 +115,9 @@ function ownVersionOf(marker: Marker, facts: TargetFacts): DeployedVersion | nul
   );
   const isRepair = (one: Marker): boolean => one === marker && one.digest === version.proof.digest;
   const condition = unfinishedCondition(isRepair, facts) ?? (drift.length > 0 ? "drifted" : "intact");
+  const adopted = drift.flatMap((item) => (isAdoptedBy(facts.context.state, node, item) ? item.resource.id : []));
   const isAdopted = condition === "drifted" && adoptsAllDrift(facts.context.state, node, drift);
-  return { ...version, node: node.name, isInstall: false, condition, drift, isAdopted };
+  return { ...version, node: node.name, isInstall: false, condition, drift, isAdopted, adopted };
 }
 
 /** Returns the stage's version if the machine is new, or if installing that version on it has not finished. */
@@ -129,7 +134,7 @@ function stageInstallOf(
   if (version === null || !(isNewMachine || wasInstallBegun(version, facts))) return null;
   const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
   const condition = unfinishedCondition(isRepair, facts) ?? "missing";
-  return { ...version, node: facts.target.node, isInstall: true, condition, drift: [], isAdopted: false };
+  return { ...version, node: facts.target.node, isInstall: true, condition, drift: [], isAdopted: false, adopted: [] };
 }
 
 /** Returns whether the node's unfinished marker belongs to an attempt at this version, according to its log. */
@@ -161,6 +166,11 @@ function unfinishedCondition(
 /** Names a version for people, as in `version 3 of role:web`. */
 export function describeVersion({ unit, proof }: VerifiedVersion): string {
   return `${proof.version === null ? unit : `version ${proof.version} of ${unit}`} (commit ${proof.commit.slice(0, 12)})`;
+}
+
+/** Says why a version cannot be restored or compared. */
+export function describeUnreadable(version: VerifiedVersion): string {
+  return `${describeVersion(version)} cannot be read from main's history, which was rewritten or cannot be fetched`;
 }
 
 /** Returns a key that is equal for the nodes of one version. */

@@ -1,48 +1,55 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { rolloutId } from "../../model/unit.ts";
 import { needsExplicitApply } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
-import type { HeldRollout } from "../rollout/holder.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
+import type { Holds } from "../waves/holds.ts";
+import type { Trigger } from "../waves/purpose.ts";
 import { type DeployedVersion, describeVersion } from "./deployed-version.ts";
 
 export interface RepairRules {
+  /** The unit whose newest version waits, and all of its deployed versions. */
   readonly unit: Unit;
-  readonly held: HeldRollout | null;
+  readonly deployed: readonly DeployedVersion[];
+  readonly holds: Holds;
   readonly options: PlanOptions;
+  readonly trigger: Trigger;
   /** Whether runs may repair without being asked. See `ObservedState.allowsRepairs`. */
   readonly isAutomatic: boolean;
-  /** Whether `rollout.hours` keeps a scheduled run from starting nodes. */
-  readonly isOutOfHours: boolean;
-  /** Returns whether the run could change this node, and does not bring it the newest version anyway. */
-  readonly isWaiting: (node: string) => boolean;
+  /** Whether the run lacks a secret of the unit. */
+  readonly lacksSecret: boolean;
 }
 
 /** Selects the deployed versions that a run restores or installs. */
-export function dueRepairs(deployed: readonly DeployedVersion[], rules: RepairRules): readonly DeployedVersion[] {
-  const { unit, held, options, isAutomatic, isOutOfHours, isWaiting } = rules;
+export function dueRepairs(candidates: readonly DeployedVersion[], rules: RepairRules): readonly DeployedVersion[] {
+  const { unit, deployed, options, isAutomatic } = rules;
   const failures = deployed.filter(({ condition }) => condition === "failed").length;
-  const isUnasked = isAutomatic && !isOutOfHours && failures <= unit.policy.failureThreshold;
+  const isUnasked = isAutomatic && failures <= unit.policy.failureThreshold;
   const isExplicit = options.isExplicit === true;
   const isDue = (version: DeployedVersion): boolean => {
     const { condition, drift, isInstall } = version;
+    if (condition === "interrupted") return isAutomatic || isExplicit;
     if (condition === "missing") return isUnasked || isExplicit;
     // Like the newest parcel, an earlier one is repeated only if the operator selects it.
     const isSelected = unit.repeats || [unit.id, version.unit].some((id) => options.units?.has(id));
     if (condition === "failed") return isExplicit && (isSelected || isInstall);
     if (!isRepairable(version) || !isSelected) return false;
-    // Healing an adopted edit would restart its service twice, only to arrive at the same content.
     return isExplicit || (isUnasked && options.heal && !needsExplicitApply(drift) && !version.isAdopted);
   };
-  return deployed.filter((version) => {
-    const { node, condition, proof } = version;
-    if (options.atOnce === true || options.nodes?.has(node) === false || !isWaiting(node)) return false;
-    // A pause holds back the version that it names, and newer ones.
-    if (held?.unit === version.unit && held.digest === proof.unit_digest) return false;
-    return condition === "interrupted" ? isAutomatic || isExplicit : isDue(version);
-  });
+  const selected = options.atOnce === true ? [] : candidates.filter(({ node }) => options.nodes?.has(node) !== false);
+  return selected.filter((version) => isDue(version) && !isHeld(version, rules));
+}
+
+function isHeld({ unit: id, proof, isInstall, condition }: DeployedVersion, rules: RepairRules): boolean {
+  const { unit, holds, trigger, lacksSecret } = rules;
+  const work = { purpose: "repair", trigger, unit, isInstall, rolloutId: rolloutId(id, proof.unit_digest) } as const;
+  if (lacksSecret && holds.obeys("missing-secret", work)) return true;
+  const hold = holds.find(work);
+  // A repair that an earlier run left unfinished is completed at any hour.
+  return hold !== null && !(hold.code === "hours" && condition === "interrupted");
 }
 
 function isRepairable({ condition, drift }: DeployedVersion): boolean {
@@ -91,25 +98,17 @@ export interface RepairAdvice {
 export function repairAdvice({
   unit,
   next,
-  held,
   deployed,
   repairs,
-}: Pick<UnitPlan, "unit" | "next" | "held" | "deployed" | "repairs">): RepairAdvice | null {
+  repairsOnRequest,
+}: Pick<UnitPlan, "unit" | "next" | "deployed" | "repairs" | "repairsOnRequest">): RepairAdvice | null {
   const coming = new Set(next.kind === "start" ? next.waves.flat() : []);
   // A repair would undo an edit that the waiting version keeps.
   const differing = deployed.filter((one) => !coming.has(one.node) && !one.isAdopted && describeCondition(one) !== "");
   const [first, ...others] = differing;
   if (first === undefined) return null;
   const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;
-  const options = { heal: true, isExplicit: true, units: new Set([unit.id]) } as const;
-  const [manual] = dueRepairs(differing, {
-    unit,
-    held,
-    options,
-    isAutomatic: true,
-    isOutOfHours: false,
-    isWaiting: () => true,
-  });
+  const manual = repairsOnRequest.find((one) => differing.includes(one));
   const apply = manual && `rollcall apply ${unit.repeats ? "" : `--unit ${manual.unit} `}${manual.node}`;
   return {
     detail: `${first.node} ${describeCondition(first)}${more}`,

@@ -5,6 +5,7 @@ import { claimsOf } from "../../resources/claims.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { scriptWrites } from "../../resources/script-writes.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { setsIdBits } from "../trust/access-files.ts";
@@ -49,6 +50,24 @@ export function withoutRevokedAccess(
   if ((type.grants?.(resource.spec) ?? []).every((grant) => granted.has(grant))) return resource;
   const spec = isInstall ? type.withGrants?.(resource.spec, granted) : undefined;
   return spec === undefined ? withheld : { ...resource, spec };
+}
+
+/**
+ * Returns the withheld files of a first install, if it could start a service or put the node into a load balancer. Even
+ * a package starts its service, on defaults that may have no password. A missing file that grants access harms nothing.
+ */
+export function filesThatServicesLack(
+  resources: readonly DeclaredResource[],
+  takenClaims: CurrentDeclarations["takenClaims"],
+  drains: boolean,
+): readonly string[] {
+  const types = resources.map(({ spec }) => resourceType(spec.type));
+  if (!drains && !types.some(({ unit, hasUnknownEffects }) => unit !== undefined || hasUnknownEffects)) return [];
+  return resources.flatMap((resource) => {
+    const path = resource.isWithheld ? declaredPath(resource) : null;
+    const isProvided = claimsOf(resource).some((claim) => takenClaims.has(claim));
+    return path === null || isProvided || trustCodeOf(path) !== null ? [] : path;
+  });
 }
 
 /**

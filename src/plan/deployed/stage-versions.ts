@@ -1,3 +1,4 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -6,6 +7,7 @@ import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { BoardCell } from "../status/cell.ts";
+import { hasOtherRules } from "../waves/role-versions.ts";
 
 interface Version {
   readonly unit: string;
@@ -21,6 +23,7 @@ interface StageVersion<Verified> {
 /** Finds the last version of a unit that a whole stage completed. A fleet without stages is one stage. */
 export class StageVersions<Verified extends Version> {
   readonly #unit: Unit;
+  readonly #state: DesiredState;
   readonly #cells: readonly BoardCell[];
   readonly #verifiedOn: (node: string) => Verified | null;
   readonly #stageOf: ReadonlyMap<string, number>;
@@ -30,9 +33,14 @@ export class StageVersions<Verified extends Version> {
   constructor(
     { unit, cells }: { readonly unit: Unit; readonly cells: readonly BoardCell[] },
     verifiedOn: (node: string) => Verified | null,
-    context: { readonly stageOf: ReadonlyMap<string, number>; readonly observedState: ObservedState },
+    context: {
+      readonly state: DesiredState;
+      readonly stageOf: ReadonlyMap<string, number>;
+      readonly observedState: ObservedState;
+    },
   ) {
     this.#unit = unit;
+    this.#state = context.state;
     this.#cells = cells;
     this.#verifiedOn = verifiedOn;
     this.#stageOf = context.stageOf;
@@ -59,7 +67,9 @@ export class StageVersions<Verified extends Version> {
     });
     having.sort((a, b) => Date.parse(a.version.proof.at) - Date.parse(b.version.proof.at));
     const isOutdated = ({ target, version }: (typeof having)[number]): boolean =>
-      version.unit !== this.#unit.id || version.proof.digest !== target.digest;
+      version.unit !== this.#unit.id ||
+      version.proof.digest !== target.digest ||
+      hasOtherRules(this.#state, version.proof);
     // Versions only move forward, so the oldest one that waits for replacement has reached every node.
     const first = having.find(isOutdated)?.version;
     if (first === undefined) return null;

@@ -21,11 +21,10 @@ import { companionsOf } from "../fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { restartCommand } from "../restart/restart-command.ts";
 import { isExpired, restartLogs } from "../restart/restart-logs.ts";
-import { Availability } from "../stages/availability.ts";
-import { recordedDrainRoles } from "../stages/drain-record.ts";
-import { downStatus } from "../status/down-verdict.ts";
+import { isMarkedDown } from "../status/down-verdict.ts";
 import { unreachabilityOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
+import { Availability } from "../waves/availability.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
@@ -118,16 +117,14 @@ function restartWarnings({ observedState, now }: PlanSource): readonly PlanFindi
 }
 
 /** Announces the `drain.in` commands that a run owes to nodes which an earlier run left out of service. */
-function drainWarnings({ observedState, state }: PlanSource): readonly PlanFinding[] {
-  return state.nodes.flatMap(({ name }) =>
-    recordedDrainRoles(observedState.states.get(name)?.markers ?? []).map((role) => ({
-      code: "drained",
-      message: `${name} is out of service; the run puts it back with drain.in of role:${role} once it is healthy`,
-      hint: "rollcall board shows why it was taken out.",
-      file: null,
-      line: null,
-    })),
-  );
+function drainWarnings({ observedState, state, now }: PlanSource): readonly PlanFinding[] {
+  return new Availability(state, observedState, now).drainedNodes.map(({ node, role, isOut }) => ({
+    code: "drained",
+    message: `${node} is out of service; the run puts it back with drain.in of role:${role} once it is healthy${isOut ? ", and until then drains no other node of that role" : ""}`,
+    hint: "rollcall board shows why it was taken out.",
+    file: null,
+    line: null,
+  }));
 }
 
 /** Returns the nodes that are in observed state or the base revision but no longer in the roster. */
@@ -206,7 +203,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     versionBefore: (plan) => versionBefore(plan, source),
     items: source.items,
     repairs: source.repairs ?? new Map(),
-    availability: new Availability(source.state, source.observedState),
+    availability: new Availability(source.state, source.observedState, source.now),
     nodeDurations: nodeDurations(source.observedState),
     scheduleMs: source.scheduleMs,
   };
@@ -242,7 +239,7 @@ function nodesOf(plans: readonly UnitPlan[], source: PlanSource): PlannedNode[] 
 
 function nodeFacts(node: Node, { observedState, now, state, asked }: PlanSource): PlannedNode {
   const heartbeat = observedState.heartbeats.get(node.name);
-  const live = downStatus(node.down, heartbeat, now).standing === "down";
+  const live = isMarkedDown(node, observedState, now);
   const answeredAt = asked?.get(node.name) ?? null;
   const unreachability = unreachabilityOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
   const observedAt = heartbeat?.observed_at ?? null;

@@ -4,7 +4,7 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { Availability } from "../stages/availability.ts";
+import type { Availability } from "../waves/availability.ts";
 
 /** Adds the commands that take a group's nodes out of service and put them back. */
 export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Availability): PlannedGroup {
@@ -16,6 +16,8 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
     const { name, drain } = role;
     const hosts = [...new Set(drained.flatMap(({ node }) => availability.hosts(role, node)))];
     if (drain === undefined || hosts.length === 0) return [];
+    // After a rollback, the new command may lack what the change would have brought.
+    const fallbacks = drained.flatMap(({ node }) => availability.versions.running(name, node)?.drain?.in ?? []);
     const as = drain.on.length === 0 ? "root" : `root on ${abbreviateList(hosts)}`;
     return [
       {
@@ -27,7 +29,7 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
         params: { on: hosts },
         runs: [
           { step: "drain out", text: drain.out, as },
-          { step: "drain in", text: drain.in, as },
+          ...[...new Set([drain.in, ...fallbacks])].map((text) => ({ step: "drain in" as const, text, as })),
         ],
         severity: "warn",
         reasons: ["drained"],

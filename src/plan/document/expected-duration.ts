@@ -9,7 +9,7 @@ import { resourceType } from "../../resources/index.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { attemptedWaves } from "../fleet/attempts.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
-import { waveConcurrency } from "../fleet/wave-concurrency.ts";
+import { waveConcurrency } from "../waves/wave-concurrency.ts";
 
 /** Returns the median time in milliseconds that each unit has taken per node. */
 export function nodeDurations({ rollouts }: ObservedState): ReadonlyMap<string, number> {

@@ -7,6 +7,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
+import { ownerOf } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
@@ -14,9 +15,11 @@ import { describeVersion, type VerifiedVersion } from "../deployed/deployed-vers
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import type { Companion } from "../fleet/companions.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
-import { rolloutHoursOf } from "../fleet/next-round.ts";
 import { adoptionNotes } from "../keep/adoption-notes.ts";
-import type { Availability } from "../stages/availability.ts";
+import { appliedProof } from "../stages/carried-change.ts";
+import type { Availability } from "../waves/availability.ts";
+import { rolloutHoursOf } from "../waves/holds.ts";
+import { hasOtherRules } from "../waves/role-versions.ts";
 import { blastRadius, type HealthyByClass, wavesWithRestarts } from "./blast-radius.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failure-policy.ts";
 import { withDrainItems } from "./drain-items.ts";
@@ -121,6 +124,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
         : [
             `the state of ${abbreviateList(rechecked)} is unknown: every resource is checked, and corrected if it differs`,
           ]),
+      ...changedRulesNotes(plan, context),
       ...unit.notes,
       ...missingRestartWarnings(unit.id, context.state, groups),
       ...routineNotes,
@@ -136,6 +140,18 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     escapes: overridesOf(plan),
     conflicts: [],
   };
+}
+
+/** The rules are in no resource, so no item shows that they change. */
+function changedRulesNotes({ unit, cells }: UnitPlan, { state, observedState }: UnitContext): readonly string[] {
+  if (state.earlierRoles === undefined) return [];
+  const nodes = cells.flatMap(({ node }) =>
+    hasOtherRules(state, appliedProof(observedState, unit.id, node)) ? node : [],
+  );
+  if (nodes.length === 0 || !state.roles.has(ownerOf(unit.id))) return [];
+  return [
+    `drain or max_unavailable changes; ${abbreviateList(nodes)} keep the earlier rules until this version reaches them`,
+  ];
 }
 
 function repairNote(version: VerifiedVersion, { nodes, items }: PlannedGroup): string {

@@ -7,6 +7,11 @@ import type { Rollout } from "../rollout/rollout.ts";
 import { type BoardCell, isUnrepairable, skipReasonOf } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
+import { isHealthUnconfirmed } from "../status/proof-status.ts";
+import { visitKey } from "../waves/purpose.ts";
+import { hasOtherRules } from "../waves/role-versions.ts";
+import type { PlanContext, TargetStates } from "./plan-context.ts";
+import { isVisited, lastComparedItems } from "./plan-context.ts";
 
 /**
  * Why a target is due: it never had the unit (`joined`), had another version (`changed`), had this version but drifted
@@ -33,7 +38,7 @@ export interface LeftOutTarget {
 }
 
 /** A target's verification status and availability, which decide whether it is due. */
-export interface TargetState {
+interface TargetState {
   readonly proof: ProofStatus;
   /** Whether the node is marked as down or did not answer in this run. */
   readonly unavailable: boolean;
@@ -43,7 +48,7 @@ export interface TargetState {
   readonly unseen: boolean;
 }
 
-export interface DueOptions {
+interface DueOptions {
   readonly rollout: Rollout | null;
   readonly heal: boolean;
   readonly isExplicit: boolean;
@@ -54,11 +59,64 @@ export interface DueOptions {
   readonly isNamed: boolean;
 }
 
+/** Returns the targets of a unit on which work is due. */
+export function dueTargets(
+  unit: Unit,
+  { cells, proofs }: TargetStates,
+  begun: Pick<DueOptions, "rollout" | "open">,
+  context: PlanContext,
+): readonly DueTarget[] {
+  const { options } = context;
+  if (cells.every(({ state }) => state !== "pending")) return [];
+  // Drift from a parcel is repaired only if the operator selected that parcel explicitly.
+  const isAsked = unit.repeats || options.units?.has(unit.id) === true;
+  const provenDigests = verifiedDigests(unit, context.observedState);
+  const known: DueOptions = {
+    ...begun,
+    heal: options.heal && isAsked,
+    isExplicit: options.isExplicit === true,
+    provenDigests,
+    isNamed: false,
+  };
+  const due = unit.targets.flatMap((target, index) => {
+    const cell = cells[index];
+    if (cell?.state !== "pending") return [];
+    if (!isAsked && target.action === "converge" && options.finished?.has(visitKey(unit.id, target.node))) return [];
+    const isNamed = options.nodes?.has(target.node) === true;
+    // Unmerged changes go only to the selected nodes, ignoring the usual wave order.
+    if (options.atOnce === true && options.nodes !== undefined && !isNamed) return [];
+    const own = options.nodes === undefined ? known : { ...known, heal: known.heal && isNamed, isNamed };
+    const proof = proofs[index] ?? { kind: "none" };
+    const found = dueTarget(unit, target, cell, targetFacts(unit, target, proof, context), own);
+    // Another `drain` is a change, even where the node's resources only need a repair.
+    const isChange =
+      found?.because === "heal" && "marker" in proof && hasOtherRules(context.state, proof.marker.proved);
+    return isChange ? { ...found, because: "changed" as const } : (found ?? []);
+  });
+  // Nodes that this change may have cut off take priority over nodes that an earlier change left unfinished.
+  if (!due.some(({ isOpen }) => isOpen)) return due;
+  return due.map((one) => (one.isOpen ? one : { ...one, candidate: { ...one.candidate, halfway: false } }));
+}
+
+function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: ProofStatus, context: PlanContext) {
+  const facts = context.facts.get(name);
+  if (facts === undefined) throw new Error(`${name} is a target of ${unit.id} and no node`);
+  const unseen = unit.reversible && lastComparedItems(unit, name, digest, context)?.some(isHealthUnconfirmed) === true;
+  const unavailable = facts.down || (facts.missedLastContact && isVisited(unit, name, context));
+  return { proof, unavailable, missedLastContact: facts.missedLastContact, observedAt: facts.observedAt, unseen };
+}
+
+/** Builds a due target about whose earlier visits nothing is known. */
+export function plainDueTarget(target: UnitTarget, because: DueReason): DueTarget {
+  const history = { unavailable: false, halfway: false, unfit: false, observedAt: null, missedLastContact: false };
+  return { because, candidate: { ...target, ...history }, isOpen: false, isOwn: false };
+}
+
 /**
  * Returns a target if work is due on it, or undefined if none is needed or allowed. Drift is repaired only with `heal`;
  * all other changes are always due.
  */
-export function dueTarget(
+function dueTarget(
   unit: Unit,
   target: UnitTarget,
   cell: BoardCell,
@@ -68,12 +126,7 @@ export function dueTarget(
   if (cell.state !== "pending" || isUnrepairable(cell.reason) || skipReasonOf(cell) !== null) return undefined;
   if (target.action === "converge" && (rollout?.rolledBack ?? null) !== null) return undefined;
   const heals = heal && (isExplicit || proof.kind !== "lost" || !needsExplicitApply(proof.items));
-  if (
-    (proof.kind === "lost" || proof.kind === "elsewhere" || proof.kind === "merged-earlier") &&
-    !heals &&
-    target.action === "converge"
-  )
-    return undefined;
+  if (NOT_DUE.has(proof.kind) && !heals && target.action === "converge") return undefined;
   const { node, action, digest, class: ofClass, os } = target;
   const marker = proof.kind === "unfinished" ? proof.marker : null;
   const isSame = marker?.digest === digest;
@@ -100,6 +153,9 @@ export function dueTarget(
   return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadSameSpec(unit, target, proof) };
 }
 
+/** The statuses that are acted on only if drift is repaired. */
+const NOT_DUE: ReadonlySet<ProofStatus["kind"]> = new Set(["lost", "elsewhere", "merged-earlier", "missed-round"]);
+
 function hadSameSpec({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStatus): boolean {
   if (proof.kind !== "lost" && proof.kind !== "unread" && proof.kind !== "unfinished") return false;
   // The spec of a Jinja role changes with the values of any node, which must not delay a repair on this one.
@@ -114,7 +170,7 @@ function becauseOf({ action, digest }: UnitTarget, proof: ProofStatus): DueReaso
   return proof.marker.proved === null ? "joined" : "changed";
 }
 
-export function verifiedDigests({ id, targets }: Unit, { states }: Pick<ObservedState, "states">): ReadonlySet<string> {
+function verifiedDigests({ id, targets }: Unit, { states }: Pick<ObservedState, "states">): ReadonlySet<string> {
   if (states.size === 0) return new Set();
   const markers = targets.flatMap(({ node }) => states.get(node)?.markers.find(({ unit }) => unit === id) ?? []);
   return new Set(markers.flatMap(({ proved }) => proved?.digest ?? []));

@@ -6,7 +6,9 @@ import type { HeldRollout } from "../rollout/holder.ts";
 import type { Rollout, RolloutState } from "../rollout/rollout.ts";
 import type { PackageList } from "../stages/package-list.ts";
 import type { BoardCell } from "../status/cell.ts";
+import type { DrainCause } from "../status/drain-cause.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
+import type { HoldCode } from "../waves/hold-table.ts";
 
 /**
  * What a run would do, computed purely from desired state, observed state and the time. It leaves no decisions to the
@@ -51,6 +53,8 @@ export interface PlanOptions {
   readonly respectsHours?: boolean;
   /** Whether to assume that unreachable nodes stay unreachable. Used to report status rather than to plan a run. */
   readonly assumesStillUnreachable?: boolean;
+  /** The holds that count as lifted, so that a plan shows reviewers everything that will run without another review. */
+  readonly ignoredHolds?: readonly HoldCode[];
   /** The nodes that have never answered and that the run reads before it plans. */
   readonly readFirst?: ReadonlySet<string>;
 }
@@ -76,6 +80,8 @@ export interface UnitPlan {
   /** The rollout, of any version, that an operator paused or canceled. Null if there is none. */
   readonly held: HeldRollout | null;
   readonly next: NextUnitAction;
+  /** The nodes of a role that are out of service, each with the reason and the next step. */
+  readonly drained: readonly DrainCause[];
   /** The nodes on which this exact spec is verified. */
   readonly proved: readonly NodeTraits[];
   /** The units that required this one on the nodes it is leaving, and so must be removed first. */
@@ -90,6 +96,8 @@ export interface UnitPlan {
   readonly deployed: readonly DeployedVersion[];
   /** Those of them that the run restores or installs. */
   readonly repairs: readonly DeployedVersion[];
+  /** Those of them that `apply` would restore. */
+  readonly repairsOnRequest: readonly DeployedVersion[];
   /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
   readonly firstInstalls?: readonly (readonly string[])[];
   /** Set for a recurring parcel. */
@@ -106,7 +114,7 @@ export interface NextRound {
   /** Whether the current round has nothing left to do on the nodes that can be reached. */
   readonly isAfterFinishedRound: boolean;
   /** Why no round may begin, whatever the current one does, or null if there is no such reason. */
-  readonly obstacle: { readonly detail: string; readonly hint: string } | null;
+  readonly obstacle: { readonly detail: string; readonly hint: string; readonly code?: HoldCode } | null;
   /** Whether the next run begins it. */
   readonly starts: boolean;
 }
@@ -130,6 +138,8 @@ export type NextUnitAction =
       readonly waves: readonly (readonly string[])[];
       /** Set if all nodes of the first wave must start at the same time, or none of them. */
       readonly together?: true;
+      /** The two canaries that start at the same time, whatever the limits on concurrency. */
+      readonly concurrent?: readonly string[];
       readonly reasons: WaveReasons;
       readonly targets: Rollout["targets"];
       readonly leftOut: readonly { readonly node: string; readonly reason: SkipReason; readonly detail: string }[];
@@ -142,7 +152,14 @@ export type NextUnitAction =
   /** A scheduled run will start these nodes once `rollout.hours` allows it. */
   | { readonly kind: "out-of-hours"; readonly opens: string; readonly nodes: readonly string[] }
   /** The rollout waits for an operator or for a fix. */
-  | { readonly kind: "stopped"; readonly state: RolloutState; readonly detail: string; readonly hint: string }
+  | {
+      readonly kind: "stopped";
+      readonly state: RolloutState;
+      readonly detail: string;
+      readonly hint: string;
+      /** Set if the cause is a hold, and not the result of a visit. */
+      readonly hold?: HoldCode;
+    }
   /** Some targets are pending, but all are declined or down. This never counts as success. */
   | { readonly kind: "no-node"; readonly detail: string }
   /** The unit waits for another unit, or for a secret that the last run lacked. */
@@ -152,6 +169,8 @@ export type NextUnitAction =
       readonly nodes: readonly string[];
       readonly stage?: UnitStage;
     };
+
+export type StartAction = Extract<NextUnitAction, { kind: "start" }>;
 
 /**
  * The nodes that a limited run (`apply NODE…`) may attempt now. Waves are still formed from all candidates, and the

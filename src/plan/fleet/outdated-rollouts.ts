@@ -1,25 +1,10 @@
 import type { Node } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
-import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { withoutSettledConflicts } from "../rollout/conflicts.ts";
-import { foldRollout } from "../rollout/fold-rollout.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import { withFailuresByCurrentName } from "../status/open-visits.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
-
-/** Groups all rollouts by unit, sorted by id. A log stored under the wrong rollout id is ignored. */
-export function rolloutsByUnit(
-  observedState: Pick<ObservedState, "rollouts">,
-): ReadonlyMap<string, readonly Rollout[]> {
-  const folded = [...observedState.rollouts].flatMap(([id, events]) => {
-    const rollout = foldRollout(events);
-    return rollout?.id === id ? [rollout] : [];
-  });
-  folded.sort((a, b) => (a.id < b.id ? -1 : 1));
-  return groupBy(folded, ({ unit }) => unit);
-}
 
 /** Returns the open rollouts that the current one replaces. `own` has all rollouts of the unit. */
 export function supersededRollouts(

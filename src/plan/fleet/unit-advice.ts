@@ -1,4 +1,5 @@
 import type { BoardCell } from "../status/cell.ts";
+import type { HoldCode } from "../waves/hold-table.ts";
 import type { UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { unitStatus } from "./unit-status.ts";
 
@@ -15,21 +16,30 @@ export interface UnitAdvice {
 
 /** Extends a unit's `next:` command with overrides, and with steps for the states in which a run only waits. */
 export function unitAdvice(plan: UnitPlan): UnitAdvice {
-  const { unit, next, held, rollout } = plan;
+  const { unit, next, rollout } = plan;
   const { standing, hint } = unitStatus(plan);
   const steps = hint === "" ? [] : hint.split(", or ");
   if (next.kind === "waiting") {
     const advice = next.stage === undefined ? waitingAdvice(plan, next.on) : stageAdvice(unit.id, next.stage);
     // The repair of a waiting node does not move the rollout, so it comes last unless it has failed.
     const all = standing === "failed" ? [...steps, ...advice.steps] : [...advice.steps, ...steps];
-    return { ...advice, steps: [...new Set(all)] };
+    const out = plan.drained.map(({ node }) => `drained ${node}`);
+    const needsPerson = out.length === 0 ? advice.needsPerson : [advice.needsPerson ?? "", ...out].join(" ");
+    return { steps: [...new Set(all)], needsPerson };
   }
   const obstacle = standing === "paused" ? (plan.nextRound?.obstacle ?? null) : null;
-  if (obstacle !== null) return { steps, needsPerson: `round ${obstacle.detail}` };
+  if (obstacle !== null)
+    return { steps, needsPerson: isOperatorHold(obstacle.code) ? null : `round ${obstacle.detail}` };
   if (standing === "silent") return { steps: [...new Set([...steps, ...markDown(plan.cells)])], needsPerson: null };
-  const isStopped = (next.kind === "stopped" && held === null && !rollout?.rolledBack) || standing === "failed";
+  const isStopped =
+    (next.kind === "stopped" && !isOperatorHold(next.hold) && !rollout?.rolledBack) || standing === "failed";
   const failures = [...(rollout?.failures.values() ?? [])].map(({ node, at }) => `${node} ${at}`);
   return { steps, needsPerson: isStopped || standing === "unsupported" ? [standing, ...failures].join(" ") : null };
+}
+
+/** Whoever placed such a hold knows about it, so nobody is notified. */
+function isOperatorHold(code: HoldCode | undefined): boolean {
+  return code === "pause";
 }
 
 function stageAdvice(unit: string, { name, state, version, awaitsApproval }: UnitStage): UnitAdvice {

@@ -36,15 +36,31 @@ export function currentPlan(state: DesiredState, observedState: ObservedState, n
 
 /** Returns the status of a unit from a {@link currentPlan}. */
 export function unitStatus(
-  plan: Pick<UnitPlan, "unit" | "cells" | "next" | "held" | "deployed" | "repairs" | "nextRound">,
+  plan: Pick<
+    UnitPlan,
+    "unit" | "cells" | "next" | "held" | "deployed" | "repairs" | "repairsOnRequest" | "drained" | "nextRound"
+  >,
 ): UnitStatus {
-  const status = withScheduleStatus(rolloutStatus(plan), plan);
+  const status = withDrainedNodes(withScheduleStatus(rolloutStatus(plan), plan), plan);
   const repair = repairAdvice(plan);
   if (repair === null) return status;
   return {
     standing: repair.hasFailed && plan.next.kind !== "stopped" ? "failed" : status.standing,
     detail: [status.detail, repair.detail].filter(Boolean).join("; "),
     hint: hintWithRepair(plan.next, status.hint, repair),
+  };
+}
+
+/** A node that is out of service fails its role, even while a change of that role only waits for its stage or its hours. */
+function withDrainedNodes(status: UnitStatus, { next, drained }: Pick<UnitPlan, "next" | "drained">): UnitStatus {
+  const [first] = drained;
+  if (first === undefined || next.kind === "start" || status.detail.includes(first.detail)) return status;
+  const detail = `${abbreviateList(drained.map(({ node }) => node))}: ${first.detail}`;
+  return {
+    standing: next.kind === "stopped" ? status.standing : "failed",
+    detail: [detail, status.detail].filter(Boolean).join("; "),
+    // The waiting change may be the correction.
+    hint: [...new Set([status.hint, first.hint])].filter(Boolean).join(", or "),
   };
 }
 
@@ -199,6 +215,7 @@ const LEFT = [
   "not-qualified",
   "silent",
   "down",
+  "scheduled",
 ] as const satisfies readonly UnitStatusCode[];
 
 const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
@@ -208,6 +225,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   drained: "failed",
   "stale-secret": "failed",
   "not-repeated": "drift",
+  "missed-round": "scheduled",
   "unsupported-os": "unsupported",
   "not-qualified": "not-qualified",
   "cut-off": "silent",

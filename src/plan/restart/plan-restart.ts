@@ -1,24 +1,20 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { groupBy } from "../../kit/group-by.ts";
 import { isFinalOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { rolloutId } from "../../model/unit.ts";
-import { damagedLogs } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import type { NodeTraits, WaveCandidate, WaveList } from "../../strategies/contract.ts";
-import { strategy } from "../../strategies/index.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import type { DueTarget } from "../fleet/due-targets.ts";
+import { plainDueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
-import { rolloutsByUnit } from "../fleet/outdated-rollouts.ts";
-import { visitKey } from "../fleet/planner.ts";
 import { describeFailure, foldRollout } from "../rollout/fold-rollout.ts";
-import { unblockCommand } from "../rollout/fold-rollout-signal.ts";
-import { findPausedOrCancelledRollout } from "../rollout/holder.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { Availability } from "../stages/availability.ts";
-import { joinStageRounds } from "../stages/plan-staged-round.ts";
-import { stageContext } from "../stages/stage-gate.ts";
-import { splitWavesByAvailability } from "../stages/within-budget.ts";
 import { nodeReachability } from "../status/reachability.ts";
+import { Availability } from "../waves/availability.ts";
+import { formWavesByStage } from "../waves/form-waves.ts";
+import type { HoldCode } from "../waves/hold-table.ts";
+import type { Work } from "../waves/holds.ts";
+import { Holds, heldBy } from "../waves/holds.ts";
+import { purposeOf, visitKey } from "../waves/purpose.ts";
 
 /** A restart or reboot that one run carries through. */
 export interface Restart {
@@ -36,9 +32,9 @@ interface Fleet {
   readonly now: Date;
   /** The `visitKey` of each visit that this run has made. */
   readonly visited?: ReadonlySet<string> | undefined;
+  readonly ignoredHolds?: readonly HoldCode[];
 }
 
-type Start = Extract<NextUnitAction, { kind: "start" }>;
 type Stopped = Extract<NextUnitAction, { kind: "stopped" }>;
 
 /**
@@ -52,17 +48,23 @@ export function stopsRestart(outcome: OutcomeCode): boolean {
 /** Plans the remaining waves of a restart from its log, in the form that the rollout engine runs. */
 export function planRestart(restart: Restart, fleet: Fleet): UnitPlan {
   const { unit } = restart;
-  const { state, observedState } = fleet;
+  const { state, observedState, now } = fleet;
+  const holds = new Holds(state, observedState, now, fleet.ignoredHolds);
+  const availability = new Availability(state, observedState, now);
   const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? []);
   const proved = unit.targets.filter(({ node }) => isRestarted(node, rollout));
   const due = unit.targets.filter(({ node }) => !isRestarted(node, rollout));
-  const availability = new Availability(state, observedState);
-  const stop = findFailure(restart, rollout, observedState) ?? findDrainedNode(unit, proved, observedState);
+  const work = restartWork(restart);
+  const hold = holds.find(work);
+  const request = { ...work, rollout, proved, due: dueTargetsOf(due, unsettledNodes(rollout), unit, fleet) };
   const next: NextUnitAction =
-    stop ??
+    findFailure(restart, rollout, observedState) ??
+    findDrainedNode(unit, proved, availability) ??
     (due.length === 0
       ? { kind: "nothing" }
-      : (findPause(restart, fleet) ?? planWaves({ unit, rollout, due, proved, availability }, fleet)));
+      : hold === null
+        ? formWavesByStage(request, { state, holds, availability })
+        : heldBy(hold, []));
   return {
     unit,
     rollout,
@@ -79,8 +81,14 @@ export function planRestart(restart: Restart, fleet: Fleet): UnitPlan {
     asked: null,
     deployed: [],
     repairs: [],
+    repairsOnRequest: [],
+    drained: [],
     supersedes: [],
   };
+}
+
+export function restartWork({ unit, guards }: Restart): Work {
+  return { purpose: purposeOf(unit, null), trigger: "operator", unit, guards };
 }
 
 /** A canary can succeed, and fail when it is checked again. */
@@ -111,106 +119,33 @@ function unsettledNodes(rollout: Rollout | null): ReadonlySet<string> {
   return new Set([...open, ...(rollout?.failures.keys() ?? [])]);
 }
 
-/** If a restarted node could not be put back in service, every further one would stay out too. */
-function findDrainedNode({ id }: Unit, restarted: readonly UnitTarget[], { states }: ObservedState): Stopped | null {
-  const drained = restarted.find(({ node }) =>
-    states.get(node)?.markers.some(({ unit, drained }) => unit === id && drained?.some((one) => !one.includes("@"))),
+/** A request is not finished while one of its restarted nodes is out of service, so the same command continues it. */
+function findDrainedNode(
+  { id }: Unit,
+  restarted: readonly UnitTarget[],
+  { drainedNodes }: Availability,
+): Stopped | null {
+  const drained = drainedNodes.find(
+    ({ node, isOut, markers }) =>
+      isOut && markers.some(({ unit }) => unit === id) && restarted.some((one) => one.node === node),
   );
   if (drained === undefined) return null;
   return { kind: "stopped", state: "failed", detail: `${drained.node} is still out of service`, hint: "" };
 }
 
-/** Returns the pause that holds a restart, or null. An unreadable log counts, because its lost line may be a pause. */
-export function findPause({ unit, guards }: Restart, { state, observedState }: Fleet): Stopped | null {
-  const damaged = damagedLogs(observedState, state.fleet.observedBranch);
-  const damage = [unit, ...guards].map(({ id }) => damaged.get(id)).find((one) => one !== undefined);
-  if (damage !== undefined) return { kind: "stopped", state: "paused", ...damage };
-  const rollouts = rolloutsByUnit(observedState);
-  for (const { id, repeats } of guards) {
-    const held = findPausedOrCancelledRollout(rollouts.get(id) ?? []);
-    // A parcel that is canceled or has not started is not in progress on any node.
-    if (held === null || (!repeats && (held.hold.signal === "cancel" || held.wave === 0))) continue;
-    return { kind: "stopped", state: "paused", detail: `${id} is ${held.hold.detail}`, hint: unblockCommand(held) };
-  }
-  return null;
-}
-
-interface Progress {
-  readonly unit: Unit;
-  readonly rollout: Rollout | null;
-  readonly due: readonly UnitTarget[];
-  readonly proved: readonly UnitTarget[];
-  readonly availability: Availability;
-}
-
-/** Forms the waves stage by stage, each with its own canary. A stage with an unsettled attempt comes first. */
-function planWaves(progress: Progress, fleet: Fleet): NextUnitAction {
-  const { unit, rollout, due, proved, availability } = progress;
-  const { stageOf } = stageContext(fleet.state, fleet.observedState, fleet.now);
-  const stageOfNode = ({ node }: { readonly node: string }): number => stageOf.get(node) ?? 0;
-  const unsettled = unsettledNodes(rollout);
-  const candidates = candidatesOf(due, unsettled, unit, fleet).sort(
-    (a, b) => Number(b.halfway) - Number(a.halfway) || stageOfNode(a) - stageOfNode(b),
-  );
-  const rounds = [...groupBy(candidates, (one) => String(stageOfNode(one))).values()].map((own) => {
-    const [first] = own as [WaveCandidate];
-    const canaries = proved.filter((one) => stageOfNode(one) === stageOfNode(first));
-    const formed = formStageWaves(own, canaries, unit);
-    const start: Start = {
-      kind: "start",
-      round: (rollout?.round ?? 0) + 1,
-      strategy: unit.strategy,
-      waves: withJumpHostsApart(formed.waves, fleet.state),
-      reasons: formed.reasons,
-      targets: own.map(({ node, action, digest }) => ({ node, action, digest })),
-      leftOut: [],
-      because: "first",
-    };
-    return splitWavesByAvailability(start, unit, availability);
-  });
-  const blocked = rounds.findIndex(({ kind }) => kind !== "start");
-  const ready = (blocked === -1 ? rounds : rounds.slice(0, blocked)).filter((next) => next.kind === "start");
-  return joinStageRounds(ready) ?? rounds[0] ?? { kind: "no-node", detail: "the remaining nodes did not answer" };
-}
-
-/** Nodes with an unsettled attempt go first, and one of them alone, however many others have succeeded. */
-function formStageWaves(candidates: readonly WaveCandidate[], proved: readonly NodeTraits[], unit: Unit): WaveList {
-  const form = (own: readonly WaveCandidate[], canaries: readonly NodeTraits[]): WaveList =>
-    strategy(unit.strategy).waves({ candidates: own, proved: canaries, others: [], policy: unit.policy });
-  const unsettled = candidates.filter(({ halfway }) => halfway);
-  const others = candidates.filter(({ halfway }) => !halfway);
-  if (unsettled.length === 0) return form(others, proved);
-  const first = form(unsettled, []);
-  const later = others.length === 0 ? [] : form(others, [...proved, ...unsettled]).waves;
-  return { reasons: first.reasons, waves: [...first.waves, ...later] };
-}
-
-function candidatesOf(
+function dueTargetsOf(
   due: readonly UnitTarget[],
   unsettled: ReadonlySet<string>,
   { id }: Unit,
   { state, observedState, now, visited }: Fleet,
-): WaveCandidate[] {
+): readonly DueTarget[] {
   const reachability = nodeReachability(state, observedState, now);
   return due
     .filter(({ node }) => visited?.has(visitKey(id, node)) !== true)
-    .map((target) => ({
-      ...target,
-      unavailable: false,
-      unfit: false,
-      halfway: unsettled.has(target.node),
-      observedAt: reachability.get(target.node)?.observedAt ?? null,
-      missedLastContact: reachability.get(target.node)?.missedLastContact ?? false,
-    }));
-}
-
-/** Gives each jump host a wave of its own, since its reboot would cut the connections to the nodes behind it. */
-function withJumpHostsApart(waves: Start["waves"], { nodes }: DesiredState): Start["waves"] {
-  const jumps = new Set(nodes.map(({ jump }) => jump));
-  return waves
-    .flatMap((wave) => [
-      wave.filter((node) => !jumps.has(node)),
-      ...wave.filter((node) => jumps.has(node)).map((node) => [node]),
-    ])
-    .filter((wave) => wave.length > 0);
+    .map((target) => {
+      const plain = plainDueTarget(target, "joined");
+      const { observedAt = null, missedLastContact = false } = reachability.get(target.node) ?? {};
+      const isOpen = unsettled.has(target.node);
+      return { ...plain, isOpen, candidate: { ...plain.candidate, halfway: isOpen, observedAt, missedLastContact } };
+    });
 }

@@ -13,9 +13,15 @@ export interface BusyNode {
  * dead run leaves no node marked as busy.
  */
 export function findBusyNodes({ states }: ObservedState, holder: LockHolder | null, now: Date): readonly BusyNode[] {
-  if (holder === null || !(Date.parse(holder.until) > now.getTime())) return [];
+  const active = activeRun(holder, now);
+  if (active === null) return [];
   return [...states].flatMap(([node, { markers }]) => {
-    const begun = markers.find(({ result, run_id }) => result === "begun" && run_id === holder.runId);
+    const begun = markers.find(({ result, run_id }) => result === "begun" && run_id === active);
     return begun === undefined ? [] : [{ node, unit: begun.unit, run_id: begun.run_id }];
   });
+}
+
+/** Returns the id of the run that holds the fleet lock, or null if the lock is free or has expired. */
+export function activeRun(holder: LockHolder | null, now: Date): string | null {
+  return holder !== null && Date.parse(holder.until) > now.getTime() ? holder.runId : null;
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../kit/group-by.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "./fold-rollout.ts";
 import type { Rollout } from "./rollout.ts";
@@ -27,8 +28,14 @@ export function countSignals({ rollouts }: Logs, runId: string): number {
   return signals;
 }
 
-/** Returns whether an operator has paused or canceled any version of a unit, including an earlier one. */
-export function isOnHold(unit: string, { rollouts }: Logs): boolean {
-  const own = [...rollouts].filter(([rollout]) => rollout.startsWith(`${unit}@`));
-  return findPausedOrCancelledRollout(own.flatMap(([, events]) => foldRollout(events) ?? [])) !== null;
+/** Groups all rollouts by unit, sorted by id. A log stored under the wrong rollout id is ignored. */
+export function rolloutsByUnit(
+  observedState: Pick<ObservedState, "rollouts">,
+): ReadonlyMap<string, readonly Rollout[]> {
+  const folded = [...observedState.rollouts].flatMap(([id, events]) => {
+    const rollout = foldRollout(events);
+    return rollout?.id === id ? [rollout] : [];
+  });
+  folded.sort((a, b) => (a.id < b.id ? -1 : 1));
+  return groupBy(folded, ({ unit }) => unit);
 }

@@ -9,7 +9,7 @@ import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { planFleet } from "../fleet/planner.ts";
-import { firstClosedStage } from "./plan-staged-round.ts";
+import { firstClosedStage } from "../waves/plan-stages.ts";
 
 /** A change from one desired state to another. Null stands for a state that declares nothing. */
 export interface StateChange {

@@ -7,13 +7,14 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { UnitStage } from "../fleet/fleet-plan.ts";
-import type { NextRoundInput } from "../fleet/next-round.ts";
+import type { UnitPlan, UnitStage } from "../fleet/fleet-plan.ts";
 import type { BoardCell } from "../status/cell.ts";
-import { downStatus } from "../status/down-verdict.ts";
-import { unhealthyRoles } from "./availability.ts";
+import { isMarkedDown } from "../status/down-verdict.ts";
+import { unhealthyRoles } from "../waves/availability.ts";
+import { hasOtherRules } from "../waves/role-versions.ts";
 
 export interface StageContext {
+  readonly state: DesiredState;
   readonly stages: readonly Stage[];
   /** The index of each node's stage. Empty for a fleet without stages. */
   readonly stageOf: ReadonlyMap<string, number>;
@@ -27,14 +28,12 @@ export interface StageContext {
   readonly soakedBy: Date;
 }
 
-export function stageContext(
-  { fleet: { stages }, nodes, roles }: DesiredState,
-  observedState: ObservedState,
-  soakedBy: Date,
-): StageContext {
-  const isDown = ({ name, down }: Node): boolean =>
-    downStatus(down, observedState.heartbeats.get(name), soakedBy).standing === "down";
+export function stageContext(state: DesiredState, observedState: ObservedState, soakedBy: Date): StageContext {
+  const { nodes, roles } = state;
+  const { stages } = state.fleet;
+  const isDown = (node: Node): boolean => isMarkedDown(node, observedState, soakedBy);
   return {
+    state,
     stages,
     stageOf: new Map(stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, stages, roles)])),
     observedState,
@@ -43,7 +42,7 @@ export function stageContext(
   };
 }
 
-export interface GateInput extends Pick<NextRoundInput, "unit" | "cells"> {
+export interface GateInput extends Pick<UnitPlan, "unit" | "cells"> {
   readonly index: number;
   /** The nodes of this stage that wait for the gate. */
   readonly waiting: readonly string[];
@@ -117,10 +116,11 @@ function changedEarlier({ unit, cells, index, waiting }: GateInput, context: Sta
     const marker = markerOf(unit, node, observedState);
     const { cell, digest } = targets.get(node) ?? {};
     const changedAt = Date.parse(marker?.at ?? "");
+    const lacksChange = marker?.proved?.digest !== digest || hasOtherRules(context.state, marker?.proved);
     const isTarget =
       cell === undefined
         ? isLeaving && marker?.result === "released" && changedAt >= since
-        : cell.state !== "not-for-me" && (marker?.proved?.digest !== digest || changedAt >= since);
+        : cell.state !== "not-for-me" && (lacksChange || changedAt >= since);
     if (!isTarget) return [];
     const isDone = cell === undefined || cell.state === "applied";
     return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, context) : problemOf(cell) };

@@ -71,6 +71,8 @@ export const PENDING_REASONS = [
   "other-machine",
   /** The parcel ran before the node's name or address changed, and only an explicit `apply` runs it again. */
   "not-repeated",
+  /** A round ended without the node, which waits for the next one. */
+  "missed-round",
   /** The last visit failed or was interrupted. */
   "unfinished",
   /** The node has not been checked since its address changed, or since its declaration changed and changed back. */

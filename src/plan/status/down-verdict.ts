@@ -1,5 +1,6 @@
-import type { DownDeclaration } from "../../desired/desired-state.ts";
+import type { DownDeclaration, Node } from "../../desired/desired-state.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 
 /** The number of days after which a node's down mark expires, so that it cannot outlive its evidence. */
 const DOWN_DAYS = 30;
@@ -28,6 +29,15 @@ export function downStatus(down: DownDeclaration | null, heartbeat: Heartbeat | 
   const markedAt = /^\d{4}-\d{2}-\d{2}$/.test(down.since) ? since + DAY_MS : since;
   if (passed !== null && Date.parse(passed) > markedAt) return { standing: "recovered", until, at: passed };
   return Date.parse(until) <= now.getTime() ? { standing: "expired", until } : { standing: "down", until };
+}
+
+/** Returns whether a node counts as down. Only this may be asked of a mark, because a written one can have lapsed. */
+export function isMarkedDown(
+  { name, down }: Pick<Node, "name" | "down">,
+  { heartbeats }: Pick<ObservedState, "heartbeats">,
+  now: Date,
+): boolean {
+  return downStatus(down, heartbeats.get(name), now).standing === "down";
 }
 
 /**

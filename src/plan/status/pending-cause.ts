@@ -182,6 +182,11 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
         hint: `rollcall apply --unit ${unit.id} ${pendingTarget.node.name}`,
       };
     }
+    case "missed-round": {
+      const apply = `rollcall apply --unit ${unit.id} ${pendingTarget.node.name}`;
+      const detail = `missed round ${unit.recurrence?.round?.number}, and waits for the next; to run it now: ${apply}`;
+      return { reason: "missed-round", since: rollout?.lastAt ?? null, detail, hint: "" };
+    }
     case "elsewhere": {
       if (proof.isUnread) return of("unread", null, `its address changed; ${proof.why}`);
       const detail = `${proof.why}, and is never repeated automatically; apply it by name, or decline it for this node`;

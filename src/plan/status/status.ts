@@ -1,12 +1,10 @@
 import type { Node } from "../../desired/desired-state.ts";
-import { ownerOf } from "../../model/unit.ts";
 import { isStateDamaged } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
-import { recordedDrainHosts, recordedDrainRoles } from "../stages/drain-record.ts";
-import { auditCommand } from "./authority.ts";
 import type { BoardCell } from "./cell.ts";
 import { downStatus } from "./down-verdict.ts";
+import type { DrainCause } from "./drain-cause.ts";
 import type { DriftIgnoreMatcher } from "./ignored-drift.ts";
 import { pendingCause } from "./pending-cause.ts";
 import type { PendingTargetContext } from "./pending-target-context.ts";
@@ -32,8 +30,8 @@ export interface StatusContext
   readonly ignores: DriftIgnoreMatcher;
   /** The units that a later change has undone on some node. */
   readonly contested: ReadonlySet<string>;
-  /** The nodes that are out of service for some role. */
-  readonly drainedNodes: ReadonlySet<string>;
+  /** The nodes of the unit that are out of service. */
+  readonly drained: readonly DrainCause[];
 }
 
 /**
@@ -43,27 +41,17 @@ export interface StatusContext
  */
 export function boardCellsOf(unit: Unit, context: StatusContext, proofs = proofStatusesOf(unit, context)): BoardCell[] {
   const cells = unit.targets.map((target, index) => cellOf(unit, target, proofs[index] ?? NO_PROOF, context));
-  return context.drainedNodes.size === 0 ? cells : cells.map((cell) => orDrained(cell, context));
+  return context.drained.length === 0 ? cells : cells.map((cell) => orDrained(cell, context));
 }
 
 /** Marks a role as pending while its node is drained, whichever unit's change drained it. */
-function orDrained(cell: BoardCell, { observedState, nodes }: StatusContext): BoardCell {
+function orDrained(cell: BoardCell, { drained }: StatusContext): BoardCell {
   const { node, unit } = cell;
-  const marker = observedState.states
-    .get(node)
-    ?.markers.find((one) => recordedDrainRoles([one]).includes(ownerOf(unit)));
-  if (marker === undefined) return cell;
-  const down = recordedDrainHosts([marker], ownerOf(unit)).filter((host) => nodes.get(host)?.down);
-  const condition =
-    down.length === 0 ? "it is healthy" : `it is healthy and ${down.join(", ")} is no longer marked down`;
-  const detail = `out of service since a change of ${marker.unit}; a run puts it back once ${condition}`;
+  const cause = drained.find((one) => one.node === node);
+  if (cause === undefined) return cell;
+  const { since, detail, hint } = cause;
   if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
-  // A run can put the node back only through a load balancer that answers.
-  const hosts = recordedDrainHosts([marker], ownerOf(unit));
-  const silent = hosts.find((host) => !down.includes(host) && isFailingIn(observedState)(host));
-  const isBlocked = down.length > 0 && down.length === hosts.length;
-  const hint = silent !== undefined ? auditCommand(silent) : isBlocked ? "" : "rollcall reconcile";
-  return { node, unit, state: "pending", reason: "drained", since: marker.at, detail, hint };
+  return { node, unit, state: "pending", reason: "drained", since, detail, hint };
 }
 
 const NO_PROOF = { kind: "none" } as const;

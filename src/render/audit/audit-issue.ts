@@ -47,13 +47,14 @@ const STAGES: readonly Detail[] = [
 ];
 
 /**
- * Returns true if the audit found something to report: drift, unreachable nodes, outdated down marks, damage or an
+ * Returns true if the audit found something to report: drift, drained or unreachable nodes, outdated down marks, damage or an
  * empty result.
  */
 export function needsAuditIssue(view: AuditView): boolean {
   const { corrective, intentional, hadObservedState, unreachable, verdicts, damaged, unread, nothing } = view;
   return (
     corrective.length > 0 ||
+    view.drained.length > 0 ||
     (!hadObservedState && intentional.length > 0) ||
     unreachable.length > 0 ||
     unread.length > 0 ||
@@ -65,7 +66,9 @@ export function needsAuditIssue(view: AuditView): boolean {
 
 export function auditTitle(view: AuditView): string {
   const drifted = new Set(view.corrective.map(({ node }) => node)).size;
+  const drained = new Set(view.drained.map(({ node }) => node)).size;
   const parts = [
+    ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
     ...(drifted === 0 ? [] : [`${plural(drifted, "node")} changed`]),
     ...(view.hadObservedState || view.intentional.length === 0 ? [] : ["nodes differ, no earlier run to compare with"]),
     ...(view.unreachable.length === 0 ? [] : [`${countUnreachable(view.unreachable)} not responding`]),
@@ -119,6 +122,12 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
     ...(recorded.ok === false
       ? ["", `> [!WARNING]\n> Not recorded: **${recorded.code}** ${text(recorded.message)}. ${text(recorded.hint)}`]
       : []),
+    ...section(
+      "Out of service",
+      view.drained,
+      detail,
+      (one) => `${markdownCode(one.node)} ${markdownCode(one.unit)}: ${text(one.detail)}`,
+    ),
     ...section("Changed on the node. Undo: comment `/rollcall apply NODE` here", corrective, detail, (one) => {
       const offer = keepOffers.get(one);
       if (offer === undefined) return finding(one);

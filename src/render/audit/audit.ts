@@ -29,6 +29,7 @@ export interface AuditView extends AuditFindings {
   readonly unreachable: readonly UnreachableNode[];
   readonly verdicts: readonly VerdictView[];
   readonly units: readonly { readonly unit: string; readonly hint: string }[];
+  readonly drained: readonly { readonly node: string; readonly unit: string; readonly detail: string }[];
   readonly repairHints: readonly string[];
   readonly updates: readonly NodePendingUpdates[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
@@ -57,6 +58,7 @@ interface VerdictView {
 export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Paint): string {
   const { corrective, intentional } = view;
   const sections = [
+    section(paint.red("out of service"), view.drained, ({ node, unit, detail }) => [node, unit, detail], paint),
     section(paint.red("changed on the node"), corrective, findingCells, paint),
     section(
       paint.yellow(
@@ -171,6 +173,7 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
           ];
   const parts = [
     `${outcomes.filter(({ outcome }) => outcome === "converged").length} as declared`,
+    ...(view.drained.length === 0 ? [] : [`${nodesOf(view.drained)} out of service`]),
     ...(corrective.length === 0 ? [] : [`${nodesOf(corrective)} changed on the node`]),
     ...(intentional.length === 0 ? [] : [`${nodesOf(intentional)} waiting for rollout`]),
     ...(unread.length === 0 ? [] : [`${unread.length} not observed (${abbreviateNodes(unread)})`]),
@@ -201,6 +204,6 @@ export function nextCommands({
 
 const MAX_COMMANDS = 5;
 
-function nodesOf(findings: readonly NodeFinding[]): number {
+function nodesOf(findings: readonly Pick<NodeFinding, "node">[]): number {
   return new Set(findings.map(({ node }) => node)).size;
 }

@@ -66,7 +66,10 @@ export interface ReconcileView {
 /** Renders the result of `reconcile`: overrides first, then each rollout, then the next step. */
 export function renderReconcile(view: ReconcileView, paint: Paint): string {
   const courses = new Map(view.courses.map((course) => [course.unit, course]));
-  const quiet = view.units.filter(({ unit, standing }) => !courses.has(unit) && QUIET.has(standing));
+  const remarked = new Set(view.outcomes.flatMap(({ unit, message }) => (message === "" ? [] : unit)));
+  const quiet = view.units.filter(
+    ({ unit, standing }) => !courses.has(unit) && !remarked.has(unit) && QUIET.has(standing),
+  );
   const told = view.units.filter((unit) => !quiet.includes(unit));
   const headings = alignColumns(told.map((unit) => unitCells(unit, paint)));
   const stories = told.map((unit) => unitLines(unit, courses.get(unit.unit), view, paint).join("\n"));

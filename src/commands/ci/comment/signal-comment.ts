@@ -1,4 +1,4 @@
-import { firstClosedStage } from "../../../plan/stages/plan-staged-round.ts";
+import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
 import type { ObservedStore } from "../../../ports/observed-store.ts";
 import { carriedReply } from "../../../render/github/carried-changes.ts";
 import type { CarriedChange } from "../../../render/plan/overview/other-changes.ts";

@@ -1,4 +1,4 @@
-import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
+import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";

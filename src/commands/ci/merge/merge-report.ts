@@ -1,4 +1,4 @@
-import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
+import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
 import { fingerprintPlan } from "../../../plan/document/plan-fingerprint.ts";

@@ -1,4 +1,4 @@
-import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
+import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import type { CollectedShardResults } from "../../../engine/shards/collect.ts";
 import { summarizeShardedWave, type WaveShardSet } from "../../../engine/shards/sharded-wave.ts";
 import { isFinalOutcome } from "../../../model/node/node-outcome.ts";

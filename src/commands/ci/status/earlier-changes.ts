@@ -4,7 +4,7 @@ import { groupBy } from "../../../kit/group-by.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { UnitPlan, UnitStage } from "../../../plan/fleet/fleet-plan.ts";
 import { appliedProof, assignmentIn, carriesChange, stagesWaitingAt } from "../../../plan/stages/carried-change.ts";
-import { firstClosedStage } from "../../../plan/stages/plan-staged-round.ts";
+import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
 import type { CarriedChange, EarlierChange } from "../../../render/plan/overview/other-changes.ts";
 import type { MergeHistory } from "./merge-history.ts";
 

@@ -5,8 +5,9 @@ import type { NewRolloutEvent, RolloutEvent, RolloutEventBody } from "../../../.
 import { rolloutId } from "../../../../src/model/unit.ts";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
 import type { PlanOptions, UnitPlan } from "../../../../src/plan/fleet/fleet-plan.ts";
-import { planFleet, visitKey } from "../../../../src/plan/fleet/planner.ts";
+import { planFleet } from "../../../../src/plan/fleet/planner.ts";
 import type { Rollout } from "../../../../src/plan/rollout/rollout.ts";
+import { visitKey } from "../../../../src/plan/waves/purpose.ts";
 import { MACHINE, marker, NO_RECORD } from "../recorded.ts";
 
 export const NOW = new Date("2026-11-30T09:20:00Z");

@@ -6,7 +6,7 @@ import { readJobArtifact } from "../../../../src/adapters/files/job-artifacts.ts
 import { workflowRun } from "../../../../src/adapters/github/workflow-run.ts";
 import { parseShardResult, writeShardInputs } from "../../../../src/commands/ci/shards/shard-files.ts";
 import { WaveJobs } from "../../../../src/commands/ci/shards/wave-jobs.ts";
-import type { ReconcileResult } from "../../../../src/engine/run/reconcile.ts";
+import type { ReconcileResult } from "../../../../src/engine/run/reconcile-result.ts";
 import type { ShardAssignment } from "../../../../src/engine/shards/collect.ts";
 import type { Shard } from "../../../../src/engine/shards/sharded-wave.ts";
 import type { NodeOutcome } from "../../../../src/model/node/node-outcome.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts";
-import { waveConcurrency } from "../../../../src/plan/fleet/wave-concurrency.ts";
+import { waveConcurrency } from "../../../../src/plan/waves/wave-concurrency.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { unitsOf } from "../../../../src/units/index.ts";
 import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";

@@ -1,17 +1,20 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { unitOfOwner } from "../../model/unit.ts";
+import { ownerOf, unitOfOwner } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
-import type { NextUnitAction } from "../fleet/fleet-plan.ts";
+import type { NextUnitAction, StartAction } from "../fleet/fleet-plan.ts";
+import type { StageContext } from "../stages/stage-gate.ts";
 import type { BoardCell } from "../status/cell.ts";
 import type { NodeObservedSummary } from "../status/proof-status.ts";
 import type { NodeReachability } from "../status/reachability.ts";
+import { isAlreadyRunning } from "./already-running.ts";
 import type { Availability } from "./availability.ts";
-import type { StageContext } from "./stage-gate.ts";
 
 /** The nodes of each stage that start together. */
-type FirstInstalls = readonly (readonly string[])[];
+export type FirstInstalls = readonly (readonly string[])[];
 
 interface UnitState {
   readonly unit: Unit;
@@ -20,6 +23,8 @@ interface UnitState {
 }
 
 interface FleetState {
+  readonly state: DesiredState;
+  readonly observedState: ObservedState;
   readonly staging: Pick<StageContext, "stageOf">;
   readonly facts: ReadonlyMap<string, NodeReachability>;
   readonly seen: ReadonlyMap<string, NodeObservedSummary>;
@@ -29,9 +34,7 @@ interface FleetState {
 export function findFirstInstalls({ unit, cells, due }: UnitState, fleet: FleetState): FirstInstalls {
   if (unit.policy.firstInstall === undefined) return [];
   const stageOf = (node: string): string => String(fleet.staging.stageOf.get(node) ?? 0);
-  const running = new Set(
-    cells.flatMap((cell) => (hasUnit(unit, cell, fleet.seen.get(cell.node)) ? stageOf(cell.node) : [])),
-  );
+  const running = new Set(cells.flatMap((cell) => (hasUnit(unit, cell, fleet) ? stageOf(cell.node) : [])));
   const members = due
     .flatMap(({ candidate }) => (candidate.action === "converge" ? candidate.node : []))
     .filter((node) => !running.has(stageOf(node)) && fleet.facts.get(node)?.down !== true);
@@ -39,8 +42,10 @@ export function findFirstInstalls({ unit, cells, due }: UnitState, fleet: FleetS
 }
 
 /** An attempt that failed or was interrupted does not count, and neither does a machine that has been replaced. */
-function hasUnit({ id }: Unit, cell: BoardCell, seen: NodeObservedSummary | undefined): boolean {
-  if (cell.state === "claimed") return true;
+function hasUnit({ id }: Unit, cell: BoardCell, fleet: FleetState): boolean {
+  const seen = fleet.seen.get(cell.node);
+  if (cell.state === "claimed" || (seen && isAlreadyRunning(ownerOf(id), seen.node, fleet.state, fleet.observedState)))
+    return true;
   const marker = seen?.state?.markers.find(({ unit }) => unit === id);
   return (
     marker !== undefined &&
@@ -54,7 +59,7 @@ interface TogetherContext {
   readonly unit: Unit;
   readonly availability: Availability;
   /** What each node waits for, such as a required role or a secret. */
-  readonly blockers?: ReadonlyMap<string, readonly string[]>;
+  readonly blockers?: ReadonlyMap<string, readonly string[]> | undefined;
 }
 
 /**
@@ -62,11 +67,10 @@ interface TogetherContext {
  * alone may never reach a quorum, so none starts until all can.
  */
 export function startTogether(
-  next: NextUnitAction,
+  next: StartAction,
   firstInstalls: FirstInstalls,
   { unit, availability, blockers }: TogetherContext,
 ): NextUnitAction | null {
-  if (next.kind !== "start") return null;
   const members = firstInstalls.find((nodes) => nodes.includes(next.waves[0]?.[0] ?? ""));
   if (members === undefined) return null;
   const ready = new Set(next.waves.flat());

@@ -2,10 +2,10 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import type { DueTarget } from "../fleet/due-targets.ts";
+import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import { withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
-import type { DueTarget } from "./due-targets.ts";
-import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
 export interface UnverifiedNode extends NodeTraits {
   readonly why: string;
@@ -14,7 +14,7 @@ export interface UnverifiedNode extends NodeTraits {
 interface CanaryInput extends Pick<UnitPlan, "unit" | "rollout" | "proved"> {
   readonly due: readonly DueTarget[];
   readonly unverified?: readonly UnverifiedNode[];
-  readonly atOnce: boolean;
+  readonly atOnce?: boolean;
 }
 
 /** Returns the nodes that have this exact version of a role, but could not verify it. */
@@ -37,8 +37,10 @@ export function unverifiedNodes(
 export function withApprovedClaims({ unit, rollout, proved, unverified = [] }: CanaryInput): readonly NodeTraits[] {
   if (rollout === null || (unit.provable && unverified.length === 0)) return proved;
   const accepted = new Set(unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes);
-  if (!unit.provable) return targetsByName(unit, [...accepted]);
-  return [...proved, ...unverified.filter(({ node }) => accepted.has(node))];
+  const claims = unit.provable
+    ? unverified.filter(({ node }) => accepted.has(node))
+    : targetsByName(unit, [...accepted]);
+  return [...(unit.provable ? proved : []), ...claims.map((one) => ({ ...one, isClaimed: true as const }))];
 }
 
 /**

@@ -23,9 +23,14 @@ export function waveConcurrency(
       ),
     max: (name) =>
       cached(limits, name, () =>
-        Math.min(...paced.map(({ targets }) => Math.floor(targets.filter((one) => one.class === name).length / 4))),
+        Math.min(...paced.map(({ targets }) => turnSize(targets.filter((one) => one.class === name).length))),
       ),
   };
+}
+
+/** Returns how many of these nodes may be interrupted at once if nothing else sets a limit. */
+export function turnSize(nodes: number): number {
+  return Math.max(1, Math.floor(nodes / 4));
 }
 
 const UNLIMITED = "";

@@ -1,32 +1,33 @@
 import type { UnitTarget } from "../../units/contract.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitStage } from "../fleet/fleet-plan.ts";
-import { type NextRoundInput, planNextRound } from "../fleet/next-round.ts";
-import type { StageContext, StageGate } from "./stage-gate.ts";
-import { stageGate } from "./stage-gate.ts";
+import type { StageContext, StageGate } from "../stages/stage-gate.ts";
+import { stageGate } from "../stages/stage-gate.ts";
+import type { WaveFleet } from "./form-waves.ts";
+import { joinStages } from "./form-waves.ts";
+import type { ChangeInput } from "./plan-change.ts";
+import { planChange } from "./plan-change.ts";
 
-export interface StagedRound {
+export interface StagedChange {
   readonly next: NextUnitAction;
   readonly stages: readonly UnitStage[];
   /** The nodes to check before a stage opens. */
   readonly witnesses: readonly string[];
 }
 
-type Start = Extract<NextUnitAction, { kind: "start" }>;
-
 /**
  * Plans each stage as a separate fleet, so that a node of a later stage cannot serve as a canary. `all` includes due
- * nodes that wait for other units. `shape` subdivides the waves of one stage.
+ * nodes that wait for other units.
  */
-export function planStagedRound(
-  situation: NextRoundInput,
+export function planStages(
+  situation: ChangeInput,
   all: readonly DueTarget[],
-  context: StageContext,
-  shape: (next: NextUnitAction) => NextUnitAction,
-): StagedRound {
+  fleet: WaveFleet & { readonly staging: StageContext },
+): StagedChange {
+  const context = fleet.staging;
   const { unit, cells } = situation;
   if (context.stages.length === 0 || situation.atOnce || !unit.enforced || all.length === 0)
-    return { next: shape(planNextRound(situation)), stages: [], witnesses: [] };
+    return { next: planChange(situation, fleet), stages: [], witnesses: [] };
   const coming = new Set<string>();
   const witnesses = new Set<string>();
   const nexts: NextUnitAction[] = [];
@@ -35,7 +36,7 @@ export function planStagedRound(
     const own = all.filter(({ candidate }) => isOwn(candidate));
     const nodes = own.map(({ candidate }) => candidate.node);
     if (own.length === 0) return { name, nodes, state: "skipped", detail: "nothing to change", version: "" };
-    const exempt = exemptions(situation, own, isOwn);
+    const exempt = fleet.holds.obeys("stage-gate", situation) ? exemptions(situation, own, isOwn) : new Set(nodes);
     const waiting = nodes.filter((node) => !exempt.has(node));
     const { witnesses: relied, ...gate } =
       waiting.length === 0 ? OPEN : stageGate({ unit, cells, index, waiting, coming }, context);
@@ -43,16 +44,18 @@ export function planStagedRound(
     const due = situation.due.filter(
       ({ candidate }) => isOwn(candidate) && (gate.state === "open" || exempt.has(candidate.node)),
     );
-    const next = shape(
-      planNextRound({
+    const next = planChange(
+      {
         ...situation,
+        rollout: withoutClaimsOf(situation, (node) => (context.stageOf.get(node) ?? index) !== index),
         unit: { ...unit, targets: unit.targets.filter(isOwn) },
         cells: cells.filter(isOwn),
         due,
         proved: situation.proved.filter(isOwn),
         unverified: situation.unverified?.filter(isOwn) ?? [],
-        released: situation.released.filter(isOwn),
-      }),
+        released: situation.released?.filter(isOwn) ?? [],
+      },
+      fleet,
     );
     if (due.length > 0) nexts.push(next);
     if (next.kind === "start") for (const node of next.waves.flat()) coming.add(node);
@@ -60,21 +63,21 @@ export function planStagedRound(
   });
   const starts = nexts.filter((next) => next.kind === "start");
   const next =
-    joinStageRounds(starts) ??
+    joinStages(starts) ??
     nexts.find(({ kind }) => kind !== "nothing" && kind !== "no-node") ??
-    waitingAt(stages, situation) ??
-    planNextRound({ ...situation, due: [] });
+    waitingAt(stages, situation, fleet) ??
+    planChange({ ...situation, due: [] }, fleet);
   return { next, stages, witnesses: [...witnesses] };
 }
 
 const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] };
 
 /**
- * Returns the nodes that bypass the stage gate: repairs, reverts to a node's last applied content, upgrade rollbacks,
+ * Returns the nodes that bypass the stage gate: repairs, reverts to a node's last applied content,
  * and new nodes that get what their stage already runs.
  */
 function exemptions(
-  { unit, cells, rollout, deployed, restoresParcels }: NextRoundInput,
+  { unit, cells, rollout, deployed, restoresParcels }: ChangeInput,
   due: readonly DueTarget[],
   isOwn: (target: UnitTarget) => boolean,
 ): ReadonlySet<string> {
@@ -92,26 +95,28 @@ function exemptions(
   const isNew = ({ because, candidate }: DueTarget): boolean =>
     because === "heal" || (unit.reversible && isCompleted && rollout?.nodes.has(candidate.node) !== true);
   const isExempt = (one: DueTarget): boolean =>
-    unit.repeats
-      ? isRunning(one)
-      : one.because === "leaving" || (restoresParcels === true && isRunning(one) && isNew(one));
+    isRunning(one) && (unit.repeats || (restoresParcels === true && isNew(one)));
   return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
 }
 
-export function joinStageRounds([first, ...later]: readonly Start[]): Start | undefined {
-  if (first === undefined) return undefined;
+/** A node that is only claimed can be a canary of its own stage alone. */
+function withoutClaimsOf(
+  { unit, rollout }: ChangeInput,
+  isElsewhere: (node: string) => boolean,
+): ChangeInput["rollout"] {
+  if (rollout === null || unit.provable) return rollout;
   return {
-    ...first,
-    waves: [first, ...later].flatMap(({ waves }) => waves),
-    targets: [first, ...later].flatMap(({ targets }) => targets),
+    ...rollout,
+    succeeded: new Map([...rollout.succeeded].filter(([node]) => !isElsewhere(node))),
+    approvedNodes: new Set([...rollout.approvedNodes].filter((node) => !isElsewhere(node))),
   };
 }
 
-function waitingAt(stages: readonly UnitStage[], situation: NextRoundInput): NextUnitAction | undefined {
+function waitingAt(stages: readonly UnitStage[], situation: ChangeInput, fleet: WaveFleet): NextUnitAction | undefined {
   const stage = firstClosedStage(stages);
   if (stage === undefined) return undefined;
   // Report an operator's pause in preference to the closed gate.
-  if (situation.held !== null) return planNextRound(situation);
+  if (situation.hold !== null && !situation.hold.postpones) return planChange(situation, fleet);
   return { kind: "waiting", on: [`stage ${stage.name}`], nodes: stages.flatMap(({ nodes }) => nodes), stage };
 }
 

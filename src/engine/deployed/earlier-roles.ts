@@ -1,0 +1,82 @@
+import type { DesiredState, Node, Role } from "../../desired/desired-state.ts";
+import { cached } from "../../kit/cached.ts";
+import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { assignmentIn } from "../../plan/stages/carried-change.ts";
+import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
+import { attemptedVersion, hasRules, haveSameRules } from "../../plan/waves/role-versions.ts";
+import type { EarlierCommits } from "./deployed-fleet.ts";
+
+/** A version of a role that some nodes have, or were getting when a run ended. */
+interface VersionInUse {
+  readonly role: string;
+  readonly digest: string;
+  readonly commit: string;
+  /** The nodes on which it is verified, each with the digest of its resources there. */
+  readonly verified: Map<Node, string>;
+}
+
+/**
+ * Adds to the desired state the earlier versions of roles whose `drain` or `max_unavailable` still apply to some node.
+ * Every command that plans needs them. A fleet that has never had those keys costs nothing.
+ */
+export async function withEarlierRoles<State extends DesiredState>(
+  state: State,
+  known: ObservedState,
+  commits: EarlierCommits,
+): Promise<State> {
+  if (known.rulesBaseline === undefined && ![...state.roles.values()].some(hasRules)) return state;
+  const baseline = known.rulesBaseline ?? known.reconciled?.commit ?? "";
+  const earlierRoles = new Map<string, Role | null>();
+  for (const version of versionsInUse(state, withCurrentNodeNames(known, state.nodes))) {
+    const main = state.roles.get(version.role);
+    const commit = await commitOfRules(version, baseline, commits);
+    const rules = await commits.rulesOf(commit, version.role);
+    if (rules !== null && haveSameRules(rules, main)) continue;
+    const role = (await commits.load(commit, unitOfOwner(version.role)))?.roles.get(version.role);
+    if (role === undefined) {
+      if (main?.drain !== undefined && !isVerifiedAnywhere(version, state)) earlierRoles.set(version.digest, null);
+    } else if (!haveSameRules(role, main)) earlierRoles.set(version.digest, role);
+  }
+  return earlierRoles.size === 0 ? state : { ...state, earlierRoles };
+}
+
+function versionsInUse({ nodes, roles }: DesiredState, observedState: ObservedState): readonly VersionInUse[] {
+  const versions = new Map<string, VersionInUse>();
+  for (const node of nodes) {
+    for (const marker of observedState.states.get(node.name)?.markers ?? []) {
+      const role = ownerOf(marker.unit);
+      const main = roles.get(role);
+      const isOver = marker.result === "released" && !hasDrainRecord(observedState, node.name);
+      if (parseUnit(marker.unit)?.kind !== "role" || main?.mode === "observe" || isOver) continue;
+      const add = (digest: string, commit: string | null): VersionInUse | null =>
+        commit === null || digest === main?.digest
+          ? null
+          : cached(versions, digest, () => ({ role, digest, commit, verified: new Map() }));
+      const { proved } = marker;
+      if (proved !== null) add(proved.unit_digest, proved.commit)?.verified.set(node, proved.digest);
+      const attempt = marker.drained && attemptedVersion(node.name, marker, observedState);
+      if (attempt) add(attempt.digest, attempt.commit);
+    }
+  }
+  return [...versions.values()];
+}
+
+/**
+ * Releases up to 0.3.0 visited no node for a change of the rules alone, and used them at once. So a version that they left
+ * as it was at `baseline` has the rules of that commit, or upgrading rollcall would bring back a corrected command.
+ */
+async function commitOfRules(version: VersionInUse, baseline: string, commits: EarlierCommits): Promise<string> {
+  const { role, commit } = version;
+  if (baseline === "" || baseline === commit) return commit;
+  const [own, later] = [await commits.rulesOf(commit, role), await commits.rulesOf(baseline, role)];
+  if (own === null || later === null || haveSameRules(own, later)) return commit;
+  const then = (await commits.isAncestor(commit, baseline)) ? await commits.load(baseline, unitOfOwner(role)) : null;
+  return then !== null && isVerifiedAnywhere(version, then) ? baseline : commit;
+}
+
+/** Returns whether some node has exactly the resources that a desired state declares for it. */
+function isVerifiedAnywhere({ role, verified }: VersionInUse, state: DesiredState): boolean {
+  return [...verified].some(([node, digest]) => assignmentIn(state, unitOfOwner(role), node.name)?.digest === digest);
+}

@@ -1,0 +1,102 @@
+import { groupBy } from "../../kit/group-by.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { filesWithWrites } from "../../observed/overlaid-files.ts";
+import { unitOfItem } from "../../observed/recorded-items.ts";
+import type { ObservedFiles, ObservedStore, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
+import { NO_PROGRESS } from "../../ports/progress.ts";
+import { contentDiffs } from "../node/content-diffs.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import { driftReport } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import type { RecordedApplyRequest } from "../run/apply-recorded.ts";
+import { applyRecorded } from "../run/apply-recorded.ts";
+import type { DeferredUnit } from "../run/apply-turns.ts";
+import type { CheckResult } from "../run/check.ts";
+import { checkOutcome } from "../run/check.ts";
+import { uncontactedNodeCheck } from "../visit/node-check.ts";
+import type { PreviewLog } from "./preview-visits.ts";
+import { PreviewVisits } from "./preview-visits.ts";
+/** What `apply` would do now, if every step succeeded. */
+export interface ApplyPreview extends CheckResult {
+  /** The units that are due on these nodes and would not be applied. */
+  readonly held: readonly DeferredUnit[];
+  /** The drain commands, such as `drain out web-01`, each with the node that would run it. */
+  readonly drains: PreviewLog["commands"];
+}
+
+/**
+ * Runs the real `apply` with visits that change nothing, so that there is no second implementation to disagree with it.
+ * The recorder must write to {@link unwrittenStore}.
+ */
+export async function previewApply(
+  request: RecordedApplyRequest,
+  run: RunContext,
+  diff: boolean,
+): Promise<ApplyPreview> {
+  const { state, secrets, recorder, nodes, units } = request;
+  const log: PreviewLog = { visits: [], commands: [] };
+  const visits = new PreviewVisits(
+    { state, secrets, observedState: recorder.observedState, now: run.clock.now() },
+    log,
+  );
+  run.progress.event({ kind: "begin", task: "check", nodes });
+  const result = await applyRecorded(request, { ...run, progress: NO_PROGRESS }, visits);
+  const applied = new Map((result.kind === "applied" ? result.outcomes : []).map((one) => [one.node, one]));
+  const visited = groupBy(log.visits, ({ observed }) => observed.work.node.name);
+  const waiting = groupBy(result.held, ({ node }) => node);
+  const read = nodes.filter((node) => applied.get(node)?.outcome !== "skipped");
+  const checks = new Map((await visits.checks.check(read, run)).map((check) => [check.node, check]));
+  const observations: ObservedNode[] = [];
+  const outcomes = nodes.map((node): NodeOutcome => {
+    const whole = visits.checks.observation(node);
+    const left = checks.has(node) ? checks.get(node)?.outcome : applied.get(node);
+    if (left || whole?.kind !== "observed") return left ?? uncontactedNodeCheck(node).outcome;
+    const [own, held] = [visited.get(node) ?? [], waiting.get(node) ?? []];
+    const decided = new Set([...own, ...held].map(({ unit }) => unit));
+    const others = whole.observed.entries.filter(
+      ({ item }) => !decided.has(unitOfItem(item)) && units?.has(unitOfItem(item)) !== false,
+    );
+    const entries = [...others, ...own.flatMap(({ observed }) => observed.entries)];
+    const observed = {
+      ...whole.observed,
+      entries: [...new Map(entries.map((one) => [`${one.item.role} ${one.item.resource.id}`, one])).values()],
+    };
+    observations.push(observed);
+    const found = checkOutcome(observed);
+    const waits = held.map(({ unit, why }) => `${unit} waits: ${why}`);
+    const message = [found.message, applied.get(node)?.message ?? waits.join("; ")].filter(Boolean).join("; ");
+    return { node, outcome: held.length > 0 ? "drift" : found.outcome, message };
+  });
+  for (const { node, outcome } of outcomes) run.progress.event({ kind: "finished", node, outcome });
+  return {
+    reports: observations.map((observed) => driftReport(observed, run, { dryRun: true })),
+    outcomes,
+    held: result.held,
+    drains: log.commands,
+    ...(diff && {
+      diffs: await contentDiffs(
+        observations.map((observed) => ({ kind: "observed", observed })),
+        run,
+      ),
+    }),
+  };
+}
+
+/** Returns a store that starts with these files, and keeps every write in memory. */
+export function unwrittenStore(stored: Awaited<ReturnType<ObservedStore["read"]>>): ObservedStore {
+  const files = { observed: { ...stored.observed, commit: null } as ObservedFiles, live: stored.live };
+  const write = async (
+    branch: keyof typeof files,
+    edit: (files: ObservedFiles) => ObservedWrites,
+  ): Promise<WriteResult> => {
+    files[branch] = filesWithWrites(files[branch], edit(files[branch]));
+    return { kind: "recorded", files: files[branch] };
+  };
+  return {
+    read: async () => files,
+    record: (edit) => write("observed", edit),
+    publish: (edit) => write("live", edit),
+    lock: () => Promise.reject(new Error("a dry run takes no lock")),
+    objection: async () => null,
+  };
+}

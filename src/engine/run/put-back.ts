@@ -1,0 +1,155 @@
+import type { Node, Role } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import type { DrainedNode } from "../../plan/waves/availability.ts";
+import { Availability } from "../../plan/waves/availability.ts";
+import { drainEntries, roleOfDrainEntry } from "../../plan/waves/drain-record.ts";
+import type { RoleVersions } from "../../plan/waves/role-versions.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
+import { visitsForDeployedFleet } from "../deployed/deployed-visits.ts";
+import type { Visits } from "../visit/visits.ts";
+import { runDrainCommand } from "./drains.ts";
+import type { DrainContext, FinishedVisit } from "./rollout-run.ts";
+/** What became of a node's drain for one role. */
+export interface PutBack {
+  readonly drained: DrainedNode;
+  /** Why `in` failed, or null if the node is back in service. */
+  readonly failure: string | null;
+}
+
+/**
+ * Puts a drained node back in service for each role that is healthy on it, and returns those attempts. The node stays
+ * recorded as drained for unhealthy roles, and for each load balancer where `in` failed or was skipped.
+ */
+export async function putBackNode(name: string, context: DrainContext): Promise<readonly PutBack[]> {
+  const { recorder, run, state } = context;
+  const node = state.nodes.find((one) => one.name === name);
+  if (node === undefined) return [];
+  const availability = new Availability(state, recorder.observedState, run.clock.now());
+  const attempts: PutBack[] = [];
+  const remaining = new Map<string, readonly string[]>();
+  for (const drained of availability.drainsOf(node)) {
+    const { role, idleHosts } = drained;
+    const versions = versionsToTry(drained, availability.versions, context);
+    if (versions.length === 0) remaining.set(role, []);
+    if (versions.length === 0 || !(await isHealthy(node, drained.servedRole, context))) continue;
+    const { failed, failure, hasRun } = await runFirstThatWorks(versions, { node, drained, availability }, context);
+    if (hasRun) attempts.push({ drained, failure });
+    const hosts = [...failed, ...idleHosts].filter((host) => host !== name);
+    const record = { role, hosts, isOut: failure !== null, hasFailed: failure !== null };
+    remaining.set(role, canBeCorrected(drained, availability.versions) ? drainEntries(record) : []);
+  }
+  for (const { drained = [], ...marker } of recorder.observedState.states.get(name)?.markers ?? []) {
+    const left = [...new Set(drained.flatMap((entry) => remaining.get(roleOfDrainEntry(entry)) ?? entry))];
+    if (left.join() !== drained.join()) recorder.mark(name, left.length === 0 ? marker : { ...marker, drained: left });
+  }
+  return attempts;
+}
+
+/**
+ * Returns the versions whose `in` may put the node back, starting with the one that took it out. That of a failed change
+ * may need a file which the rollback has removed. A node that has released the role rightly stays out.
+ */
+function versionsToTry(
+  { node, role, servedRole, markers }: DrainedNode,
+  versions: RoleVersions,
+  { versionsAtStart }: DrainContext,
+): readonly Role[] {
+  const isReleased = servedRole === role && versions.markerOf(role, node)?.result === "released";
+  if (isReleased && !versions.isOnlyForgotten(role, node)) return [];
+  const candidates = [
+    markers.some(({ unit }) => unit === unitOfOwner(role)) ? versions.attempted(role, node) : undefined,
+    versions.running(role, node),
+    versions.running(servedRole, node),
+    versionsAtStart.get(node)?.get(role),
+  ].flatMap((version) => (version?.drain === undefined ? [] : version));
+  return [...new Map(candidates.map((version) => [stableJson(version.drain), version])).values()];
+}
+
+/** A role that no longer drains gets one attempt, because no commit could correct its `in`. */
+function canBeCorrected({ node, servedRole }: DrainedNode, versions: RoleVersions): boolean {
+  if (versions.markerOf(servedRole, node)?.result === "released") return false;
+  return (versions.running(servedRole, node)?.drain ?? versions.attempted(servedRole, node)?.drain) !== undefined;
+}
+
+/** Returns the versions that the drained nodes run, by node and role. A change of this run may remove their `drain`. */
+export function versionsOfDrainedNodes({ drainedNodes, versions }: Availability): DrainContext["versionsAtStart"] {
+  const byNode = [...groupBy(drainedNodes, ({ node }) => node)];
+  return new Map(
+    byNode.map(([node, own]) => [node, new Map(own.map(({ role }) => [role, versions.running(role, node)]))]),
+  );
+}
+
+interface Attempt {
+  /** The hosts on which `in` failed, and the first message. */
+  readonly failed: readonly string[];
+  readonly failure: string | null;
+  readonly hasRun: boolean;
+}
+
+async function runFirstThatWorks(
+  versions: readonly Role[],
+  {
+    node,
+    drained,
+    availability,
+  }: { readonly node: Node; readonly drained: DrainedNode; readonly availability: Availability },
+  context: DrainContext,
+): Promise<Attempt> {
+  const recorded = drained.hosts.filter((host) => !drained.idleHosts.includes(host));
+  let first: Attempt | undefined;
+  for (const role of versions) {
+    const declared = availability.hosts(role, node.name);
+    const hosts = [...new Set([...declared, ...recorded])];
+    const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
+    // A host that `drain.on` no longer selects is still told, but it must not keep the node out for good.
+    const failures = results.map((result, index) => (index < declared.length ? result : null));
+    const failure = failures.find((one) => one !== null)?.message ?? null;
+    const attempt = { failed: hosts.filter((_, index) => failures[index] !== null), failure, hasRun: drained.isOut };
+    if (failure === null) return attempt;
+    first ??= { ...attempt, hasRun: true };
+  }
+  return first ?? { failed: [], failure: null, hasRun: false };
+}
+
+/** A node that waits for a change is judged by the services and health checks of the version that it runs. */
+async function isHealthy(node: Node, role: string, context: DrainContext): Promise<boolean> {
+  const { state, recorder, visits, run } = context;
+  const marker = recorder.markerOn(node.name, unitOfOwner(role));
+  const declared = assignmentsOf(node, state).find(({ name }) => name === role);
+  const isWaiting = marker?.proved && marker.proved.digest !== declared?.digest;
+  const judge = isWaiting ? await visitsOfDeployedVersion(node.name, marker, context) : null;
+  return (judge ?? visits).isServing(node.name, role, marker, run);
+}
+
+async function visitsOfDeployedVersion(
+  node: string,
+  { unit, proved }: Marker,
+  context: DrainContext,
+): Promise<Visits | null> {
+  const { state, commits, allPlans } = context;
+  const plans = commits === undefined ? [] : allPlans();
+  const version = plans.find((plan) => plan.unit.id === unit)?.deployed.find((one) => one.node === node);
+  if (commits === undefined || version?.proof.digest !== proved?.digest || version?.condition === "partial")
+    return null;
+  const fleet = await loadDeployedFleet(state, plans, new Set([node]), commits);
+  return fleet.loaded.some((one) => one.version === version) ? visitsForDeployedFleet(fleet, context) : null;
+}
+
+/** Reports an attempt that no visit made. A failure belongs to the unit that drained the node, if the run has that unit. */
+export function putBackVisit({ drained, failure }: PutBack, planned: ReadonlySet<string>): FinishedVisit {
+  const { node, servedRole, markers } = drained;
+  const role = unitOfOwner(servedRole);
+  if (failure === null)
+    return {
+      unit: role,
+      outcome: { node, outcome: "converged", message: "put back in service" },
+      reports: [],
+      isRepair: true,
+    };
+  const unit = markers.find((one) => planned.has(one.unit))?.unit ?? role;
+  return { unit, outcome: { node, outcome: "failed", message: failure }, reports: [] };
+}

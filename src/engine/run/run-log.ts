@@ -1,0 +1,71 @@
+import { rolloutId } from "../../model/unit.ts";
+import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { isRoundOver } from "../../plan/rounds/next-round.ts";
+import { hasRules } from "../../plan/waves/role-versions.ts";
+import { endExpiredRestarts } from "../restart/end-restarts.ts";
+import type { ReconcileRequest } from "./reconcile-request.ts";
+import type { RolloutRun } from "./rollout-run.ts";
+import type { RunPlans } from "./run-plans.ts";
+import { endSupersededRollouts, endUndeclaredRollouts } from "./superseded.ts";
+
+const YET_TO_BEGIN: ReadonlySet<NextUnitAction["kind"]> = new Set(["start", "waiting", "out-of-hours"]);
+
+/** Notes in observed state what a run begins with: the reconciled commit, and the end of rollouts that main has replaced. */
+export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
+  const { recorder, state, commit, marksReconciled, reviews = [] } = request;
+  if (commit === null) return;
+  if (marksReconciled) {
+    const { reconciled, rulesBaseline } = recorder.observedState;
+    if (rulesBaseline === undefined && reconciled?.commit !== commit && [...state.roles.values()].some(hasRules))
+      recorder.setRulesBaseline(reconciled?.commit ?? "");
+    markReconciled(request, reviews);
+    if (plans.isNewGeneration) recorder.allowRepairs();
+  }
+  const { units, ownerless } = plans.current();
+  for (const plan of units) endSupersededRollouts(plan, recorder);
+  endUndeclaredRollouts(ownerless, recorder);
+  endExpiredRestarts(recorder, plans.startedAt);
+}
+
+/** Marks the finished rollouts as completed. `isCutShort` says that the run has not tried everything that was due. */
+export function logRunEnd(
+  request: ReconcileRequest,
+  plans: RunPlans,
+  started: ReadonlySet<string>,
+  isCutShort: boolean,
+): void {
+  const { recorder, marksReconciled, reviews = [] } = request;
+  const { units } = plans.next();
+  for (const { unit, next, rollout } of units) {
+    const isLogged =
+      recorder.observedState.rollouts.get(rolloutId(unit.id, unit.digest))?.at(-1)?.event === "completed";
+    if (started.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isLogged)
+      recorder.append(unit.id, unit.digest, { event: "completed" });
+  }
+  if (!marksReconciled) return;
+  const isOpenRound = ({ unit, cells }: UnitPlan): boolean =>
+    unit.recurrence !== undefined &&
+    cells.some(({ state }) => state === "pending") &&
+    !isRoundOver(unit, recorder.observedState);
+  const hasOpenRound = !isCutShort && units.some(isOpenRound);
+  if (!hasOpenRound && reviews.length === 0) return;
+  const status = plans.status().units;
+  for (const plan of hasOpenRound ? status.filter(isOpenRound) : [])
+    if (plan.nextRound?.isAfterFinishedRound) recorder.append(plan.unit.id, plan.unit.digest, { event: "completed" });
+  if (reviews.length > 0 && !status.some(isYetToBegin)) markReconciled(request, []);
+}
+
+function isYetToBegin({ next }: UnitPlan): boolean {
+  return YET_TO_BEGIN.has(next.kind);
+}
+
+/** Records the commit as reconciled. `reviews` are kept for rollouts that only a later run starts. */
+function markReconciled(
+  { recorder, state, commit, missingSecrets }: ReconcileRequest,
+  reviews: RolloutRun["reviews"],
+): void {
+  if (commit === null) return;
+  const { generation } = state.fleet;
+  const merged = reviews.length === 0 ? {} : { pull_requests: [...reviews] };
+  recorder.reconciled({ v: 1, generation, commit, missing_secrets: [...missingSecrets].sort(), ...merged });
+}

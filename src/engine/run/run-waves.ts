@@ -1,0 +1,133 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { inParallelByGroup } from "../../kit/in-parallel-by-group.ts";
+import { plural } from "../../kit/text.ts";
+import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
+import { ALL_AT_ONCE, waveConcurrency } from "../../plan/waves/wave-concurrency.ts";
+import type { WaveContext } from "./rollout-run.ts";
+import type { RunningWave } from "./running-wave.ts";
+
+/** During a long wave, progress is pushed at this interval. */
+const RECORD_EVERY_MS = 60_000;
+
+/** In a wave of more nodes than this, reading signals before each one would take longer than the visits. */
+const LARGE_WAVE = 100;
+const POLL_LARGE_WAVE_EVERY_MS = 5000;
+
+interface Part {
+  readonly wave: RunningWave;
+  readonly target: RolloutTarget;
+}
+
+/**
+ * Runs one wave of each of these units, whatever its purpose. Several units share the visit to a node. Returns false if
+ * no node answered.
+ */
+export async function runWaves(waves: readonly RunningWave[], context: WaveContext): Promise<boolean> {
+  const { stopCheck, visits, run } = context;
+  const parts: Part[] = [];
+  for (const wave of waves) {
+    const targets = await wave.open();
+    if (targets === null && waves.length === 1) return true;
+    for (const target of targets ?? []) parts.push({ wave, target });
+  }
+  const byNode = [...groupBy(parts, ({ target }) => target.node)].map(([node, own]) => ({ node, own }));
+  const progress = new WaveProgress(waves, byNode.length, context);
+  const begun = new Set<Part>();
+  if (await progress.record("starts")) {
+    const units = waves.map(({ unit }) => unit);
+    const turns = waves.some(({ isSimultaneous }) => isSimultaneous)
+      ? ALL_AT_ONCE
+      : waveConcurrency(units, run.parallel, (node) => visits.interrupts(units, node));
+    await inParallelByGroup(byNode, turns, async ({ node, own }) => {
+      if (own.some(({ wave }) => !wave.isHeld)) await progress.beforeNode();
+      const due = own.filter(({ wave }) => !wave.isHeld);
+      if (due.length === 0 || !(await stopCheck.mayContinue())) return;
+      const isShared = waves.length > 1 && !due.some(({ wave }) => wave.drains(node));
+      for (const part of isShared ? await visitTogether(node, due, context) : await visitInTurn(due, context))
+        begun.add(part);
+      await progress.afterNode();
+    });
+    const read = new Set<string>();
+    for (const wave of waves) await wave.recheckCanaries(read);
+  }
+  for (const wave of waves)
+    wave.close(parts.flatMap((part) => (part.wave === wave && !begun.has(part) ? part.target : [])));
+  // Successes need no push of their own, because the run pushes again before it changes another node.
+  if (waves.some(({ hasFailed }) => hasFailed)) await progress.record("ends");
+  return parts.length > 0;
+}
+
+/** Applies the units in one visit if they cannot affect each other. Returns the parts that were visited. */
+async function visitTogether(node: string, parts: readonly Part[], context: WaveContext): Promise<readonly Part[]> {
+  const visit = parts.map(({ wave, target }) => ({ wave, target, unit: wave.unit, attempt: wave.attemptOn(target) }));
+  const ended = await context.visits.applyTogether(visit, node, context.run);
+  if (ended === null) return visitInTurn(parts, context);
+  for (const one of visit) {
+    const done = ended.get(one);
+    if (done !== undefined) one.wave.recordVisit(one.target, one.attempt, done);
+  }
+  return parts;
+}
+
+async function visitInTurn(parts: readonly Part[], { stopCheck }: WaveContext): Promise<readonly Part[]> {
+  const visited: Part[] = [];
+  for (const part of parts) {
+    if (visited.length > 0 && (part.wave.isHeld || !(await stopCheck.mayContinue()))) continue;
+    visited.push(part);
+    await part.wave.visit(part.target);
+  }
+  return visited;
+}
+
+/** Pushes what the waves have done, and brings them the signals that operators have sent meanwhile. */
+class WaveProgress {
+  readonly #waves: readonly RunningWave[];
+  readonly #context: WaveContext;
+  readonly #pollEveryMs: number;
+  #polledAtMs: number;
+  #poll: Promise<void> | null = null;
+  #hasFinishedNode = false;
+
+  constructor(waves: readonly RunningWave[], nodes: number, context: WaveContext) {
+    this.#waves = waves;
+    this.#context = context;
+    this.#pollEveryMs = nodes > LARGE_WAVE ? POLL_LARGE_WAVE_EVERY_MS : 0;
+    this.#polledAtMs = context.run.clock.now().getTime();
+  }
+
+  /** Returns false if the push failed, which stops the run. */
+  async record(what: string): Promise<boolean> {
+    const [first, ...others] = this.#waves;
+    const isRecorded = await first?.record(
+      what,
+      others.length === 0 ? "" : `, with ${plural(others.length, "other unit")},`,
+    );
+    if (isRecorded) for (const wave of this.#waves) wave.applySignals();
+    return isRecorded === true;
+  }
+
+  /** Reads signals if the node had to wait for another one. Nodes that start together share one read. */
+  async beforeNode(): Promise<void> {
+    const nowMs = this.#context.run.clock.now().getTime();
+    if (this.#hasFinishedNode && this.#poll === null && nowMs - this.#polledAtMs >= this.#pollEveryMs) {
+      this.#hasFinishedNode = false;
+      this.#polledAtMs = nowMs;
+      this.#poll = this.#readSignals().finally(() => {
+        this.#poll = null;
+      });
+    }
+    await this.#poll;
+  }
+
+  async afterNode(): Promise<void> {
+    const { run, recorder } = this.#context;
+    this.#hasFinishedNode = true;
+    if (run.clock.now().getTime() - recorder.flushedAt.getTime() >= RECORD_EVERY_MS) await this.record("continues");
+  }
+
+  async #readSignals(): Promise<void> {
+    if (await this.#context.recorder.hasNews()) await this.record("continues");
+    // A companion's push may have fetched a signal already.
+    else for (const wave of this.#waves) wave.applySignals();
+  }
+}

@@ -1,0 +1,149 @@
+import { isFinalOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
+import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
+import { stopsRestart } from "../../plan/restart/plan-restart.ts";
+import { describePatchExceptions } from "../../plan/stages/tested-patches.ts";
+import { stopsWholeRollout } from "../../plan/waves/plan-change.ts";
+import type { NodeTraits } from "../../strategies/contract.ts";
+import { strategy } from "../../strategies/index.ts";
+import { redactSecretsDeep } from "../node/masked.ts";
+import type { VisitResult } from "../visit/markers.ts";
+import { savedCopiesEvent, withSavedCopies } from "../visit/reported-copies.ts";
+import type { WavePlan } from "./announce-wave.ts";
+import type { WaveContext } from "./rollout-run.ts";
+
+/** Turns the results of one wave's visits into markers and events, and counts its failures. */
+export class WaveResults {
+  /** Each node's marker from before this wave replaced it with `begun`. */
+  readonly earlierMarkers = new Map<string, Marker | undefined>();
+  /** The nodes that this wave has taken out of service. A `begun` marker only announces that. */
+  readonly drainedNodes = new Set<string>();
+  hasFailed = false;
+  /** Whether the failures forbid starting another node. */
+  stopsWave = false;
+  readonly #plan: WavePlan;
+  readonly #context: WaveContext;
+  /**
+   * Visits that changed nothing. They are recorded at the end of the wave, once it is known whether the verification
+   * can fail at all.
+   */
+  readonly #alreadyTrue: { readonly node: string; readonly done: VisitResult }[] = [];
+  readonly #failed: NodeTraits[] = [];
+  readonly #succeeded: NodeTraits[] = [];
+
+  constructor(plan: WavePlan, context: WaveContext) {
+    this.#plan = plan;
+    this.#context = context;
+  }
+
+  /** Records a result, or keeps it for the end of the wave. Returns whether it was recorded. */
+  recordIfConclusive(node: string, done: VisitResult): boolean {
+    const isInconclusive = this.#isInconclusive(done);
+    if (isInconclusive) this.#alreadyTrue.push({ node, done });
+    else this.record(node, done);
+    return !isInconclusive;
+  }
+
+  /**
+   * Returns whether the visit's success is still inconclusive. Until the unit has changed some node, a `verify` that
+   * passes may be one that always passes.
+   */
+  #isInconclusive({ marker }: VisitResult): boolean {
+    const { unit, rollout } = this.#plan;
+    if (!unit.mustFailFirst || this.#hasAnySuccess || rollout?.acceptsAlreadyTrue === true) return false;
+    return marker?.result === "converged" && marker.proved?.grade === "already-true";
+  }
+
+  get #hasAnySuccess(): boolean {
+    return this.#plan.proved.length + this.#succeeded.length > 0;
+  }
+
+  recordAlreadyTrue(): void {
+    const canVerifyFail = this.#hasAnySuccess;
+    for (const { node, done } of this.#alreadyTrue) {
+      const message = "verify already passed before apply, so it does not show that apply works";
+      const outcome = { node, outcome: "inconclusive", message } as const;
+      this.record(node, canVerifyFail ? done : { ...done, outcome, marker: null });
+    }
+  }
+
+  record(node: string, { outcome, marker, newReport, drift, saved = [] }: VisitResult): void {
+    const { recorder, onNode, run } = this.#context;
+    const { unit } = this.#plan;
+    if (marker !== null) recorder.mark(node, marker, marker.machine_id);
+    else if (!OUTCOMES[outcome.outcome].open) this.unmarkBegun(node);
+    if (newReport !== null) recorder.report(node, newReport);
+    recorder.heartbeat(outcome);
+    const isApplied = marker?.result === "converged" || marker?.result === "released";
+    const rotated = isApplied ? rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5) : [];
+    // A new kind of event would increase the stored format on fleets that use no new feature.
+    if (rotated.length > 0)
+      this.append({
+        event: "drift-found",
+        node,
+        items: rotated.map((one) => describeSecretChange(one).slice(0, 200)),
+        more: 0,
+      });
+    const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
+    if (copies.length > 0) this.append(savedCopiesEvent(node, copies));
+    if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
+    else this.append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });
+    this.hasFailed ||= !isApplied;
+    this.#countResult(node, isApplied, outcome.outcome);
+    const exceptions = isApplied ? describePatchExceptions(marker.proved?.patch) : [];
+    const message = [outcome.message, ...exceptions].filter(Boolean).join("; ");
+    onNode({ unit: unit.id, outcome: withSavedCopies({ ...outcome, message }, copies), reports: drift });
+  }
+
+  /** Restores the marker of a node that was marked as `begun` and that no step has reached. */
+  unmarkBegun(node: string): void {
+    const { recorder, run } = this.#context;
+    const marker = recorder.markerOn(node, this.#plan.unit.id);
+    if (marker?.result !== "begun" || marker.run_id !== run.runId) return;
+    const { drained, ...undrained } = marker;
+    const restored = this.earlierMarkers.get(node) ?? { ...undrained, result: "released" };
+    recorder.mark(node, drained && this.drainedNodes.has(node) ? { ...restored, drained } : restored);
+  }
+
+  /**
+   * Counts the result, and holds the wave at the failure threshold, so that a harmful change does not reach the
+   * remaining nodes.
+   */
+  #countResult(node: string, isApplied: boolean, outcome: OutcomeCode): void {
+    const { unit, proved, processes = 1 } = this.#plan;
+    const kin = unit.targets.find((target) => target.node === node);
+    if (kin === undefined || this.#plan.rollout?.forced === true) return;
+    if (isApplied) this.#succeeded.push(kin);
+    else if (isFinalOutcome(outcome)) this.#failed.push(kin);
+    const { holds, byShare = false } = strategy(unit.strategy);
+    const isRemaining = (one: NodeTraits) =>
+      this.#plan.next.waves[0]?.includes(one.node) === true && !this.#failed.includes(one);
+    const everywhere = (own: readonly NodeTraits[]) => Array.from({ length: processes }, () => own).flat();
+    const others = () => [...proved, ...everywhere(byShare ? unit.targets.filter(isRemaining) : this.#succeeded)];
+    this.stopsWave ||=
+      stopsWholeRollout(outcome, unit) ||
+      (unit.restart !== undefined && stopsRestart(outcome)) ||
+      (this.#failed.length > 0 && holds(everywhere(this.#failed), others(), unit.policy) === "threshold");
+  }
+
+  recordRolledBackCompanion(node: string, { marker, newReport, saved = [] }: VisitResult): void {
+    const { recorder, run } = this.#context;
+    const earlier = this.earlierMarkers.get(node);
+    // An interrupted attempt has been rolled back as well, so the node has its last verified version again.
+    const restored =
+      earlier?.result === "begun" && earlier.proved
+        ? { ...earlier, result: "converged" as const, digest: earlier.proved.digest }
+        : earlier;
+    if (restored !== undefined)
+      recorder.mark(node, { ...restored, ...(marker?.drained && { drained: marker.drained }) });
+    if (newReport !== null) recorder.report(node, newReport);
+    const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
+    if (copies.length > 0) this.append(savedCopiesEvent(node, copies));
+    this.append({ event: "node-postponed", node });
+  }
+
+  append(event: RolloutEventBody): void {
+    this.#context.recorder.append(this.#plan.unit.id, this.#plan.unit.digest, event);
+  }
+}

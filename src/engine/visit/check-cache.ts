@@ -1,0 +1,230 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { inParallel } from "../../kit/in-parallel.ts";
+import type { NodeTarget } from "../../model/node/node.ts";
+import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
+import { ownerOf } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { STORED_ATTEMPTS } from "../../plan/drift/stored-attempts.ts";
+import type { SecretValues, VisitOptions } from "../../resources/contract.ts";
+import type { Assignment, Unit } from "../../units/contract.ts";
+import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
+import { MachineIdIndex } from "../node/machine-ids.ts";
+import { buildNodeReport } from "../node/node-report.ts";
+import { type NodeWork, narrowToRoles, nodeWork, workForVisit } from "../node/node-work.ts";
+import { duplicateMachineOutcome } from "../node/observe-fleet.ts";
+import {
+  compareWithFacts,
+  driftReport,
+  type NodeObservation,
+  type ObservedNode,
+  observeNode,
+} from "../node/observe-node.ts";
+import { LoginTracker } from "../node/refused-key.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { uncheckedRoles, withRemainingChecks, withSlowChecksOf } from "../node/slow-checks.ts";
+import { type NodeCheck, uncontactedNodeCheck } from "./node-check.ts";
+
+/** How long a check of a node is recent enough to act on, in milliseconds. */
+const FRESH_MS = 60_000;
+
+export interface CheckedFleet {
+  readonly state: DesiredState;
+  readonly secrets: SecretValues;
+  /** Observed state at the start of the run, which tells which machine each node was. */
+  readonly observedState: Pick<ObservedState, "states" | "reports" | "heartbeats">;
+  readonly now: Date;
+}
+
+/**
+ * Performs a run's reads of nodes, and caches the latest one of each. A check reads the whole node, so it serves every
+ * unit.
+ *
+ * Slow checks are the exception. All of them run in the first check of a node and once after each change. In between,
+ * a read runs only those of the roles that it serves. No result is ever carried over from an earlier read.
+ */
+export class CheckCache {
+  readonly #state: DesiredState;
+  readonly secrets: SecretValues;
+  readonly #nodes: ReadonlyMap<string, Node>;
+  readonly #machines: MachineIdIndex;
+  readonly #loginTracker = new LoginTracker();
+  readonly #observedState: CheckedFleet["observedState"];
+  readonly #statesBefore: ObservedState["states"];
+  readonly now: Date;
+  /** The nodes that have answered a check in this run. */
+  readonly #answered = new Set<string>();
+  readonly #checks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
+  /**
+   * The nodes that this run visits for each one-time unit. They are queried about that unit however long ago it was
+   * verified.
+   */
+  readonly #visited = new Map<string, ReadonlySet<string>>();
+  /** Which of a node's units each whole work covers. */
+  readonly #askedFor = new WeakMap<NodeWork, string>();
+
+  constructor({ state, secrets, observedState, now }: CheckedFleet) {
+    this.now = now;
+    this.#observedState = observedState;
+    this.#statesBefore = new Map(observedState.states);
+    this.#state = state;
+    this.#nodes = new Map(state.nodes.map((node) => [node.name, node]));
+    this.secrets = secrets;
+    this.#machines = new MachineIdIndex(state, observedState);
+  }
+
+  /** Discards the latest checks of nodes that something else has changed since. */
+  forget(names: readonly string[]): void {
+    for (const name of names) this.#checks.delete(name);
+  }
+
+  /**
+   * Checks nodes in parallel, each in one round trip. A node that was checked a moment ago is not contacted again.
+   * `roles` are those whose slow checks are needed, or null for all.
+   */
+  async check(
+    names: readonly string[],
+    run: RunContext,
+    roles: ReadonlySet<string> | null = null,
+  ): Promise<readonly NodeCheck[]> {
+    const stale = names.filter((name) => !this.#isFresh(name, run, roles));
+    await inParallel(stale, run.parallel, async (name) => {
+      const whole = this.#work(name, null);
+      const read = await observeNode(withSlowChecksOf(whole, this.#answered.has(name) ? roles : null), run);
+      this.store(name, read.kind === "left" ? read : { ...read, observed: { ...read.observed, work: whole } }, run);
+    });
+    const others = this.#loginTracker.others(this.#nodes, this.#observedState, run.parallel);
+    if (others.length > 0) await this.check(others, run);
+    return names.map((name) => this.latest(name, run));
+  }
+
+  /** Checks nodes that are about to be visited for `unit`, and makes sure that the check covers that unit. */
+  async checkForUnit(unit: Unit, names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
+    if (!unit.repeats) {
+      this.#visited.set(unit.id, new Set([...(this.#visited.get(unit.id) ?? []), ...names]));
+      for (const name of names) {
+        const check = this.#checks.get(name)?.observation;
+        const wasAsked =
+          check?.kind !== "observed" || check.observed.work.everyRole.some((one) => one.unit === unit.id);
+        if (!wasAsked) this.#checks.delete(name);
+      }
+    }
+    return this.check(names, run, rolesToCheck(unit));
+  }
+
+  /** Runs the slow checks that the latest checks of these nodes left out. */
+  async completeChecks(names: readonly string[], run: RunContext): Promise<void> {
+    await inParallel(names, run.parallel, async (name) => {
+      const check = this.#checks.get(name);
+      if (check?.observation.kind !== "observed" || uncheckedRoles(check.observation.observed).size === 0) return;
+      const observation = this.forAllUnits(await this.withRemainingChecks(check.observation.observed, run));
+      this.#checks.set(name, { ...check, observation });
+    });
+  }
+
+  /** Returns the latest observation of a node, compared with all of its units. */
+  observation(name: string): NodeObservation | undefined {
+    return this.#checks.get(name)?.observation;
+  }
+
+  /** Keeps an observation that was made for some units as the node's latest check. */
+  keep(observed: ObservedNode, run: RunContext): void {
+    this.store(observed.work.node.name, this.forAllUnits(observed), run);
+  }
+
+  targetOf(name: string): NodeTarget {
+    return this.#work(name, null).target;
+  }
+
+  #isFresh(name: string, run: RunContext, roles: ReadonlySet<string> | null): boolean {
+    const check = this.#checks.get(name);
+    if (check === undefined || run.clock.now().getTime() - check.at > FRESH_MS) return false;
+    const { observation } = check;
+    return (
+      observation.kind === "left" || ![...uncheckedRoles(observation.observed)].some((one) => roles?.has(one) ?? true)
+    );
+  }
+
+  async withRemainingChecks(observed: ObservedNode, run: RunContext): Promise<ObservedNode> {
+    if (uncheckedRoles(observed).size === 0) return observed;
+    return withRemainingChecks(observed, this.#work(observed.work.node.name, null), run);
+  }
+
+  store(name: string, observation: NodeObservation, run: RunContext): void {
+    this.#checks.set(name, { observation, at: run.clock.now().getTime() });
+    this.#loginTracker.heard(name, observation.kind === "left" ? observation.outcome : null);
+    if (observation.kind === "left") return;
+    this.#answered.add(name);
+    this.#machines.seen(name, observation.observed.facts.identity.machineId);
+  }
+
+  /** Returns the latest check of a node without contacting it. */
+  latest(name: string, run: RunContext): NodeCheck {
+    const observation = this.#checks.get(name)?.observation;
+    if (observation === undefined) return uncontactedNodeCheck(name);
+    if (observation.kind === "left") return { ...uncontactedNodeCheck(name), outcome: observation.outcome };
+    const { observed } = observation;
+    const { machineId } = observed.facts.identity;
+    const others = this.#machines.othersOf(name, run.transport);
+    return {
+      node: name,
+      machineId,
+      outcome: others.length > 0 ? duplicateMachineOutcome(name, others) : null,
+      newReport: buildNodeReport(observed, run.secrets),
+      drift: driftReport(observed, run, { dryRun: false, stage: "before" }),
+    };
+  }
+
+  /** Returns the latest observation of a node, compared with one unit only. */
+  observedFor(unit: Unit, name: string, visit: VisitOptions | null = null): ObservedNode | null {
+    const observed = this.observed(name, new Set([ownerOf(unit.id)]), visit);
+    return observed && { ...observed, work: withSlowChecksOf(observed.work, rolesToCheck(unit)) };
+  }
+
+  /** Returns the latest observation of a node, compared with these roles only. */
+  observed(name: string, only: ReadonlySet<string>, visit: VisitOptions | null = null): ObservedNode | null {
+    const observation = this.#checks.get(name)?.observation;
+    if (observation?.kind !== "observed") return null;
+    const { facts, startedAt, finishedAt } = observation.observed;
+    const work = this.#work(name, only);
+    return compareWithFacts(visit === null ? work : workForVisit(work, visit), facts, startedAt, finishedAt);
+  }
+
+  /** Compares an observation that was made for one unit with all of the node's units. */
+  forAllUnits({ work, facts, startedAt, finishedAt }: ObservedNode): Extract<NodeObservation, { kind: "observed" }> {
+    const observed = compareWithFacts(this.#work(work.node.name, null), facts, startedAt, finishedAt);
+    return { kind: "observed", observed };
+  }
+
+  /**
+   * Describes the work on a node. Steps are limited to the roles in `only`, but the node is always queried about all of
+   * them.
+   */
+  #work(name: string, only: ReadonlySet<string> | null): NodeWork {
+    const node = this.#nodes.get(name);
+    if (node === undefined) throw new Error(`${name} is not a node of this fleet`);
+    const markers = this.#observedState.states.get(name)?.markers;
+    const isAsked = (one: Assignment) => {
+      if (this.#visited.get(one.unit)?.has(name)) return true;
+      const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
+      return proved?.digest !== one.digest || isWithinRecheckPeriod(one, proved.at, this.now);
+    };
+    const asked = assignmentsOf(node, this.#state).map(isAsked).join();
+    // Building the work binds and queries every resource, so that of the last check is reused.
+    const last = this.#checks.get(name)?.observation;
+    const isCurrent = last?.kind === "observed" && this.#askedFor.get(last.observed.work) === asked;
+    const whole = isCurrent ? last.observed.work : this.#wholeWork(node, isAsked);
+    this.#askedFor.set(whole, asked);
+    return only === null ? whole : narrowToRoles(whole, only);
+  }
+
+  #wholeWork(node: Node, isAsked: (one: Assignment) => boolean): NodeWork {
+    const work = nodeWork(this.#state, node, null, this.secrets, isAsked);
+    const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS] }]);
+    return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(node.name)?.markers ?? [] };
+  }
+}
+
+/** Returns the roles whose slow checks a visit needs. A one-time unit needs all, because it fails if it breaks another. */
+export function rolesToCheck(...units: readonly Unit[]): ReadonlySet<string> | null {
+  return units.every(({ repeats }) => repeats) ? new Set(units.map(({ id }) => ownerOf(id))) : null;
+}

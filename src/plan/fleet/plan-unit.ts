@@ -1,0 +1,141 @@
+import type { Unit } from "../../units/contract.ts";
+import { deployedVersions } from "../deployed/deployed-version.ts";
+import { dueRepairs, withConditions } from "../deployed/repairs.ts";
+import { applyGroupOrder } from "../groups/groups.ts";
+import { rolledBackUnit } from "../rollout/rolled-back.ts";
+import type { Rollout } from "../rollout/rollout.ts";
+import { packageLists } from "../stages/tested-patches.ts";
+import { drainCause } from "../status/drain-cause.ts";
+import { openVisitsOf } from "../status/open-visits.ts";
+import { boardCellsOf } from "../status/status.ts";
+import { unverifiedNodes } from "../waves/claimed-canary.ts";
+import { findFirstInstalls, withFirstInstallNote } from "../waves/first-install.ts";
+import type { ChangeInput } from "../waves/plan-change.ts";
+import { planStages } from "../waves/plan-stages.ts";
+import { purposeOf } from "../waves/purpose.ts";
+import type { BlockersByNode } from "./blocked-units.ts";
+import { dueTargets, excludedTarget } from "./due-targets.ts";
+import type { UnitPlan } from "./fleet-plan.ts";
+import { supersededRollouts } from "./outdated-rollouts.ts";
+import type { PlanContext, TargetStates } from "./plan-context.ts";
+import { isVisited } from "./plan-context.ts";
+import { suggestRemedies } from "./remedies.ts";
+import { planSelectedNodes } from "./selected-nodes.ts";
+import { provedOn, releasedOn, targetProofs } from "./target-proofs.ts";
+import type { UnitPlanContext } from "./unit-order.ts";
+import { afterWaiting, blockersOf, noteMissingNodes, requiringOf } from "./unit-order.ts";
+import { unreadNodes } from "./unread-nodes.ts";
+
+/** Plans one unit. `earlier` names the units that must leave a node before this one is released there. */
+export function planUnit(declared: Unit, context: UnitPlanContext, earlier: BlockersByNode = new Map()): UnitPlan {
+  const { options, holds, state } = context;
+  const rollout = context.current.get(declared.id) ?? null;
+  const unit = rolledBackUnit(declared, rollout, context.observedState);
+  const work = { purpose: purposeOf(unit, rollout), trigger: context.trigger, unit };
+  const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
+  const { open, held, drained, ...targets } = readStatus(unit, rollout, missing, context);
+  const { cells, proofs } = targets;
+  const all = dueTargets(unit, targets, { rollout, open }, context);
+  const blockers = blockersOf(unit, all, holds.obeys("missing-secret", work) ? missing : [], earlier, context);
+  const due = blockers.size === 0 ? all : all.filter(({ candidate }) => !blockers.has(candidate.node));
+  const proved = provedOn(unit, targets);
+  const deployed = deployedVersions(
+    { unit, cells, proofs },
+    { ...context, stageOf: context.staging.stageOf, withdrawn: state.fleet.withdrawn },
+  );
+  const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
+  const change: ChangeInput = {
+    ...work,
+    cells,
+    rollout,
+    hold: holds.find(work),
+    due,
+    blockers,
+    proved,
+    deployed,
+    firstInstalls,
+    unverified: unverifiedNodes(unit, proofs),
+    released: releasedOn(due, unit, context),
+    leftOut: cells.flatMap((cell) => excludedTarget(cell) ?? []),
+    visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
+    atOnce: options.atOnce === true,
+    restoresParcels: context.repairsByItself || options.isExplicit === true,
+    remedies: (failed) => suggestRemedies(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
+  };
+  const { next: alone, stages, witnesses } = planStages(change, all, context);
+  const next = applyGroupOrder(unit, afterWaiting(unit, blockers, alone), context);
+  const plan = {
+    unit: withFirstInstallNote(unit, firstInstalls),
+    ...(firstInstalls.length > 0 && { firstInstalls }),
+    cells: withConditions(cells, deployed),
+    deployed,
+    ...repairsOf({ unit, next, deployed }, missing.length > 0, context),
+    rollout,
+    open,
+    held,
+    next,
+    drained,
+    proved,
+    asked: options.nodes === undefined ? null : planSelectedNodes(next, options.nodes, due),
+    after: requiringOf(unit, all, context),
+    stages,
+    packageLists: packageLists(unit, stages, context.staging),
+    uncompared: unit.targets
+      .filter((_, index) => unit.repeats && proofs[index]?.kind === "unread")
+      .map(({ node }) => node),
+    supersedes: supersededRollouts(unit, holds.rollouts.get(unit.id) ?? [], rollout),
+  };
+  noteMissingNodes(plan, targets, all, context);
+  return { ...plan, unread: unreadNodes(plan, targets, witnesses, context) };
+}
+
+function readStatus(
+  unit: Unit,
+  rollout: Rollout | null,
+  missing: readonly string[],
+  context: PlanContext,
+): TargetStates & Pick<UnitPlan, "open" | "held" | "drained"> {
+  const { state, holds, options, observedState } = context;
+  const open = openVisitsOf(rollout, context);
+  const held = holds.pausedRollout(unit.id);
+  const proofs = targetProofs(unit, rollout, context);
+  const drained = (context.drained.get(unit.id) ?? []).map((one) => drainCause(one, observedState));
+  const status = {
+    ...context,
+    rollout,
+    open,
+    held,
+    missing,
+    drained,
+    damage: holds.damaged.get(unit.id) ?? null,
+    staleMs: state.fleet.rollout.heartbeatStaleMs,
+    heal: options.heal,
+    generation: state.fleet.generation,
+  };
+  return { open, held, drained, proofs, cells: boardCellsOf(unit, status, proofs) };
+}
+
+function repairsOf(
+  { unit, next, deployed }: Pick<UnitPlan, "unit" | "next" | "deployed">,
+  lacksSecret: boolean,
+  context: UnitPlanContext,
+): Pick<UnitPlan, "repairs" | "repairsOnRequest"> {
+  if (deployed.length === 0) return { repairs: [], repairsOnRequest: [] };
+  const { holds, options, trigger } = context;
+  const attempted = new Set(next.kind === "start" ? next.waves.flat() : []);
+  const waiting = deployed.filter(({ node }) => !attempted.has(node));
+  const reachable = waiting.filter(({ node }) => mayRepair(unit, node, context));
+  const rules = { unit, holds, deployed, isAutomatic: context.repairsByItself };
+  const requested = { heal: true, isExplicit: true, units: new Set([unit.id]) } as const;
+  return {
+    repairs: dueRepairs(reachable, { ...rules, options, trigger, lacksSecret }),
+    // The operator's shell may have the secrets that the last run lacked.
+    repairsOnRequest: dueRepairs(waiting, { ...rules, options: requested, trigger: "operator", lacksSecret: false }),
+  };
+}
+
+function mayRepair(unit: Unit, node: string, { facts, blocked, options, current }: UnitPlanContext): boolean {
+  const { down = true, unreachable = false } = facts.get(node) ?? {};
+  if (down || (unreachable && options.assumesStillUnreachable === true)) return false;
+  return blocked.before(node, unit.requires).length === 0 && current.get(unit.id)?.skipped.has(node) !== true;
+}

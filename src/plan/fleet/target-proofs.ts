@@ -1,0 +1,81 @@
+import type { NodeTraits } from "../../strategies/contract.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { Rollout } from "../rollout/rollout.ts";
+import { isRoundOver } from "../rounds/next-round.ts";
+import type { ProofStatus } from "../status/proof-status.ts";
+import { proofStatusesOf } from "../status/status.ts";
+import { hasOtherRules } from "../waves/role-versions.ts";
+import type { DueTarget } from "./due-targets.ts";
+import type { PlanContext, TargetStates } from "./plan-context.ts";
+import { markerOf } from "./plan-context.ts";
+
+/** Returns the verification status of each target, as far as runs may act on it. */
+export function targetProofs(unit: Unit, rollout: Rollout | null, context: PlanContext): readonly ProofStatus[] {
+  const proofs = withSkippedMacs(unit, proofStatusesOf(unit, { ...context, rollout }, context.seen), rollout, context);
+  if (unit.recurrence !== undefined) return withMissedRound(unit, proofs, context);
+  return context.state.earlierRoles === undefined ? proofs : proofs.map((proof) => withRules(proof, context));
+}
+
+/** A node that has the declared resources with another `drain` or `max_unavailable` still has an earlier version. */
+function withRules(status: ProofStatus, { state }: PlanContext): ProofStatus {
+  if (status.kind !== "valid" && status.kind !== "lost" && status.kind !== "unread") return status;
+  const { marker } = status;
+  return marker.proved && hasOtherRules(state, marker.proved)
+    ? { kind: "other-digest", marker, proof: marker.proved }
+    : status;
+}
+
+/** A node that a finished round did not reach waits for the next one, or it would be patched at any hour. */
+function withMissedRound(
+  unit: Unit,
+  proofs: readonly ProofStatus[],
+  { observedState }: PlanContext,
+): readonly ProofStatus[] {
+  if (!isRoundOver(unit, observedState)) return proofs;
+  return proofs.map((proof) =>
+    proof.kind === "none" || proof.kind === "other-digest" ? { kind: "missed-round" } : proof,
+  );
+}
+
+/**
+ * Holds back parcels on macOS nodes that earlier releases skipped. Upgrading rollcall alone must not start them; that
+ * takes a commit or an `apply`.
+ */
+function withSkippedMacs(
+  unit: Unit,
+  proofs: readonly ProofStatus[],
+  rollout: Rollout | null,
+  { options, observedState, state }: PlanContext,
+): readonly ProofStatus[] {
+  if (
+    unit.portable !== true ||
+    options.isNewGeneration === true ||
+    observedState.reconciled?.generation !== state.fleet.generation
+  )
+    return proofs;
+  const [first] = (observedState.rollouts.get(rollout?.id ?? "") ?? []).filter((one) => one.event === "created");
+  const skipped = new Set(first?.left_out.flatMap(({ node, reason }) => (reason === "unsupported-os" ? node : [])));
+  return unit.targets.map(({ node, os }, index) => {
+    const proof = proofs[index] ?? { kind: "none" };
+    const isLeftOut = rollout === null || (skipped.has(node) && !rollout.nodes.has(node));
+    return os === "macos" && proof.kind === "none" && isLeftOut ? { kind: "merged-earlier" } : proof;
+  });
+}
+
+export function provedOn({ targets, spec }: Unit, { cells, proofs }: TargetStates): readonly NodeTraits[] {
+  return targets.filter((_, index) => {
+    const proof = proofs[index];
+    return cells[index]?.state === "applied" && proof?.kind === "valid" && proof.proof.spec === spec;
+  });
+}
+
+/** Returns the nodes that already released the same version that others must release now. */
+export function releasedOn(due: readonly DueTarget[], { id }: Unit, context: PlanContext): readonly NodeTraits[] {
+  const versionOn = (node: string) => markerOf(id, node, context)?.proved?.unit_digest;
+  const leaving = due.filter(({ because }) => because === "leaving");
+  if (leaving.length === 0) return [];
+  const versions = new Set(leaving.map(({ candidate }) => versionOn(candidate.node)));
+  return context.state.nodes
+    .filter(({ name }) => markerOf(id, name, context)?.result === "released" && versions.has(versionOn(name)))
+    .map(({ name, class: ofClass, os }) => ({ node: name, class: ofClass, os }));
+}

@@ -1,0 +1,118 @@
+import type { Unit } from "../../units/contract.ts";
+import { type BlockedUnits, type BlockersByNode, unitsRequiring } from "./blocked-units.ts";
+import type { DueTarget } from "./due-targets.ts";
+import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
+import type { PlanContext, TargetStates } from "./plan-context.ts";
+import { lastComparedItems, markerOf } from "./plan-context.ts";
+import type { RoleOrder } from "./role-order.ts";
+
+/** What the plan of each unit tells those that come later in the run. */
+export interface UnitPlanContext extends PlanContext {
+  readonly blocked: BlockedUnits;
+  readonly order: RoleOrder;
+  /** For each upgrade group, the component that the others wait for. */
+  readonly unfinished: Map<string, string>;
+}
+
+/** Returns what each due node waits for: secrets and other units. `earlier` has the blockers of releases. */
+export function blockersOf(
+  unit: Unit,
+  due: readonly DueTarget[],
+  missing: readonly string[],
+  earlier: BlockersByNode,
+  { order, blocked, heldRotations }: UnitPlanContext,
+): ReadonlyMap<string, readonly string[]> {
+  const causes =
+    missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size + heldRotations.size;
+  if (causes === 0) return new Map();
+  return new Map(
+    due.flatMap(({ candidate: { node, action, unavailable } }) => {
+      // An unavailable node waits only for its own recovery, not for other units.
+      if (unavailable) return [];
+      const on =
+        action === "release"
+          ? (earlier.get(node) ?? [])
+          : [
+              ...missing,
+              ...order.blockers(unit, node),
+              ...blocked.before(node, unit.requires),
+              ...(heldRotations.get(unit.id)?.get(node) ?? []),
+            ];
+      return on.length === 0 ? [] : [[node, on] as const];
+    }),
+  );
+}
+
+/** Reports the blockers of a unit for which nothing else is to be done or said. */
+export function afterWaiting(
+  { enforced }: Unit,
+  waiting: ReadonlyMap<string, readonly string[]>,
+  next: NextUnitAction,
+): NextUnitAction {
+  if (next.kind === "waiting" && next.stage?.state !== "blocked") return next;
+  if (!enforced || waiting.size === 0 || next.kind === "start" || next.kind === "stopped") return next;
+  return { kind: "waiting", on: [...new Set([...waiting.values()].flat())].sort(), nodes: [...waiting.keys()] };
+}
+
+/** Tells the later units on which nodes this one will be missing. */
+export function noteMissingNodes(
+  { unit, next, asked, repairs }: Pick<UnitPlan, "unit" | "next" | "asked" | "repairs">,
+  targets: TargetStates,
+  due: readonly DueTarget[],
+  context: UnitPlanContext,
+): void {
+  const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
+  context.order.add(unit.id, leftBehind(unit, due, coming, context));
+  if (!context.required.has(unit.id)) return;
+  const served = new Set([...coming, ...repairs.map(({ node }) => node)]);
+  context.blocked.add(
+    unit.id,
+    unit.enforced ? neverAppliedOn(unit, targets, served, context) : differingOn(unit, context),
+  );
+}
+
+/** Returns the due nodes that this run will not reach, excluding those that are marked as down or were skipped. */
+function leftBehind(
+  { id, enforced }: Unit,
+  due: readonly DueTarget[],
+  coming: ReadonlySet<string>,
+  context: PlanContext,
+): readonly string[] {
+  if (!enforced) return [];
+  const isInRun = context.options.units?.has(id) ?? true;
+  const skipped = context.current.get(id)?.skipped;
+  return due
+    .flatMap(({ candidate }) => (candidate.action === "converge" ? candidate.node : []))
+    .filter(
+      (node) => !(isInRun && coming.has(node)) && context.facts.get(node)?.down !== true && skipped?.has(node) !== true,
+    );
+}
+
+export function requiringOf(
+  { id, repeats }: Unit,
+  due: readonly DueTarget[],
+  { observedState }: PlanContext,
+): ReadonlySet<string> {
+  const leaving = repeats ? due.filter(({ because }) => because === "leaving") : [];
+  return new Set(leaving.flatMap(({ candidate }) => unitsRequiring(id, candidate.node, observedState.states)));
+}
+
+/** Returns the nodes whose current machine never had the unit and will not get it in this run. */
+function neverAppliedOn(
+  { id }: Unit,
+  { cells, proofs }: TargetStates,
+  coming: ReadonlySet<string>,
+  context: PlanContext,
+) {
+  return cells.flatMap(({ node, state }, index) => {
+    const hadIt = (markerOf(id, node, context)?.proved ?? null) !== null && proofs[index]?.kind !== "other-machine";
+    return state === "pending" && !hadIt && !coming.has(node) ? [node] : [];
+  });
+}
+
+/** Returns the nodes on which an observe-only unit has drift or was never checked. */
+function differingOn(unit: Unit, context: PlanContext): readonly string[] {
+  return unit.targets.flatMap(({ node, digest }) =>
+    lastComparedItems(unit, node, digest, context)?.length === 0 ? [] : [node],
+  );
+}

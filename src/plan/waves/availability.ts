@@ -1,0 +1,195 @@
+import type { DesiredState, Node, Role } from "../../desired/desired-state.ts";
+import { selectorMatchesNode } from "../../desired/selectors.ts";
+import { stageOf } from "../../desired/stage-of.ts";
+import { cached } from "../../kit/cached.ts";
+import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import type { Unit } from "../../units/contract.ts";
+import { isMarkedDown } from "../status/down-verdict.ts";
+import { isAlreadyRunning } from "./already-running.ts";
+import { readDrainRecords, type StoredDrainRecord } from "./drain-record.ts";
+import { mayInterrupt } from "./may-interrupt.ts";
+import { hasRules, RoleVersions } from "./role-versions.ts";
+
+/** A node that a run has taken out of service and not put back everywhere. */
+export interface DrainedNode extends StoredDrainRecord {
+  readonly node: string;
+  /** The role that the node serves now. It differs from `role` after a rename. */
+  readonly servedRole: string;
+  /** The recorded load balancers that are marked down or disabled. They send no requests, and run `in` later. */
+  readonly idleHosts: readonly string[];
+}
+
+/** Determines which roles a change interrupts on a node, and which nodes of those roles are out of service. */
+export class Availability {
+  readonly versions: RoleVersions;
+  readonly #state: DesiredState;
+  readonly #observedState: ObservedState;
+  readonly #now: Date;
+  readonly #nodes: ReadonlyMap<string, Node>;
+  readonly #interrupts = new Map<string, boolean>();
+  readonly #hosts = new Map<string, readonly string[]>();
+  readonly #stages = new Map<string, number>();
+  #drainedNodes: readonly DrainedNode[] | undefined;
+
+  constructor(state: DesiredState, observedState: ObservedState, now: Date) {
+    this.versions = new RoleVersions(state, observedState);
+    this.#state = state;
+    this.#observedState = observedState;
+    this.#now = now;
+    this.#nodes = new Map(this.versions.names.length === 0 ? [] : state.nodes.map((node) => [node.name, node]));
+  }
+
+  /**
+   * Returns the roles with `drain` or `max_unavailable` that this unit may interrupt on a node, each in the version that
+   * the node runs or is getting. A first install interrupts nothing.
+   */
+  disturbed(unit: Unit, name: string): readonly Role[] {
+    const node = this.#nodes.get(name);
+    if (node === undefined) return [];
+    return this.versions.names.flatMap((roleName) => {
+      const role = this.#serves(roleName, node) ? this.#versionInForce(unit, roleName, node) : undefined;
+      if (role?.mode !== "enforce" || !hasRules(role)) return [];
+      const key = `${unit.id} ${role.name} ${role.digest}`;
+      return cached(this.#interrupts, key, () => mayInterrupt(unit, role, this.#state)) ? role : [];
+    });
+  }
+
+  drained(unit: Unit, node: string): readonly Role[] {
+    return this.disturbed(unit, node).filter(({ drain }) => drain !== undefined);
+  }
+
+  /** Returns all nodes that share a `max_unavailable` budget with the given nodes. */
+  peers(unit: Unit, nodes: readonly string[]): readonly string[] {
+    const roles = [...new Set(nodes.flatMap((node) => this.disturbed(unit, node)))].filter(
+      ({ rollout }) => rollout.maxUnavailable !== undefined,
+    );
+    return [...this.#nodes.values()]
+      .filter((node) => roles.some((role) => this.#serves(role.name, node)) && !this.#isDown(node))
+      .map(({ name }) => name);
+  }
+
+  /** Returns the nodes that run a role's drain commands for this node, preferring those in the same stage. */
+  hosts(role: Role, node: string): readonly string[] {
+    if ((role.drain?.on ?? []).length === 0) return [node];
+    return cached(this.#hosts, `${role.name} ${role.digest} ${this.#stageOf(node)}`, () => {
+      // Main may have renamed what the selectors of an earlier version refer to.
+      const candidates = [role, this.#state.roles.get(role.name)].map((one) => one?.drain?.on ?? []);
+      const on = candidates.find((selectors) => this.#select(selectors).length > 0) ?? [];
+      const fitting = this.#select(on);
+      const near = fitting.filter((host) => this.#stageOf(host.name) === this.#stageOf(node));
+      // A balancer that is not installed yet sends no requests.
+      const isWorking = (host: Node): boolean =>
+        !this.#isIdle(host) && on.every((selector) => !this.#awaitsInstall(selector, host));
+      return (near.length > 0 ? near : fitting).filter(isWorking).map((host) => host.name);
+    });
+  }
+
+  /** Returns the nodes that serve a role in the stage of `node`. The operator has accepted the loss of idle ones. */
+  pool(role: string, node: string): readonly string[] {
+    const stage = this.#stageOf(node);
+    return [...this.#nodes.values()]
+      .filter((other) => this.#stageOf(other.name) === stage && this.#serves(role, other) && !this.#isIdle(other))
+      .map(({ name }) => name);
+  }
+
+  /** Returns whether a node is unreachable, or fails a health check of the role. */
+  isFailing(role: string, node: string): boolean {
+    const isUnreachable = (this.#observedState.heartbeats.get(node)?.failing_since ?? null) !== null;
+    return isUnreachable || unhealthyRoles(this.#observedState, node).includes(role);
+  }
+
+  /** The drains that are recorded for the nodes of the roster, except those that are marked down or disabled. */
+  get drainedNodes(): readonly DrainedNode[] {
+    this.#drainedNodes ??= this.#state.nodes.flatMap((node) => (this.#isIdle(node) ? [] : this.drainsOf(node)));
+    return this.#drainedNodes;
+  }
+
+  drainsOf(node: Node): readonly DrainedNode[] {
+    const markers = this.#observedState.states.get(node.name)?.markers ?? [];
+    if (markers.every(({ drained }) => drained === undefined)) return [];
+    return readDrainRecords(markers).map((record) => {
+      const hosts = this.#state.nodes.filter(({ name }) => record.hosts.includes(name));
+      const idleHosts = hosts.filter((host) => this.#isIdle(host)).map(({ name }) => name);
+      return {
+        ...record,
+        node: node.name,
+        servedRole: this.versions.successor(record.role, node) ?? record.role,
+        hosts: hosts.map(({ name }) => name),
+        idleHosts,
+        isOut: record.isOut || idleHosts.length < hosts.length,
+      };
+    });
+  }
+
+  /**
+   * Returns the nodes of a role that are out of service in the stage of `node` or in an earlier one. A later stage does
+   * not count, because a correction has to pass the earlier ones to reach it.
+   */
+  outOfService(role: string, node: string): readonly string[] {
+    return this.drainedNodes
+      .filter((one) => one.isOut && (one.role === role || one.servedRole === role))
+      .flatMap((one) => (this.#stageOf(one.node) <= this.#stageOf(node) ? one.node : []));
+  }
+
+  #versionInForce({ id, digest }: Unit, name: string, node: Node): Role | undefined {
+    const { versions } = this;
+    if (id !== unitOfOwner(name)) return versions.running(name, node.name);
+    const isRepair = versions.markerOf(name, node.name)?.proved?.unit_digest === digest;
+    if (isRepair || versions.isAssigned(name, node)) return versions.version(name, digest);
+    // A node that releases a role stays drained, which must not happen to a service that keeps running.
+    return versions.isOnlyForgotten(name, node.name) ? undefined : versions.running(name, node.name);
+  }
+
+  #serves(name: string, node: Node): boolean {
+    return this.versions.isInstalled(name, node) || isAlreadyRunning(name, node, this.#state, this.#observedState);
+  }
+
+  /** A load balancer still has its role while the removal or renaming of that role waits. */
+  #select(selectors: readonly string[]): readonly Node[] {
+    const fits = (selector: string, host: Node): boolean =>
+      selectorMatchesNode(selector, host, this.#state.roles) ||
+      (parseUnit(selector)?.kind === "role" &&
+        !this.#state.roles.has(ownerOf(selector)) &&
+        this.versions.markerOf(ownerOf(selector), host.name) !== undefined);
+    return selectors.length === 0 ? [] : this.#state.nodes.filter((host) => selectors.every((one) => fits(one, host)));
+  }
+
+  #awaitsInstall(selector: string, host: Node): boolean {
+    const role = this.#state.roles.get(ownerOf(selector));
+    return (
+      selector.includes(":") &&
+      role?.mode === "enforce" &&
+      !this.#serves(role.name, host) &&
+      !host.claims.some(({ unit }) => unit === selector)
+    );
+  }
+
+  #isIdle(node: Node): boolean {
+    return node.inactive !== undefined || this.#isDown(node);
+  }
+
+  #isDown(node: Node): boolean {
+    return isMarkedDown(node, this.#observedState, this.#now);
+  }
+
+  #stageOf(name: string): number {
+    return cached(this.#stages, name, () => {
+      const node = this.#nodes.get(name);
+      return node === undefined ? 0 : stageOf(node, this.#state.fleet.stages, this.#state.roles);
+    });
+  }
+}
+
+/**
+ * Returns a node's roles with a failing health check. Only checks that passed before count, since a new one may need
+ * the change.
+ */
+export function unhealthyRoles({ reports, states }: ObservedState, node: string): readonly string[] {
+  const failing = reports.get(node)?.items.filter(({ resource }) => isHealthCheck(resource)) ?? [];
+  return failing.flatMap(({ role, resource }) => {
+    const marker = states.get(node)?.markers.find(({ unit }) => unit === unitOfOwner(role));
+    return marker?.proved?.resources.some(({ id }) => id === resource.id) ? role : [];
+  });
+}

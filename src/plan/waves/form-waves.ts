@@ -1,0 +1,191 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { stageOf } from "../../desired/stage-of.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import type { StrategyName } from "../../model/observed/rollout-event.ts";
+import type { HoldReason, NodeTraits, WaveList } from "../../strategies/contract.ts";
+import { strategy } from "../../strategies/index.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { DueTarget, LeftOutTarget } from "../fleet/due-targets.ts";
+import type { NextUnitAction, StartAction } from "../fleet/fleet-plan.ts";
+import type { Rollout } from "../rollout/rollout.ts";
+import type { Availability } from "./availability.ts";
+import { unprovenCohorts, withCohortCanaries } from "./cohorts.ts";
+import { type FirstInstalls, startTogether } from "./first-install.ts";
+import type { Holds, Work } from "./holds.ts";
+import { splitWavesByAvailability } from "./within-budget.ts";
+
+/** The nodes that no hold keeps from starting, and what is known about the others. */
+export interface WaveRequest extends Work {
+  readonly rollout: Rollout | null;
+  /** The nodes to start. Unavailable ones get no wave, and only explain why a canary is missing. */
+  readonly due: readonly DueTarget[];
+  /** The nodes on which this exact change is verified, which count as canaries. */
+  readonly proved: readonly NodeTraits[];
+  /** The nodes that have released this exact version. */
+  readonly released?: readonly NodeTraits[];
+  readonly leftOut?: readonly LeftOutTarget[];
+  /** Whether to use a single wave, as when an operator applies unmerged changes. */
+  readonly atOnce?: boolean;
+  readonly firstInstalls?: FirstInstalls;
+  /** What each of the other due nodes waits for, such as a required role or a secret. */
+  readonly blockers?: ReadonlyMap<string, readonly string[]>;
+}
+
+export interface WaveFleet {
+  readonly state: DesiredState;
+  readonly holds: Holds;
+  readonly availability: Availability;
+}
+
+/** Forms the waves of one stage, for any purpose: canaries first, and each wave within the limits of availability. */
+export function formWaves(request: WaveRequest, { state, holds, availability }: WaveFleet): NextUnitAction {
+  const { unit, firstInstalls = [], blockers } = request;
+  const ordered = orderNodes(request);
+  const start = isInterruption(request) ? { ...ordered, waves: withJumpHostsApart(ordered.waves, state) } : ordered;
+  return (
+    startTogether(start, firstInstalls, { unit, availability, blockers }) ??
+    splitWavesByAvailability(start, unit, availability, !holds.obeys("out-of-service", request))
+  );
+}
+
+/**
+ * Forms the waves of work that passes no stage gate. Each stage still has its own canary and follows the earlier ones,
+ * except that a stage with an unsettled attempt comes first.
+ */
+export function formWavesByStage(request: WaveRequest, fleet: WaveFleet): NextUnitAction {
+  const { nodes, roles, fleet: settings } = fleet.state;
+  const stages = new Map(nodes.map((node) => [node.name, stageOf(node, settings.stages, roles)]));
+  const stageOfTarget = ({ candidate }: DueTarget): number => stages.get(candidate.node) ?? 0;
+  const due = request.due.toSorted(
+    (a, b) => Number(b.candidate.halfway) - Number(a.candidate.halfway) || stageOfTarget(a) - stageOfTarget(b),
+  );
+  const nexts = [...groupBy(due, stageOfTarget)].map(([stage, own]) =>
+    formWaves({ ...request, due: own, proved: request.proved.filter(({ node }) => stages.get(node) === stage) }, fleet),
+  );
+  // A stage that cannot be repaired says nothing about the next one.
+  const blocked = request.purpose === "repair" ? -1 : nexts.findIndex(({ kind }) => kind !== "start");
+  const ready = (blocked === -1 ? nexts : nexts.slice(0, blocked)).filter((next) => next.kind === "start");
+  return joinStages(ready) ?? nexts[0] ?? { kind: "no-node", detail: "the remaining nodes did not answer" };
+}
+
+export function joinStages([first, ...later]: readonly StartAction[]): StartAction | undefined {
+  if (first === undefined) return undefined;
+  return {
+    ...first,
+    waves: [first, ...later].flatMap(({ waves }) => waves),
+    targets: [first, ...later].flatMap(({ targets }) => targets),
+  };
+}
+
+/** Returns why these failures block other nodes, or null. Applies and releases are evaluated separately. */
+export function failureHold(
+  failed: readonly DueTarget[],
+  { unit, proved, released = [], atOnce }: Pick<WaveRequest, "unit" | "proved" | "released" | "atOnce">,
+): HoldReason | null {
+  if (atOnce) return null;
+  const { holds } = strategy(unit.strategy);
+  const of = (isLeaving: boolean): readonly NodeTraits[] =>
+    failed.filter(({ because }) => (because === "leaving") === isLeaving).map(({ candidate }) => candidate);
+  return holds(of(false), proved, unit.policy) ?? holds(of(true), released, unit.policy);
+}
+
+function isInterruption({ purpose }: Work): boolean {
+  return purpose === "restart" || purpose === "reboot";
+}
+
+/** Orders the nodes by the unit's strategy. Applies come before releases, and neither serves as a canary for the other. */
+function orderNodes(request: WaveRequest): StartAction {
+  const { unit, rollout, purpose, due, leftOut = [] } = request;
+  const coming = due.filter(({ because }) => because !== "leaving");
+  const leaving = due.filter(({ because }) => because === "leaving");
+  const isLeaving = coming.every(({ candidate }) => candidate.unavailable);
+  const now = isLeaving ? leaving : coming;
+  const name = rollout?.forced === true || request.atOnce || purpose === "repair" ? "safe" : unit.strategy;
+  const { waves: first, reasons, concurrent } = wavesOf(request, now, { name, isLeaving });
+  const last = isLeaving || leaving.length === 0 ? [] : wavesOf(request, leaving, { name, isLeaving: true }).waves;
+  const waves = [...openFirst(first, now, request), ...last].filter((wave) => wave.length > 0);
+  const inWaves = new Set(waves.flat());
+  const targets = [...now, ...(isLeaving ? [] : leaving)].flatMap(({ candidate: { node, action, digest } }) =>
+    inWaves.has(node) ? { node, action, digest } : [],
+  );
+  return {
+    kind: "start",
+    round: (rollout?.round ?? 0) + 1,
+    strategy: name,
+    waves,
+    ...(concurrent && { concurrent }),
+    reasons,
+    targets,
+    leftOut,
+    because: becauseOf(now, rollout),
+  };
+}
+
+/** Forms the waves for due targets. Nodes that had this same spec before need no canary and go first. */
+function wavesOf(
+  { unit, purpose, proved, released = [] }: WaveRequest,
+  now: readonly DueTarget[],
+  { name, isLeaving }: { readonly name: StrategyName; readonly isLeaving: boolean },
+): WaveList {
+  const goesFirst = ({ isOwn, candidate }: DueTarget): boolean => !isLeaving && isOwn && !candidate.unavailable;
+  const own = now.filter(goesFirst);
+  const others = now.filter((one) => !goesFirst(one)).map(({ candidate }) => candidate);
+  const input = { policy: unit.policy, others: unit.restart ? [] : othersOf(unit, now, proved) };
+  if (others.every(({ unavailable }) => unavailable)) {
+    const alone = strategy("safe").waves({ ...input, candidates: now.map(({ candidate }) => candidate), proved: [] });
+    const why =
+      purpose === "repair" ? "this version is deployed to these nodes" : "these nodes had this version before";
+    return { ...alone, reasons: { ...alone.reasons, canary: `none needed, ${why}` } };
+  }
+  const proofs = isLeaving ? released : [...proved, ...own.map(({ candidate }) => candidate)];
+  const formed = strategy(name).waves({ ...input, candidates: others, proved: proofs });
+  const waves =
+    name === "safe"
+      ? formed.waves
+      : withCohortCanaries(formed.waves, unprovenCohorts(unit, proofs), unit.policy.concurrent ? 2 : 1);
+  if (purpose === "rollback") {
+    const canary = "none, a rollback takes a quarter of each class at a time";
+    return { waves, reasons: { ...formed.reasons, canary, warnings: [] } };
+  }
+  const first = own.map(({ candidate: { node } }) => node).sort();
+  const canary = name === unit.strategy ? formed.reasons.canary : "none, an operator applies it everywhere at once";
+  return { ...formed, waves: first.length === 0 ? waves : [first, ...waves], reasons: { ...formed.reasons, canary } };
+}
+
+function othersOf({ targets }: Unit, now: readonly DueTarget[], proved: readonly NodeTraits[]): readonly NodeTraits[] {
+  const known = new Set([...now.map(({ candidate }) => candidate), ...proved].map(({ node }) => node));
+  return targets.filter(({ node, action }) => action === "converge" && !known.has(node));
+}
+
+function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): StartAction["because"] {
+  const kinds = new Set(due.map(({ because }) => because));
+  if (kinds.has("changed")) return rollout === null ? "first" : "changed";
+  if (kinds.has("joined")) return rollout === null ? "first" : "joined";
+  return kinds.has("leaving") ? "leaving" : "heal";
+}
+
+/**
+ * Moves nodes that the work may have cut off before all others, if their failure would block the rollout. A restart
+ * stops at any failure, so it tries one of them alone.
+ */
+function openFirst(waves: WaveList["waves"], now: readonly DueTarget[], request: WaveRequest): WaveList["waves"] {
+  const open = now.filter(({ isOpen }) => isOpen);
+  const hasCanaryWave = request.proved.length === 0 && request.unit.strategy !== "safe";
+  if (!isInterruption(request) && (hasCanaryWave || request.rollout?.forced || failureHold(open, request) === null))
+    return waves;
+  const names = new Set(open.map(({ candidate: { node } }) => node));
+  const first = waves.flat().filter((node) => names.has(node));
+  const ahead = isInterruption(request) ? [first.slice(0, 1), first.slice(1)] : [first];
+  return [...ahead, ...waves.map((wave) => wave.filter((node) => !names.has(node)))];
+}
+
+/** Gives each jump host a wave of its own, since its reboot would cut the connections to the nodes behind it. */
+function withJumpHostsApart(waves: WaveList["waves"], { nodes }: DesiredState): WaveList["waves"] {
+  const jumps = new Set(nodes.map(({ jump }) => jump));
+  return waves
+    .flatMap((wave) => [
+      wave.filter((node) => !jumps.has(node)),
+      ...wave.filter((node) => jumps.has(node)).map((node) => [node]),
+    ])
+    .filter((wave) => wave.length > 0);
+}

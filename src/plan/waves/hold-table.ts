@@ -1,0 +1,91 @@
+import type { Purpose, Trigger } from "./purpose.ts";
+
+/** The circumstances of some work on which the table depends. */
+export interface Circumstances {
+  readonly purpose: Purpose;
+  readonly trigger: Trigger;
+  /** Whether an operator named the node. */
+  readonly isNamed?: boolean;
+  /** Whether the machine is new or rebuilt. */
+  readonly isInstall?: boolean;
+  /** Whether the paused rollout is that of the version which the work applies. */
+  readonly isPausedVersion?: boolean;
+}
+
+/** The values of a cell, each with the words that the manual shows. */
+export const SCOPES = {
+  yes: { text: "yes", applies: () => true },
+  no: { text: "no", applies: () => false },
+  scheduled: { text: "in scheduled runs", applies: ({ trigger }) => trigger === "schedule" },
+  reconciled: { text: "in `reconcile`", applies: ({ trigger }) => trigger !== "operator" },
+  unnamed: { text: "unless named", applies: ({ isNamed }) => isNamed !== true },
+  installs: { text: "on a new machine", applies: ({ isInstall }) => isInstall === true },
+  unrequested: {
+    text: "unless `apply` restores a version other than the paused one",
+    applies: ({ trigger, isPausedVersion }) => trigger !== "operator" || isPausedVersion === true,
+  },
+} as const satisfies Record<string, { text: string; applies: (work: Circumstances) => boolean }>;
+
+type Scope = keyof typeof SCOPES;
+
+interface HoldRule {
+  readonly meaning: string;
+  readonly wayOut: string;
+  readonly holds: Readonly<Record<Purpose, Scope>>;
+}
+
+/** Builds a row in which `others` applies to every purpose without an entry. Nothing holds a key rotation. */
+function row(others: Scope, entries: Partial<Record<Purpose, Scope>> = {}): HoldRule["holds"] {
+  const [change, repair, round, rollback, restart, reboot] = [others, others, others, others, others, others];
+  return { change, repair, round, rollback, restart, reboot, "key-rotation": "no", ...entries };
+}
+
+/** Decides what keeps each purpose from starting. Nothing else may, and the manual is generated from it. */
+export const HOLDS = {
+  "damaged-log": {
+    meaning: "A line of the unit's log cannot be read, and may be a pause.",
+    wayOut: "Restore the line on the observed branch.",
+    holds: row("yes"),
+  },
+  pause: {
+    meaning: "An operator paused or canceled a version of the unit.",
+    wayOut: "`rollcall rollout resume UNIT`, or `start` after `cancel`",
+    holds: row("yes", { repair: "unrequested" }),
+  },
+  hours: {
+    meaning: "The time is outside `rollout.hours`.",
+    wayOut: "Wait, or run `rollcall reconcile`.",
+    holds: row("scheduled", { restart: "no", reboot: "no" }),
+  },
+  "stage-gate": {
+    meaning: "An earlier stage is unfinished or soaking, or this one needs approval.",
+    wayOut: "`rollcall rollout promote UNIT`",
+    holds: row("no", { change: "yes", round: "yes" }),
+  },
+  down: {
+    meaning: "The node has a down mark that has not lapsed.",
+    wayOut: "`rollcall node up NODE`",
+    holds: row("unnamed"),
+  },
+  "missing-secret": {
+    meaning: "The run lacks a secret that the unit needs.",
+    wayOut: "Give the secret to the run.",
+    holds: row("yes", { repair: "installs", rollback: "no", restart: "no", reboot: "no" }),
+  },
+  "out-of-service": {
+    meaning: "Another node of a role that would be drained has not been put back.",
+    wayOut: "Repair that node, correct `drain`, or mark the node down.",
+    holds: row("yes"),
+  },
+  "unreviewed-plan": {
+    meaning: "On GitHub, the merge would do more than its reviewed plan showed.",
+    wayOut: "`/rollcall accept`",
+    holds: row("reconciled", { restart: "no", reboot: "no" }),
+  },
+} as const satisfies Record<string, HoldRule>;
+export type HoldCode = keyof typeof HOLDS;
+
+/** Returns whether work must wait for a hold. */
+export function obeys(code: HoldCode, work: Circumstances): boolean {
+  return SCOPES[HOLDS[code].holds[work.purpose]].applies(work);
+}

@@ -1,0 +1,105 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { nextWindowOpening } from "../../kit/hours.ts";
+import { rolloutId } from "../../model/unit.ts";
+import { damagedLogs, type LogDamage } from "../../observed/damage.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { NextUnitAction } from "../fleet/fleet-plan.ts";
+import { unblockCommand } from "../rollout/fold-rollout-signal.ts";
+import { findPausedOrCancelledRollout, type HeldRollout, rolloutsByUnit } from "../rollout/holder.ts";
+import type { Rollout, RolloutState } from "../rollout/rollout.ts";
+import { type Circumstances, type HoldCode, obeys } from "./hold-table.ts";
+
+/** Something that a run wants to do with a unit. */
+export interface Work extends Circumstances {
+  readonly unit: Unit;
+  /** The id of the rollout that a repair continues. */
+  readonly rolloutId?: string;
+  /** Other units that a restart interrupts, whose pauses and damaged logs hold it too. */
+  readonly guards?: readonly Unit[];
+}
+
+/** The reason why no node of a unit may start. */
+export interface Hold {
+  readonly code: HoldCode;
+  readonly detail: string;
+  /** The command that lifts the hold. */
+  readonly hint: string;
+  /** The state in which the hold shows the rollout. */
+  readonly state: RolloutState;
+  /** Set if the hold only postpones a start, so that a failure or a closed stage is reported in preference to it. */
+  readonly postpones?: true;
+  /** When `rollout.hours` next allows a start. */
+  readonly opens?: string;
+}
+
+/** Finds the holds of the table that concern whole units. Those of single nodes are tested where nodes are selected. */
+export class Holds {
+  readonly rollouts: ReadonlyMap<string, readonly Rollout[]>;
+  readonly damaged: ReadonlyMap<string, LogDamage>;
+  readonly #now: Date;
+  readonly #ignored: readonly HoldCode[];
+
+  /** The `ignored` holds count as lifted. */
+  constructor({ fleet }: DesiredState, observedState: ObservedState, now: Date, ignored: readonly HoldCode[] = []) {
+    this.rollouts = rolloutsByUnit(observedState);
+    this.damaged = damagedLogs(observedState, fleet.observedBranch);
+    this.#now = now;
+    this.#ignored = ignored;
+  }
+
+  obeys(code: HoldCode, work: Circumstances): boolean {
+    return !this.#ignored.includes(code) && obeys(code, work);
+  }
+
+  /** Returns the first hold in the order of the table, or null if the work may start. */
+  find(work: Work, ...ignored: readonly HoldCode[]): Hold | null {
+    const found = [this.#damage(work), this.#pause(work), this.#hours(work)];
+    return found.find((hold) => hold !== null && !ignored.includes(hold.code)) ?? null;
+  }
+
+  /** Returns the rollout, of any version of the unit, that an operator paused or canceled. */
+  pausedRollout(unit: string): HeldRollout | null {
+    return findPausedOrCancelledRollout(this.rollouts.get(unit) ?? []);
+  }
+
+  #damage(work: Work): Hold | null {
+    const { unit, guards = [] } = work;
+    const [damage] = [unit, ...guards].flatMap(({ id }) => this.damaged.get(id) ?? []);
+    if (damage === undefined || !this.obeys("damaged-log", work)) return null;
+    const current = this.rollouts.get(unit.id)?.find(({ id }) => id === rolloutId(unit.id, unit.digest));
+    return { code: "damaged-log", state: current?.state ?? "paused", ...damage };
+  }
+
+  #pause(work: Work): Hold | null {
+    for (const unit of work.guards ?? [work.unit]) {
+      const held = this.pausedRollout(unit.id);
+      if (held === null || !this.obeys("pause", { ...work, isPausedVersion: held.id === work.rolloutId })) continue;
+      const hold = { code: "pause", state: held.state, detail: held.hold.detail, hint: unblockCommand(held) } as const;
+      if (unit === work.unit) return hold;
+      // A parcel that is canceled or has not started is not in progress on any node.
+      if (unit.repeats || (held.hold.signal === "pause" && held.wave > 0))
+        return { ...hold, detail: `${unit.id} is ${hold.detail}` };
+    }
+    return null;
+  }
+
+  #hours(work: Work): Hold | null {
+    const hours = this.obeys("hours", work) ? rolloutHoursOf(work.unit) : null;
+    const opens = hours === null ? null : nextWindowOpening(hours, this.#now);
+    if (opens === null) return null;
+    const detail = `goes on ${opens}, or now`;
+    return { code: "hours", state: "pending", detail, hint: "rollcall reconcile", postpones: true, opens };
+  }
+}
+
+/** Returns the hours in which a scheduled run may start a unit, or null if there is no limit, as for safe changes. */
+export function rolloutHoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): Unit["pace"]["hours"] {
+  return risk === "safe" ? null : pace.hours;
+}
+
+/** Describes a unit whose due nodes wait for a hold. */
+export function heldBy({ code, state, detail, hint, opens }: Hold, nodes: readonly string[]): NextUnitAction {
+  if (opens !== undefined) return { kind: "out-of-hours", opens, nodes };
+  return { kind: "stopped", state, detail, hint, hold: code };
+}

@@ -1,0 +1,33 @@
+import type { DesiredState, Role } from "../../desired/desired-state.ts";
+import { ownerOf } from "../../model/unit.ts";
+import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import type { Unit } from "../../units/contract.ts";
+import { declarationsOf } from "../../units/index.ts";
+
+/**
+ * Returns whether a unit may interrupt a role. That holds for the role itself, any parcel, anything that may reboot,
+ * and a role that restarts its services or writes their files.
+ */
+export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
+  const owner = unit.restart?.role ?? ownerOf(unit.id);
+  if (owner === role.name || !unit.repeats || unit.reboot !== "never") return true;
+  const services = role.resources.flatMap(({ spec }) => resourceType(spec.type).unit?.(spec).name ?? []);
+  const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
+  const unitFiles = role.resources
+    .flatMap((one) =>
+      one.content !== null && isUnitFile(declaredPath(one)) ? new TextDecoder().decode(one.content.bytes()) : [],
+    )
+    .join("\n");
+  return (declarationsOf(state).get(owner)?.resources ?? []).some((resource) => {
+    const { spec } = resource;
+    const path = declaredPath(resource);
+    const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), resourceType(spec.type).unit?.(spec).name];
+    return (
+      resourceType(spec.type).hasUnknownEffects === true ||
+      services.some((name) => named.includes(name)) ||
+      isUnitFile(path) ||
+      (path !== null && unitFiles.includes(`${path}\n`))
+    );
+  });
+}

@@ -1,0 +1,171 @@
+import { abbreviateList } from "../../kit/text.ts";
+import type { OutcomeCode } from "../../model/node/node-outcome.ts";
+import { strategy } from "../../strategies/index.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { DueTarget } from "../fleet/due-targets.ts";
+import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
+import { describeFailure, describeRollback } from "../rollout/fold-rollout.ts";
+import { recoveryCommands } from "../rollout/rolled-back.ts";
+import type { Rollout, RolloutFailure } from "../rollout/rollout.ts";
+import { claimedCanary, type UnverifiedNode, withApprovedClaims } from "./claimed-canary.ts";
+import { unprovenCohorts } from "./cohorts.ts";
+import type { WaveFleet, WaveRequest } from "./form-waves.ts";
+import { failureHold, formWaves } from "./form-waves.ts";
+import type { Hold } from "./holds.ts";
+import { heldBy } from "./holds.ts";
+
+/** The inputs for deciding what happens next with one unit. `due` has the targets that no other unit or secret blocks. */
+export interface ChangeInput extends WaveRequest, Pick<UnitPlan, "cells" | "deployed"> {
+  readonly hold: Hold | null;
+  /** The nodes that have this exact version of a role, but could not verify it. */
+  readonly unverified?: readonly UnverifiedNode[];
+  /** The nodes already visited in this run, which are left for the next run. */
+  readonly visited: ReadonlySet<string>;
+  /** Whether a parcel that a stage already has may be repeated there without passing the stages again. */
+  readonly restoresParcels?: boolean;
+  /** Returns the commands that help after these nodes failed, best first. */
+  readonly remedies: (failed: readonly DueTarget[]) => readonly string[];
+}
+
+/**
+ * Decides what the next run does with a unit. The result is derived each time from signals, verified state and
+ * failures.
+ */
+export function planChange(given: ChangeInput, fleet: WaveFleet): NextUnitAction {
+  const situation = { ...given, proved: withApprovedClaims(given) };
+  const { unit, rollout, visited } = situation;
+  if (!unit.enforced) return { kind: "observe" };
+  const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
+  if (due.length === 0) return afterRollback(rollout) ?? settled(situation);
+  if (unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
+  if (given.hold !== null && !given.hold.postpones) return heldBy(given.hold, []);
+  const failures = failuresOf(due, rollout);
+  const { byShare = false } = strategy(unit.strategy);
+  const unreachable = due.filter(
+    (one) => isCutOff(one, visited) || (byShare && visited.has(one.candidate.node) && !failures.has(one)),
+  );
+  const isUnclear = [...failures.values()].some(({ outcome }) => stopsWholeRollout(outcome, unit));
+  const isForced = rollout?.forced === true;
+  const hold = isForced ? null : isUnclear ? "unproved" : failureHold([...failures.keys(), ...unreachable], situation);
+  // A node that had this spec before needs no canary, and is stopped only by the failure threshold.
+  const cohorts = unprovenCohorts(unit, situation.proved);
+  const failedCohorts = new Set(
+    [...failures.keys(), ...unreachable].flatMap(({ candidate }) => cohorts.get(candidate.node) ?? []),
+  );
+  const able = due
+    .filter(
+      ({ isOwn, candidate }) => isOwn || situation.atOnce || !failedCohorts.has(cohorts.get(candidate.node) ?? ""),
+    )
+    .filter((one) => !failures.has(one) && !one.candidate.unavailable && !visited.has(one.candidate.node))
+    .filter(({ isOwn, because }) => hold === null || (hold === "unproved" && isOwn && because !== "leaving"));
+  if (able.length > 0) return claimedCanary(situation) ?? unapproved(situation) ?? start(situation, due, able, fleet);
+  if (rollout !== null && failures.size > 0) {
+    const words = [...failures.values()].slice(0, 3).map(describeFailure).join("; ");
+    const detail =
+      hold === "threshold" ? `${failures.size} nodes failed, more than failure_threshold: ${words}` : words;
+    return stopped(rollout, detail, situation.remedies([...failures.keys()]));
+  }
+  if (rollout !== null && hold !== null) {
+    const cutOff = unreachable.filter(({ isOpen }) => isOpen);
+    // Nodes that were unreachable before anything was sent to them say nothing about the change.
+    if (cutOff.length === 0) return waitingForUnreachable(situation, due, unreachable);
+    const names = cutOff.map(({ candidate: { node } }) => node).join(", ");
+    const detail = `${names} has not answered since the change started, which may have cut it off`;
+    return stopped(rollout, detail, situation.remedies(unreachable));
+  }
+  return settled(situation);
+}
+
+function waitingForUnreachable(
+  situation: ChangeInput,
+  due: readonly DueTarget[],
+  unreachable: readonly DueTarget[],
+): NextUnitAction {
+  if (due.length === unreachable.length) return settled(situation);
+  const names = unreachable.map(({ candidate }) => candidate.node);
+  const detail = `${abbreviateList(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
+  const hint = `rollcall rollout skip ${situation.unit.id} ${names.join(" ")} --reason "…"`;
+  return { kind: "stopped", state: "paused", detail, hint };
+}
+
+/**
+ * Returns whether an outcome stops the rollout regardless of the failure threshold. Unknown health needs an operator's
+ * review.
+ */
+export function stopsWholeRollout(outcome: OutcomeCode, { policy }: Pick<Unit, "policy">): boolean {
+  return outcome === "health-unknown" && policy.batch?.force !== true;
+}
+
+/** Stops a rolled-back unit. Main still declares it, so an operator must decide whether to apply it again. */
+function afterRollback(rollout: Rollout | null): NextUnitAction | null {
+  if (rollout === null || rollout.rolledBack === null) return null;
+  const detail = `${describeRollback(rollout.rolledBack)}; main still declares it`;
+  return { kind: "stopped", state: "rolled_back", detail, hint: recoveryCommands(rollout.unit).join(", or ") };
+}
+
+/** Forms the waves, unless a hold postpones them. Visits that an earlier run left unfinished are completed at any hour. */
+function start(
+  situation: ChangeInput,
+  due: readonly DueTarget[],
+  able: readonly DueTarget[],
+  fleet: WaveFleet,
+): NextUnitAction {
+  const { hold } = situation;
+  const now = new Set(able.filter(({ isOpen }) => hold === null || (isOpen && hold.code === "hours")));
+  if (hold !== null && now.size === 0)
+    return heldBy(
+      hold,
+      able.map(({ candidate: { node } }) => node),
+    );
+  return formWaves({ ...situation, due: due.filter((one) => one.candidate.unavailable || now.has(one)) }, fleet);
+}
+
+/**
+ * Pauses an upgrade after its canary if it needs approval, for example because the old version cannot read the new
+ * data.
+ */
+function unapproved({ unit, rollout, proved }: ChangeInput): NextUnitAction | null {
+  const { batch } = unit.policy;
+  if (batch?.approval !== true || rollout === null || rollout.approved || rollout.rolledBack !== null) return null;
+  if (proved.length < batch.canaries) return null;
+  const detail = `the canary ${proved.map(({ node }) => node).join(", ")} has it; the others wait for an approval`;
+  const commands = [`rollcall rollout approve-canary ${unit.id}`, `rollcall rollout rollback ${unit.id}`];
+  return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
+}
+
+/** Returns the failures since the last `retry` that concern exactly the version now due. */
+function failuresOf(due: readonly DueTarget[], rollout: Rollout | null): ReadonlyMap<DueTarget, RolloutFailure> {
+  return new Map(
+    due.flatMap((one) => {
+      const failure = rollout?.failures.get(one.candidate.node);
+      return failure?.digest === one.candidate.digest ? [[one, failure] as const] : [];
+    }),
+  );
+}
+
+/**
+ * Returns whether a node stopped answering during this change. The change may be the cause, so marking the node as down
+ * does not clear this.
+ */
+function isCutOff({ candidate: { node, unavailable }, isOpen }: DueTarget, visited: ReadonlySet<string>): boolean {
+  return isOpen && (unavailable || visited.has(node));
+}
+
+/**
+ * Returns the result when no node can be visited. It counts as success only if the unit is applied somewhere or has no
+ * targets.
+ */
+function settled({ unit, cells }: ChangeInput): NextUnitAction {
+  if (unit.targets.length === 0 || cells.some(({ state }) => state === "applied")) return { kind: "nothing" };
+  const counts = new Map<string, number>();
+  for (const cell of cells) {
+    const word = cell.state === "pending" ? cell.reason : cell.state === "claimed" ? "claimed" : "declined";
+    counts.set(word, (counts.get(word) ?? 0) + 1);
+  }
+  const words = [...counts].map(([word, count]) => `${count} ${word}`).sort();
+  return { kind: "no-node", detail: `no node can take it now: ${words.join(", ")}` };
+}
+
+function stopped({ state }: Rollout, detail: string, commands: readonly string[]): NextUnitAction {
+  return { kind: "stopped", state, detail, hint: commands.join(", or ") };
+}

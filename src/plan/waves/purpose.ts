@@ -1,0 +1,29 @@
+import type { Unit } from "../../units/contract.ts";
+import type { Rollout } from "../rollout/rollout.ts";
+
+/** The reasons for which a run touches a node, each with the description that the manual shows. */
+export const PURPOSES = {
+  change: "Applies the version on main, or repairs drift from it",
+  repair: "Restores the deployed version of a node while a newer one waits",
+  round: "Runs a round of a recurring parcel",
+  rollback: "Reverses an upgrade after `rollout rollback`",
+  restart: "Restarts the services of a role",
+  reboot: "Reboots nodes",
+  "key-rotation": "Replaces the SSH key of the controller",
+} as const;
+export type Purpose = keyof typeof PURPOSES;
+
+/** What started a run: a schedule, a merge or `reconcile`, or an operator's command for this very work. */
+export type Trigger = "schedule" | "reconcile" | "operator";
+
+/** Returns the purpose for which the newest version of a unit is applied. */
+export function purposeOf({ recurrence, restart }: Unit, rollout: Pick<Rollout, "rolledBack"> | null): Purpose {
+  if (restart !== undefined) return restart.role === null ? "reboot" : "restart";
+  if (recurrence !== undefined) return "round";
+  return rollout?.rolledBack ? "rollback" : "change";
+}
+
+/** Identifies the visit of one unit to one node. */
+export function visitKey(unit: string, node: string): string {
+  return `${unit} ${node}`;
+}
