@@ -66,7 +66,7 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
     return own.size === 0 ? [] : { ...nodeWork(fleet.state, node, own, secrets, isAsked), markers };
   });
   const drift = fleet.unreadable.flatMap((version) => failingHealthChecks(version, reports.get(version.node)));
-  const unchecked = fleet.unreadable.map((version) => ({
+  const unchecked: UncheckedResource[] = fleet.unreadable.map((version) => ({
     node: version.node,
     unit: version.unit,
     resource: null,

@@ -49,7 +49,7 @@ function isHeld({ unit: id, proof, isInstall, condition }: DeployedVersion, rule
   if (lacksSecret && holds.obeys("missing-secret", work)) return true;
   const hold = holds.find(work);
   // A repair that an earlier run left unfinished is completed at any hour.
-  return hold !== null && !(hold.code === "hours" && condition === "interrupted");
+  return hold !== null && !(hold.kind === "hours" && condition === "interrupted");
 }
 
 function isRepairable({ condition, drift }: DeployedVersion): boolean {

@@ -114,7 +114,7 @@ export interface NextRound {
   /** Whether the current round has nothing left to do on the nodes that can be reached. */
   readonly isAfterFinishedRound: boolean;
   /** Why no round may begin, whatever the current one does, or null if there is no such reason. */
-  readonly obstacle: { readonly detail: string; readonly hint: string; readonly code?: HoldCode } | null;
+  readonly obstacle: { readonly detail: string; readonly hint: string; readonly kind?: HoldCode } | null;
   /** Whether the next run begins it. */
   readonly starts: boolean;
 }

@@ -29,7 +29,7 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
   }
   const obstacle = standing === "paused" ? (plan.nextRound?.obstacle ?? null) : null;
   if (obstacle !== null)
-    return { steps, needsPerson: isOperatorHold(obstacle.code) ? null : `round ${obstacle.detail}` };
+    return { steps, needsPerson: isOperatorHold(obstacle.kind) ? null : `round ${obstacle.detail}` };
   if (standing === "silent") return { steps: [...new Set([...steps, ...markDown(plan.cells)])], needsPerson: null };
   const isStopped =
     (next.kind === "stopped" && !isOperatorHold(next.hold) && !rollout?.rolledBack) || standing === "failed";

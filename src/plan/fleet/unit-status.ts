@@ -54,13 +54,17 @@ export function unitStatus(
 /** A node that is out of service fails its role, even while a change of that role only waits for its stage or its hours. */
 function withDrainedNodes(status: UnitStatus, { next, drained }: Pick<UnitPlan, "next" | "drained">): UnitStatus {
   const [first] = drained;
-  if (first === undefined || next.kind === "start" || status.detail.includes(first.detail)) return status;
-  const detail = `${abbreviateList(drained.map(({ node }) => node))}: ${first.detail}`;
+  if (first === undefined || next.kind === "start") return status;
+  const detail = status.detail.includes(first.detail)
+    ? ""
+    : `${abbreviateList(drained.map(({ node }) => node))}: ${first.detail}`;
   return {
     standing: next.kind === "stopped" ? status.standing : "failed",
     detail: [detail, status.detail].filter(Boolean).join("; "),
     // The waiting change may be the correction.
-    hint: [...new Set([status.hint, first.hint])].filter(Boolean).join(", or "),
+    hint: [...new Set([status.hint, next.kind === "stopped" && next.hold === undefined ? "" : first.hint])]
+      .filter(Boolean)
+      .join(", or "),
   };
 }
 

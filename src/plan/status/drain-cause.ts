@@ -1,6 +1,9 @@
 import { isRestartUnit } from "../../model/restart-unit.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { asReportedFields } from "../../simulation/from-report.ts";
 import type { DrainedNode } from "../waves/availability.ts";
 import { auditCommand } from "./authority.ts";
 /** Says why a node is out of service, and what puts it back. */
@@ -14,15 +17,17 @@ export interface DrainCause {
   readonly hint: string;
 }
 
-export function drainCause(drained: DrainedNode, { heartbeats }: Pick<ObservedState, "heartbeats">): DrainCause {
+export function drainCause(drained: DrainedNode, { heartbeats, reports }: ObservedState): DrainCause {
   const { node, role, servedRole, hosts, idleHosts, isOut, hasFailed, markers } = drained;
   const [{ unit, run_id: runId, at: since }] = markers;
   const cause = { node, runId, since };
   const start = `out of service since ${isRestartUnit(unit) ? "" : "a change of "}${unit}`;
+  const isUnreachable = (name: string): boolean => (heartbeats.get(name)?.failing_since ?? null) !== null;
+  const isBroken = ({ role: own, resource, observed }: RecordedItem): boolean =>
+    own === servedRole && (isHealthCheck(resource) || asReportedFields(observed).active === false);
+  const needsRepair = isUnreachable(node) || reports.get(node)?.items.some(isBroken) === true;
   // A run can put the node back only through a load balancer that answers.
-  const silent = hosts.find(
-    (host) => !idleHosts.includes(host) && (heartbeats.get(host)?.failing_since ?? null) !== null,
-  );
+  const silent = hosts.find((host) => !idleHosts.includes(host) && isUnreachable(host));
   if (hasFailed && isOut && silent === undefined) {
     const hint = `correct drain.in of ${unitOfOwner(servedRole)} or the load balancer, then rollcall reconcile`;
     return {
@@ -32,6 +37,7 @@ export function drainCause(drained: DrainedNode, { heartbeats }: Pick<ObservedSt
     };
   }
   const idle = idleHosts.length === 0 ? "" : ` and ${idleHosts.join(", ")} is no longer marked down`;
-  const hint = silent !== undefined ? auditCommand(silent) : isOut || idle === "" ? "rollcall reconcile" : "";
+  const run = needsRepair ? `repair ${node}, then rollcall reconcile` : "rollcall reconcile";
+  const hint = silent !== undefined ? auditCommand(silent) : isOut || idle === "" ? run : "";
   return { ...cause, detail: `${start}; a run puts it back once it is healthy${idle}`, hint };
 }

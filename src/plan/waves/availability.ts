@@ -102,13 +102,19 @@ export class Availability {
 
   /** The drains that are recorded for the nodes of the roster, except those that are marked down or disabled. */
   get drainedNodes(): readonly DrainedNode[] {
-    this.#drainedNodes ??= this.#state.nodes.flatMap((node) => (this.#isIdle(node) ? [] : this.drainsOf(node)));
+    if (this.#drainedNodes !== undefined) return this.#drainedNodes;
+    const recorded = [...this.#observedState.states].filter(([, { markers }]) =>
+      markers.some(({ drained }) => drained),
+    );
+    const names = new Set(recorded.map(([name]) => name));
+    const nodes =
+      names.size === 0 ? [] : this.#state.nodes.filter((node) => names.has(node.name) && !this.#isIdle(node));
+    this.#drainedNodes = nodes.flatMap((node) => this.drainsOf(node));
     return this.#drainedNodes;
   }
 
   drainsOf(node: Node): readonly DrainedNode[] {
     const markers = this.#observedState.states.get(node.name)?.markers ?? [];
-    if (markers.every(({ drained }) => drained === undefined)) return [];
     return readDrainRecords(markers).map((record) => {
       const hosts = this.#state.nodes.filter(({ name }) => record.hosts.includes(name));
       const idleHosts = hosts.filter((host) => this.#isIdle(host)).map(({ name }) => name);

@@ -21,7 +21,7 @@ export interface Work extends Circumstances {
 
 /** The reason why no node of a unit may start. */
 export interface Hold {
-  readonly code: HoldCode;
+  readonly kind: HoldCode;
   readonly detail: string;
   /** The command that lifts the hold. */
   readonly hint: string;
@@ -55,7 +55,7 @@ export class Holds {
   /** Returns the first hold in the order of the table, or null if the work may start. */
   find(work: Work, ...ignored: readonly HoldCode[]): Hold | null {
     const found = [this.#damage(work), this.#pause(work), this.#hours(work)];
-    return found.find((hold) => hold !== null && !ignored.includes(hold.code)) ?? null;
+    return found.find((hold) => hold !== null && !ignored.includes(hold.kind)) ?? null;
   }
 
   /** Returns the rollout, of any version of the unit, that an operator paused or canceled. */
@@ -68,14 +68,14 @@ export class Holds {
     const [damage] = [unit, ...guards].flatMap(({ id }) => this.damaged.get(id) ?? []);
     if (damage === undefined || !this.obeys("damaged-log", work)) return null;
     const current = this.rollouts.get(unit.id)?.find(({ id }) => id === rolloutId(unit.id, unit.digest));
-    return { code: "damaged-log", state: current?.state ?? "paused", ...damage };
+    return { kind: "damaged-log", state: current?.state ?? "paused", ...damage };
   }
 
   #pause(work: Work): Hold | null {
     for (const unit of work.guards ?? [work.unit]) {
       const held = this.pausedRollout(unit.id);
       if (held === null || !this.obeys("pause", { ...work, isPausedVersion: held.id === work.rolloutId })) continue;
-      const hold = { code: "pause", state: held.state, detail: held.hold.detail, hint: unblockCommand(held) } as const;
+      const hold = { kind: "pause", state: held.state, detail: held.hold.detail, hint: unblockCommand(held) } as const;
       if (unit === work.unit) return hold;
       // A parcel that is canceled or has not started is not in progress on any node.
       if (unit.repeats || (held.hold.signal === "pause" && held.wave > 0))
@@ -89,7 +89,7 @@ export class Holds {
     const opens = hours === null ? null : nextWindowOpening(hours, this.#now);
     if (opens === null) return null;
     const detail = `goes on ${opens}, or now`;
-    return { code: "hours", state: "pending", detail, hint: "rollcall reconcile", postpones: true, opens };
+    return { kind: "hours", state: "pending", detail, hint: "rollcall reconcile", postpones: true, opens };
   }
 }
 
@@ -99,7 +99,7 @@ export function rolloutHoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): Uni
 }
 
 /** Describes a unit whose due nodes wait for a hold. */
-export function heldBy({ code, state, detail, hint, opens }: Hold, nodes: readonly string[]): NextUnitAction {
+export function heldBy({ kind, state, detail, hint, opens }: Hold, nodes: readonly string[]): NextUnitAction {
   if (opens !== undefined) return { kind: "out-of-hours", opens, nodes };
-  return { kind: "stopped", state, detail, hint, hold: code };
+  return { kind: "stopped", state, detail, hint, hold: kind };
 }

@@ -111,7 +111,7 @@ function start(
   fleet: WaveFleet,
 ): NextUnitAction {
   const { hold } = situation;
-  const now = new Set(able.filter(({ isOpen }) => hold === null || (isOpen && hold.code === "hours")));
+  const now = new Set(able.filter(({ isOpen }) => hold === null || (isOpen && hold.kind === "hours")));
   if (hold !== null && now.size === 0)
     return heldBy(
       hold,

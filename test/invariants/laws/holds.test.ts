@@ -51,7 +51,7 @@ const HOLDS = {
 const HELD_BY = {
   change: ["pause", "damaged-log", "hours", "stage-gate", "down", "missing-secret"],
   "change, by apply": ["pause", "damaged-log", "stage-gate", "missing-secret"],
-  repair: ["damaged-log", "hours", "down"],
+  repair: ["pause", "damaged-log", "hours", "down"],
   "repair, by apply": ["damaged-log"],
   round: ["pause", "damaged-log", "hours", "stage-gate", "down"],
   "round, by apply": ["pause", "damaged-log", "stage-gate"],

@@ -4,7 +4,7 @@ import { BY_HAND, leftovers, oldSecrets } from "./honesty.ts";
 import { setSecret } from "./operations.ts";
 import { keyOf } from "./state-key.ts";
 import { effectOf } from "./world/declared.ts";
-import { editNode, editRole } from "./world/merges.ts";
+import { editNode, editRole, mergeRole } from "./world/merges.ts";
 import { NIGHTLY_APPLY } from "./world/recurring-parcel.ts";
 import type { Runs } from "./world/runs.ts";
 import type { World } from "./world/world.ts";
@@ -101,6 +101,9 @@ function mend(world: World): void {
   if (world.secret.value.startsWith("wrong")) setSecret(world, "token");
   for (const [name, role] of Object.entries(world.declared.roles))
     if (role !== null && effectOf(role.text) !== "good") editRole(world, name, "good");
+  for (const [name, role] of Object.entries(world.declared.roles))
+    if (role?.putBack?.startsWith("fails"))
+      mergeRole(world, name, { ...role, version: role.version + 1, putBack: `good-${++world.count}` });
   for (const [name, { declines, claims }] of Object.entries(world.declared.nodes)) {
     // A claim covers one version, so a claim for an earlier version blocks nothing.
     const earlier = Object.entries(claims).filter(([role, digest]) => world.digestOf(role) !== digest);
@@ -111,7 +114,10 @@ function mend(world: World): void {
 
 /** A fleet without units or without nodes counts as converged. */
 function isIn({ board, state }: World): boolean {
-  return board.units.length === 0 || state.nodes.length === 0 || boardExitCode(board) === 0;
+  // A node that missed a round rightly waits for the next one.
+  const hasMissed = ({ pending }) => pending.length > 0 && pending.every(({ reason }) => reason === "missed-round");
+  const units = board.units.map((unit) => (hasMissed(unit) ? { ...unit, behind: false } : unit));
+  return units.length === 0 || state.nodes.length === 0 || boardExitCode({ ...board, units }) === 0;
 }
 
 function linesOf({ board }: World): string[] {

@@ -1,4 +1,6 @@
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { drainOperations, hasDrains, newNameOf } from "./availability.ts";
+import { applyAsPreviewed } from "./dry-runs.ts";
 import { BY_HAND } from "./honesty.ts";
 import { restartOperations } from "./restarts.ts";
 import { roundOperations } from "./rounds.ts";
@@ -14,6 +16,7 @@ import {
   revertRole,
   swapAddresses,
 } from "./world/merges.ts";
+import { NIGHTLY } from "./world/recurring-parcel.ts";
 import type { World } from "./world/world.ts";
 
 /** One event that can happen in a fleet. `run` returns false if it does not apply in the current state. */
@@ -57,6 +60,9 @@ export type Kind =
   /** Restarts and reboots, and those that are killed or lose an answer. */
   | "restarts"
   | "killed-restarts"
+  /** Versions whose `drain.in` fails or is corrected, and a role that gets another name. */
+  | "drains"
+  | "renames"
   | "promotions"
   /** The clock of a fleet with a recurring parcel, its failures and its signals. */
   | "clock"
@@ -83,6 +89,8 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     ...(fleet.options.includes("healthy") ? healthOperations(fleet) : []),
     ...(fleet.options.includes("recurring") ? roundOperations(fleet) : []),
     ...(fleet.options.includes("gated") ? roles.map(promotion) : []),
+    ...(hasDrains(fleet) ? drainOperations(roles[0]) : []),
+    ...(fleet.options.includes("gated") ? gatedOperations(fleet) : []),
   ];
 }
 
@@ -112,8 +120,21 @@ function healthOperations({ roles, nodes, options }: Declared): Operation[] {
   ];
 }
 
+/** A renamed role needs two promotions: one for the new name, and one for the release of the old. */
 function promotion(role: string): Operation {
-  return of("promotions", `promote ${role}`, async (world) => (await world.signal("promote", role)).exitCode === 0);
+  return of("promotions", `promote ${role}`, async (world) => {
+    const isRenamed = newNameOf(role) in world.declared.roles;
+    const other = isRenamed && (await world.signal("promote", newNameOf(role))).exitCode === 0;
+    return (await world.signal("promote", role)).exitCode === 0 || other;
+  });
+}
+
+function gatedOperations({ options }: Declared): Operation[] {
+  const promoteRound = async (world: World) => (await world.signal("promote", NIGHTLY)).exitCode === 0;
+  return [
+    of("applies", "apply", (world) => applyAsPreviewed(world, [])),
+    ...(options.includes("recurring") ? [of("promotions", "promote the round", promoteRound)] : []),
+  ];
 }
 
 /** Gives the secret a new value, which for an `age:` secret is a merge. */
@@ -183,7 +204,7 @@ function nodeOperations(node: string, roles: readonly string[]): Operation[] {
       world.onMachines([node], (machine) => Object.assign(machine, turned(machine)));
       return true;
     }),
-    of("applies", `apply ${node}`, async (world) => isJoined(world) && (await world.apply([node])) !== null),
+    of("applies", `apply ${node}`, async (world) => isJoined(world) && (await applyAsPreviewed(world, [node]))),
     of("unmerged", `apply unmerged ${node}`, (world) => isJoined(world) && applyUnmerged(world, node, roles)),
     of("hands", `reinstall ${node}`, (world) => {
       world.reinstall(node);

@@ -115,7 +115,11 @@ function leftOutOfService(world: World): string[] {
     // A service that a restart has left down rightly keeps its node out.
     const service = world.nodes.get(node).runtime.get("app.service");
     const isRunning = !world.declared.options.includes("restarted") || service?.activeState === "active";
-    return isFine && isRunning && isUp(world, node) && isUp(world, host)
+    // So does a command that fails, until its correction has reached the node.
+    const isStuck = world.history.some(({ roles }) =>
+      Object.values(roles).some((role) => role?.putBack?.startsWith("fails")),
+    );
+    return isFine && isRunning && !isStuck && isUp(world, node) && isUp(world, host)
       ? `${node} is healthy, and still out of service on ${host}`
       : [];
   });

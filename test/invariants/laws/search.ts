@@ -2,6 +2,7 @@ import { metricProfileLookup } from "../../../src/commands/rollout/metrics.ts";
 import { boardMarkdown } from "../../../src/render/board/board-markdown.ts";
 import { metricsText } from "../../../src/render/telemetry/metrics.ts";
 import { idleAdvice } from "./advice.ts";
+import { unreportedDrains } from "./availability.ts";
 import { lies } from "./honesty.ts";
 import { Liveness } from "./liveness.ts";
 import { type Kind, type Operation, operationsOf } from "./operations.ts";
@@ -126,6 +127,7 @@ export class Judge {
       ...of("restoration", hiddenDrains(world)),
       // The next scheduled run is judged too, because it is the one that has to finish a rollback.
       ...(await this.#runs.after(world, key)).breaches.flatMap(({ law, what }) => of(law, [what])),
+      ...of("availability", await unreportedDrains(world)),
     ];
     if (broken.length > 0) return broken;
     const { by, left, told } = await this.#liveness.endingOf(world);

@@ -34,6 +34,33 @@ export const SEARCHES: readonly NamedSearch[] = [
     "edit a, reconcile",
     search("restarts during a wait", "n1 d1 | a | served restarted staged gated heal", "runs restarts hands", 2, 10),
   ),
+  search("drains that fail", "n1 n2 n3 lb | a | served restarted balanced", "runs drains restarts", 3, 20),
+  search("drains that fail in killed runs", "n1 n2 lb | a | balanced", "runs drains killed", 2, 20),
+  after(
+    "a night passes, reconcile, promote the round",
+    search(
+      "drains that wait",
+      "n1 n2 d1 | a | recurring staged gated drained",
+      "runs drains renames promotions",
+      2,
+      20,
+    ),
+  ),
+  after(
+    "rename a, reconcile",
+    search(
+      "renamed roles",
+      "n1 n2 d1 lb | a | served restarted staged gated balanced",
+      "runs restarts promotions",
+      2,
+      5,
+    ),
+  ),
+  search("down marks that lapse", "n1 lb | a | balanced", "runs versions balancers days", 3, 20),
+  after(
+    "edit a, reconcile",
+    search("dry runs during a wait", "n1 n2 d1 | a | staged gated heal drained", "applies hands promotions", 2, 10),
+  ),
   search("secrets", "n1 n2 | a | secret", "runs versions secrets", 4, 100),
   search("claims and declines", "n1 n2 d1 | a", "runs versions words", 3, 200),
   search("health checks in interrupted runs", "n1 | a | healthy", "runs health killed lost", 3, 20),
@@ -94,6 +121,12 @@ export const DAYS: readonly Days[] = [
     without: ["roster", "roles", "addresses", "words"],
     length: 12,
     seeds: 15,
+  },
+  {
+    fleet: "n1 n2 d1 lb | a | served restarted recurring healthy secret age staged gated heal balanced",
+    without: ["roster", "roles", "addresses", "words", "unmerged"],
+    length: 14,
+    seeds: 20,
   },
   { fleet: "n1 n2 d1 | a b | healthy secret paired", without: ["roles"], length: 10, seeds: 20 },
 ];

@@ -22,6 +22,7 @@ export function keyOf(world: World): string {
     // The digest is included because a claim may cover this version or an earlier one.
     Object.entries(declared.roles).map(([name, role]) => [
       ...[role?.text, world.digestOf(name), earlierVersion(world, name)?.text],
+      [...new Set(world.history.map(({ roles }) => roles[name]?.putBack))],
     ]),
     roles.map((role) =>
       declared.roles[role] === null ? Object.values(lastWithRole(world, role).nodes).map((node) => node.roles) : 0,
@@ -50,7 +51,11 @@ export function keyOf(world: World): string {
 /** Returns which of the current values an operator has promoted, and whether a promotion is in force. */
 function approvedOf(world: World): unknown {
   if (!world.declared.options.includes("gated")) return null;
-  const values = [...Object.values(world.declared.roles).map((role) => role?.text), world.secret.value];
+  const values = [
+    ...Object.values(world.declared.roles).map((role) => role?.text),
+    ...Object.values(world.declared.roles).map((role) => role?.putBack),
+    world.secret.value,
+  ];
   return [values.map((value) => world.approved.has(value)), world.board.units.map(({ standing }) => standing)];
 }
 

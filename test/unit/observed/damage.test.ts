@@ -27,6 +27,7 @@ describe("a damaged rollout log", () => {
     const path = damagedLog(one);
     expect(one.next("role:edge")).toEqual({
       kind: "stopped",
+      hold: "damaged-log",
       state: "running",
       detail: `its log is unreadable: ${path} ${SAID}; update rollcall if a newer one wrote it, or restore it on observed`,
       hint: `git log -p observed -- ${path}`,

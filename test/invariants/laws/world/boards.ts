@@ -1,6 +1,9 @@
 import type { MemoryBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { Board } from "../../../../src/model/document/board.ts";
 import { boardOf } from "../../../../src/plan/fleet/board.ts";
+import { haveSameRules } from "../../../../src/plan/waves/role-versions.ts";
+import { filesOf } from "./declared.ts";
 import type { World } from "./world.ts";
 
 /** Caches the last board for each observed branch, because a simulated fleet and its clones request it repeatedly. */
@@ -13,7 +16,15 @@ export function boardIn(world: World): Board {
   const known = BOARDS.get(refs.observed);
   if (known?.of.every((one, index) => one === of[index])) return known.board;
   const desired = { source: "main" as const, branch: "main", commit: null, unmerged: false };
-  const board = boardOf(world.state, world.observedState, new Date(nowMs), desired);
+  const board = boardOf(withEarlierRoles(world), world.observedState, new Date(nowMs), desired);
   BOARDS.set(refs.observed, { of, board });
   return board;
+}
+
+/** The commands read these roles from git, which takes a promise. Here every version in the history is simply added. */
+function withEarlierRoles({ state, history, declared }: World) {
+  if (!declared.options.some((option) => option === "drained" || option === "balanced")) return state;
+  const roles = history.flatMap((one) => [...loadDesired(filesOf(one)).state.roles.values()]);
+  const earlier = roles.filter((role) => !haveSameRules(role, state.roles.get(role.name)));
+  return earlier.length === 0 ? state : { ...state, earlierRoles: new Map(earlier.map((role) => [role.digest, role])) };
 }

@@ -3,7 +3,7 @@ import { MemoryTransport } from "../../../../src/adapters/memory/memory-transpor
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import type { FileContent } from "../../../../src/model/file-content.ts";
-import type { Step } from "../../../../src/model/node/node-operation.ts";
+import type { ChangeRequest, Step } from "../../../../src/model/node/node-operation.ts";
 import type { NodeQueries } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
@@ -61,12 +61,14 @@ export interface Witness {
   readonly read: (node: string, queries: NodeQueries) => void;
   /** Called when steps of this role are sent to the node. */
   readonly sent: (node: string, role: string) => void;
+  /** Called when any request is about to reach a node that is up. */
+  readonly requested: (node: string, request: ChangeRequest) => void;
   /** Called for each read-only contact, even if the node is unreachable. */
   readonly looked: (node: string) => void;
   /** Called when the answer to a change is lost. Returns whether the node stays unreachable. */
   readonly lost: (node: string) => boolean;
   /** Called just before the node is changed. */
-  readonly before: (node: string) => Promise<void>;
+  readonly before: (node: string, steps: readonly Step[]) => Promise<void>;
 }
 
 /**
@@ -106,13 +108,14 @@ export class Controller implements Transport {
     const [{ name }, { steps, queries }] = args;
     this.changes.push({ node: name, nth: this.#inner.calls(name).change, steps });
     this.mostAtWork = Math.max(this.mostAtWork, ++this.#atWork);
-    await this.#witness.before(name);
+    await this.#witness.before(name, steps);
     const at = this.#up.has(name) ? steps.findIndex(cutsOff) : -1;
     if (at >= 0) {
       const moment = { step: at, operation: steps[at]?.operations.length ?? 0 };
       const on = { kind: "change" as const, nth: this.#inner.calls(name).change };
       this.#faults.push({ node: name, on, fault: "link-lost", at: moment, orphan: "dies" });
     }
+    if (this.#up.has(name)) this.#witness.requested(name, args[1]);
     for (const { role } of steps) this.#witness.sent(name, nameOf(role));
     const answer = await this.#alive.change(...args).finally(() => this.#atWork--);
     if (answer.kind === "failure" && (this.#witness.lost(name) || at >= 0)) this.#up.delete(name);

@@ -19,6 +19,8 @@ export interface RoleRequest {
   readonly version: number;
   /** The file's content, such as `good-12`, which also identifies the version. */
   readonly text: string;
+  /** What follows `put back` in `drain.in`: `good-12`, or `fails-12` for a command with a typing error. */
+  readonly putBack?: string;
 }
 
 export interface NodeRequest {
@@ -124,6 +126,7 @@ export const unitOf = ({ kind }: Declared, name: string): string =>
 export const namedPathOf = (role: string): string => `/srv/${role}.node`;
 export const secretPathOf = (role: string): string => `/srv/${role}.env`;
 export const serviceOf = (role: string): string => `${role}.service`;
+export const putBackCommand = (word: string | undefined): string => (word ? `put back ${word}` : "put back");
 export const SECRET = "env:TOKEN";
 /** Matches every value that the secret can have. A `wrong` one fails health checks. */
 export const SECRET_VALUE = /\b(?:token|wrong)-\d+/;
@@ -200,12 +203,19 @@ const COMMANDS: Readonly<Record<Operation, string | null>> = {
 function saidOf(
   { kind, options }: Declared,
   name: string,
-  { version, text }: RoleRequest,
+  { version, text, putBack }: RoleRequest,
   commands: typeof COMMANDS,
 ): [path: string, content: Content][] {
   const run = commands[effectOf(text)];
   const SOURCE = options.includes("age") ? "age:token" : options.includes("file") ? "file:token" : SECRET;
-  const words = { SOURCE, NAME: name, TEXT: text, VERSION: String(version), RUN: run ?? "" };
+  const words = {
+    SOURCE,
+    NAME: name,
+    TEXT: text,
+    VERSION: String(version),
+    RUN: run ?? "",
+    PUTBACK: putBackCommand(putBack),
+  };
   const said = ["always", ...options, effectOf(text), ...(run === null ? [] : ["runs"])];
   return said.flatMap((word) => Object.entries(filled(kind.says[word] ?? {}, words) as Record<string, Content>));
 }

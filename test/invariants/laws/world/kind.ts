@@ -46,7 +46,8 @@ export const nameOf = (unit: string): string => unit.replace(/^.*[:-]/, "");
 
 /** Replaces the uppercase placeholders in values and keys. */
 export function filled(value: Value, words: Readonly<Record<string, string>>): Value {
-  const inText = (text: string) => text.replace(/SOURCE|NAME|TEXT|VERSION|RUN|NODE/g, (word) => words[word] ?? word);
+  const inText = (text: string) =>
+    text.replace(/PUTBACK|SOURCE|NAME|TEXT|VERSION|RUN|NODE/g, (word) => words[word] ?? word);
   if (typeof value === "string") return inText(value);
   if (Array.isArray(value)) return value.map((one) => filled(one, words));
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [inText(key), filled(one, words)]));

@@ -3,11 +3,12 @@ import { contentText } from "../../../../src/model/text-content.ts";
 import type { MemoryNode, SimulatedCommandResult } from "../../../../src/simulation/memory-node.ts";
 import { effectOf, pathOf, SECRET_VALUE, secretPathOf } from "./declared.ts";
 
-const DRAIN = /^export NODE='?(\w+)'? .*\n(take out|put back)$/;
+const DRAIN = /^export NODE='?(\w+)'? .*\n(take out|put back)( \S+)?$/;
 
 /** Simulates the programs whose result depends on the machine: health checks, drain commands and a failing command. */
 export function program(node: MemoryNode, run: string): SimulatedCommandResult | undefined {
-  const [, drained, direction] = DRAIN.exec(run) ?? [];
+  const [, drained, direction, version] = DRAIN.exec(run) ?? [];
+  if (version?.startsWith(" fails")) return { exitCode: 127, output: "no such command" };
   if (direction === "take out") node.values.set(drainKey(drained), "out");
   if (direction === "put back") node.values.delete(drainKey(drained));
   const [, role, other = role] = /^pg_isready -d (\w+)(?: -U (\w+))?$/.exec(run) ?? [];

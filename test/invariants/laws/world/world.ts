@@ -20,6 +20,7 @@ import type { ParseCache } from "../../../../src/observed/read-cache.ts";
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../../src/units/index.ts";
+import { greenRunWithDrains, unavailabilityCausedBy } from "../availability.ts";
 import { type FileTexts, fileTexts, losses } from "../conservation.ts";
 import { forgetRetiredBackends, Restoration } from "../restoration.ts";
 import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal } from "../rounds.ts";
@@ -56,7 +57,10 @@ export class World {
   restoration = new Restoration();
   rounds = NO_ROUNDS;
   /** The violations of the laws that are checked after each command. */
-  breaches: readonly { readonly law: "restoration" | "conservation" | "secrecy"; readonly what: string }[] = [];
+  breaches: readonly {
+    readonly law: "restoration" | "conservation" | "secrecy" | "availability";
+    readonly what: string;
+  }[] = [];
   /** The texts and secret values that an operator has promoted. */
   approved: ReadonlySet<string> = new Set();
   nowMs = Date.parse("2026-12-01T10:00:00Z");
@@ -147,6 +151,7 @@ export class World {
     const result = await this.#run(death, (ports) =>
       runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options),
     );
+    this.#note("availability", greenRunWithDrains(this));
     if (isPlain && result?.exitCode !== 2) this.#note("restoration", this.restoration.settle(this));
     return result;
   }
@@ -162,7 +167,9 @@ export class World {
   }
 
   apply(nodes: readonly string[], death: Death | null = null, more = {}): Promise<CommandResult | null> {
-    const up = nodes.filter((node) => !this.off.has(node) && !this.isCutOff(node));
+    const up = (nodes.length === 0 ? [...this.nodes.keys()] : nodes).filter(
+      (node) => !this.off.has(node) && !this.isCutOff(node),
+    );
     this.harm.retried(up, this.board);
     this.rounds = { ...this.rounds, failedOn: [] };
     const options = { ...WHOLE_FLEET, nodes, dryRun: false, diff: false, allowUnmerged: false, reason: null };
@@ -202,7 +209,12 @@ export class World {
     if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
     if (result.exitCode === 0) this.rounds = roundsAfterSignal(this.rounds, say, role);
     if (result.exitCode === 0 && say === "promote")
-      this.approved = new Set([...this.approved, this.declared.roles[role]?.text, secretOf(this)]);
+      this.approved = new Set([
+        ...this.approved,
+        this.declared.roles[role]?.text,
+        this.declared.roles[role]?.putBack,
+        secretOf(this),
+      ]);
     return result;
   }
 
@@ -268,11 +280,12 @@ export class World {
       this.nodes = new Map([...this.nodes].map(([name, node]) => [name, copyOf(node)]));
     const up = new Map([...this.nodes].filter(([name]) => !this.off.has(name) && !this.isCutOff(name)));
     let isDisturbed = false;
-    const before = async (moment: string) => {
+    const before = async (moment: string, steps = []) => {
       // The start of a change must be recorded first, or an interruption could not be detected later.
       if (
         this.nodes.has(moment) &&
         moment !== "lb" &&
+        !steps[0]?.role.startsWith("drain in") &&
         !isDisturbed &&
         !this.refs.observed.files.get(nodeStatePath(moment))?.includes('"begun"')
       )
@@ -304,6 +317,7 @@ export class World {
         sent.push([node, role]);
         if (isMerged) this.restoration.sent(this, node, role);
       },
+      requested: (node, request) => this.#note("availability", unavailabilityCausedBy(this, node, request)),
       lost: (node) => {
         isAnswerMissing = true;
         const staysOff = death !== null && "node" in death && death.node === node && death.staysOff === true;

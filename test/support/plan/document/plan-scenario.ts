@@ -75,6 +75,7 @@ export function doorsOf(scenario: Scenario): PlanPorts {
   const repository: Partial<Repository> = {
     workingTree: async () => scenario.head,
     at: async (ref) => (ref === "base" || ref === COMMIT ? (scenario.base ?? undefined) : undefined),
+    lineage: async (_head, commit) => ({ descends: commit === COMMIT, shallow: false }),
     status: async () => ({
       git: true,
       head: HEAD,

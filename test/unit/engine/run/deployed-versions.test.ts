@@ -200,8 +200,8 @@ describe("while a change of a role waits for approval", () => {
     const staged = await waiting();
     staged.edit("p1", "/etc/b");
     staged.desk.foreign.add(staged.desk.commitBefore(1));
-    expect((await staged.desk.audit()).text).toContain("is not readable in main's history");
-    await staged.desk.apply({ nodes: ["p1"] });
+    expect((await staged.desk.audit()).text).toContain("cannot be read from main's history");
+    expect((await staged.desk.apply({ nodes: ["p1"] })).text).toMatch(/not repaired: .* was rewritten/s);
     expect(staged.text("p1", "/etc/b")).toBe("by hand");
   });
 });
@@ -220,7 +220,7 @@ it.each([
   expect(["s", "p1", "p2"].map((node) => staged.text(node, "/etc/a"))).toEqual(["two s", "one p1", "one p2"]);
 });
 
-it("drift is repaired behind a failed canary and during a pause, also on the canary that was rolled back", async () => {
+it("drift is repaired behind a failed canary, also on that canary, and during a pause only by apply", async () => {
   const staged = new Staged({ stages: undefined });
   await staged.stage(staged.role(files("one")));
   expect(await staged.stage(staged.role(files("two", [file("/etc/c", "", { owner: "nosuch" })])))).toMatchObject({
@@ -231,6 +231,10 @@ it("drift is repaired behind a failed canary and during a pause, also on the can
     for (const node of staged.desk.nodes.keys()) staged.edit(node, "/etc/b");
     expect((await staged.desk.audit()).document.corrective).toHaveLength(3);
     expect((await staged.reconcileAsPlanned()).run.exit).toBe(1);
+    if (isPaused) {
+      for (const node of staged.desk.nodes.keys()) expect(staged.text(node, "/etc/b")).toBe("by hand");
+      await staged.desk.apply({});
+    }
     for (const node of staged.desk.nodes.keys())
       expect([staged.text(node, "/etc/a"), staged.text(node, "/etc/b")]).toEqual(["one", "b"]);
   }

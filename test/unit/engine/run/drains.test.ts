@@ -56,7 +56,7 @@ it("with max_unavailable, an unhealthy node is changed first and the others wait
   world.node("w3").commands.set("pg_isready", DOWN);
   expect([await run(fleet("two")), await run(fleet("two"))]).toEqual(["out w3, w3", ""]);
   const { units } = currentPlan(fleet("two"), world.observedState, world.clock.now());
-  expect(unitStatus(units.at(-1)).detail).toBe("waits for w3 to recover (max_unavailable of role:web)");
+  expect(unitStatus(units.at(-1)).detail).toMatch(/^w3: out of service .*; waits for w3 to recover \(max_unavailable/);
   world.node("w3").commands.clear();
   expect(await run(fleet("two"))).toBe(`in w3, ${around("w1", "w2")}`);
 });

@@ -6,8 +6,10 @@ import type { RolloutEventBody } from "../../../../src/model/observed/rollout-ev
 import { foldRollout } from "../../../../src/plan/rollout/fold-rollout.ts";
 import { findPausedOrCancelledRollout } from "../../../../src/plan/rollout/holder.ts";
 import type { Rollout } from "../../../../src/plan/rollout/rollout.ts";
+import { drainCause } from "../../../../src/plan/status/drain-cause.ts";
 import { openVisitsOf } from "../../../../src/plan/status/open-visits.ts";
 import type { StatusContext } from "../../../../src/plan/status/status.ts";
+import { readDrainRecords } from "../../../../src/plan/waves/drain-record.ts";
 import { CONTINUOUS_UNIT_DEFAULTS } from "../../../../src/units/continuous-unit-defaults.ts";
 import type { Unit } from "../../../../src/units/contract.ts";
 import { digestOf, heartbeat, item, MACHINE, marker, NO_RECORD, report } from "../../../support/plan/recorded.ts";
@@ -141,7 +143,9 @@ export function contextOf(given: StatusCase): StatusContext {
     missing: given.missing,
     ignores: () => undefined,
     contested: new Set(),
-    drainedNodes: new Set(["web-01"]),
+    drained: readDrainRecords(observedState.states.get("web-01")?.markers ?? []).map((record) =>
+      drainCause({ ...record, node: "web-01", servedRole: record.role, idleHosts: [] }, observedState),
+    ),
     brokenBy: new Map(),
     now: new Date("2026-11-30T10:00:00Z"),
     staleMs: 24 * 3_600_000,

@@ -30,7 +30,8 @@ describe.each(suites)("a unit's status on a node ($name)", ({ cases }) => {
 it("every reason for a pending status has a test case", () => {
   // Only upgrades have these reasons, and test/unit/units/ covers them.
   const ofUpgrades = ["health-unknown", "not-qualified", "rolled-back"];
-  const said = [...ofUpgrades, ...suites.flatMap(({ cases }) => cases.map(({ cell }) => cell.reason))];
+  // rounds.test.ts has the case of a missed round.
+  const said = [...ofUpgrades, "missed-round", ...suites.flatMap(({ cases }) => cases.map(({ cell }) => cell.reason))];
   expect(PENDING_REASONS.filter((reason) => !said.includes(reason))).toEqual([]);
 });
 
