@@ -56,7 +56,7 @@ export function logRunEnd(
 }
 
 function isYetToBegin({ next }: UnitPlan): boolean {
-  return YET_TO_BEGIN.has(next.kind);
+  return YET_TO_BEGIN.has(next.kind) || (next.kind === "stopped" && next.hold === "freeze");
 }
 
 /** Records the commit as reconciled. `reviews` are kept for rollouts that only a later run starts. */

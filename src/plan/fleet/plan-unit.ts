@@ -5,11 +5,14 @@ import { applyGroupOrder } from "../groups/groups.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { packageLists } from "../stages/tested-patches.ts";
+import type { BoardCell } from "../status/cell.ts";
+import { isUnrepairable } from "../status/cell.ts";
 import { drainCause } from "../status/drain-cause.ts";
 import { openVisitsOf } from "../status/open-visits.ts";
 import { boardCellsOf } from "../status/status.ts";
 import { unverifiedNodes } from "../waves/claimed-canary.ts";
 import { findFirstInstalls, withFirstInstallNote } from "../waves/first-install.ts";
+import type { Hold } from "../waves/holds.ts";
 import type { ChangeInput } from "../waves/plan-change.ts";
 import { planStages } from "../waves/plan-stages.ts";
 import { purposeOf } from "../waves/purpose.ts";
@@ -44,11 +47,12 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     { ...context, stageOf: context.staging.stageOf, withdrawn: state.fleet.withdrawn },
   );
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
+  const hold = holds.find(work);
   const change: ChangeInput = {
     ...work,
     cells,
     rollout,
-    hold: holds.find(work),
+    hold,
     due,
     blockers,
     proved,
@@ -67,7 +71,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   const plan = {
     unit: withFirstInstallNote(unit, firstInstalls),
     ...(firstInstalls.length > 0 && { firstInstalls }),
-    cells: withConditions(cells, deployed),
+    cells: withConditions(hold?.kind === "freeze" ? cells.map((cell) => behindHold(cell, hold)) : cells, deployed),
     deployed,
     ...repairsOf({ unit, next, deployed }, missing.length > 0, context),
     rollout,
@@ -113,6 +117,13 @@ function readStatus(
     generation: state.fleet.generation,
   };
   return { open, held, drained, proofs, cells: boardCellsOf(unit, status, proofs) };
+}
+
+/** Replaces the advice to start a run, which would do nothing on the node. */
+function behindHold(cell: BoardCell, { hint }: Hold): BoardCell {
+  const isHeld =
+    cell.state === "pending" && !isUnrepairable(cell.reason) && /^rollcall (reconcile|apply)/.test(cell.hint);
+  return isHeld ? { ...cell, hint } : cell;
 }
 
 function repairsOf(

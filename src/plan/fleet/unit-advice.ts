@@ -39,7 +39,7 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
 
 /** Whoever placed such a hold knows about it, so nobody is notified. */
 function isOperatorHold(code: HoldCode | undefined): boolean {
-  return code === "pause";
+  return code === "pause" || code === "freeze";
 }
 
 function stageAdvice(unit: string, { name, state, version, awaitsApproval }: UnitStage): UnitAdvice {

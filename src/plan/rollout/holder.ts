@@ -17,11 +17,11 @@ function isHolder(rollout: Rollout): rollout is HeldRollout {
   return rollout.hold !== null;
 }
 
-type Logs = Pick<ObservedState, "rollouts">;
+type Logs = Pick<ObservedState, "rollouts" | "freezes">;
 
-/** Counts the operator signals in all rollout logs, excluding those written by this run. */
-export function countSignals({ rollouts }: Logs, runId: string): number {
-  let signals = 0;
+/** Counts the freezes and the signals in all rollout logs, excluding those written by this run. */
+export function countSignals({ rollouts, freezes = [] }: Logs, runId: string): number {
+  let signals = freezes.length;
   for (const events of rollouts.values())
     for (const { event, run_id: by } of events)
       if ((event === "signal" || event === "start-requested") && by !== runId) signals += 1;

@@ -52,6 +52,11 @@ export const HOLDS = {
     wayOut: "`rollcall rollout resume UNIT`, or `start` after `cancel`",
     holds: row("yes", { repair: "unrequested" }),
   },
+  freeze: {
+    meaning: "An operator froze the fleet, and did not except the unit.",
+    wayOut: "`rollcall unfreeze`, or wait for its end",
+    holds: row("yes", { rollback: "no" }),
+  },
   hours: {
     meaning: "The time is outside `rollout.hours`.",
     wayOut: "Wait, or run `rollcall reconcile`.",

@@ -2,6 +2,8 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { nextWindowOpening } from "../../kit/hours.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { damagedLogs, type LogDamage } from "../../observed/damage.ts";
+import type { Freeze } from "../../observed/freeze.ts";
+import { activeFreeze, describeFreeze, isExceptedFromFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { NextUnitAction } from "../fleet/fleet-plan.ts";
@@ -37,6 +39,7 @@ export interface Hold {
 export class Holds {
   readonly rollouts: ReadonlyMap<string, readonly Rollout[]>;
   readonly damaged: ReadonlyMap<string, LogDamage>;
+  readonly #activeFreeze: Freeze | null;
   readonly #now: Date;
   readonly #ignored: readonly HoldCode[];
 
@@ -44,6 +47,7 @@ export class Holds {
   constructor({ fleet }: DesiredState, observedState: ObservedState, now: Date, ignored: readonly HoldCode[] = []) {
     this.rollouts = rolloutsByUnit(observedState);
     this.damaged = damagedLogs(observedState, fleet.observedBranch);
+    this.#activeFreeze = activeFreeze(observedState, now);
     this.#now = now;
     this.#ignored = ignored;
   }
@@ -54,7 +58,7 @@ export class Holds {
 
   /** Returns the first hold in the order of the table, or null if the work may start. */
   find(work: Work, ...ignored: readonly HoldCode[]): Hold | null {
-    const found = [this.#damage(work), this.#pause(work), this.#hours(work)];
+    const found = [this.#damage(work), this.#pause(work), this.#freeze(work), this.#hours(work)];
     return found.find((hold) => hold !== null && !ignored.includes(hold.kind)) ?? null;
   }
 
@@ -82,6 +86,18 @@ export class Holds {
         return { ...hold, detail: `${unit.id} is ${hold.detail}` };
     }
     return null;
+  }
+
+  #freeze(work: Work): Hold | null {
+    const freeze = this.#activeFreeze;
+    if (freeze === null || !this.obeys("freeze", work) || isExceptedFromFreeze(freeze, work.unit.id)) return null;
+    return {
+      kind: "freeze",
+      state: "paused",
+      detail: describeFreeze(freeze),
+      hint: "rollcall unfreeze",
+      postpones: true,
+    };
   }
 
   #hours(work: Work): Hold | null {

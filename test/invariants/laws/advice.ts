@@ -1,5 +1,6 @@
 import type { Board } from "../../../src/model/document/board.ts";
 import { lastCompletedBefore } from "../../../src/plan/rollout/last-completed.ts";
+import { unfreeze } from "./freezes.ts";
 import { SECRET, unitOf } from "./world/declared.ts";
 import { nameOf } from "./world/kind.ts";
 import { deleteOrRestore, editNode, mergeRole } from "./world/merges.ts";
@@ -64,6 +65,7 @@ export async function follow(world: World, command: string): Promise<void> {
   if (verb === "reconcile") await world.reconcile();
   else if (verb === "apply") await world.apply(words);
   else if (verb === "audit") await world.audit();
+  else if (verb === "unfreeze") await unfreeze(world);
   else if (verb === "check") return;
   else if (verb === "revert") mergeRevert(world, role);
   else if (verb === "node" && first === "up") editNode(world, unit, { down: null });

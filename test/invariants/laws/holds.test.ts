@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { withCommit } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { freeze, unfreeze } from "./freezes.ts";
 import { operationsOf } from "./operations.ts";
 import { runRestart } from "./restarts.ts";
 import { operationNamed, settled } from "./search.ts";
-import { fleetOf } from "./world/declared.ts";
+import { fleetOf, unitOf } from "./world/declared.ts";
 import { NIGHTLY } from "./world/recurring-parcel.ts";
 
 // Each cell runs the real commands: it makes work due on the production node n1, puts one hold in the way, and asks the
@@ -41,6 +42,8 @@ const HOLDS = {
     const path = [...world.refs.observed.files.keys()].findLast((one) => one.match(`^rollouts/\\w+/${unit}/`));
     world.refs.observed = withCommit(world.refs.observed, new Map([[`${path}.jsonl`, "{\n"]]), "damage");
   },
+  freeze: (world) => freeze(world),
+  "freeze that excepts the unit": (world, unit) => freeze(world, [unitOf(world.declared, unit)]),
   hours: (world) => world.merge({ options: [...world.declared.options, "hours"] }),
   "stage-gate": () => {},
   down: (world) => play(world, "down or up n1"),
@@ -49,15 +52,15 @@ const HOLDS = {
 
 /** The holds that keep each purpose from touching the node. */
 const HELD_BY = {
-  change: ["pause", "damaged-log", "hours", "stage-gate", "down", "missing-secret"],
-  "change, by apply": ["pause", "damaged-log", "stage-gate", "missing-secret"],
-  repair: ["pause", "damaged-log", "hours", "down"],
-  "repair, by apply": ["damaged-log"],
-  round: ["pause", "damaged-log", "hours", "stage-gate", "down"],
-  "round, by apply": ["pause", "damaged-log", "stage-gate"],
-  restart: ["pause", "damaged-log", "down"],
-  "restart, of a named node": ["pause", "damaged-log"],
-  reboot: ["pause", "damaged-log"],
+  change: ["pause", "damaged-log", "freeze", "hours", "stage-gate", "down", "missing-secret"],
+  "change, by apply": ["pause", "damaged-log", "freeze", "stage-gate", "missing-secret"],
+  repair: ["pause", "damaged-log", "freeze", "hours", "down"],
+  "repair, by apply": ["damaged-log", "freeze"],
+  round: ["pause", "damaged-log", "freeze", "hours", "stage-gate", "down"],
+  "round, by apply": ["pause", "damaged-log", "freeze", "stage-gate"],
+  restart: ["pause", "damaged-log", "freeze", "down"],
+  "restart, of a named node": ["pause", "damaged-log", "freeze"],
+  reboot: ["pause", "damaged-log", "freeze", "freeze that excepts the unit"],
 };
 
 async function isHeld({ unit, due, needsPromotion, act }, hold) {
@@ -77,4 +80,15 @@ describe("the holds that stop each purpose", () => {
     for (const hold of Object.keys(HOLDS)) if (await isHeld(PURPOSES[purpose], hold)) held.push(hold);
     expect(held).toEqual(HELD_BY[purpose]);
   });
+});
+
+it("a freeze that is set during a wave lets the node in progress finish, and starts no other", async () => {
+  const world = await settled(fleetOf("n1 n2 n3 n4 | a | single"));
+  await play(world, "edit a");
+  world.meanwhile.set("n2", () => freeze(world));
+  expect((await world.reconcile()).exitCode).toBe(1);
+  expect([...world.told.changed]).toEqual(["n1", "n2"]);
+  expect(world.board.units[0]).toMatchObject({ applied: ["n1", "n2"], next: { hint: "rollcall unfreeze" } });
+  await unfreeze(world);
+  expect((await world.reconcile()).exitCode).toBe(0);
 });

@@ -99,17 +99,20 @@ function mend(world: World): void {
   });
   world.secret = { ...world.secret, isGiven: true };
   if (world.secret.value.startsWith("wrong")) setSecret(world, "token");
-  for (const [name, role] of Object.entries(world.declared.roles))
-    if (role !== null && effectOf(role.text) !== "good") editRole(world, name, "good");
-  for (const [name, role] of Object.entries(world.declared.roles))
-    if (role?.putBack?.startsWith("fails"))
-      mergeRole(world, name, { ...role, version: role.version + 1, putBack: `good-${++world.count}` });
+  for (const name of Object.keys(world.declared.roles)) mendRole(world, name);
   for (const [name, { declines, claims }] of Object.entries(world.declared.nodes)) {
     // A claim covers one version, so a claim for an earlier version blocks nothing.
     const earlier = Object.entries(claims).filter(([role, digest]) => world.digestOf(role) !== digest);
     if (declines.length > 0 || earlier.length < Object.keys(claims).length)
       editNode(world, name, { declines: [], claims: Object.fromEntries(earlier) });
   }
+}
+
+function mendRole(world: World, name: string): void {
+  if (effectOf(world.declared.roles[name]?.text ?? "good-") !== "good") editRole(world, name, "good");
+  const role = world.declared.roles[name];
+  if (role?.putBack?.startsWith("fails"))
+    mergeRole(world, name, { ...role, version: role.version + 1, putBack: `good-${++world.count}` });
 }
 
 /** A fleet without units or without nodes counts as converged. */

@@ -1,6 +1,7 @@
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { drainOperations, hasDrains, newNameOf } from "./availability.ts";
 import { applyAsPreviewed } from "./dry-runs.ts";
+import { FREEZE_OPERATIONS } from "./freezes.ts";
 import { BY_HAND } from "./honesty.ts";
 import { restartOperations } from "./restarts.ts";
 import { roundOperations } from "./rounds.ts";
@@ -63,6 +64,7 @@ export type Kind =
   /** Versions whose `drain.in` fails or is corrected, and a role that gets another name. */
   | "drains"
   | "renames"
+  | "freezes"
   | "promotions"
   /** The clock of a fleet with a recurring parcel, its failures and its signals. */
   | "clock"
@@ -89,7 +91,7 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     ...(fleet.options.includes("healthy") ? healthOperations(fleet) : []),
     ...(fleet.options.includes("recurring") ? roundOperations(fleet) : []),
     ...(fleet.options.includes("gated") ? roles.map(promotion) : []),
-    ...(hasDrains(fleet) ? drainOperations(roles[0]) : []),
+    ...(hasDrains(fleet) ? [...drainOperations(roles[0]), ...FREEZE_OPERATIONS] : []),
     ...(fleet.options.includes("gated") ? gatedOperations(fleet) : []),
   ];
 }

@@ -85,7 +85,12 @@ function isOutOfReach(world: World, node: string, role: string): boolean {
   const { standing } = world.board.units.find(({ unit }) => unit === `role:${role}`) ?? {};
   const isBroken = machine.undoFails || machine.delayMs > 0 || machine.readOnly.size > 0;
   return (
-    !isWanted || !isUp(world, node) || isBroken || !world.secret.isGiven || ["paused", "canceled"].includes(standing)
+    !isWanted ||
+    world.isFrozen ||
+    !isUp(world, node) ||
+    isBroken ||
+    !world.secret.isGiven ||
+    ["paused", "canceled"].includes(standing)
   );
 }
 

@@ -42,7 +42,7 @@ export function keyOf(world: World): string {
       [...node.undone].map(([unit, { state }]) => [unit, state]),
     ]),
     ...recordParts(observedState, world),
-    world.refs.lock?.holder === undefined,
+    [world.refs.lock?.holder === undefined, world.isFrozen],
     declared.options.includes("recurring") && roundsKey(world),
   ];
   return named(JSON.stringify(parts, (_, value) => (value instanceof Set ? [...value].sort() : value)));

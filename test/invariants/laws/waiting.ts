@@ -24,7 +24,7 @@ export async function hiddenByWaiting(world: World): Promise<string[]> {
   const { next, pending = [] } = world.board.units[0] ?? {};
   const waiting = pending.flatMap(({ node, reason }) => (reason === "other-digest" ? node : []));
   const damaged = production.filter((node) => waiting.includes(node) && isDamaged(world, node) && !world.off.has(node));
-  if (damaged.length === 0 || !next.hint.includes("promote")) return early(world);
+  if (damaged.length === 0 || !next.hint.includes("promote") || world.isFrozen) return early(world);
   const after = world.clone();
   const audit = await after.audit();
   await after.reconcile();

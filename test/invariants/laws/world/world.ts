@@ -22,6 +22,7 @@ import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../../src/units/index.ts";
 import { greenRunWithDrains, unavailabilityCausedBy } from "../availability.ts";
 import { type FileTexts, fileTexts, losses } from "../conservation.ts";
+import { changesDuringFreeze } from "../freezes.ts";
 import { forgetRetiredBackends, Restoration } from "../restoration.ts";
 import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal } from "../rounds.ts";
 import { leaks } from "../secrecy.ts";
@@ -58,11 +59,12 @@ export class World {
   rounds = NO_ROUNDS;
   /** The violations of the laws that are checked after each command. */
   breaches: readonly {
-    readonly law: "restoration" | "conservation" | "secrecy" | "availability";
+    readonly law: "restoration" | "conservation" | "secrecy" | "availability" | "containment";
     readonly what: string;
   }[] = [];
   /** The texts and secret values that an operator has promoted. */
   approved: ReadonlySet<string> = new Set();
+  isFrozen = false;
   nowMs = Date.parse("2026-12-01T10:00:00Z");
   /** What the last command did. */
   told: Told | null = null;
@@ -94,6 +96,7 @@ export class World {
     Object.assign(copy, { history, off, changed, secret, nowMs, count, harm: this.harm.clone() });
     Object.assign(copy, {
       rounds: this.rounds,
+      isFrozen: this.isFrozen,
       breaches: this.breaches,
       approved: this.approved,
       restoration: this.restoration.clone(),
@@ -196,14 +199,19 @@ export class World {
     return known.get(role) ?? null;
   }
 
+  /** Returns the ports of a command that contacts no node. */
+  operatorPorts() {
+    this.#tick();
+    const store = new MemoryStore(this.refs, this.#clock);
+    return { repository: checkoutOf(this.history), store: () => store, clock: this.#clock };
+  }
+
   async signal(
     say: OperatorSignal["say"] | "promote",
     role: string,
     nodes: readonly string[] = [],
   ): Promise<CommandResult> {
-    this.#tick();
-    const store = new MemoryStore(this.refs, this.#clock);
-    const ports = { repository: checkoutOf(this.history), store: () => store, clock: this.#clock };
+    const ports = this.operatorPorts();
     const word = { unit: unitOf(this.declared, role), say, nodes, reason: null, acceptAlreadyTrue: false, by: "o" };
     const result = await runRolloutSignal(ports, { ...word, runId: `signal-${this.count}` });
     if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
@@ -273,6 +281,7 @@ export class World {
     this.#tick();
     const runId = `run-${this.count}`;
     const isWithin = this.#isAtWork;
+    const wasFrozen = this.isFrozen;
     const texts = fileTexts(this);
     const finished = finishedRounds(this);
     let isAnswerMissing = this.#isDisturbed(death);
@@ -317,7 +326,10 @@ export class World {
         sent.push([node, role]);
         if (isMerged) this.restoration.sent(this, node, role);
       },
-      requested: (node, request) => this.#note("availability", unavailabilityCausedBy(this, node, request)),
+      requested: (node, request) => {
+        this.#note("availability", unavailabilityCausedBy(this, node, request));
+        this.#note("containment", wasFrozen ? changesDuringFreeze(this, node, request) : []);
+      },
       lost: (node) => {
         isAnswerMissing = true;
         const staysOff = death !== null && "node" in death && death.node === node && death.staysOff === true;

@@ -1,0 +1,26 @@
+import { runFreeze, runUnfreeze } from "../../../src/commands/freeze/freeze.ts";
+import type { Operation } from "./operations.ts";
+import type { World } from "./world/world.ts";
+
+export const FREEZE_OPERATIONS: readonly Operation[] = [
+  { kind: "freezes", name: "freeze", run: async (world) => !world.isFrozen && (await freeze(world)) },
+  { kind: "freezes", name: "unfreeze", run: async (world) => world.isFrozen && (await unfreeze(world)) },
+];
+
+export async function freeze(world: World, except: readonly string[] = []): Promise<boolean> {
+  const { exitCode } = await runFreeze(world.operatorPorts(), { reason: "holidays", by: "o", until: null, except });
+  world.isFrozen = exitCode === 0 && except.length === 0;
+  return exitCode === 0;
+}
+
+export async function unfreeze(world: World): Promise<boolean> {
+  const { exitCode } = await runUnfreeze(world.operatorPorts(), { reason: null, by: "o" });
+  world.isFrozen = false;
+  return exitCode === 0;
+}
+
+/** During a freeze, a node may only be put back in service. */
+export function changesDuringFreeze({ isFrozen }: World, node: string, { steps }): string[] {
+  const isChange = steps.some(({ role }) => !role.startsWith("drain in"));
+  return isFrozen && isChange ? [`${node} was changed during a freeze`] : [];
+}
