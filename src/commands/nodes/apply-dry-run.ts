@@ -17,6 +17,7 @@ import { applyExitCode } from "./apply-exit.ts";
 import { selectedWork } from "./apply-under-lock.ts";
 import { checkSelectedNodes } from "./check-selected-nodes.ts";
 import type { SelectedFleet } from "./selected-fleet.ts";
+import { refuseRecurringUnit } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 export interface DryRunRequest {
   readonly repository: Repository;
@@ -35,6 +36,8 @@ export interface DryRunRequest {
  */
 export async function runApplyDryRun(request: DryRunRequest): Promise<CommandResult> {
   const { fleet, selection } = request;
+  const recurring = refuseRecurringUnit(fleet, selection);
+  if (recurring !== null) return recurring;
   const result = (await preview(request)) ?? { ...(await checkSelectedNodes(fleet, selection)), held: [], drains: [] };
   const drains = result.drains.map(({ on, what }) => `would run ${what} on ${on}\n`).join("");
   return {

@@ -11,7 +11,7 @@ import type { RunFactory } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { runApplyDryRun } from "./apply-dry-run.ts";
 import { applyUnderLock } from "./apply-under-lock.ts";
-import { refuseRecurringUnit, runOverNodes, type SelectedFleet } from "./selected-fleet.ts";
+import { runOverNodes, type SelectedFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 export interface ApplyOptions extends Selection {
@@ -53,15 +53,12 @@ export async function runApply(
   return runOverNodes(ports, options, EXIT.refused, async (fleet) => {
     const repositoryStatus = await repository.status(fleet.files);
     const objection = refuseUnmergedCheckout(repositoryStatus);
-    const isRefused = objection !== null && (!allowUnmerged || repositoryStatus.head === null);
+    const refusal = allowUnmerged && repositoryStatus.head !== null ? null : objection;
     if (options.dryRun) {
-      const source = isRefused ? null : filesToApply(fleet, objection === null ? repositoryStatus : null);
-      return (
-        refuseRecurringUnit(fleet, options) ??
-        runApplyDryRun({ repository, ...record, fleet, selection: options, source })
-      );
+      const source = refusal === null ? filesToApply(fleet, repositoryStatus, objection === null) : null;
+      return runApplyDryRun({ repository, ...record, fleet, selection: options, source });
     }
-    if (isRefused) return refused(objection, EXIT.refused);
+    if (refusal !== null) return refused(refusal, EXIT.refused);
     const escapes = [
       ...(objection === null ? [] : [{ gate: objection.code, reason: reason ?? "" }]),
       ...(allowUnrecorded ? [{ gate: "unrecorded", reason: reason ?? "" }] : []),
@@ -100,12 +97,10 @@ const withUnrecordedHint = ({ code, message, hint }: Refusal): Refusal => ({
   hint: `${hint}; or go on without it: --allow-unrecorded --reason "…"`,
 });
 
-/** `merged` is the status of a checkout that equals main, or null for unmerged files. */
-function filesToApply({ state, files }: SelectedFleet, merged: RepositoryStatus | null): AppliedFiles {
-  const { mainBranch: branch = null, head: commit = null } = merged ?? {};
-  return branch === null || commit === null
-    ? { state, files, branch: null, commit: null }
-    : { state, files, branch, commit };
+function filesToApply({ state, files }: SelectedFleet, status: RepositoryStatus, isMerged: boolean): AppliedFiles {
+  const { mainBranch: branch, head: commit } = status;
+  if (!isMerged || branch === null || commit === null) return { state, files, branch: null, commit: null };
+  return { state, files, branch, commit };
 }
 
 const reasonMissing = (flag: string): Refusal => ({

@@ -43,4 +43,4 @@ export const drainSchema = z
     in: command.describe("Puts `$NODE` back. Both commands must be safe to repeat."),
   })
   .optional()
-  .describe("Takes a node [out of service](../guides/stages.md#draining) while it is changed.");
+  .describe("Takes a node [out of service](../guides/draining.md) while it is changed.");

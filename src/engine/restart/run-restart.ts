@@ -57,7 +57,8 @@ export async function prepareRestart(
   const unit = buildRestartUnit(request.role, continued?.digest ?? sha256Hex(`${id} ${runId}`), nodes, fleet.state);
   const restart = { unit, guards: selection.guards, runId, retries: rerun === undefined };
   const hold = new Holds(fleet.state, fleet.observedState, fleet.now).find(restartWork(restart));
-  if (hold !== null) return { code: hold.kind === "freeze" ? "frozen" : "paused", message: hold.detail, hint: hold.hint };
+  if (hold !== null)
+    return { code: hold.kind === "freeze" ? "frozen" : "paused", message: hold.detail, hint: hold.hint };
   return { request, selection, restart, continued };
 }
 

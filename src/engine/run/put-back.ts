@@ -139,8 +139,11 @@ async function visitsOfDeployedVersion(
   return fleet.loaded.some((one) => one.version === version) ? visitsForDeployedFleet(fleet, context) : null;
 }
 
-/** Reports an attempt that no visit made. A failure belongs to the unit that drained the node, if the run has that unit. */
-export function putBackVisit({ drained, failure }: PutBack, planned: ReadonlySet<string>): FinishedVisit {
+/** Reports an attempt. A success is listed under the node's role, and a failure under the unit that `blame` selects. */
+export function putBackVisit(
+  { drained, failure }: PutBack,
+  blame: (units: readonly string[]) => string | undefined,
+): FinishedVisit {
   const { node, servedRole, markers } = drained;
   const role = unitOfOwner(servedRole);
   if (failure === null)
@@ -150,6 +153,6 @@ export function putBackVisit({ drained, failure }: PutBack, planned: ReadonlySet
       reports: [],
       isRepair: true,
     };
-  const unit = markers.find((one) => planned.has(one.unit))?.unit ?? role;
+  const unit = blame(markers.map((one) => one.unit)) ?? role;
   return { unit, outcome: { node, outcome: "failed", message: failure }, reports: [] };
 }

@@ -148,8 +148,9 @@ class Reconciliation {
       await this.#checkNodes([node]);
       attempts.push(...(await putBackNode(node, this.#drainContext())));
     }
-    const planned = new Set(attempts.length === 0 ? [] : this.#plans.current().units.map(({ unit }) => unit.id));
-    this.#history.visits.push(...attempts.map((attempt) => putBackVisit(attempt, planned)));
+    const blame = (units: readonly string[]): string | undefined =>
+      this.#plans.current().units.find(({ unit }) => units.includes(unit.id))?.unit.id;
+    this.#history.visits.push(...attempts.map((attempt) => putBackVisit(attempt, blame)));
     return attempts.some(({ failure }) => failure === null);
   }
 

@@ -12,7 +12,7 @@ import type { NodeCheck } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
 import type { DrainCommand } from "./drains.ts";
 import { drainCommands, drainMarkerEntries, drainNode } from "./drains.ts";
-import { putBackNode } from "./put-back.ts";
+import { putBackNode, putBackVisit } from "./put-back.ts";
 import type { WaveContext } from "./rollout-run.ts";
 import { WaveResults } from "./wave-results.ts";
 
@@ -152,10 +152,12 @@ export class RunningWave {
     this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
     // A companion or an earlier run may have drained the node too, and this version may correct the command.
     if (!drains || !hasDrainRecord(drains.recorder.observedState, node) || staysDrained?.(node, this.unit.id)) return;
-    const message = (await putBackNode(node, drains)).find((one) => one.failure !== null)?.failure ?? null;
-    if (message !== null) onNode({ unit: this.unit.id, outcome: { node, outcome: "failed", message }, reports: [] });
+    const attempts = await putBackNode(node, drains);
+    // Putting back a node that this run took out goes without saying.
+    const told = attempts.filter(({ failure }) => failure !== null || drains.versionsAtStart.has(node));
+    for (const one of told) onNode(putBackVisit(one, () => this.unit.id));
     // The planner decides whether another node may follow one that is still out of service.
-    this.#hasDrainedNode ||= this.drains(node) && message !== null;
+    this.#hasDrainedNode ||= this.drains(node) && attempts.some(({ failure }) => failure !== null);
   }
 
   /** Takes the node out of service if its marker asks for that. Returns the failed result if that is not possible. */

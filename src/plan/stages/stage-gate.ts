@@ -76,6 +76,11 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
       blockers: missing.map(({ node, problem }) => ({ node, problem })),
       detail: `waits for ${missing[0].stage.name}: ${abbreviateList(missing.map(({ node, problem }) => `${node} (${problem})`))}`,
     };
+  const gone = lostTesters(input, context);
+  if (gone.length > 0) {
+    const detail = `would install untested versions, because ${abbreviateList(gone)} tested them and has left the fleet`;
+    return { ...gate, state: "blocked", blockers: [], detail };
+  }
   const approval = stages[index]?.needsApproval === true && promotion === undefined;
   const soak = soakOf(earlier, context.soakedBy);
   if (soak !== null)
@@ -88,6 +93,16 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
     };
   if (approval) return { ...gate, state: "approval", detail: "waits for approval", awaitsApproval: true };
   return { ...gate, state: "open", detail: promotion === undefined ? "" : `approved by ${promotion.actor}` };
+}
+
+/** Returns the nodes that ran an `only_tested` patch, if all of their package lists were removed with them. */
+function lostTesters({ unit, index }: GateInput, { stageOf: indexes, observedState }: StageContext): readonly string[] {
+  if (unit.onlyTested !== true || index === 0) return [];
+  const hasList = ([node, own]: readonly [string, number]): boolean =>
+    own < index && markerOf(unit, node, observedState)?.proved?.unit_digest === unit.digest;
+  if ([...indexes].some(hasList)) return [];
+  const events = observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
+  return events.flatMap((one) => (one.event === "node-succeeded" && !indexes.has(one.node) ? one.node : []));
 }
 
 interface EarlierNode {

@@ -1,6 +1,38 @@
 # Each entry brings back a fault that was once in the code, or that no test noticed. See run.ts.
 # `search` names a generated search of test/invariants/laws/stage.ts that must find it. `test` and `title` name a unit test instead.
 
+# Availability
+- name: failed-put-back-stops-nothing
+  search: drains that fail
+  file: src/plan/waves/within-budget.ts
+  find: if (role.drain !== undefined && drained.size > 0) return false;
+  replace: ""
+- name: drain-of-main-is-used-everywhere
+  search: drains that wait
+  file: src/plan/waves/role-versions.ts
+  find: 'this.#state.earlierRoles?.get(digest ?? "") ?? this.#state.roles.get(name)'
+  replace: this.#state.roles.get(name)
+- name: waiting-role-hides-drained-node
+  search: drains that wait
+  file: src/commands/nodes/audit.ts
+  find: " || result.drained.length > 0"
+  replace: ""
+- name: lapsed-down-mark-counts
+  search: down marks that lapse
+  file: src/plan/waves/availability.ts
+  find: return isMarkedDown(node, this.#observedState, this.#now);
+  replace: return node.down !== null;
+- name: dry-run-lists-waiting-change
+  search: dry runs during a wait
+  file: src/engine/preview/preview-apply.ts
+  find: "[...own, ...held].map"
+  replace: "[...own].map"
+- name: freeze-holds-no-restart
+  search: freezes
+  file: src/plan/waves/hold-table.ts
+  find: 'row("yes", { rollback: "no" })'
+  replace: 'row("yes", { rollback: "no", restart: "no" })'
+
 # Restoration
 - name: killed-run-keeps-broken-change
   search: health checks in interrupted runs
@@ -24,8 +56,8 @@
   replace: "isUndone: true"
 - name: down-balancer-counts-as-restored
   search: lost load balancers
-  file: src/engine/run/drains.ts
-  find: "[...failed, ...paused]"
+  file: src/engine/run/put-back.ts
+  find: "[...failed, ...idleHosts]"
   replace: "[...failed]"
 - name: no-companion
   search: two roles that share a secret
@@ -57,8 +89,8 @@
 - name: repair-applies-waiting-version
   search: drift during a wait
   file: src/engine/deployed/deployed-fleet.ts
-  find: "pinned: new Map(pinned)"
-  replace: "pinned: new Map()"
+  find: "state: { ...main, pinned }"
+  replace: "state: main"
 - name: repair-is-not-planned
   search: drift during a wait
   file: src/engine/predict/predict-repairs.ts
@@ -73,8 +105,8 @@
   replace: if (earlier === null) return [];
 - name: copy-is-not-logged
   search: manual edits
-  file: src/engine/run/running-wave.ts
-  find: "if (copies.length > 0) this.#append(savedCopiesEvent(node, copies));\n    if (isApplied)"
+  file: src/engine/run/wave-results.ts
+  find: "if (copies.length > 0) this.append(savedCopiesEvent(node, copies));\n    if (isApplied)"
   replace: if (isApplied)
 - name: copy-of-removed-role-is-not-reported
   search: manual edits

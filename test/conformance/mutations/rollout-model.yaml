@@ -192,7 +192,7 @@
   find: .sort(compareByNodeName))],
   replace: .sort(compareByNodeName))].flat().map((name) => [name]),
 - rows: [4.claimed-no-gate]
-  file: src/plan/fleet/next-round.ts
+  file: src/plan/waves/plan-change.ts
   find: claimedCanary(situation) ??
   replace: null ??
 - rows: [4.wave-refused]

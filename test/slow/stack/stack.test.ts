@@ -2,7 +2,7 @@
 // nodes' files.
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { ExampleStack } from "./example-stack.ts";
 
 const stack = await ExampleStack.start("stack");
@@ -172,6 +172,64 @@ it("the example stack adds a new web node to haproxy after it is healthy", async
     ["host web-03", "db core", "web web-03", "lb core"].map((visit) => `role:${visit} converged`),
   );
   await expectWorkingStack("1.1", ["web-01", "web-02", "web-03"]);
+});
+
+describe("a drain.in that fails in production, without max_unavailable", () => {
+  const path = "host-roles/web.yaml";
+  const role = (command) =>
+    repository
+      .read(path)
+      .replace(", max_unavailable: 1", "")
+      .replace(/^ {2}in: .*/m, () => `  in: ${command}`);
+  const [RIGHT, WRONG] = [
+    'lbctl enable "$NODE"',
+    'if [ "$NODE" = staging ]; then lbctl enable staging; else lbctl enabel "$NODE"; fi',
+  ];
+  const PRODUCTION = ["web-01", "web-02", "web-03"];
+  const outOfService = async () =>
+    (await stack.output("core", "echo 'show stat' | socat stdio /run/haproxy/admin.sock")).match(
+      /^web,[^,]+(?=,.*,MAINT,)/gm,
+    ) ?? [];
+
+  async function change() {
+    const service = "host-roles/web/files/shop.service";
+    repository.write({ [service]: `${repository.read(service)}# changed\n` });
+    repository.commit();
+    return stack.rollcall("reconcile");
+  }
+
+  async function round() {
+    const steps = {
+      apply: "touch /run/round",
+      verify: 'test "$(stat -c %Y /run/round)" -ge "$ROUND_START"',
+      rollback: "rm -f /run/round",
+    };
+    const manifest = { id: "touch", title: "Touch", targets: PRODUCTION, repeat: "manual", ...steps };
+    repository.write({ "parcels/touch/parcel.yaml": JSON.stringify(manifest) });
+    await stack.succeed("register", "touch");
+    await expectApplied();
+    await stack.succeed("rollout", "start", "parcel:touch");
+    return stack.rollcall("reconcile");
+  }
+
+  it.each([
+    ["change", change],
+    ["round", round],
+    ["restart", () => stack.rollcall("restart", "role:web", ...PRODUCTION)],
+    ["reboot", () => stack.rollcall("reboot", ...PRODUCTION)],
+  ])("costs a %s one node and no request, and its correction puts that node back", async (_purpose, start) => {
+    await expectApplied({ [path]: role(WRONG) });
+    const story = async () => {
+      const results = [await start()];
+      for (const command of ["reconcile", "board", "audit"]) results.push(await stack.rollcall(command));
+      for (const { code, stdout } of results) expect([code, stdout]).toEqual([1, expect.stringMatching(/drain\.in/)]);
+      expect(await outOfService()).toHaveLength(1);
+      await expectApplied({ [path]: role(RIGHT) });
+    };
+    expect(await lostRequests(story)).toEqual([]);
+    expect(await outOfService()).toEqual([]);
+    await stack.succeed("board");
+  });
 });
 
 it("the example stack's secrets appear in no output or git object", () => {

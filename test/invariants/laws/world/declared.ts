@@ -126,7 +126,7 @@ export const unitOf = ({ kind }: Declared, name: string): string =>
 export const namedPathOf = (role: string): string => `/srv/${role}.node`;
 export const secretPathOf = (role: string): string => `/srv/${role}.env`;
 export const serviceOf = (role: string): string => `${role}.service`;
-export const putBackCommand = (word: string | undefined): string => (word ? `put back ${word}` : "put back");
+const putBackCommand = (word: string | undefined): string => (word ? `put back ${word}` : "put back");
 export const SECRET = "env:TOKEN";
 /** Matches every value that the secret can have. A `wrong` one fails health checks. */
 export const SECRET_VALUE = /\b(?:token|wrong)-\d+/;

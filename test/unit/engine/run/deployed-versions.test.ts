@@ -1,89 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { REPAIRS_FILE } from "../../../../src/model/observed/observed-layout.ts";
-import { contentText } from "../../../../src/model/text-content.ts";
-import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
-import { unplanned } from "../../../invariants/laws/foresight.ts";
-import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 import { installed, runs, upgradeFiles } from "../../../support/units/upgrade-files.ts";
+import { file, Staged } from "./staged-fleet.ts";
 
-const STAGES = [
-  { name: "staging", match: ["s"] },
-  { name: "production", approval: "manual" },
-];
-const TMUX = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [] })];
 const key = (letter) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${letter.repeat(43)} ${letter}`;
-const file = (path, content, more = {}) => ({ type: "file", path, content, ...more });
-
-/** A fleet with the staging node `s` and the production nodes `p1` and `p2`. */
-class Staged {
-  desk = new FleetDesk([], {});
-  generation = 0;
-  version = 0;
-
-  constructor(fleet = {}, node = { roles: ["web"] }) {
-    this.fleet = { stages: STAGES, drift: { heal: "true" }, secrets: { env: ["PW"] }, ...fleet };
-    for (const name of ["s", "p1", "p2"]) this.install(name);
-    this.desk.files = this.nodeFiles(node);
-  }
-
-  nodeFiles(more, names = [...this.desk.nodes.keys()]) {
-    const text = (name) => JSON.stringify({ name, class: "server", address: `${name}.example.org`, ...more });
-    return Object.fromEntries(names.map((name) => [`roster/nodes/${name}.yaml`, text(name)]));
-  }
-
-  install(name) {
-    const node = debianNode({ name: `${name}-${this.generation}`, repository: TMUX, installed: ["tmux"] });
-    this.desk.nodes.set(name, node);
-    return node;
-  }
-
-  merge(files) {
-    const fleet = { version: "2", generation: String(++this.generation), signatures: "off", ...this.fleet };
-    this.desk.merge({ ...files, "roster/fleet.yaml": JSON.stringify(fleet) });
-  }
-
-  role(resources, more = {}) {
-    const role = { role: "web", version: String(++this.version), description: "Web.", resources, ...more };
-    return { "host-roles/web.yaml": JSON.stringify(role) };
-  }
-
-  /** Merges and reconciles, which leaves production waiting. */
-  async stage(files) {
-    this.merge(files);
-    return this.desk.reconcile();
-  }
-
-  async release(files, ...units) {
-    const { text } = await this.stage(files);
-    for (const unit of units.length === 0 ? ["role:web"] : units) {
-      expect(await this.desk.signal("promote", unit), text).toMatchObject({ exit: 0 });
-      await this.desk.reconcile();
-    }
-    expect(await this.desk.board()).toMatchObject({ exit: 0 });
-  }
-
-  text(name, path) {
-    const entry = this.desk.nodes.get(name).files.get(path);
-    return entry === undefined ? null : contentText(entry.content);
-  }
-
-  edit(name, path, text = "by hand") {
-    putFile(this.desk.nodes.get(name), path, text);
-  }
-
-  /** Reconciles, and expects that the plan showed everything that the run did. */
-  async reconcileAsPlanned() {
-    const plan = await this.desk.plan();
-    this.desk.sent.length = 0;
-    const run = await this.desk.reconcile();
-    expect(unplanned(plan.document, this.desk.sent)).toEqual([]);
-    return { plan, run };
-  }
-}
-
 const files = (a, more = []) => [file("/etc/a", a), file("/etc/b", "b"), ...more];
 const listed = (findings) => findings.map(({ node, item }) => `${node} ${item.resource.id}`);
 
@@ -102,6 +23,41 @@ describe("while a change of a role waits for approval", () => {
       [],
       ["p1 file:/etc/a", "p2 file:/etc/a"],
     ]);
+  });
+
+  it("healing leaves an edit that the waiting version keeps, and repairs the rest", async () => {
+    const staged = await waiting();
+    staged.edit("p1", "/etc/a", "two");
+    staged.edit("p1", "/etc/b");
+    await staged.desk.audit();
+    await staged.reconcileAsPlanned();
+    expect([staged.text("p1", "/etc/a"), staged.text("p1", "/etc/b")]).toEqual(["two", "b"]);
+    await staged.desk.apply({ nodes: ["p1"] });
+    expect(staged.text("p1", "/etc/a")).toBe("one");
+  });
+
+  it("a dry run lists the repair of a file that the waiting version drops, and not the waiting writes", async () => {
+    const staged = new Staged();
+    await staged.release(staged.role(files("one")));
+    await staged.stage(staged.role([file("/etc/a", "two")]));
+    staged.edit("p1", "/etc/b");
+    const { exit, document } = await staged.desk.apply({ nodes: ["p1"], dryRun: true, diff: true });
+    expect([exit, document.reports[0].items.map(({ resource }) => resource.id)]).toEqual([1, ["file:/etc/b"]]);
+    expect(document).toMatchObject({
+      held: [{ unit: "role:web" }],
+      diffs: [{ diff: expect.stringContaining("by hand") }],
+    });
+    expect(staged.text("p1", "/etc/b")).toBe("by hand");
+  });
+
+  it("apply renews the stored board and metrics", async () => {
+    const staged = await waiting();
+    staged.edit("p1", "/etc/b");
+    await staged.desk.audit();
+    const stored = () => staged.desk.refs.observed.files.get("board.md");
+    expect(stored()).toContain("differs from");
+    await staged.desk.apply({ nodes: ["p1"] });
+    expect(stored()).not.toContain("differs from");
   });
 
   it("apply names the copy of an edit once when it repairs the node", async () => {
@@ -324,6 +280,28 @@ describe("a secret whose new value waits", () => {
     staged.install("p1");
     expect(flat((await staged.desk.apply({ nodes: ["p1"] })).text)).toContain("not restored");
     expect(staged.text("p1", "/etc/pw")).toBeNull();
+  });
+
+  it("keeps a rebuilt node from starting its service without the file, until the change is promoted", async () => {
+    const staged = new Staged();
+    staged.desk.secrets = new Proxy({}, { get: (_values, reference) => `value of ${String(reference)}` });
+    const service = [
+      file("/etc/systemd/system/app.service", "[Service]\nExecStart=/bin/app\n"),
+      { type: "systemd_unit", name: "app.service", state: "started" },
+    ];
+    const role = staged.role([secret("age:pw"), ...service], { drain: { out: "take out", in: "put back" } });
+    await staged.release({ ...role, "roster/secrets/pw.age": AGE("first") });
+    await staged.stage({ "roster/secrets/pw.age": AGE("second") });
+    const rebuilt = staged.install("p1");
+    await staged.desk.audit();
+    for (const _run of [1, 2]) {
+      const { run } = await staged.reconcileAsPlanned();
+      expect([run.exit, staged.desk.sent]).toEqual([1, []]);
+      expect(flat(run.text)).toContain("main has replaced what /etc/pw held");
+    }
+    await staged.desk.signal("promote", "role:web");
+    expect(await staged.desk.reconcile()).toMatchObject({ exit: 0 });
+    expect(rebuilt.runtime.get("app.service").activeState).toBe("active");
   });
 
   it("does not turn a warning about its resource into drift", async () => {

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
 import { desiredFleet, file, killed, World } from "./reconcile-world.ts";
 
@@ -107,4 +107,38 @@ it("a node that blocks max_unavailable is checked again even if it declines the 
     { w3: { declines: [{ unit: "role:web", reason: "frozen", by: "octocat", at: "2026-12-01T10:00:00Z" }] } },
   );
   expect([await run(state, W3_OFF), await run(state)]).toEqual(["", around("w1", "w2")]);
+});
+
+it("a load balancer whose down mark has lapsed is told to drain, and an unreachable node with one counts", async () => {
+  const { world, run } = await settled();
+  const down = { reason: "disk", by: "octocat", since: "2026-10-01T10:00:00Z" };
+  expect(await run(fleet("two", {}, { lb1: { down } }))).toBe(around("w1", "w2", "w3"));
+  world.nowMs += 120_000;
+  expect(await run(fleet("three", {}, { w3: { down } }), W3_OFF)).toBe("");
+});
+
+describe("without max_unavailable", () => {
+  const names = Array.from({ length: 8 }, (_, index) => `w${index + 1}`);
+  const state = (text, more = {}) => {
+    const nodes = names.map((name, index) => [name, { address: `192.0.2.${index + 1}`, roles: ["web"] }]);
+    const web = { drain: { out: "out", in: "in" }, resources: [file("/etc/app", text)], ...more };
+    return desiredFleet({ nodes: Object.fromEntries(nodes), roles: { web } });
+  };
+  async function nextAfterInstall(more) {
+    const world = new World(names);
+    await world.reconcile(state("one"));
+    return currentPlan(state("two", more), world.observedState, world.clock.now()).units[0].next;
+  }
+
+  it("a quarter of the nodes is drained at a time, even for a safe change of a file", async () => {
+    expect((await nextAfterInstall({ risk: "safe" })).waves.map((wave) => wave.length)).toEqual([2, 2, 2, 2]);
+  });
+
+  it("two concurrent canaries are drained together, which max_unavailable: 1 refuses", async () => {
+    expect((await nextAfterInstall({ rollout: { concurrent: "true" } })).waves[0]).toHaveLength(2);
+    expect(await nextAfterInstall({ rollout: { concurrent: "true", max_unavailable: "1" } })).toMatchObject({
+      kind: "stopped",
+      detail: expect.stringContaining("role:web has max_unavailable: 1"),
+    });
+  });
 });

@@ -56,6 +56,25 @@ it("a first install starts all nodes at once despite parallel and max_unavailabl
   expect(await groups(world, fleet({ text: "two" }))).toEqual(MEMBERS);
 });
 
+it.each([
+  ["was only observed", { role: { mode: "observe" } }],
+  ["was taken off its nodes", { nodeKeys: Object.fromEntries(MEMBERS.map((name) => [name, { roles: [] }])) }],
+])("a running cluster whose role %s is changed one by one", async (_what, between) => {
+  const [installer, world] = [new World(MEMBERS), new World([])];
+  await installer.reconcile(fleet());
+  for (const [name, node] of installer.nodes) world.nodes.set(name, node);
+  const own = between.role ? world : installer;
+  await own.reconcile(fleet(between));
+  expect(await groups(own, fleet({ text: "two" }))).toEqual(MEMBERS);
+});
+
+it("the two concurrent canaries of a service overlap, although a quarter of their class is one node", async () => {
+  const world = new World(MEMBERS);
+  const role = { rollout: { concurrent: "true" } };
+  await world.reconcile(fleet({ role }));
+  expect(await groups(world, fleet({ role, text: "two" }))).toEqual(["e1 e2", "e3", "e4", "e5"]);
+});
+
 it("a first install is neither sharded nor joined with another new role", async () => {
   const state = fleet({ roles: { exporter: { risk: "safe", resources: [file("/etc/exporter", "x")] } } });
   expect(await groups(new World(MEMBERS), state)).toEqual(ALL);

@@ -139,6 +139,25 @@ describe("a finished round", () => {
     expect((await desk.runAt(day(2))).ran).toEqual([...ALL, "n4"]);
   });
 
+  it.each(["unreachable", "marked down"])("leaves a node that was %s to the next round, or to apply", async (cause) => {
+    const desk = await scheduled();
+    const path = "roster/nodes/n3.yaml";
+    const up = desk.files[path];
+    const down = { reason: "disk", by: "octocat", since: day(1, "03:00") };
+    if (cause === "marked down") desk.commit({ [path]: JSON.stringify({ ...JSON.parse(up), down }) });
+    desk.faults = [{ node: "n3", fault: "unreachable" }];
+    expect((await desk.runAt(day(1))).ran).toEqual(["n1", "n2"]);
+    desk.faults = [];
+    desk.commit({ [path]: up });
+    await desk.audit();
+    expect(await desk.runAt(day(1, "15:00"))).toMatchObject({ exit: 0, ran: [] });
+    expect((await desk.parcelOnBoard()).pending).toMatchObject([{ node: "n3", reason: "missed-round" }]);
+    const asked = desk.clone();
+    await asked.apply({ unit: BACKUP, nodes: ["n3"] });
+    expect(await asked.board()).toMatchObject({ exit: 0 });
+    expect((await desk.runAt(day(2))).ran).toEqual(ALL);
+  });
+
   it("cannot be checked or previewed by name", async () => {
     const desk = await scheduled();
     expect(await desk.apply({ unit: BACKUP, dryRun: true })).toMatchObject({

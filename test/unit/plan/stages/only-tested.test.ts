@@ -64,6 +64,18 @@ describe("a recurring patch with only_tested", () => {
     expect(testedOn(desk, "n2")).toBe("");
   });
 
+  it("needs a reason for the promotion once the node that tested the round has been replaced", async () => {
+    const desk = await scheduled();
+    install(desk, "2");
+    await desk.runAt("2026-12-01T04:10:00Z");
+    desk.join("n9");
+    desk.commit({}, { stages: [{ name: "staging", match: ["n9"] }, stages[1]] });
+    desk.files = Object.fromEntries(Object.entries(desk.files).filter(([path]) => !path.endsWith("/n1.yaml")));
+    await desk.runAt();
+    expect(await desk.signal("promote", BACKUP)).toMatchObject({ exit: 2, text: expect.stringContaining("n1") });
+    expect(await desk.signal("promote", BACKUP, { reason: "untested is fine" })).toMatchObject({ exit: 0 });
+  });
+
   it("fails a staging node whose package list is too long to read, instead of treating it as empty", async () => {
     const desk = await scheduled();
     install(desk, "1".repeat(300_000));
