@@ -10,7 +10,7 @@ import { withLatency } from "./latency.ts";
 import { median, RUNS } from "./measured-fleet.ts";
 import { ansibleTools } from "./tools/ansible.ts";
 import { pyinfraTools } from "./tools/pyinfra.ts";
-import { rollcallTool } from "./tools/rollcall.ts";
+import { rollcallTools } from "./tools/rollcall.ts";
 import { scriptTool } from "./tools/script.ts";
 
 const NODES = Number(process.env.BENCH_NODES ?? 10);
@@ -66,7 +66,7 @@ test("time of rollcall, pyinfra, Ansible and a shell script for a first apply, a
   const fleet = LATENCY_MS === 0 ? direct : await withLatency(direct, LATENCY_MS, directory);
   const tools = [
     scriptTool(fleet),
-    rollcallTool(fleet),
+    ...rollcallTools(fleet),
     ...pyinfraTools(fleet, directory),
     ...ansibleTools(fleet, directory),
   ];

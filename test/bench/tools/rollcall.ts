@@ -1,8 +1,16 @@
 import { expect } from "vitest";
 import { FleetRepository } from "../../fleet/command-line.ts";
 
-/** Runs rollcall with default settings, all nodes in one class, and a new process for each run. */
-export function rollcallTool(fleet) {
+/** Returns rollcall with its default settings, and without the canary and waits that the other tools lack. */
+export function rollcallTools(fleet) {
+  return [
+    rollcallTool(fleet, "rollcall", {}),
+    rollcallTool(fleet, "rollcall without canary and waits", { risk: "safe", rollout: { health_wait: "0s" } }),
+  ];
+}
+
+/** Runs rollcall with all nodes in one class, and a new process for each run. Every role gets `roleKeys`. */
+function rollcallTool(fleet, name: string, roleKeys: object) {
   let repository = new FleetRepository(fleet);
   const run = async (command) => {
     const { code, stdout, stderr } = await repository.start("/dev/null", command).ended;
@@ -10,7 +18,7 @@ export function rollcallTool(fleet) {
   };
   let generation = 0;
   return {
-    name: "rollcall",
+    name,
     check: () => run("check"),
     remove: () => repository.remove(),
     prepare(services, changed) {
@@ -22,7 +30,7 @@ export function rollcallTool(fleet) {
       }
       const roles = Object.entries(services).map(([role, resources]) => [
         role,
-        JSON.stringify({ role, version: generation + 1, description: "A service.", resources }),
+        JSON.stringify({ role, version: generation + 1, description: "A service.", ...roleKeys, resources }),
       ]);
       generation += 1;
       repository.writeFleet(Object.fromEntries(roles));
