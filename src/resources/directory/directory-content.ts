@@ -27,9 +27,11 @@ export interface DirectoryContent extends PreservingSpec {
 const PLACEHOLDER_ENTRY = "(every undeclared entry)";
 const MAX_ENTRIES = 5000;
 
+/** Lists the names in each directory, or `/` if a name is unusable or the listing failed. */
 const ENTRIES = defineProbe({
   name: "entries",
-  script: `find "$@" -mindepth 1 -maxdepth 1 -name '*[[:cntrl:]]*' -printf 'entries %H\\t/\\n' -o -printf 'entries %H\\t%f\\n'`,
+  script: `find "$@" -mindepth 1 -maxdepth 1 -name '*[[:cntrl:]]*' -printf 'entries %H\\t/\\n' -o -printf 'entries %H\\t%f\\n' ||
+for rc_path; do [ ! -d "$rc_path" ] || find "$rc_path" -maxdepth 1 -printf %f >/dev/null || rc_answer "$rc_path" /; done`,
   simulate: (node, path) => [
     ...node.files.list(path),
     ...(node.savedTrees.has(`${path}/${PLACEHOLDER_ENTRY}`) ? [] : [PLACEHOLDER_ENTRY]),

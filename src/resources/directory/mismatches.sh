@@ -61,4 +61,4 @@ rc_list_trees "$@" | awk -F '\t' -v probe="$rc_probe" -v most="$rc_most" '
       skipped[key] = name "/"
       answer(key, name)
     }
-  }' "$@"
+  }' "$@" || for rc_key; do rc_answer "$rc_key" /; done

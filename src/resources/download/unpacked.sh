@@ -80,4 +80,4 @@ rc_list_unpacked "$@" | rc_read_unpacked "$@" | rc_awk_over_archives '
       report_changes(key, records[key] "/links", 1, "")
       report_changes(key, records[key] "/executables", 1, "mode ")
     }
-  }' "$@"
+  }' "$@" || for rc_key; do rc_answer "$rc_key" unreadable; done

@@ -88,6 +88,17 @@ printf 'Suite: stable\\nDate: %s\\nArchitectures: s390x\\nComponents: main\\nSHA
   await host.applies([{ ...vendor, architectures: ["s390x"] }]);
 });
 
+it.each([
+  ["find", { purge: true }],
+  ["awk", { recurse: true, mode: "0755" }],
+])("a directory is not called clean if %s fails", async (tool, keys) => {
+  await host.applies([{ type: "directory", path: "/srv/listed", ...keys }]);
+  await host.sh(`ln -s /bin/false /usr/local/bin/${tool}`);
+  const { text } = await host.rollcall("check");
+  await host.sh(`rm /usr/local/bin/${tool}`);
+  expect(text).toContain("unreadable");
+});
+
 it("sshd's settings are read in mixed case, and are not checked if its output is not understood", async () => {
   const filter = (sed: string): Promise<string> =>
     host.sh(

@@ -71,6 +71,14 @@ describe("RPM packages with dnf", () => {
     await host.fails([of("same-file")], "file /etc/conf/kept from install of same-file");
   });
 
+  it("a package is not called absent if rpm cannot read its database", async () => {
+    await host.applies([absent("legacy")]);
+    await host.sh("cd /var/lib/rpm; mv rpmdb.sqlite saved; head -c 9999 /dev/urandom >rpmdb.sqlite");
+    const { text } = await host.rollcall("check");
+    await host.sh("cd /var/lib/rpm; mv saved rpmdb.sqlite");
+    expect(text).toContain("not-observed");
+  });
+
   it("a package replaces another only if that is declared absent", async () => {
     await preinstall("legacy-1");
     await host.fails([of("successor")], /would-remove-others.*legacy/);
