@@ -11,6 +11,7 @@ import { ROLE_KIND } from "./role.ts";
 
 export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollout }: Fleet): ParcelKindSettings {
   const onlyTested = change.kind === "patch" && change.onlyTested;
+  const restarts = change.kind === "patch" && change.restart === "if-needed";
   return {
     ...(onlyTested && { onlyTested }),
     provable: true,
@@ -20,7 +21,7 @@ export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollou
     policy: { canary, concurrent, failureThreshold: rollout.failureThreshold },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
     rollback: "none: updates are not undone; each node records the versions that changed",
-    notes: [],
+    notes: restarts ? ["may restart the declared services that use replaced files"] : [],
     recovery: null,
     reversible: false,
     onFailure: "print",

@@ -62,9 +62,7 @@ export const patch: ResourceType<PatchSpec> = {
     if (fact.found !== null) return hasOversizedResult(spec, facts) ? unsatisfiableFinding("too-many-packages") : null;
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
     const limit = spec.onlyTested?.hasEarlierStage ? ", in the versions that earlier stages have" : "";
-    const names = [...new Set(spec.services?.map(({ unit }) => unit.name))];
-    const restarts = names.length === 0 ? "" : `; may restart ${abbreviateList(names)}`;
-    const run = `install ${spec.updates} updates${except}${limit}${restarts}`;
+    const run = `install ${spec.updates} updates${except}${limit}`;
     return refuseDnf5(driftFinding("run", ["not-patched"], { run }), facts);
   },
   actions: ({ spec }, _finding, facts) => {
@@ -73,6 +71,10 @@ export const patch: ResourceType<PatchSpec> = {
     const restarts = services === null ? {} : { restarts: services, mayReboot };
     const operation = { do: "patch-packages", receipt, updates, exclude, ...limit, ...restarts } as const;
     return [{ name: "patch", operations: [operation], timeoutMs, undo: null }];
+  },
+  describe: ({ services }) => {
+    const names = [...new Set(services?.map(({ unit }) => unit.name))];
+    return names.length === 0 ? "" : `may restart ${abbreviateList(names)}`;
   },
   forVisit: (spec, { earlierResults = [] }) => (spec.onlyTested === undefined ? spec : { ...spec, earlierResults }),
   patchResult: ({ spec }, facts) => readPatchResult(spec, facts),

@@ -45,7 +45,7 @@ rc_pa_compare() {
 
 rc_pa_summary() {
   echo "$(grep -c . "$rc_pa_home/changes") changed, listed in $rc_pa_home/changes"
-  [ ! -s "$rc_pa_home/restarted" ] || echo "restarted:" $(sort -u "$rc_pa_home/restarted") | cut -c 1-500
+  [ ! -s "$rc_pa_home/restarted" ] || { echo restarted: && sort -u "$rc_pa_home/restarted"; } | paste -sd " " - | cut -c 1-500
   [ -z "$rc_pa_kept" ] || echo "not updated:" $rc_pa_kept | cut -c 1-500
   head -n 100 "$rc_pa_home/changes"
 }

@@ -1,9 +1,38 @@
+# An interpreter does not map its script. So this prints a line like those of /proc/PID/maps for each script or JAR file of a package
+# that changed after its process started.
+rc_changed_scripts() {
+  LC_ALL=C grep -aHzn -m 12 '' /proc/[0-9]*/cmdline 2>/dev/null | tr '\n\0' ' \n' | awk -F : '
+    { word = substr($0, length($1 $2) + 3) }
+    $2 == 1 { is_open = word ~ /(^|\/)((ba|da)?sh|python[0-9.]*|perl|ruby[0-9.]*|node(js)?|php[0-9.]*|java)$/; next }
+    word == "-c" || word == "-m" || word == "-e" { is_open = 0 }
+    !is_open || word ~ /^-/ { next }
+    { is_open = 0 }
+    word ~ /^\/(usr|opt|s?bin|lib)\/[A-Za-z0-9_.\/+@-]*$/ {
+      split($1, path, "/")
+      script[path[3]] = word
+      if (!listed[word]++) files = files " " word
+    }
+    END {
+      if (files == "") exit
+      while ((getline line <"/proc/stat") > 0) if (sub(/^btime /, "", line)) booted = line
+      command = "stat -L -c \"%n %Z %i\"" files " 2>/dev/null"
+      while ((command | getline line) > 0) { split(line, field, " "); changed[field[1]] = field[2]; inode[field[1]] = field[3] }
+      for (pid in script) {
+        file = "/proc/" pid "/stat"
+        if ((getline line <file) > 0 && sub(/.*\) /, "", line) && split(line, field, " ") && changed[script[pid]] >= booted + field[20] / 100 + 1)
+          print "/proc/" pid "/maps:0 r-xp 0 0", inode[script[pid]], script[pid], "(deleted)"
+        close(file)
+      }
+    }'
+}
+
 # Prints "UNIT PID INODE FILE" for each replaced file that a process still has loaded, and "unchecked" if some process cannot be read.
 # UNIT is a system service, UID/SERVICE for a user's service, or "-". rollcall's own session and containers are left out.
 rc_stale_mappings() {
   {
     grep -q . /proc/1/maps || echo 'Permission denied'
     LC_ALL=C grep -H ' (deleted)$' /proc/[0-9]*/maps
+    rc_changed_scripts
   } 2>&1 | awk -v self=$$ '
     function parent(pid,   file, line) {
       file = "/proc/" pid "/stat"

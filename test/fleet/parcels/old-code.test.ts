@@ -109,6 +109,17 @@ describe("replaced libraries", () => {
   });
 });
 
+it("a patch restarts a service whose script was replaced", async () => {
+  const releaseScript = (version: number): string =>
+    `release main script ${version} '' 'mkdir -p usr/bin; echo "echo ${version} >/run/version; sleep infinity" >usr/bin/script.sh'`;
+  await ask(`${releaseScript(1)}; apt-get -q update; apt-get -qy install script
+mkdir /etc/systemd/system/app.service.d; printf '[Service]\\nExecStart=\\nExecStart=sh /usr/bin/script.sh\\n' >/etc/systemd/system/app.service.d/a.conf
+systemctl daemon-reload; systemctl restart app; ${releaseScript(2)}
+until [ "$(ps -o etimes= "$(systemctl show --value -p MainPID app)")" -ge 2 ]; do sleep 0.1; done`);
+  const run = await patch("script");
+  expect([run.code, await ask("cat /run/version")], run.text).toEqual([0, "2"]);
+});
+
 describe("broken packages", () => {
   it("a failure names the package and quotes its script, and the node is not rebooted", async () => {
     const { bootId } = fleet.canary;
