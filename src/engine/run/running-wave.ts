@@ -3,7 +3,7 @@ import { rolloutId } from "../../model/unit.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
 import { resultsBefore, type StageResult, stageResults } from "../../plan/stages/tested-patches.ts";
 import { Availability } from "../../plan/waves/availability.ts";
-import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
+import { hasDrainRecord, readDrainRecords } from "../../plan/waves/drain-record.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { AppliedVisit } from "../visit/late-failures.ts";
@@ -148,19 +148,20 @@ export class RunningWave {
       applyCompanion: applyCompanion && ((request) => applyCompanion(node, request)),
     };
     const failure = await this.#drain(node, attempt);
-    if (failure !== null) return this.#results.record(node, failure);
-    this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
+    if (failure === null) this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
+    else this.#results.record(node, failure);
     // A companion or an earlier run may have drained the node too, and this version may correct the command.
     if (!drains || !hasDrainRecord(drains.recorder.observedState, node) || staysDrained?.(node, this.unit.id)) return;
-    const attempts = await putBackNode(node, drains);
+    const attempts = failure === null ? await putBackNode(node, drains) : [];
     // Putting back a node that this run took out goes without saying.
-    const told = attempts.filter(({ failure }) => failure !== null || drains.versionsAtStart.has(node));
+    const told = attempts.filter((one) => one.failure !== null || drains.versionsAtStart.has(node));
     for (const one of told) onNode(putBackVisit(one, () => this.unit.id));
     // The planner decides whether another node may follow one that is still out of service.
-    this.#hasDrainedNode ||= this.drains(node) && attempts.some(({ failure }) => failure !== null);
+    const records = readDrainRecords(drains.recorder.observedState.states.get(node)?.markers ?? []);
+    this.#hasDrainedNode ||= this.drains(node) && records.some(({ isOut }) => isOut);
   }
 
-  /** Takes the node out of service if its marker asks for that. Returns the failed result if that is not possible. */
+  /** Takes the node out of service if a role asks for that. Returns the failed result if that is not possible. */
   async #drain(node: string, { marker }: ApplyAttemptContext): Promise<VisitResult | null> {
     const { drains, run } = this.#context;
     if (!drains || marker === undefined || !this.drains(node)) return null;

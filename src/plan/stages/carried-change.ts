@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { Proof } from "../../model/observed/marker.ts";
@@ -10,6 +11,7 @@ import { assignmentsOf } from "../../units/index.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { planFleet } from "../fleet/planner.ts";
 import { firstClosedStage } from "../waves/plan-stages.ts";
+import { hasRules } from "../waves/role-versions.ts";
 
 /** A change from one desired state to another. Null stands for a state that declares nothing. */
 export interface StateChange {
@@ -76,6 +78,8 @@ function linesOf(unit: string, node: string, state: DesiredState | null): LineCo
         const key = `${resource.spec.id}\n${line}`;
         counts.set(key, (counts.get(key) ?? 0) + 1);
       }
+    const role = state.roles.get(assignment.name);
+    if (hasRules(role)) counts.set(stableJson([role?.drain, role?.rollout.maxUnavailable]), 1);
     return counts;
   });
 }

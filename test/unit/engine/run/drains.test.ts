@@ -142,3 +142,15 @@ describe("without max_unavailable", () => {
     });
   });
 });
+
+it("a node that stays unhealthy ends its wave, even if max_unavailable allows another", async () => {
+  const { world, run } = await settled();
+  const state = fleet("two");
+  const web = state.roles.get("web");
+  const roles = new Map([
+    ...state.roles,
+    ["web", { ...web, rollout: { ...web.rollout, maxUnavailable: 3, parallel: 1 } }],
+  ]);
+  const beforeChange = (node) => void (node === "w1" && world.node("w1").commands.set("pg_isready", DOWN));
+  expect(await run({ ...state, roles }, { beforeChange })).toBe("out w1, w1");
+});
