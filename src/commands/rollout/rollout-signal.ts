@@ -275,8 +275,8 @@ function effectOf({ say, nodes }: OperatorSignal, { failures }: Rollout, current
 const ON_ITS_WAY = "an active run applies it before its next wave, otherwise the next run does";
 
 const EFFECTS: Readonly<Record<OperatorSignal["say"], string>> = {
-  pause: "no further wave starts until resume; an active run finishes its wave",
-  cancel: "no further wave starts until start; an active run finishes its wave, and applied changes stay",
+  pause: "no further node starts until resume; an active run finishes the nodes in progress",
+  cancel: "no further node starts until start; an active run finishes the nodes in progress, and applied changes stay",
   resume: ON_ITS_WAY,
   force: `it continues without verification; ${ON_ITS_WAY}`,
   skip: `it continues without these nodes; ${ON_ITS_WAY}`,

@@ -53,7 +53,7 @@ describe("an operator's signal to a rollout", () => {
   ] as const)("%s blocks a version that has not started yet, until %s", async (stop, go) => {
     const over = [{ ...ROUND, digest: OLD }, ...["a", "b", "c", "d"].map(succeed)];
     const refs = recordOf([OLD, over]);
-    expect(text(await runRolloutSignal(doorsTo(refs), word(stop)))).toContain(`no further wave starts until ${go}`);
+    expect(text(await runRolloutSignal(doorsTo(refs), word(stop)))).toContain(`no further node starts until ${go}`);
     const status = async () => documentOf(await runRolloutStatus(doorsTo(refs), "role:edge")).status;
     expect(await status()).toMatchObject({ hint: `rollcall rollout ${go} role:edge` });
     expect(errorOf(await runRolloutSignal(doorsTo(refs), word(stop)))).toMatchObject({ code: "wrong-state" });
