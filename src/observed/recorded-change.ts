@@ -119,9 +119,9 @@ function readInto(
   node: string,
   kind: RecordedChange["kind"],
 ): void {
-  const report = kind === "marker" ? undefined : readStoredReport(files, node);
+  const report = kind === "marker" || observedState.reports.has(node) ? undefined : readStoredReport(files, node);
   if (report !== undefined) observedState.reports.set(node, report);
-  const state = kind === "looked" ? undefined : readStoredNodeState(files, node);
+  const state = kind === "looked" || observedState.states.has(node) ? undefined : readStoredNodeState(files, node);
   if (state !== undefined) observedState.states.set(node, state);
 }
 

@@ -59,6 +59,7 @@ export class CheckCache {
    * verified.
    */
   readonly #visited = new Map<string, ReadonlySet<string>>();
+  readonly #assignments = new Map<string, readonly Assignment[]>();
   /** Which of a node's units each whole work covers. */
   readonly #askedFor = new WeakMap<NodeWork, string>();
 
@@ -208,7 +209,9 @@ export class CheckCache {
       const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
       return proved?.digest !== one.digest || isWithinRecheckPeriod(one, proved.at, this.now);
     };
-    const asked = assignmentsOf(node, this.#state).map(isAsked).join();
+    const assignments = this.#assignments.get(name) ?? assignmentsOf(node, this.#state);
+    this.#assignments.set(name, assignments);
+    const asked = assignments.map(isAsked).join();
     // Building the work binds and queries every resource, so that of the last check is reused.
     const last = this.#checks.get(name)?.observation;
     const isCurrent = last?.kind === "observed" && this.#askedFor.get(last.observed.work) === asked;
