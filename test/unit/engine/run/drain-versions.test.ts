@@ -1,5 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { RULES_BASELINE_FILE } from "../../../../src/model/observed/observed-layout.ts";
+import { carriesChange } from "../../../../src/plan/stages/carried-change.ts";
+import { textFiles } from "../../../support/desired/text-files.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 import { file, Staged } from "./staged-fleet.ts";
 
@@ -163,4 +166,18 @@ it("after main was rewritten, a waiting node is not drained with the waiting com
   fleet.desk.foreign.add(fleet.desk.commitBefore(1));
   expect(flat((await fleet.desk.restart("role:web", ["p1"])).text)).toContain("was rewritten");
   expect(await fleet.restart("p1", null)).toBe("");
+});
+
+it("the plan of a drain change alone is not empty, and a later change carries it while it waits", async () => {
+  const fleet = await Drained.start();
+  const stateOf = () => loadDesired(textFiles(fleet.desk.files)).state;
+  const applied = stateOf();
+  fleet.merge(fleet.role(SERVICE, drain("v2")));
+  expect((await fleet.desk.plan()).text).toMatch(/^Rechecks role web on 3 nodes/);
+  const earlier = { before: applied, after: stateOf() };
+  const carries = (more) => {
+    fleet.merge(fleet.role([...SERVICE, file("/etc/app.conf", "new")], more));
+    return carriesChange("role:web", "p1", { before: applied, after: stateOf() }, earlier);
+  };
+  expect([carries(drain("v2")), carries(drain("v1"))]).toEqual([true, false]);
 });
