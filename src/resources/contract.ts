@@ -132,6 +132,8 @@ export interface CompareContext {
    * if unknown.
    */
   readonly isApplied?: boolean | undefined;
+  /** The names of all roles of which the node has this version. Undefined if unknown. */
+  readonly appliedRoles?: ReadonlySet<string> | undefined;
   /** Returns the paths, accounts and groups that the node's present resources depend on. */
   readonly needs?: () => readonly ResourceDependency[];
   /** The resources of the same role, in order. */

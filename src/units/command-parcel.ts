@@ -25,6 +25,7 @@ export type ParcelKindSettings = Pick<
   | "kin"
   | "portable"
   | "onlyTested"
+  | "yieldsToRoles"
 >;
 
 export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fleet): ParcelKindSettings {

@@ -175,6 +175,8 @@ export interface Unit {
   readonly recurrence?: Recurrence;
   /** Set for the unit that stands for a restart of this role's services, or for a reboot if `role` is null. */
   readonly restart?: { readonly role: string | null };
+  /** True if restoring what the unit changed in a role does not undo the unit, as for a patch. */
+  readonly yieldsToRoles?: true;
   /** Set for a patch parcel whose later stages install only what the earlier ones have. */
   readonly onlyTested?: true;
   /** The unit's position in an upgrade group, if it belongs to one. */

@@ -14,6 +14,7 @@ export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollou
   const restarts = change.kind === "patch" && change.restart === "if-needed";
   return {
     ...(onlyTested && { onlyTested }),
+    yieldsToRoles: true,
     provable: true,
     byHand: null,
     mustFailFirst: false,
@@ -45,7 +46,7 @@ export function patchResource(
     updates,
     exclude: [...new Set([...exclude, ...pinnedPackages(roles)])],
     timeoutMs,
-    services: services?.map(({ unit, validate }) => ({ unit, validate })) ?? null,
+    services: services?.map(({ unit, validate, role }) => ({ unit, validate, role })) ?? null,
     mayReboot: reboot === "if-needed",
     ...(onlyTested && { onlyTested: { hasEarlierStage: stage > 0, hasLaterStage: stage < stages.length - 1 } }),
   };
@@ -54,12 +55,16 @@ export function patchResource(
 }
 
 /** Returns the units that enforced roles keep running, and that run code, with the secrets in their validators. */
-function startedServices(roles: readonly Assignment[]): readonly (PatchRestart & { marked: readonly string[] })[] {
+function startedServices(
+  roles: readonly Assignment[],
+): readonly (PatchRestart & { role: string; marked: readonly string[] })[] {
   return roles
     .flatMap(({ mode, resources }) => (mode === "enforce" ? resources : []))
-    .flatMap(({ spec, marked = [] }) => {
+    .flatMap(({ spec, role, marked = [] }) => {
       const started = resourceType(spec.type).startedUnit?.(spec) ?? null;
-      return started !== null && /\.(service|target|socket)$/.test(started.unit.name) ? { ...started, marked } : [];
+      return started !== null && /\.(service|target|socket)$/.test(started.unit.name)
+        ? { ...started, role, marked }
+        : [];
     });
 }
 

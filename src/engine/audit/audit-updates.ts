@@ -1,4 +1,5 @@
 import { mergeQueries } from "../../model/node/node-query.ts";
+import { describeRunningCode } from "../../model/node/running-code.ts";
 import { MAX_STORED_NAMES, type PendingUpdates } from "../../model/observed/pending-updates.ts";
 import type { PendingUpdatesByNode } from "../../observed/pending-updates.ts";
 import { readUpdates, updateQueries } from "../../shell/queries/updates.ts";
@@ -23,13 +24,14 @@ export function observedUpdates(
     const before = known.get(work.node.name);
     const answer = readUpdates(facts, before?.stamp ?? "");
     if (answer === null) continue;
-    const { updates, listsAt, needsReboot, stamp } = answer;
+    const { updates, listsAt, needsReboot, stamp, running } = answer;
+    const oldCode = describeRunningCode(running).join("; ");
     const security = (updates ?? []).filter(({ isSecurity }) => isSecurity).map(({ name }) => name);
     const counts =
       updates === null && before !== undefined
-        ? before
+        ? { updates: before.updates, security: before.security, security_names: before.security_names }
         : {
-            updates: updates?.length ?? 0,
+            updates: (updates ?? []).filter(({ isPhased }) => !isPhased).length,
             security: security.length,
             security_names: security.slice(0, MAX_STORED_NAMES),
           };
@@ -38,6 +40,7 @@ export function observedUpdates(
       read_at: finishedAt.toISOString(),
       lists_at: listsAt,
       reboot: needsReboot,
+      ...(oldCode !== "" && { old_code: oldCode }),
       stamp,
     });
   }

@@ -8,9 +8,9 @@ import { healthCheckIds } from "../node/health-expectation.ts";
 import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "../visit/converge-node.ts";
-import { rebootNode } from "../visit/needed-reboot.ts";
+import { rebootNode, withBootedKernel } from "../visit/needed-reboot.ts";
 import { waitForHealth } from "../visit/waits.ts";
-import { isJob, judgeRestartedNode } from "./judge-restarted-node.ts";
+import { isJob, judgeRestartedNode, noteDifferences, withLostResources } from "./judge-restarted-node.ts";
 
 export type RestartAction = "restart" | "reboot";
 
@@ -32,9 +32,13 @@ interface RestartedNode {
 
 const BOOT = "boot";
 
-/** Returns the ids that a restart replaces: the node's boot id, or the invocation id of each service. */
-export function instancesOf(action: RestartAction, { work, facts }: ObservedNode): Instances {
-  if (action === "reboot") return { [BOOT]: facts.identity.bootId ?? "" };
+/**
+ * Returns the ids that a restart replaces: the node's boot id, or the invocation id of each service. For a reboot it
+ * also lists the resources that already differ, so that a later run can tell what the reboot broke.
+ */
+export function instancesOf(action: RestartAction, observed: ObservedNode): Instances {
+  const { work, facts } = observed;
+  if (action === "reboot") return { ...noteDifferences(observed), [BOOT]: facts.identity.bootId ?? "" };
   const keys = work.roles.flatMap(declaredServices).map((service) => unitKey(service.unit));
   return Object.fromEntries(keys.map((key) => [key, facts.units.get(key)?.invocation ?? ""]));
 }
@@ -56,17 +60,20 @@ export async function restartNode(before: ObservedNode, run: RunContext, attempt
   }
   const now = instancesOf(action, { ...current, work: before.work });
   const isDue = (key: string): boolean => now[key] === (instances[key] ?? now[key]);
+  let booted: ObservedNode | null = null;
   if (action === "reboot" && isDue(BOOT)) {
     const { bootId } = current.facts.identity;
-    const booted = bootId === null ? withoutBootId(node) : await rebootNode(current, bootId, run);
-    if ("outcome" in booted) return { outcome: booted, after: current };
-    current = booted;
+    const result = bootId === null ? withoutBootId(node) : await rebootNode(current, bootId, run);
+    if ("outcome" in result) return { outcome: result, after: current };
+    current = booted = result;
   }
   const steps = action === "restart" ? restartSteps(before, current.facts, isDue) : [];
   const done = await applySteps(current, steps, run, healthWaitOf(before, steps.length === 0 ? null : current.facts));
   if (done.kind === "failure") return unanswered(done.message);
   const after = compareWithFacts(before.work, done.after.facts, done.after.startedAt, done.after.finishedAt);
-  return { outcome: judgeRestartedNode(after, action, run, { before, steps, results: done.results }), after };
+  const judged = judgeRestartedNode(after, action, run, { before, steps, results: done.results });
+  const outcome = action === "reboot" ? withLostResources(judged, after, instances) : judged;
+  return { outcome: booted === null ? outcome : withBootedKernel(outcome, booted), after };
 }
 
 /** Selects no role, so that a request leaves the node's list of managed resources as it is. */

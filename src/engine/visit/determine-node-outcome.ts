@@ -81,6 +81,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
     [
       ...rotatedSecrets(before.entries.map(({ item }) => item)).map(describeSecretChange),
       describeClaim(after),
+      ...remarksOf(after).map((text) => given.redact(text)),
       describeNodeWarnings(after),
     ]
       .filter((words) => words !== "")
@@ -117,6 +118,11 @@ export function describeNodeWarnings(observed: ObservedNode): string {
   ]
     .filter((words) => words !== "")
     .join("; ");
+}
+
+function remarksOf({ work, facts }: ObservedNode): readonly string[] {
+  const resources = work.only === null ? [] : work.roles.flatMap((role) => role.resources);
+  return resources.flatMap((resource) => resourceType(resource.spec.type).remarks?.(resource, facts) ?? []);
 }
 
 function describeClaim(observed: ObservedNode): string {

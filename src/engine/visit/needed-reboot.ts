@@ -1,13 +1,16 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
+import { describeUnbootedKernel } from "../../model/node/running-code.ts";
+import { RUNNING_CODE_QUERY, readRunningCode } from "../../shell/queries/running-code.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { compareWithFacts, roleAndReleasedResourceQueries } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type ConvergeResult } from "./converge-node.ts";
-import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
+import { outcomeWithoutSteps, outputFilter } from "./determine-node-outcome.ts";
+import { errorSummary } from "./service-failures.ts";
 import { waitForHealth } from "./waits.ts";
 
 /**
@@ -29,7 +32,18 @@ export async function rebootIfNeeded(
   const booted = await rebootNode(after, bootId, run);
   if ("outcome" in booted) return { ...ended, outcome: booted, after: booted.outcome === "unknown" ? null : after };
   const again = await onceHealthy(booted, after.facts, run);
-  return { ...ended, outcome: outcomeWithoutSteps(again, run), after: again };
+  return { ...ended, outcome: withBootedKernel(outcomeWithoutSteps(again, run), booted), after: again };
+}
+
+/**
+ * Fails a reboot that came back with the old kernel. That happens once for each kernel, because the node's boot loader
+ * may pin the old one on purpose. `booted` is the result of {@link rebootNode}.
+ */
+export function withBootedKernel(outcome: NodeOutcome, booted: ObservedNode): NodeOutcome {
+  const kernel = readRunningCode(booted.facts).unbootedKernel;
+  if (outcome.outcome !== "converged" || kernel?.isFirstAttempt !== true) return outcome;
+  const message = `${describeUnbootedKernel(kernel)}; correct the boot loader's default entry, then: rollcall reboot ${outcome.node}`;
+  return { ...outcome, outcome: "not-converged", message };
 }
 
 /** Reboots a node, and reads it once it has booted. Returns the outcome if either fails. */
@@ -46,9 +60,13 @@ export async function rebootNode(
   if (begun.kind === "failure")
     return { node, outcome: "unknown", message: `the reboot got no answer: ${begun.message}` };
   const failed = begun.results.find(({ state }) => state !== "done");
-  if (failed !== undefined) return { node, outcome: "failed", message: `the reboot failed: ${failed.code}` };
+  if (failed !== undefined) {
+    const cause = errorSummary([failed.detail], outputFilter(current, run.secrets.redact));
+    return { node, outcome: "failed", message: `the reboot failed: ${failed.code}${cause === "" ? "" : `: ${cause}`}` };
+  }
   const startedAt = run.clock.now();
-  const answer = await run.transport.observe(work.target, roleAndReleasedResourceQueries(work, facts), {
+  const queries = [roleAndReleasedResourceQueries(work, facts), { ...NO_QUERIES, probes: [RUNNING_CODE_QUERY] }];
+  const answer = await run.transport.observe(work.target, mergeQueries(queries), {
     until: "booted",
     bootId,
   });

@@ -40,7 +40,10 @@ export function withUnitConflicts(
     const message = `${crashed.item.resource.id} of ${unitOfOwner(crashed.role.name)} crashed${log === "" ? "" : `: ${log}`}`;
     return { ...ended, outcome: { ...outcome, outcome: "not-converged", message } };
   }
-  const words = turned.map(({ role, item }) => describeUnitConflict(unitOfOwner(role.name), item.resource.id));
+  const words = turned.map(
+    ({ role, item, finding }) =>
+      `${describeUnitConflict(unitOfOwner(role.name), item.resource.id)} (${finding.reasons[0]})`,
+  );
   return { ...ended, outcome: { ...outcome, outcome: "conflict", message: [...new Set(words)].join("; ") } };
 }
 

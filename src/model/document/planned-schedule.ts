@@ -21,6 +21,8 @@ export const plannedSchedule = z.strictObject({
   /** The updates that a patch installs, or null for a command parcel. */
   updates: z.enum(["all", "security"]).nullable(),
   reboots: z.boolean(),
+  /** Set if a patch restarts the declared services that use replaced files. */
+  restarts: z.literal(true).optional(),
   /** The commands of each round, in full. */
   runs: z.array(z.strictObject({ step: label, text: z.string(), as: label })),
   /** The files that the commands find under `$PAYLOAD`. */

@@ -13,12 +13,14 @@ export interface RunningCode {
 export interface UnbootedKernel {
   readonly expected: string;
   readonly running: string;
+  /** False if an earlier reboot had already failed to start it. */
+  readonly isFirstAttempt: boolean;
 }
 
 /** The most names of stale processes in a summary. `ask updates` lists all of them. */
 export const MAX_STALE_NAMES = 10;
 
-function describeUnbootedKernel({ expected, running }: UnbootedKernel): string {
+export function describeUnbootedKernel({ expected, running }: UnbootedKernel): string {
   return `kernel ${expected} did not boot, and ${running} still runs`;
 }
 

@@ -42,6 +42,7 @@ export function plannedSchedules({ state, baseState, now }: ScheduleSource): Pla
         targets: targets.length,
         updates: change.kind === "patch" ? change.updates : null,
         reboots: unit.reboot !== "never",
+        ...(change.kind === "patch" && change.restart === "if-needed" && { restarts: true }),
         runs: specs
           .flatMap((spec) => resourceType(spec.type).runs?.(spec) ?? [])
           .map(({ step, text, as }) => ({ step, text, as })),

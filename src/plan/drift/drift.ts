@@ -89,6 +89,7 @@ export function compareNode(
         everyResource,
         declaredPathsWithin,
         isApplied: appliedRoles?.has(role.name),
+        appliedRoles,
         needs,
         siblings: role.resources,
       };

@@ -1,5 +1,6 @@
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { describeSecretChange, needsExplicitApply } from "../../observed/recorded-items.ts";
+import type { Unit } from "../../units/contract.ts";
 import { describeRollback } from "../rollout/fold-rollout.ts";
 import { acceptAlreadyTrueCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { recoveryCommands } from "../rollout/rolled-back.ts";
@@ -116,9 +117,14 @@ function failed({ unit, target, node, rollout, damage }: PendingTargetContext): 
   const detail = message === "" ? outcome : `${outcome}: ${message}`;
   if (outcome === "inconclusive")
     return { reason: "inconclusive", since: at, detail: message, hint: acceptAlreadyTrueCommand(unit.id) };
-  if (outcome === "conflict") return { reason: "failed", since: at, detail, hint: withdrawCommand(unit.id) };
+  if (outcome === "conflict") return { reason: "failed", since: at, detail, hint: conflictRemedy(unit, [node.name]) };
   const reason = outcome === "health-unknown" ? outcome : "failed";
   return { reason, since: at, detail, hint: `rollcall rollout retry ${unit.id} ${failure.node}` };
+}
+
+/** Returns the command that helps after a one-time change has undone a resource of another unit on these nodes. */
+function conflictRemedy({ id, yieldsToRoles }: Pick<Unit, "id" | "yieldsToRoles">, nodes: readonly string[]): string {
+  return yieldsToRoles ? `rollcall apply ${nodes.join(" ")}` : withdrawCommand(id);
 }
 
 function markedDown({ node, down, generation }: PendingTargetContext): PendingCause | null {

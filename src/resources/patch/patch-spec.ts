@@ -11,7 +11,7 @@ export interface PatchSpec {
   readonly exclude: readonly string[];
   readonly timeoutMs: number;
   /** The started units of the node's roles, or null if the parcel restarts nothing. */
-  readonly services: readonly PatchRestart[] | null;
+  readonly services: readonly (PatchRestart & { readonly role: string })[] | null;
   readonly mayReboot: boolean;
   /** Set for a parcel with `only_tested`. It says where the node's stage is among the others. */
   readonly onlyTested?: { readonly hasEarlierStage: boolean; readonly hasLaterStage: boolean };

@@ -30,7 +30,14 @@ export const patch: ResourceType<PatchSpec> = {
   docs: {
     example: "",
     verbs: [
-      { verb: "run", does: "refreshes the package lists and installs updates", params: { run: "which updates" } },
+      {
+        verb: "run",
+        does: "refreshes the package lists and installs updates",
+        params: {
+          run: "which updates",
+          unvalidated: "the roles whose validators are left out, because the node has another version",
+        },
+      },
     ],
     reasons: [
       { codes: ["not-patched"], severity: "drift", means: "the patch has not finished on the node" },
@@ -56,19 +63,29 @@ export const patch: ResourceType<PatchSpec> = {
     probes: [RUNNING_CODE_QUERY],
   }),
   observe: ({ spec }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(spec))?.found) }),
-  compare: ({ spec }, facts) => {
+  compare: ({ spec }, facts, { appliedRoles }) => {
     const fact = facts.paths.get(receiptPath(spec));
     if (fact === undefined) return unsatisfiableFinding("not-observed");
     if (fact.found !== null) return hasOversizedResult(spec, facts) ? unsatisfiableFinding("too-many-packages") : null;
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
     const limit = spec.onlyTested?.hasEarlierStage ? ", in the versions that earlier stages have" : "";
     const run = `install ${spec.updates} updates${except}${limit}`;
-    return refuseDnf5(driftFinding("run", ["not-patched"], { run }), facts);
+    // A validator from a version that has not reached the node is not approved for it, and may need that version's files.
+    const waiting = (spec.services ?? []).flatMap(({ role, validate }) =>
+      validate !== null && appliedRoles?.has(role) === false ? role : [],
+    );
+    const unvalidated = waiting.length === 0 ? undefined : [...new Set(waiting)];
+    return refuseDnf5(driftFinding("run", ["not-patched"], { run, unvalidated }), facts);
   },
-  actions: ({ spec }, _finding, facts) => {
+  actions: ({ spec }, { params }, facts) => {
     const { receipt, updates, exclude, timeoutMs, onlyTested, services, mayReboot, earlierResults = [] } = spec;
     const limit = onlyTested?.hasEarlierStage ? { tested: testedVersions(earlierResults, facts) } : {};
-    const restarts = services === null ? {} : { restarts: services, mayReboot };
+    const unvalidated = (params.unvalidated as readonly string[] | undefined) ?? [];
+    const units = services?.map(({ unit, role, validate }) => ({
+      unit,
+      validate: unvalidated.includes(role) ? null : validate,
+    }));
+    const restarts = units === undefined ? {} : { restarts: units, mayReboot };
     const operation = { do: "patch-packages", receipt, updates, exclude, ...limit, ...restarts } as const;
     return [{ name: "patch", operations: [operation], timeoutMs, undo: null }];
   },

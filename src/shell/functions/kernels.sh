@@ -39,15 +39,17 @@ rc_newer_kernel() {
   done
 }
 
-# Records which kernel the coming reboot should start.
+# Records which kernel the coming reboot should start, and whether an earlier one has already failed to.
 rc_expect_kernel() {
-  rc_kernel_expected=$(rc_newer_kernel)
-  [ -z "$rc_kernel_expected" ] || rc_store expected-kernel "$rc_kernel_expected $(uname -r) $(cat /proc/sys/kernel/random/boot_id)"
+  set -- "$(rc_newer_kernel)" first
+  [ -n "$1" ] || return 0
+  if rc_kernel_did_not_boot "$1"; then set -- "$1" again; fi
+  rc_store expected-kernel "$1 $(uname -r) $(cat /proc/sys/kernel/random/boot_id) $2"
 }
 
-# RELEASE: succeeds if the node was rebooted for this kernel, and came back with the one that it still runs.
+# RELEASE: succeeds if the node was rebooted for this kernel, and came back with the one that it still runs. Sets rc_kernel_attempt.
 rc_kernel_did_not_boot() {
-  { read -r rc_kernel_expected rc_kernel_before rc_kernel_boot <"$rc_state/expected-kernel"; } 2>/dev/null &&
+  { read -r rc_kernel_expected rc_kernel_before rc_kernel_boot rc_kernel_attempt <"$rc_state/expected-kernel"; } 2>/dev/null &&
     [ "$rc_kernel_expected $rc_kernel_before" = "$1 $(uname -r)" ] &&
     [ "$rc_kernel_boot" != "$(cat /proc/sys/kernel/random/boot_id)" ]
 }

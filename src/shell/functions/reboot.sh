@@ -4,7 +4,7 @@ rc_reboot() {
   rc_my_await_locks || return 1
   rc_my_said=$(rc_my_unfinished)
   [ -z "$rc_my_said" ] ||
-    rc_fail package-failed "not rebooted, because dpkg is unfinished: $(echo $rc_my_said); run dpkg --configure -a or a patch first" ||
+    rc_fail package-failed "dpkg is unfinished: $(echo $rc_my_said); run dpkg --configure -a or a patch first" ||
     return 1
   rc_expect_kernel
   systemd-run --quiet --collect --on-active=1s --timer-property=AccuracySec=100ms systemctl --no-block reboot || rc_fail manager-unreachable

@@ -7,7 +7,7 @@ rc_stale_mappings | awk '
   END { print "listed" }' | while IFS= read -r rc_line; do rc_answer "$1" "$rc_line"; done
 rc_kernel_newer=$(rc_newer_kernel)
 if rc_kernel_did_not_boot "$rc_kernel_newer"; then
-  rc_answer "$1" "unbooted-kernel $rc_kernel_newer $(uname -r)"
+  rc_answer "$1" "unbooted-kernel $rc_kernel_newer $(uname -r) $rc_kernel_attempt"
 elif [ -n "$rc_kernel_newer" ]; then
   rc_answer "$1" newer-kernel
 fi

@@ -19,12 +19,16 @@ export const RUNNING_CODE_QUERY: ProbeQuery = {
 
 export function readRunningCode(facts: NodeFacts): RunningCode {
   const lines = probeAnswerLines(RUNNING_CODE_QUERY, facts);
-  const [, expected, running] =
-    lines.map((line) => /^unbooted-kernel (\S{1,100}) (\S{1,100})$/.exec(line)).find((match) => match !== null) ?? [];
+  const [, expected, running, attempt] =
+    lines.map((line) => /^unbooted-kernel (\S{1,100}) (\S{1,100}) (\w+)$/.exec(line)).find((match) => match !== null) ??
+    [];
   return {
     stale: lines.flatMap((line) => /^stale (.{1,200})$/.exec(line)?.[1] ?? []).sort(compareText),
     isComplete: lines.includes("listed") && !lines.includes("unchecked"),
     hasNewerKernel: lines.includes("newer-kernel"),
-    unbootedKernel: expected === undefined || running === undefined ? null : { expected, running },
+    unbootedKernel:
+      expected === undefined || running === undefined
+        ? null
+        : { expected, running, isFirstAttempt: attempt === "first" },
   };
 }

@@ -66,7 +66,9 @@ describe("replaced libraries", () => {
     const run = await patch("report", { restart: undefined });
     expect([run.code, await ask(STALE)], run.text).toEqual([0, "app db@main excluded other"]);
     const named = "replaced files in use by app.service, db@main.service, excluded.service, other.service";
+    expect(run.text).toContain(`${named}; a patch with \`restart: if-needed\``);
     expect((await fleet.run("ask", "updates")).text).toContain(`1 node: no update; ${named};`);
+    expect((await fleet.run("audit")).text).toContain(named);
   });
 
   it("a failing validator leaves every service running, and the failure quotes it", async () => {
@@ -106,6 +108,7 @@ describe("replaced libraries", () => {
       0,
       ["active excluded other", "active excluded other"],
     ]);
+    expect(again.text).toContain("restarted: app.service db@main.service; replaced files in use by excluded.service");
   });
 });
 
@@ -120,6 +123,15 @@ until [ "$(ps -o etimes= "$(systemctl show --value -p MainPID app)")" -ge 2 ]; d
   expect([run.code, await ask("cat /run/version")], run.text).toEqual([0, "2"]);
 });
 
+it("a service whose old child survives its restart is restarted only once", async () => {
+  await ask(`printf '[Service]\\nKillMode=process\\n' >/etc/systemd/system/app.service.d/b.conf; systemctl daemon-reload
+${releaseLibrary(4)}`);
+  expect((await patch("survivor")).text).toMatch(/restarted: app.service.*in use by app.service/);
+  const before = await ask(INSTANCES);
+  const run = await patch("survivor-again");
+  expect([run.code, await ask(INSTANCES)], run.text).toEqual([0, before]);
+});
+
 describe("broken packages", () => {
   it("a failure names the package and quotes its script, and the node is not rebooted", async () => {
     const { bootId } = fleet.canary;
@@ -130,6 +142,7 @@ release main tool 2 '' 'echo "echo preparing; cp /etc/hostname /dev/full" >>DEBI
       /tool failed: cp: error writing '\/dev\/full': No space left on device \| installed tool package post-inst/,
     );
     const reboot = await fleet.run("reboot", fleet.canary.name);
+    expect(reboot.text).toContain("dpkg is unfinished: half-configured tool");
     expect([run.code, reboot.code, fleet.canary.bootId]).toEqual([1, 1, bootId]);
   });
 
@@ -142,6 +155,15 @@ dpkg --unpack /srv/main/needy_1.deb`);
       "needed=1 needy=1 tool=3",
     ]);
   });
+});
+
+it("an update that stops a declared service fails, and `apply` repairs the node and finishes the patch", async () => {
+  await ask(`release main tool 4 '' 'echo systemctl stop app >>DEBIAN/postinst'`);
+  const run = await patch("stopping");
+  expect(run).toMatchObject({ code: 1, text: expect.stringContaining("systemd_unit:app.service (inactive)") });
+  expect((await fleet.run("board", "--json")).text).toContain(`"hint": "rollcall apply ${fleet.canary.name}"`);
+  await fleet.run("apply", fleet.canary.name);
+  expect([(await fleet.run("board")).code, await ask("systemctl is-active app")]).toEqual([0, "active"]);
 });
 
 describe("kernels", () => {
@@ -160,10 +182,12 @@ describe("kernels", () => {
   it("a newer kernel causes one reboot, and is named if it does not boot", async () => {
     await ask(releaseKernel("kernel-next", NEWER));
     expect((await fleet.run("ask", "updates")).text).toContain("reboot required");
-    await Promise.all([patch("kernel"), fleet.canary.awaitReboot(fleet.canary.bootId, 90_000)]);
+    const [run] = await Promise.all([patch("kernel"), fleet.canary.awaitReboot(fleet.canary.bootId, 90_000)]);
     const named = await ask(`echo "kernel ${NEWER} did not boot, and $(uname -r) still runs"`);
+    expect(run).toMatchObject({ code: 1, text: expect.stringContaining(named) });
     expect((await fleet.run("ask", "updates")).text).toContain(`no update; ${named}`);
     const { bootId } = fleet.canary;
+    await retry("kernel");
     const later = await patch("later");
     expect([later.code, fleet.canary.bootId], later.text).toEqual([0, bootId]);
   });

@@ -58,3 +58,22 @@ it("a reboot fails and names the cause if a declared service does not start at b
   expect(await repository.rollcall("apply", "n1")).toMatchObject({ code: 0 });
   expect(await onNode("systemctl is-active app; ls /var/out")).toBe("active");
 });
+
+it("a reboot that loses a mount fails and names it, but tolerates earlier drift", async () => {
+  const resources = [
+    ROLE.resources[0],
+    { type: "file", path: "/etc/edited", content: "x\n" },
+    { type: "command", id: "data", run: "mount --bind /srv /mnt", unless: "mountpoint -q /mnt" },
+  ];
+  repository.write({ "host-roles/web.yaml": JSON.stringify({ ...ROLE, version: "2", resources }) });
+  await repository.rollcall("generation", "bump");
+  repository.commit();
+  expect(await repository.rollcall("reconcile")).toMatchObject({ code: 0 });
+  await onNode("echo y >/etc/edited");
+  const { code, stdout } = await repository.rollcall("reboot", "n1", "--from-start");
+  expect([code, stdout.replace(/\s+/g, " ")]).toEqual([
+    1,
+    expect.stringContaining("the reboot undid data of role:web;"),
+  ]);
+  expect(await onNode("mountpoint /mnt")).toBe("/mnt is not a mountpoint");
+});

@@ -78,9 +78,18 @@ it("a phased update is listed, and does not count as pending", async () => {
   expect((await desk.ask("updates")).text).toMatch(/no update; lists .*\n {2}n3\n {2}phased: grub=2.1/);
 });
 
+it("an audit names replaced files in use while they are, although the packages have not changed", async () => {
+  const desk = await withUpdates();
+  desk.nodes.get("n1").values.set("running-code", "stale app.service\nlisted");
+  expect(await desk.audit()).toMatchObject({ exit: 0, text: expect.stringContaining("in use by app.service") });
+  desk.nodes.get("n1").values.delete("running-code");
+  desk.nodes.get("n1").values.set("updates", "manager\nunchanged\nlists 1");
+  expect((await desk.audit()).text).not.toContain("app.service");
+});
+
 it.each([
   ["stale app.service\nstale bash\nlisted", "replaced files in use by app.service, bash"],
-  ["unbooted-kernel 6.2 6.1\nlisted", "kernel 6.2 did not boot, and 6.1 still runs"],
+  ["unbooted-kernel 6.2 6.1 first\nlisted", "kernel 6.2 did not boot, and 6.1 still runs"],
   ["unchecked\nlisted", "processes not checked for replaced files"],
   ["awk: not found", "processes not checked for replaced files"],
 ])("the answer %j about running code is reported as %j", async (answer, expected) => {

@@ -391,3 +391,13 @@ it("only the newest restarts of a role stay in observed state, and finished ones
   expect(files.filter(([path, text]) => path.startsWith("nodes/") && text.includes("restart:"))).toEqual([]);
   expect((await shop.desk.list()).text).not.toContain("restart");
 });
+
+it("the run after a killed reboot stops at a node that has lost a file", async () => {
+  const shop = await Shop.applied();
+  const reboot = () => shop.desk.restart(null, WEB);
+  await shop.kill(reboot, "w1", "end");
+  putFile(shop.node("w1"), "/etc/app", "lost");
+  const result = await reboot();
+  expect([result.exit, shop.node("w1").boots - shop.node("w2").boots], result.text).toEqual([1, 1]);
+  expect(result.text).toContain("the reboot undid file:/etc/app of role:web");
+});

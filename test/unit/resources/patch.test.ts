@@ -1,0 +1,53 @@
+import { expect, it } from "vitest";
+import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
+import { RecurringDesk } from "../../support/units/recurring-desk.ts";
+
+const NAMES = ["n1"];
+
+function files(version: number, validate: string, mode = "enforce"): Record<string, string> {
+  const resources = [
+    { type: "file", path: "/etc/systemd/system/app.service", content: "[Service]\nExecStart=/bin/app\n" },
+    { type: "systemd_unit", name: "app.service", state: "started", validate },
+  ];
+  return fleetFiles(NAMES, version, "", { resources, mode });
+}
+
+function withPatch(all: Record<string, string>): Record<string, string> {
+  const fleet = { ...JSON.parse(all["roster/fleet.yaml"]), generation: "3", signatures: "off" };
+  return {
+    ...all,
+    "roster/fleet.yaml": JSON.stringify(fleet),
+    "parcels/fix/parcel.yaml": JSON.stringify({ id: "fix", kind: "patch", targets: ["all"], restart: "if-needed" }),
+    "parcels/fix/registration.yaml": JSON.stringify({
+      generation: "3",
+      by: "octocat",
+      at: "2026-01-01",
+      targets: NAMES,
+    }),
+  };
+}
+
+it.each([
+  ["the applied version", files(1, "app -t"), [{ unit: { name: "app.service", user: null }, validate: "app -t" }]],
+  ["a version that is held back", files(2, "new -t"), [{ unit: { name: "app.service", user: null }, validate: null }]],
+  ["an observed role", files(2, "app -t", "observe"), []],
+])("a patch gets these services from %s", async (_title, role, expected) => {
+  const desk = new FleetDesk(NAMES, files(1, "app -t"));
+  await desk.reconcile();
+  desk.merge(withPatch(role));
+  const { text } = await desk.apply({ units: ["parcel:fix"] });
+  const operations = desk.sent.flatMap(({ steps }) => steps.flatMap((step) => step.operations));
+  expect(operations.find((one) => one.do === "patch-packages")?.restarts, text).toEqual(expected);
+});
+
+it("the plan says that a patch may restart a service", async () => {
+  const { text } = await new FleetDesk(NAMES, withPatch(files(1, "app -t"))).plan();
+  expect(text).toContain("may restart the declared services that use replaced files");
+  expect(text).toContain("may restart app.service");
+});
+
+it("the plan says that the rounds of a patch may restart services", async () => {
+  const steps = { apply: undefined, verify: undefined, rollback: undefined };
+  const desk = new RecurringDesk({ manifest: { ...steps, kind: "patch", restart: "if-needed" } });
+  expect((await desk.plan()).text.replace(/\s+/g, " ")).toContain("installs all updates; may restart services");
+});
