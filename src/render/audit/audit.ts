@@ -69,7 +69,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       paint,
     ),
     ...(view.aside.length === 0 ? [] : [[...excludedFindingLines(view.aside, paint), ""]]),
-    section(paint.yellow("not compared with the released version"), view.unchecked, uncheckedRow, paint),
+    section(paint.yellow("not compared with the deployed version"), view.unchecked, uncheckedRow, paint),
     section(paint.yellow("secrets not compared (missing in this run)"), view.reports.flatMap(secretless), same, paint),
     section(
       paint.yellow("logins that differ from the repository"),

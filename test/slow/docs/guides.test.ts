@@ -54,6 +54,7 @@ const EXAMPLES: readonly Example[] = [
     after: `on "$WEB2" 'ls /var/cache/shop || true'`,
     prints: /No such file/,
   },
+  { page: "guides/restarts", after: "rollcall log reboot:nodes", prints: /new kernel/ },
   { page: "guides/freeze", after: "rollcall log", prints: /database incident/ },
   {
     page: "guides/without-github",
