@@ -150,7 +150,7 @@ function outcomeFor(
   return determineNodeOutcome({ ...seen, steps, results: own, recorded, redact });
 }
 
-/** Builds one unit's result from a joint visit. `buildNodeReport` is the node's latest report. */
+/** Builds one unit's result from a joint visit. `newReport` is the node's latest report. */
 export function jointVisitResult(
   { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [] }: UnitEnd,
   { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },

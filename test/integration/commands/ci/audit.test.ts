@@ -168,6 +168,7 @@ describe("the GitHub issue of ci audit", () => {
       units: [],
       repairHints: [],
       unchecked: [],
+      drained: [],
       damaged: [],
       outcomes: [],
       reports: [],
