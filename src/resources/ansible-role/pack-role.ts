@@ -17,6 +17,12 @@ const MAX_LISTED_BYTES = 64 * 1024;
 const UNUSED_FILE =
   /^(\.|(molecule|tests?|docs?)\/|(README|LICEN[CS]E|CHANGELOG|CONTRIBUTING)[^/]*$)|(^|\/)__pycache__\//i;
 
+const MAX_ROLE_BYTES = 64 * 1024 * 1024;
+
+export function isOversized(files: ShippedFiles): boolean {
+  return files.reduce((sum, file) => sum + file.content.size, 0) > MAX_ROLE_BYTES;
+}
+
 export function isRoleFile(name: string): boolean {
   return !UNUSED_FILE.test(name);
 }
@@ -98,6 +104,8 @@ function packFiles(spec: AnsibleRoleSpec, read: (source: string) => ShippedFiles
       content,
     })),
   ];
+  // Validation refuses such a role, so its files are not read.
+  if (isOversized(files)) return { files, lines: "", sha256: sha256Hex(""), words: new Set() };
   const lines = files.map((file) => (listedText(file) === null ? "" : listedLines(file.name, listedText(file) ?? "")));
   return {
     files,

@@ -3,10 +3,8 @@ import { resourceError } from "../paths/path-problems.ts";
 import { analyzeRole, type Consents, expressionsInValue, lookupsIn } from "./analyze-role.ts";
 import { type AnsibleRoleSpec, lastName } from "./ansible-role-spec.ts";
 import { lostPasswordFiles } from "./lost-passwords.ts";
-import { readSettings } from "./pack-role.ts";
+import { isOversized, readSettings } from "./pack-role.ts";
 import { asMap } from "./role-tasks.ts";
-
-const MAX_ROLE_BYTES = 64 * 1024 * 1024;
 
 export function roleProblems({
   spec,
@@ -14,7 +12,7 @@ export function roleProblems({
   files = [],
 }: DeclaredResource<AnsibleRoleSpec>): readonly ResourceProblem[] {
   if (content === null || files.length === 0) return [];
-  if (files.reduce((sum, file) => sum + file.content.size, 0) > MAX_ROLE_BYTES)
+  if (isOversized(files))
     return [
       resourceError(
         "limit-exceeded",

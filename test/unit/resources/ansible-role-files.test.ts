@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { readDraft } from "../../../src/desired/draft.ts";
 import { expandRoles } from "../../../src/desired/expansion/expand-roles.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
@@ -70,4 +70,24 @@ it.each([{ project_dir: "project" }, { project_dir: "project", playbook_dir: "el
 it("a plugin that reaches a role through playbook_dir needs consent", () => {
   const files = fleet({ playbook_dir: "play" }, { "play/roles/app/filter_plugins/a.py": "" });
   expect(errorsOf(files).join()).toContain("./roles/app/filter_plugins/a.py is a module or plugin");
+});
+
+it("a role above 64 MiB is refused without reading its files", () => {
+  const files = textFiles({
+    "roster/fleet.yaml": FLEET,
+    "host-roles/web.yaml":
+      "role: web\nversion: 1\ndescription: Web.\nresources: [{ type: ansible_role, source: big }]\n",
+    "host-roles/web/files/big/tasks/main.yml": "- ping:\n",
+  });
+  const bytes = vi.fn(() => new Uint8Array());
+  const read = (path: string): ReturnType<typeof files.read> =>
+    path.endsWith("main.yml")
+      ? { size: 65 * 1024 * 1024, sha256: "0".repeat(64), bytes, range: () => new Uint8Array() }
+      : files.read(path);
+  expect(
+    loadDesired({ ...files, read })
+      .diagnostics.map(({ message }) => message)
+      .join(),
+  ).toContain("more than 64 MiB");
+  expect(bytes).not.toHaveBeenCalled();
 });
