@@ -32,6 +32,12 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
     await host.applies([]);
   });
 
+  it("a recursive owner reaches every file, and nothing behind a link", async () => {
+    await host.sh("mkdir -p /srv/owned/sub /srv/outside; touch /srv/owned/sub/a; ln -s /srv/outside /srv/owned/link");
+    await host.applies([{ type: "directory", path: "/srv/owned", owner: "ops", group: "adm", recurse: true }]);
+    expect(await host.sh("stat -c %U:%G /srv/owned/sub/a /srv/outside | xargs")).toBe("ops:adm root:root");
+  });
+
   it("the portable sync wrapper flushes only the named file", async () => {
     const script = `${portableTools}\nPATH=/run/noted; sync /etc/hostname`;
     expect(await host.sh(`mkdir /run/noted; ln -s /usr/bin/echo /run/noted/sync\n${script}`)).toBe("-d /etc/hostname");

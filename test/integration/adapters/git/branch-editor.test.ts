@@ -23,6 +23,7 @@ it("branchEditor pushes one commit on top of a remote branch, and fails if the b
   expect(await change("a message").exclusively(edit)).toEqual({ kind: "done", result: "edited" });
   expect(remote.file("topic", "roster/fleet.yaml")).toBe("generation: 2");
   expect(gitIn(remote.path, "log", "--format=%P %s", "-1", "topic")).toBe(`${head} a message`);
+  expect(gitIn(remote.path, "log", "--format=%ae", "-1", "topic")).toContain("github-actions[bot]@");
   expect(gitIn(directory, "status", "--porcelain")).toBe("");
 
   const newer = remote.refs()["refs/heads/topic"];

@@ -193,3 +193,15 @@ it("workflows --rehearse adds two files, which later calls upgrade with the user
   await directory.write("2.0.0", at("2"));
   expect(directory.files.size).toBe(4);
 });
+
+it("the rehearsal workflow gets an ARM runner for ARM nodes, and keeps the user's edits", async () => {
+  const directory = new Directory();
+  directory.rehearses = true;
+  await directory.write("1.0.0", at("1"));
+  expect(directory.files.get("rehearsal.yml")).toContain("runs-on: ubuntu-24.04\n");
+  directory.change("rehearsal.yml", "cancel-in-progress: true", "cancel-in-progress: false");
+  const node = { name: "pi", class: "server", address: "pi.example.org", facts: { architecture: "aarch64" } };
+  directory.fleetFiles = { "roster/nodes/pi.yaml": JSON.stringify(node) };
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("rehearsal.yml")).toMatch(/cancel-in-progress: false.*runs-on: ubuntu-24.04-arm\n/s);
+});

@@ -239,6 +239,14 @@ it("a role may read the addresses and plain variables of other hosts", () => {
 
 it.each([
   ["copy: { src: a, dest: /x, mode: preserve }", {}, "modes of its files"],
+  [
+    "template: { src: a.j2, dest: /x }",
+    {
+      "ansible.cfg": "[defaults]\nansible_managed = from {file}\n",
+      "roles/app/templates/a.j2": "{{ ansible_managed }}",
+    },
+    "ansible_managed with a placeholder",
+  ],
   ["{ meta: end_host, when: done is defined }", {}, "later roles of its play still run"],
   ["{ command: x, become_user: app }", play("remote_user: root, roles: [app]"), "ignored without become"],
   ["command: x", { "host_vars/a.yml": "ansible_python_interpreter: /opt/venv/bin/python" }, "system's Python"],
