@@ -62,8 +62,9 @@ export class Notifier {
   }
 }
 
-function withNotifyFailure(answer: CommandResult, failure: string | null): CommandResult {
-  if (failure === null) return answer;
+/** Adds a warning about a failed delivery to a result that has none yet. */
+export function withNotifyFailure(answer: CommandResult, failure: string | null): CommandResult {
+  if (failure === null || "notify_failed" in (answer.document as object)) return answer;
   const line = `warn notify-failed: the webhook was not notified: ${failure}`;
   const document = { ...(answer.document as object), notify_failed: failure };
   return { ...answer, document, text: (paint) => `${answer.text(paint).trimEnd()}\n${line}\n` };

@@ -88,6 +88,8 @@ export type LockResult =
 
 export interface HeldLock {
   readonly runId: string;
+  /** The run that still held the lock when this one took it over, and that therefore did not end normally. */
+  readonly takenFrom?: string | undefined;
   /** The fencing token, which increases with each acquisition so that nodes can reject older runs. */
   readonly epoch: number;
   /**

@@ -274,6 +274,7 @@ async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, 
   });
   const answer = await refs.swap([{ ref: "lock", from: tips.lock, to: commit }, ...unmoved]);
   if (answer.kind !== "swapped") return answer;
-  const lock = new GitHeldLock(ports, record, commit, request.leaseMs);
+  const takenFrom = seen.kind === "record" && freedom.tookOver !== null ? seen.record.run_id : undefined;
+  const lock = new GitHeldLock(ports, record, commit, request.leaseMs, takenFrom);
   return { kind: "held", lock, tookOver: freedom.tookOver } as const;
 }

@@ -27,6 +27,7 @@ type Put = { readonly kind: "put" } | { readonly kind: "lost"; readonly by: stri
 
 /** The fleet lock held by this process. A timer renews the lease for as long as the process lives. */
 export class GitHeldLock implements HeldLock {
+  readonly takenFrom: string | undefined;
   readonly #ports: LockPorts;
   #leaseMs: number;
   readonly #timer: NodeJS.Timeout;
@@ -37,7 +38,8 @@ export class GitHeldLock implements HeldLock {
   #lost: string | null = null;
   #confirming: Promise<boolean> | null = null;
 
-  constructor(ports: LockPorts, record: LockRecord, commit: string, leaseMs: number) {
+  constructor(ports: LockPorts, record: LockRecord, commit: string, leaseMs: number, takenFrom?: string) {
+    this.takenFrom = takenFrom;
     this.#ports = ports;
     this.#record = record;
     this.#commit = commit;

@@ -118,9 +118,7 @@ async function recordEvent(
   if (written.kind === "lock-lost") throw new Error("a freeze takes no lock and cannot lose one");
   const fleet = view.state?.fleet;
   const failure =
-    isRecorded && fleet !== undefined && open !== undefined
-      ? await notifyFreezes(fleet, view.store, written.files, open(1))
-      : null;
+    isRecorded && fleet !== undefined && open !== undefined ? await notifyFreezes(fleet, view.store, open(1)) : null;
   const message = `the webhook was not notified: ${failure}; the next reconcile tries again`;
   const warnings = failure === null ? [] : [{ code: "notify-failed", message }];
   return { isRecorded, before, after: activeFreeze(readFreezeLog(written.files), now), warnings };

@@ -15,11 +15,11 @@ const MAX_AGE_MS = 86_400_000;
  */
 export async function notifyFreezes(
   fleet: Fleet,
-  store: Pick<ObservedStore, "record">,
-  files: ObservedFiles,
+  store: Pick<ObservedStore, "read" | "record">,
   run: Pick<RunContext, "secrets" | "webhook" | "clock">,
 ): Promise<string | null> {
   if (fleet.notify === null) return null;
+  const { observed: files } = await store.read();
   const { freezes } = readFreezeLog(files);
   const pending = freezeNotifications(freezes)
     .slice(notifiedCount(files))

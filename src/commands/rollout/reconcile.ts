@@ -1,5 +1,7 @@
 import { refuseCopiedFleet } from "../copied-fleet.ts";
+import { notifyFreezes } from "../freeze/notify-freezes.ts";
 import { loadMergedState } from "../merged-state.ts";
+import { withNotifyFailure } from "../notifier.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withFleetLock } from "../under-lock.ts";
 import { runIfNothingIsDue } from "./idle-run.ts";
@@ -22,13 +24,15 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   const opened = ports.open(rollout.parallel);
   const run = ending === undefined ? opened : { ...opened, runId: ending.handed.run_id };
   const store = ports.store(observedBranch);
+  // The job that ends a sharded run has no secrets.
+  const notifyFailure = ending === undefined ? await notifyFreezes(before.state.fleet, store, run) : null;
   if (!takeOverLock && ending === undefined) {
     const idle = await tryWithoutLock(ports, options, { merged: before, store, run, repositoryStatus });
-    if (idle !== null) return idle;
+    if (idle !== null) return withNotifyFailure(idle, notifyFailure);
   }
 
   const lockOptions = { holder, runId: run.runId, takeOver: takeOverLock ? reason : null };
-  return withFleetLock(store, lockOptions, async (lock, tookOver) => {
+  const result = await withFleetLock(store, lockOptions, async (lock, tookOver) => {
     // Main is read again, because another run may have applied a newer commit before this one got the lock.
     const merged = await loadMergedState(ports.repository, before);
     if ("exitCode" in merged) return merged;
@@ -39,6 +43,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
     const context = { ...run, lock, parallel: merged.state.fleet.rollout.parallel };
     return runMerge(ports, options, { merged, store, run: context, lock, tookOver, repositoryStatus });
   });
+  return withNotifyFailure(result, notifyFailure);
 }
 
 function missingReason({ takeOverLock, mainRewritten, stateLost, reason }: ReconcileOptions): Refusal | null {

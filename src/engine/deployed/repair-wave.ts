@@ -66,7 +66,7 @@ export async function runRepairWave(
     overrides: new Map(),
     reviews: [],
     visited: new Set(),
-    canaries: new Map(),
+    appliedVisits: new Map(),
     onNode: (visit) => context.onNode(asRepairOf(waiting, version, visit)),
   };
   const wave = await announceWave(plan, repair);

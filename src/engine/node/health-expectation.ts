@@ -1,8 +1,12 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { unitKey } from "../../model/node/node-query.ts";
+import { type RollbackNoteKind, rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import { isCrashLooping, isUnitActive } from "../../resources/systemd-unit/unit-state.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
-import type { HealthExpectation } from "./node-work.ts";
+import { affectedRoles, type HealthExpectation } from "./node-work.ts";
 import type { ObservedNode } from "./observe-node.ts";
 
 export function healthCheckIds(roles: readonly ApplicableUnit[]): readonly string[] {
@@ -22,7 +26,30 @@ export function healthCheckPasses(id: string, { checks }: NodeFacts): boolean {
  */
 export function withHealthExpectation(observed: ObservedNode, earlier?: Marker, digest?: string): ObservedNode {
   const { work, facts } = observed;
-  return { ...observed, work: { ...work, health: healthExpectation(work.everyRole, facts, earlier, digest) } };
+  const running = declaredServiceKeys(affectedRoles(work)).filter((key) => {
+    const service = facts.units.get(key);
+    return service !== undefined && isUnitActive(service) && !isCrashLooping(service);
+  });
+  const health = { ...healthExpectation(work.everyRole, facts, earlier, digest), running: new Set(running) };
+  return { ...observed, work: { ...work, health } };
+}
+
+/** Adds what a stored rollback notes about the node's health before its change. */
+export function withNotedHealth(observed: ObservedNode, notes: readonly string[]): ObservedNode {
+  const { work } = observed;
+  const noted = (kind: RollbackNoteKind, ids: readonly string[]): readonly string[] =>
+    ids.filter((id) => notes.includes(rollbackNote(kind, id)));
+  const checks = healthCheckIds(work.everyRole);
+  const passed = new Set([...(work.health?.passed ?? []), ...noted("passed", checks)]);
+  const tolerated = new Set(noted("tolerated", checks).filter((id) => !passed.has(id)));
+  const running = new Set(noted("running", declaredServiceKeys(work.everyRole)));
+  return { ...observed, work: { ...work, health: { passed, tolerated, running } } };
+}
+
+/** Returns the keys of the systemd units that these roles manage. */
+export function declaredServiceKeys(roles: readonly Pick<ApplicableUnit, "resources">[]): readonly string[] {
+  const specs = roles.flatMap(({ resources }) => resources.map(({ spec }) => spec));
+  return specs.flatMap((spec) => resourceType(spec.type).unit?.(spec) ?? []).map(unitKey);
 }
 
 function healthExpectation(

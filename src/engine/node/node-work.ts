@@ -62,6 +62,8 @@ export interface HealthExpectation {
   readonly passed: ReadonlySet<string>;
   /** Unchanged checks of the changed role that were already failing. Their failure does not cause a rollback. */
   readonly tolerated: ReadonlySet<string>;
+  /** The keys of the changed roles' services that were up before the change, and so must be up after its rollback. */
+  readonly running?: ReadonlySet<string>;
   /** Checks that an earlier role of the same change has broken. They must pass after this one, but not after its rollback. */
   readonly required?: ReadonlySet<string>;
 }

@@ -7,7 +7,7 @@ import { withHealthExpectation } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { CheckedFleet } from "../visit/check-cache.ts";
-import type { AppliedVisit } from "../visit/late-failures.ts";
+import { type Recheck, withRestartsSince } from "../visit/late-failures.ts";
 import { type ApplyAttemptContext, differingMarker, type VisitResult } from "../visit/markers.ts";
 import { notVisited, Visits } from "../visit/visits.ts";
 import { judgeRestartedNode } from "./judge-restarted-node.ts";
@@ -70,14 +70,16 @@ export class RestartVisits extends Visits {
   /** Checks the canaries again. There is nothing to roll back. */
   override async recheckAndRollBack(
     unit: Unit,
-    applied: readonly AppliedVisit[],
+    { canaries }: Recheck,
     run: RunContext,
   ): Promise<readonly VisitResult[]> {
-    const names = applied.map(({ target }) => target.node);
+    const names = canaries.map(({ target }) => target.node);
     this.checks.forget(names);
     await this.checks.check(names, run);
-    return applied.flatMap(({ target }) => {
-      const now = this.#observed(target.node);
+    return canaries.flatMap((visit) => {
+      const { target } = visit;
+      const observed = this.#observed(target.node);
+      const now = observed && withRestartsSince(observed, visit);
       const outcome = now && judgeRestartedNode(now, this.#scope.action, run);
       if (now === null || outcome === null || outcome.outcome === "converged") return [];
       const late = { ...outcome, message: `it failed soon after: ${outcome.message}` };

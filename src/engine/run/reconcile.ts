@@ -14,6 +14,7 @@ import { runRepairWave } from "../deployed/repair-wave.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { shouldShardWave, startShardedWave } from "../shards/sharded-wave.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
+import { deleteAbandonedRollbacks } from "./abandoned-rollbacks.ts";
 import { runPlans, selectJointPlans } from "./joint-waves.ts";
 import type { PutBack } from "./put-back.ts";
 import { putBackNode, putBackVisit, versionsOfDrainedNodes } from "./put-back.ts";
@@ -59,6 +60,7 @@ class Reconciliation {
 
   async run(): Promise<ReconcileResult> {
     const { recorder, done, shards } = this.#request;
+    await deleteAbandonedRollbacks(this.#request, this.#run);
     const isRecorded = await this.#recordStart();
     if (isRecorded && done === undefined) await this.#applyEverythingDue();
     else await this.#recordEnd(false);
@@ -182,7 +184,7 @@ class Reconciliation {
       reviews,
       read: new Set<string>(),
       visited: this.#plans.visited,
-      canaries: new Map(),
+      appliedVisits: new Map(),
       stopCheck: this.#stopCheck,
       run: this.#run,
       staysDrained: (node: string, unit: string): boolean => {

@@ -38,8 +38,8 @@ export interface RolloutRun {
   readonly read: Set<string>;
   /** The result of `countSignals` at planning time, used to detect new signals. */
   readonly signalCount: number;
-  /** The changes that this run made on canary nodes, keyed by unit. Later waves depend on them. */
-  readonly canaries: Map<string, readonly AppliedVisit[]>;
+  /** The changes that this run made and that have not failed since, keyed by unit. */
+  readonly appliedVisits: Map<string, readonly AppliedVisit[]>;
   /** Called for each node once its outcome is known. */
   readonly onNode: (visit: FinishedVisit) => void;
 }

@@ -6,7 +6,7 @@ import { Availability } from "../../plan/waves/availability.ts";
 import { hasDrainRecord, readDrainRecords } from "../../plan/waves/drain-record.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { AppliedVisit } from "../visit/late-failures.ts";
+import { type AppliedVisit, verificationOf } from "../visit/late-failures.ts";
 import { type ApplyAttemptContext, begunMarker, nodeStartedEvent, type VisitResult } from "../visit/markers.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
@@ -28,7 +28,7 @@ export class RunningWave {
   readonly #results: WaveResults;
   /** The commands that take each node out of service, as they were determined before its marker changed. */
   readonly #drains = new Map<string, readonly DrainCommand[]>();
-  readonly #canaries: AppliedVisit[] = [];
+  readonly #applied: AppliedVisit[] = [];
   /** The push in progress. Only one runs at a time. */
   #push: Promise<boolean> | null = null;
   #hasDrainedNode = false;
@@ -220,30 +220,37 @@ export class RunningWave {
 
   recordVisit(target: RolloutTarget, attempt: ApplyAttemptContext, done: VisitResult): void {
     if (!this.#results.recordIfConclusive(target.node, done)) return;
-    const isCanary = attempt.othersFollow && this.unit.pace.interrupts && target.action === "converge";
-    if (
-      isCanary &&
-      done.isUnhealthy !== true &&
-      this.#results.earlierMarkers.has(target.node) &&
-      done.marker?.result === "converged"
-    )
-      this.#canaries.push({ target, attempt, rollback: done.rollback ?? null, withheld: done.withheld });
+    const { node, action } = target;
+    const isChanged = action === "converge" && this.#results.earlierMarkers.has(node);
+    if (!isChanged || !this.unit.pace.interrupts || done.isUnhealthy || done.marker?.result !== "converged") return;
+    const { visits, run } = this.#context;
+    const { rollback = null, withheld } = done;
+    this.#applied.push({ target, attempt, rollback, withheld, ...verificationOf(node, visits.checks, run) });
   }
 
   /**
-   * Checks the canaries of earlier waves again, because a service can fail some time after its health wait. At most
-   * `parallel` nodes are checked.
+   * Checks up to `parallel` nodes of earlier waves again, because a service can fail some time after its health wait. If
+   * one has, all nodes that this run has changed are checked.
    */
   async recheckCanaries(alreadyRead = new Set<string>()): Promise<void> {
     this.#results.recordAlreadyTrue();
-    const { canaries, stopCheck, visits, run } = this.#context;
-    // Canaries that were rolled back meanwhile should no longer have this version.
+    const { appliedVisits, stopCheck, visits, run } = this.#context;
+    const { id } = this.unit;
+    // Nodes that were rolled back meanwhile should no longer have this version.
     const asked = new Set(this.unit.targets.map(({ digest }) => digest));
-    const earlier = (canaries.get(this.unit.id) ?? []).filter(({ target }) => asked.has(target.digest));
-    canaries.set(this.unit.id, [...earlier, ...this.#canaries].slice(0, run.parallel));
-    if (earlier.length === 0 || !(await stopCheck.mayContinue())) return;
-    for (const one of await visits.recheckAndRollBack(this.unit, earlier, run, alreadyRead))
-      this.#results.record(one.outcome.node, one);
+    const earlier = (appliedVisits.get(id) ?? []).filter(({ target }) => asked.has(target.digest));
+    const applied = [...earlier, ...this.#applied];
+    appliedVisits.set(id, applied);
+    const canaries = earlier.filter(({ attempt }) => attempt.othersFollow).slice(0, run.parallel);
+    const mayContinue = (): Promise<boolean> => stopCheck.mayContinue();
+    if (canaries.length === 0 || !(await mayContinue())) return;
+    const results = await visits.recheckAndRollBack(this.unit, { canaries, applied, alreadyRead, mayContinue }, run);
+    for (const one of results) this.#results.record(one.outcome.node, one);
+    const failed = new Set(results.map(({ outcome }) => outcome.node));
+    appliedVisits.set(
+      id,
+      applied.filter(({ target }) => !failed.has(target.node)),
+    );
   }
 
   /** Ends the wave. `postponed` are the nodes that were marked as `begun` and then not visited. */

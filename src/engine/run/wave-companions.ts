@@ -91,8 +91,8 @@ export class WaveCompanions {
   }
 }
 
-function resultOf({ outcome: { outcome }, marker }: VisitResult): CompanionResult["result"] {
+function resultOf({ outcome: { outcome }, marker, isRestored }: VisitResult): CompanionResult["result"] {
   if (outcome === "converged") return "applied";
   if (OUTCOMES[outcome].open) return "unknown";
-  return outcome === "rolled-back" || marker === null ? "undone" : "kept";
+  return outcome === "rolled-back" || isRestored === true || marker === null ? "undone" : "kept";
 }

@@ -53,7 +53,7 @@ export async function applyShard(
     observedState: { rollouts: new Map() },
   };
   const onNode = (visit: FinishedVisit): void => void done.push(visit);
-  const alone = { visited: new Set<string>(), signalCount: 0, canaries: new Map() };
+  const alone = { visited: new Set<string>(), signalCount: 0, appliedVisits: new Map() };
   const context = { state, commit, visits, stopCheck, run, recorder, onNode, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
   await runWaves([new RunningWave(plan, { number: 1, nodes }, context)], context);

@@ -29,7 +29,7 @@ import type { EarlierPasses, RollbackPlanner } from "./passes.ts";
 import { appendPass, isDeferred, nextPass, overwritesOfPass, planPassRollbacks } from "./passes.ts";
 import { savedCopiesOfRun } from "./reported-copies.ts";
 import { withDownloadedPrograms } from "./shipped-programs.ts";
-import { waitAfterPass, waitForHealth } from "./waits.ts";
+import { waitAfterPass, waitAfterRollback } from "./waits.ts";
 
 /** How many times the steps are planned when another run keeps changing the node in between. */
 const STALE_ROUNDS = 3;
@@ -220,7 +220,7 @@ export async function applySteps(
   const epoch = await new FencingToken(run).above(current.facts.fence);
   if (epoch === null) return { kind: "failure", message: fencedOutcome(current).message };
   const startedAt = run.clock.now();
-  const wait = more.rollBack === undefined ? {} : waitForHealth(current.work, [...(current.work.health?.passed ?? [])]);
+  const wait = more.rollBack === undefined ? {} : waitAfterRollback(current);
   const result = await sendSteps(current, { steps, owned: ownedOf(current, new Map()), epoch, ...wait, ...more }, run);
   if (result.kind === "failure") return result;
   const after = compareWithFacts(current.work, result.facts, startedAt, run.clock.now());

@@ -1,7 +1,6 @@
-import { rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { UndoPolicy } from "../../plan/drift/rollback.ts";
 import type { AttemptNotes } from "../../plan/drift/stored-attempts.ts";
-import { healthCheckIds } from "../node/health-expectation.ts";
+import { healthCheckIds, withNotedHealth } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type ConvergeResult } from "./converge-node.ts";
@@ -17,13 +16,7 @@ function interruptedAttempt(before: ObservedNode, policy: UndoPolicy): AttemptNo
 /** Compares health with the time before an interrupted attempt, because that attempt may be why a check fails now. */
 export function withHealthBeforeInterruption(before: ObservedNode, policy: UndoPolicy): ObservedNode {
   const notes = interruptedAttempt(before, policy);
-  const { work } = before;
-  if (notes === undefined || work.health === undefined) return before;
-  const noted = (kind: "passed" | "tolerated"): readonly string[] =>
-    healthCheckIds(work.everyRole).filter((id) => notes.includes(rollbackNote(kind, id)));
-  const passed = new Set([...work.health.passed, ...noted("passed")]);
-  const tolerated = new Set(noted("tolerated").filter((id) => !passed.has(id)));
-  return { ...before, work: { ...work, health: { passed, tolerated } } };
+  return notes === undefined || before.work.health === undefined ? before : withNotedHealth(before, notes);
 }
 
 /**

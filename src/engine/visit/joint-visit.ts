@@ -24,7 +24,7 @@ import {
   type VisitResult,
   verificationGradeOfVisit,
 } from "./markers.ts";
-import { confirmOrRollBack } from "./rollback.ts";
+import { settleChange, withRestoredHealth } from "./rollback.ts";
 
 /** One unit's part in a visit that applies several units. */
 export interface JointVisitPart {
@@ -90,7 +90,7 @@ export async function runJointVisit(
   );
   const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
-  const ended = await confirmOrRollBack(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
+  const ended = await settleChange(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
   const { after: met } = ended;
   if (met === null)
     return { after: null, ends: parts.map((part) => ({ ...ended, part, saved: copiesFor(part.unit, made) })) };
@@ -103,12 +103,15 @@ export async function runJointVisit(
     );
     const after = ofUnit(latest, unit);
     const alone = { ...ended, outcome: outcomeFor(unit, before, { ...ended, after: met }, run), after, rollbacks };
-    const end = await confirmOrRollBack(ofUnit(before, unit), alone, unit, false, run);
+    const end = await settleChange(ofUnit(before, unit), alone, unit, false, run);
     ends.push({ ...end, part, saved: copiesFor(unit, made) });
     if (end.after !== null && end.after !== after)
       latest = compareWithFacts(before.work, end.after.facts, end.after.startedAt, end.after.finishedAt);
   }
-  return { after: latest, ends };
+  // Health is judged last, because a unit that was not rolled back yet may have been why a check failed.
+  const judge = ({ outcome, part: { unit } }: UnitEnd): NodeOutcome =>
+    withRestoredHealth(outcome, ofUnit(latest, unit), unit, run);
+  return { after: latest, ends: ends.map((end) => ({ ...end, outcome: judge(end) })) };
 }
 
 function copiesFor(unit: Unit, { saved = [], done }: ConvergeResult): readonly SavedCopy[] {

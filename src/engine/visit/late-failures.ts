@@ -1,57 +1,149 @@
+import { inParallel } from "../../kit/in-parallel.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { Unit } from "../../units/contract.ts";
 import { buildNodeReport } from "../node/node-report.ts";
-import { driftReport } from "../node/observe-node.ts";
+import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import type { CheckCache } from "./check-cache.ts";
-import { rolesToCheck } from "./check-cache.ts";
+import { type CheckCache, rolesToCheck } from "./check-cache.ts";
+import { applySteps } from "./converge-node.ts";
 import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { type ApplyAttemptContext, finishedVisitMarker, type VisitResult } from "./markers.ts";
 import { rollBackAfterLateFailure } from "./rollback.ts";
+import { waitFor } from "./waits.ts";
 
-/** A successful visit of this run that later waves depend on. */
+/** The longest time after its verification for which a node is watched. */
+const MAX_WATCH_MS = 300_000;
+/** A watched node is judged at this interval, so that it is rolled back soon after it fails. */
+const WATCH_STEP_MS = 10_000;
+
+/** A successful visit of this run. */
 export interface AppliedVisit {
   readonly target: RolloutTarget;
   readonly attempt: ApplyAttemptContext;
   /** The rollback script that is still on the node, or null if there is none. */
   readonly rollback: UnitRollback | null;
   readonly withheld?: string | undefined;
+  readonly verifiedAt: Date;
+  /** How often systemd had restarted each service by then. Services that it never restarted are left out. */
+  readonly restarts: ReadonlyMap<string, number>;
+}
+
+export interface Recheck {
+  /** The visits that are checked again in any case. */
+  readonly canaries: readonly AppliedVisit[];
+  /** All successful visits of the rollout in this run, including the canaries. */
+  readonly applied: readonly AppliedVisit[];
+  /** The nodes that were just checked for another unit. */
+  readonly alreadyRead: Set<string>;
+  readonly mayContinue: () => Promise<boolean>;
+}
+
+/** Returns what a later check of a node is compared with. Call it as soon as the node is verified. */
+export function verificationOf(
+  node: string,
+  cache: CheckCache,
+  run: RunContext,
+): Pick<AppliedVisit, "verifiedAt" | "restarts"> {
+  const observation = cache.observation(node);
+  const services = observation?.kind === "observed" ? [...observation.observed.facts.units] : [];
+  const restarts = services.flatMap(([key, { restarts }]) => (restarts === 0 ? [] : [[key, restarts] as const]));
+  return { verifiedAt: run.clock.now(), restarts: new Map(restarts) };
+}
+
+/** Marks the services that systemd has restarted since a visit, which fail it as they would during its health wait. */
+export function withRestartsSince(observed: ObservedNode, { restarts }: AppliedVisit): ObservedNode {
+  const { work, facts, startedAt, finishedAt } = observed;
+  const units = [...facts.units].map(
+    ([key, fact]) => [key, { ...fact, replaced: fact.restarts > (restarts.get(key) ?? 0) }] as const,
+  );
+  return compareWithFacts(work, { ...facts, units: new Map(units) }, startedAt, finishedAt);
 }
 
 /**
- * Checks the nodes of earlier visits again, rolls back those that have failed since, and returns their results. Nodes
- * in `alreadyRead` were just checked for another unit.
+ * Checks the canaries again, rolls back those that have failed since, and returns their results. If there are any, the
+ * other nodes may only be younger, so each is watched until it has had the change as long as a failed one.
  */
 export async function rollBackLateFailures(
   unit: Unit,
-  applied: readonly AppliedVisit[],
-  alreadyRead: Set<string>,
+  { canaries, applied, alreadyRead, mayContinue }: Recheck,
   cache: CheckCache,
   run: RunContext,
 ): Promise<readonly VisitResult[]> {
-  for (const { target } of applied) {
-    if (!alreadyRead.has(target.node)) cache.forget([target.node]);
-    alreadyRead.add(target.node);
+  const context = { unit, cache, run };
+  const ageOf = ({ verifiedAt }: AppliedVisit): number => run.clock.now().getTime() - verifiedAt.getTime();
+  cache.forget(nodesOf(canaries).filter((node) => !alreadyRead.has(node)));
+  for (const node of nodesOf(canaries)) alreadyRead.add(node);
+  const broken = await findFailures(canaries, context);
+  if (broken.length === 0) return [];
+  const watchMs = Math.min(MAX_WATCH_MS, Math.max(...broken.map(({ visit }) => ageOf(visit))));
+  const results = await inParallel(broken, run.parallel, (failure) => rollBack(failure, context));
+  let watched = applied.filter((visit) => !broken.some((failure) => failure.visit === visit));
+  // The first pass does not wait, so that no node that has already failed waits for the others.
+  const remainingMs = new Map<AppliedVisit, number>();
+  while (watched.length > 0 && (await mayContinue())) {
+    const passes = await inParallel(watched, run.parallel, async (visit) => {
+      const leftMs = Math.min(remainingMs.get(visit) ?? Number.POSITIVE_INFINITY, watchMs - ageOf(visit));
+      const waitMs = remainingMs.has(visit) ? Math.min(leftMs, WATCH_STEP_MS) : 0;
+      remainingMs.set(visit, leftMs - waitMs);
+      const isAnswered = await readAfter(waitMs, visit.target.node, context);
+      const [failure] = isAnswered ? await findFailures([visit], context) : [];
+      if (failure !== undefined) results.push(await rollBack(failure, context));
+      return isAnswered && failure === undefined && leftMs > waitMs ? [visit] : [];
+    });
+    watched = passes.flat();
   }
-  const checks = await cache.check(
-    applied.map(({ target }) => target.node),
-    run,
-    rolesToCheck(unit),
-  );
-  const read = applied.map(async ({ target, attempt, rollback, withheld }, index): Promise<readonly VisitResult[]> => {
-    const found = cache.observedFor(unit, target.node);
-    if (checks[index]?.outcome !== null || found === null) return [];
+  return results;
+}
+
+interface Context {
+  readonly unit: Unit;
+  readonly cache: CheckCache;
+  readonly run: RunContext;
+}
+
+interface LateFailure extends Pick<VisitResult, "outcome"> {
+  readonly visit: AppliedVisit;
+  readonly found: ObservedNode;
+}
+
+function nodesOf(visits: readonly AppliedVisit[]): readonly string[] {
+  return visits.map(({ target }) => target.node);
+}
+
+/** Lets a node wait, and makes sure that its next check is from after that. Returns false if it did not answer. */
+async function readAfter(waitMs: number, node: string, { unit, cache, run }: Context): Promise<boolean> {
+  const before = cache.observedFor(unit, node);
+  cache.forget([node]);
+  if (waitMs <= 0) return true;
+  const waited = before && (await applySteps(before, [], run, waitFor(waitMs)));
+  if (waited?.kind === "done") cache.keep(waited.after, run);
+  return waited?.kind === "done";
+}
+
+/** Judges visits by the latest checks of their nodes. A node that does not answer has not failed. */
+async function findFailures(visits: readonly AppliedVisit[], { unit, cache, run }: Context): Promise<LateFailure[]> {
+  const checks = await cache.check(nodesOf(visits), run, rolesToCheck(unit));
+  return visits.flatMap((visit, index) => {
+    const observed = cache.observedFor(unit, visit.target.node);
+    if (checks[index]?.outcome !== null || observed === null) return [];
+    const found = withRestartsSince(observed, visit);
     const now = outcomeWithoutSteps(found, run);
     if (now.outcome === "converged") return [];
-    const died = { ...now, message: `it was applied, and failed soon after: ${now.message}` };
-    const { outcome, after } = await rollBackAfterLateFailure(died, found, { unit, rollback, withheld }, run);
-    const last = after ?? found;
-    const marker = finishedVisitMarker({ unit, target, attempt, grade: "transition", after: last, outcome, run });
-    const whole = cache.forAllUnits(await cache.withRemainingChecks(last, run));
-    cache.store(target.node, whole, run);
-    const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
-    return [{ outcome, marker, newReport: buildNodeReport(whole.observed, run.secrets), drift }];
+    return { visit, found, outcome: { ...now, message: `it was applied, and failed soon after: ${now.message}` } };
   });
-  return (await Promise.all(read)).flat();
+}
+
+async function rollBack(
+  { visit, found, outcome: died }: LateFailure,
+  { unit, cache, run }: Context,
+): Promise<VisitResult> {
+  const { target, attempt, rollback, withheld } = visit;
+  const { outcome, after } = await rollBackAfterLateFailure(died, found, { unit, rollback, withheld }, run);
+  const last = after ?? found;
+  const marker = finishedVisitMarker({ unit, target, attempt, grade: "transition", after: last, outcome, run });
+  const whole = cache.forAllUnits(await cache.withRemainingChecks(last, run));
+  cache.store(target.node, whole, run);
+  const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
+  return { outcome, marker, newReport: buildNodeReport(whole.observed, run.secrets), drift };
 }

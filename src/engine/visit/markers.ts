@@ -48,6 +48,8 @@ export interface VisitResult {
   readonly rollback?: UnitRollback | null;
   /** Why that rollback is missing or must not be used, if the visit changed the node. */
   readonly withheld?: string | undefined;
+  /** Whether a rollback restored the node, which may still be unhealthy. */
+  readonly isRestored?: boolean;
   /** Whether the steps succeeded, and only health checks made the visit fail. */
   readonly isHealthFailure?: boolean;
   /** Whether one of the unit's health checks fails, so that the node does not count as a successful canary. */

@@ -8,25 +8,38 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
+import { withNotedHealth } from "../node/health-expectation.ts";
 import { compareWithFacts, type ObservedNode, roleAndReleasedResourceQueries } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type ConvergeResult } from "./converge-node.ts";
+import { describeLostHealth, withVerifiedHealth } from "./restored-health.ts";
+import { waitForHealth } from "./waits.ts";
 
 type Undoable = Pick<Unit, "id" | "recovery">;
 
 /** The time allowed for a rollback to run, in addition to `confirm_wait`. */
 const ROLLBACK_TIME_MS = 120_000;
 
-const ROLLBACK_DELETED = "its rollback held secrets or access settings, and was deleted after the success";
-
 const WITHOUT_SYSTEMD =
   "it has no systemd: until this change was confirmed, a power loss could have locked rollcall out";
 
-/**
- * Finishes a visit. It confirms a successful change that could have locked the controller out, and rolls back a failed
- * one completely or not at all. A rolled-back visit still counts as a failure.
- */
+/** Finishes the visit of one unit, and judges the node's health if it was rolled back. */
 export async function confirmOrRollBack(
+  before: ObservedNode,
+  ended: ConvergeResult,
+  unit: Pick<Unit, "id" | "onFailure" | "recovery">,
+  othersFollow: boolean,
+  run: RunContext,
+): Promise<ConvergeResult> {
+  const settled = await settleChange(before, ended, unit, othersFollow, run);
+  return { ...settled, outcome: withRestoredHealth(settled.outcome, settled.after, unit, run) };
+}
+
+/**
+ * Confirms a successful change that could have locked the controller out, and rolls back a failed one completely or not
+ * at all. A rolled-back visit still counts as a failure.
+ */
+export async function settleChange(
   before: ObservedNode,
   ended: ConvergeResult,
   unit: Pick<Unit, "id" | "onFailure" | "recovery">,
@@ -54,16 +67,20 @@ export async function confirmOrRollBack(
     return isArmed ? confirmChange(stays, after, unit, run) : stays;
   }
   // Continue to other nodes only after confirming that this one still accepts new connections.
-  if (isArmed || (othersFollow && ended.acted)) return confirmChange(ended, after, unit, run);
-  // Delete the rollback immediately, because its backups contain old secrets and it is incomplete without them.
-  if (rollback === null || !after.work.confidential) return ended;
-  await forgetRollbacks(after.work.target, [id], run);
-  return { ...ended, rollbacks: [], withheld: ROLLBACK_DELETED };
+  return isArmed || (othersFollow && ended.acted) ? confirmChange(ended, after, unit, run) : ended;
 }
 
-/** Deletes rollback data that is no longer needed from a node. If this fails, the unit's next visit deletes it. */
-export async function forgetRollbacks(target: NodeTarget, units: readonly string[], run: RunContext): Promise<void> {
-  await run.transport.confirm(target, { units, runId: run.runId, useNewConnection: false, forget: true });
+/**
+ * Deletes the rollback data of a run from a node, unless another run has changed the node since. If this fails, the
+ * unit's next change deletes it.
+ */
+export async function forgetRollbacks(
+  target: NodeTarget,
+  units: readonly string[],
+  run: RunContext,
+  runId: string = run.runId,
+): Promise<void> {
+  await run.transport.confirm(target, { units, runId, useNewConnection: false, forget: true });
 }
 
 async function confirmChange(
@@ -74,13 +91,12 @@ async function confirmChange(
 ): Promise<ConvergeResult> {
   const record = after.facts.undone.get(unit.id);
   const isArmed = record?.state === "armed";
-  const forget = ended.outcome.outcome === "converged" && (isArmed || after.work.confidential);
-  const visit = { units: [unit.id], runId: isArmed ? record.runId : run.runId, useNewConnection: true, forget };
+  const visit = { units: [unit.id], runId: isArmed ? record.runId : run.runId, useNewConnection: true, forget: false };
   const answer = await run.transport.confirm(after.work.target, visit);
   if (answer.kind === "confirmed") {
     const isCovered = !isArmed || after.facts.identity.has.has("systemd");
     const outcome = isCovered ? ended.outcome : withMessage(ended.outcome, WITHOUT_SYSTEMD);
-    return forget ? { ...ended, outcome, rollbacks: [], withheld: ROLLBACK_DELETED } : { ...ended, outcome };
+    return { ...ended, outcome };
   }
   if (answer.kind === "late") {
     const outcome = withMessage(ended.outcome, "the change was made and not confirmed in time");
@@ -108,7 +124,10 @@ export async function rollBackAfterLateFailure(
   run: RunContext,
 ): Promise<Pick<ConvergeResult, "outcome" | "after">> {
   const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
-  if (rollback?.onFailure === true) return runRollback(ended, after, unit, run);
+  if (rollback?.onFailure === true) {
+    const back = await runRollback(ended, withNotedHealth(after, rollback.notes ?? []), unit, run);
+    return { ...back, outcome: withRestoredHealth(back.outcome, back.after, unit, run) };
+  }
   const attempts = storedAttempts(after.facts, unit.id);
   const ran = rollback?.commands?.filter((id) => attempts.some((notes) => hasRunCommand(notes, id)));
   return { outcome: withMessage(outcome, whyNotRolledBack(ran, withheld) ?? ""), after };
@@ -149,9 +168,12 @@ async function awaitSelfRollback(
   if (answer.kind === "failure") return { ...ended, after: null };
   const after = compareWithFacts(work, answer.facts, startedAt, run.clock.now());
   const undo = resultOf(after.facts.undone.get(unit.id));
-  return undo === null
-    ? { ...ended, after: null }
-    : { ...ended, outcome: withRollbackResult(ended.outcome, undo, unit, run), after, undo };
+  if (undo === null) return { ...ended, after: null };
+  // The node answers before its services have recovered.
+  const wait = waitForHealth(work, [...(work.health?.passed ?? [])]);
+  const waited = describeLostHealth(after, run) === null ? null : await applySteps(after, [], run, wait);
+  const outcome = withRollbackResult(ended.outcome, undo, unit, run);
+  return { ...ended, outcome, after: waited?.kind === "done" ? waited.after : after, undo };
 }
 
 /**
@@ -161,10 +183,11 @@ async function awaitSelfRollback(
 export function unattendedRollbackOutcome(
   unit: Undoable & Pick<Unit, "reversible">,
   digest: string,
-  { facts, work }: ObservedNode,
+  observed: ObservedNode,
   earlier: Marker | undefined,
   run: RunContext,
 ): NodeOutcome | null {
+  const { facts, work } = observed;
   const record = facts.undone.get(unit.id);
   const isOfThis = earlier?.result === "begun" && earlier.digest === digest && earlier.run_id === record?.runId;
   if (record === undefined || !isOfThis) return null;
@@ -178,7 +201,9 @@ export function unattendedRollbackOutcome(
     };
   const undo = resultOf(record);
   const message = "the run that changed it ended or lost its connection, and the change was not confirmed";
-  return undo === null ? null : withRollbackResult({ node, outcome: "failed", message }, undo, unit, run);
+  if (undo === null) return null;
+  const outcome = withRollbackResult({ node, outcome: "failed", message }, undo, unit, run);
+  return withRestoredHealth(outcome, withVerifiedHealth(observed, earlier), unit, run);
 }
 
 function resultOf(record: UndoRecord | undefined): RollbackOutcome | null {
@@ -202,6 +227,21 @@ function withRollbackResult(
   if (result === "stays") return withMessage({ ...failed, outcome: "failed" }, `not rolled back: ${reason}`);
   const words = [`its rollback failed: ${reason}`, ...(recovery === null ? [] : [recovery])].join("; ");
   return withMessage({ ...failed, outcome: "failed-rollback" }, words);
+}
+
+/** Turns `rolled-back` into `failed-rollback` if something that was healthy before the change has not recovered. */
+export function withRestoredHealth(
+  outcome: NodeOutcome,
+  after: ObservedNode | null,
+  { recovery }: Undoable,
+  run: RunContext,
+): NodeOutcome {
+  const lost = outcome.outcome === "rolled-back" && after !== null ? describeLostHealth(after, run) : null;
+  if (lost === null) return outcome;
+  // This comes first, because long messages are cut.
+  const words = [`restored, still unhealthy: ${lost}`, ...(recovery === null ? [] : [recovery])];
+  const message = [...words, `the change had failed with: ${outcome.message}`].join("; ");
+  return { ...outcome, outcome: "failed-rollback", message };
 }
 
 /** Words the outcome of a `rollout rollback` that failed and was undone, where `rolled-back` would say the opposite. */

@@ -21,7 +21,7 @@ import { type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { decideRollback } from "./decide-rollback.ts";
 import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
-import type { AppliedVisit } from "./late-failures.ts";
+import type { Recheck } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
 import {
   type ApplyAttemptContext,
@@ -204,6 +204,7 @@ export class Visits {
       rollback,
       withheld,
       isHealthFailure,
+      isRestored: changed.undo?.result === "undone",
       saved,
       drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
       isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.spec)),
@@ -241,13 +242,8 @@ export class Visits {
   }
 
   /** Returns the results of those earlier visits that have failed since. */
-  recheckAndRollBack(
-    unit: Unit,
-    applied: readonly AppliedVisit[],
-    run: RunContext,
-    alreadyRead: Set<string>,
-  ): Promise<readonly VisitResult[]> {
-    return rollBackLateFailures(unit, applied, alreadyRead, this.checks, run);
+  recheckAndRollBack(unit: Unit, recheck: Recheck, run: RunContext): Promise<readonly VisitResult[]> {
+    return rollBackLateFailures(unit, recheck, this.checks, run);
   }
 
   /** Whether a change of these units may interrupt anything there. A service that starts for the first time does not. */

@@ -1,8 +1,10 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
 import type { ApplyPass, EarlierPasses } from "./passes.ts";
 
 type Wait = Pick<ChangeRequest, "healthWait">;
@@ -25,11 +27,28 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
   return {
     healthWait: {
       ms: Math.max(0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
-      known: [...facts.units.values()].filter(isRunning).map(({ invocation }) => invocation),
+      known: runningInvocations(facts),
       ...(steps.length > pass.steps.length ? { continues: true } : {}),
       ...(checks.onSuccess.length === 0 ? {} : { checks }),
     },
   };
+}
+
+/** Returns the wait that follows a rollback. The services that it restarts are watched as long as after a change. */
+export function waitAfterRollback({ work, facts }: ObservedNode): Wait {
+  const { healthWait } = waitForHealth(work, [...(work.health?.passed ?? [])]);
+  const ms = Math.max(0, ...affectedRoles(work).map(({ healthWaitMs }) => healthWaitMs));
+  return { healthWait: { ...healthWait, ms, known: runningInvocations(facts), continues: true } };
+}
+
+/** Builds a wait of a fixed length, whatever runs on the node. */
+export function waitFor(ms: number): Wait {
+  const checks = { onSuccess: [], onFailure: [], timeoutMs: 0, alwaysWaits: true };
+  return { healthWait: { ms, known: [], continues: true, checks } };
+}
+
+function runningInvocations({ units }: NodeFacts): string[] {
+  return [...units.values()].filter(isRunning).map(({ invocation }) => invocation);
 }
 
 /** Builds a wait that gives these health checks time to pass again after a rollback or a reboot. */

@@ -164,7 +164,7 @@ export interface UnitFact {
 export const UNIT_RESULT_PREFIX = "systemd: ";
 
 /**
- * A unit that systemd restarted automatically counts as crash-looping until it has been up for this many milliseconds.
+ * A unit that systemd restarted repeatedly counts as crash-looping until it has been up for this many milliseconds.
  */
 export const STABLE_AFTER_MS = 60_000;
 

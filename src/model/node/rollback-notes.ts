@@ -6,10 +6,11 @@ import { sha256Hex } from "../../kit/digest.ts";
  *     change       identifies the change, which is the same for each attempt at it
  *     passed       a health check that passed before the change
  *     tolerated    a health check that may keep failing
+ *     running      a service that was up before the change
  *     ran          a command without `undo` was started
  *     skipped      that command turned out not to be needed
  */
-export type RollbackNoteKind = "change" | "passed" | "tolerated" | "ran" | "skipped";
+export type RollbackNoteKind = "change" | "passed" | "tolerated" | "running" | "ran" | "skipped";
 
 /** Returns a note as one word. The subject is hashed, since a resource id can contain any character. */
 export function rollbackNote(kind: RollbackNoteKind, subject: string): string {

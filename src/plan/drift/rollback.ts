@@ -61,6 +61,8 @@ export function whyIrreversible(actions: readonly Action[], facts: NodeFacts): s
   );
 }
 
+const HEALTH_NOTES = ["passed", "tolerated", "running"] as const;
+
 /** The settings that decide how a unit's visit is rolled back. */
 export interface UndoPolicy {
   readonly unit: Pick<Unit, "id" | "onFailure" | "confirmWaitMs" | "reversible">;
@@ -70,8 +72,8 @@ export interface UndoPolicy {
   readonly earlier: Pick<Marker, "result" | "digest" | "proved"> | undefined;
   /** Whether the visit delivers a new value of a secret, which is a change although the digest stays the same. */
   readonly rotatesSecret?: boolean;
-  /** The health checks that passed before the change, and those that may keep failing. */
-  readonly health?: Readonly<Record<"passed" | "tolerated", ReadonlySet<string>>> | undefined;
+  /** The health checks that passed before the change, those that may keep failing, and the services that were up. */
+  readonly health?: Readonly<Partial<Record<(typeof HEALTH_NOTES)[number], ReadonlySet<string>>>> | undefined;
 }
 
 /**
@@ -110,8 +112,7 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   if (!isNeeded || !(isWhole || isGuarded)) return null;
   const notes = [
     change,
-    ...[...(health?.passed ?? [])].map((id) => rollbackNote("passed", id)),
-    ...[...(health?.tolerated ?? [])].map((id) => rollbackNote("tolerated", id)),
+    ...HEALTH_NOTES.flatMap((kind) => [...(health?.[kind] ?? [])].map((id) => rollbackNote(kind, id))),
   ];
   const dead = unit.reversible ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
   return {

@@ -37,10 +37,10 @@ export function isOneshotRunning(fact: UnitFact): boolean {
   return fact.activeState === "activating" && fact.type === "oneshot" && !isAutoRestart(fact);
 }
 
-/** Returns whether systemd keeps restarting a unit, in which case another start would not help. */
+/** Returns whether systemd keeps restarting a unit, in which case another start would not help. One restart is no loop. */
 export function isCrashLooping(fact: UnitFact): boolean {
   if (isAutoRestart(fact) || fact.replaced) return true;
-  return isUnitActive(fact) && fact.restarts > 0 && fact.activeForMs !== null && fact.activeForMs < STABLE_AFTER_MS;
+  return isUnitActive(fact) && fact.restarts > 1 && fact.activeForMs !== null && fact.activeForMs < STABLE_AFTER_MS;
 }
 
 function isAutoRestart(fact: UnitFact): boolean {

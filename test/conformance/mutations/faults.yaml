@@ -39,6 +39,47 @@
   file: src/engine/visit/interrupted-change.ts
   find: 'return policy.earlier?.result === "begun" ? attemptsAtChange(before, policy)[0] : undefined;'
   replace: return undefined;
+- name: rollback-health-is-not-judged
+  search: rollbacks that do not restore health
+  file: src/engine/visit/rollback.ts
+  find: if (lost === null) return outcome;
+  replace: return outcome;
+- name: rollback-does-not-watch-services
+  test: test/unit/engine/visit/honest-rollback.test.ts
+  title: if the restored service does not stay up
+  file: src/engine/visit/waits.ts
+  find: "known: runningInvocations(facts), continues: true }"
+  replace: "known: runningInvocations(facts) }"
+- name: rollback-by-the-node-is-not-judged
+  test: test/unit/engine/visit/honest-rollback.test.ts
+  title: after its controller was killed is judged too
+  file: src/engine/visit/rollback.ts
+  find: withVerifiedHealth(observed, earlier)
+  replace: "null"
+- name: rollback-is-deleted-after-confirmation
+  test: test/unit/engine/visit/honest-rollback.test.ts
+  title: is rolled back on every changed node
+  file: src/engine/visit/rollback.ts
+  find: "useNewConnection: true, forget: false"
+  replace: "useNewConnection: true, forget: true"
+- name: rollback-skips-nodes-after-the-canary
+  test: test/unit/engine/visit/honest-rollback.test.ts
+  title: is rolled back on every changed node
+  file: src/engine/visit/late-failures.ts
+  find: Math.min(MAX_WATCH_MS,
+  replace: Math.min(0,
+- name: rollback-of-killed-run-stays
+  test: test/unit/engine/visit/honest-rollback.test.ts
+  title: deletes the rollbacks that a killed run left
+  file: src/engine/run/abandoned-rollbacks.ts
+  find: if (killed === undefined) return;
+  replace: return;
+- name: one-restart-is-a-crash-loop
+  test: test/unit/engine/visit/honest-rollback.test.ts
+  title: one restart by systemd
+  file: src/resources/systemd-unit/unit-state.ts
+  find: fact.restarts > 1
+  replace: fact.restarts > 0
 - name: skipped-command-prevents-rollback
   search: health checks in interrupted runs
   file: src/plan/drift/rollback.ts

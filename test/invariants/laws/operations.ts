@@ -111,6 +111,9 @@ function healthOperations({ roles, nodes, options }: Declared): Operation[] {
     ...Object.keys(roles).flatMap((role) => [
       of("health", `sick ${role}`, (world) => editRole(world, role, "sick")),
       of("health", `sick ${role} with a needless command`, (world) => editRole(world, role, "skips")),
+      ...(options.includes("fragile")
+        ? [of("health", `wrecking ${role}`, (world) => editRole(world, role, "wrecks"))]
+        : []),
     ]),
     ...(options.includes("secret") ? [of("secrets", "mistype the secret", (world) => setSecret(world, "wrong"))] : []),
     ...lostAnswersOf(Object.keys(nodes)).map((death) =>

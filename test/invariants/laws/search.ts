@@ -161,7 +161,10 @@ export function kindOf({ law, what, told }: Finding): string {
   return [law, what, ...(law === "liveness" ? told.slice(0, 1) : [])]
     .join(": ")
     .replace(/\b[nd]\d+\b/g, "NODE")
-    .replace(/\b(good|fails|cuts|picky|dies|sick|skips|token|wrong)-\d+|\b[0-9a-f]{12,}|\d{4}-\d\d-\d\d\S*/g, "…");
+    .replace(
+      /\b(good|fails|cuts|picky|dies|sick|skips|wrecks|token|wrong)-\d+|\b[0-9a-f]{12,}|\d{4}-\d\d-\d\d\S*/g,
+      "…",
+    );
 }
 
 export function findingText({ law, what, path, told }: Finding): string {

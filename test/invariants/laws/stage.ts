@@ -65,6 +65,7 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("secrets", "n1 n2 | a | secret", "runs versions secrets", 4, 100),
   search("claims and declines", "n1 n2 d1 | a", "runs versions words", 3, 200),
   search("health checks in interrupted runs", "n1 | a | healthy", "runs health killed lost", 3, 20),
+  search("rollbacks that do not restore health", "n1 | a | healthy fragile guarded", "runs health undo lost", 3, 20),
   search("manual edits", "n1 | a | healthy heal remove", "runs versions hands applies roles", 3, 20),
   after("edit a", search("lost load balancers", "n1 lb | a | healthy balanced", "runs lost balancers", 3, 20)),
   search("mistyped env secrets", "n1 | a | healthy secret", "runs secrets hands", 3, 20),

@@ -54,7 +54,8 @@
   fleet: n1 n2 | a | shared
   steps:
     - { do: [edit a, apply], exit: 0, says: ["restart  systemd_unit:app.service"], board: { a: applied, app: applied } }
-    - { do: [the service of n1 lives for 0 hours, edit a, reconcile], exit: 1, outcomes: n1 rolled-back }
+    # The service dies with the restored file too.
+    - { do: [the service of n1 lives for 0 hours, edit a, reconcile], exit: 1, outcomes: n1 failed-rollback }
 - name: a canary that does not answer is replaced in the same run, and due in the next
   fleet: n1 n2 d1 | a
   steps:

@@ -77,7 +77,12 @@ export class MemoryStore implements ObservedStore {
         await Promise.resolve();
         if (this.refs.lock !== seen) continue;
         this.refs.lock = record;
-        return { kind: "held", lock: this.#held(record, request.leaseMs), tookOver: free.why };
+        const takenFrom = free.why === null ? undefined : seen?.run_id;
+        return {
+          kind: "held",
+          lock: Object.assign(this.#held(record, request.leaseMs), { takenFrom }),
+          tookOver: free.why,
+        };
       }
     });
   }

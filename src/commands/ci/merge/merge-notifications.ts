@@ -198,7 +198,7 @@ const TODO = {
   fenced: "another run is changing this node: check which runs are active, then rollcall reconcile",
   "foreign-fleet": "decide which fleet manages the node, then remove it from the roster of the other in a pull request",
   "failed-rollback":
-    "part of the failed change is still on the node: fix it there, then rollcall revert UNIT, or rollcall rollout retry UNIT",
+    "the node is still unhealthy, or still has part of the failed change: fix it there, then rollcall revert UNIT, or rollcall rollout retry UNIT",
   "health-unknown": "its health check gives no answer: check the service there, then rollcall rollout retry UNIT",
   "identity-mismatch":
     "check the address; a reinstalled machine needs a pull request with its new machine_id in the roster",

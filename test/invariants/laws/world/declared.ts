@@ -12,8 +12,9 @@ import { NIGHTLY, RECURRING_FILES } from "./recurring-parcel.ts";
  * `dies` starts a service that exits two seconds later.
  * `sick` fails the role's health check.
  * `skips` does too, and has a command without `undo` that an earlier step makes unnecessary.
+ * `wrecks` fails the check too, which keeps failing after the file is restored.
  */
-export type Operation = "good" | "fails" | "cuts" | "picky" | "dies" | "sick" | "skips";
+export type Operation = "good" | "fails" | "cuts" | "picky" | "dies" | "sick" | "skips" | "wrecks";
 
 export interface RoleRequest {
   readonly version: number;
@@ -57,6 +58,7 @@ const FLEET_OPTIONS = [
   "balanced",
   "gated",
   "healthy",
+  "fragile",
   "paired",
   "age",
   "file",
@@ -197,6 +199,7 @@ const COMMANDS: Readonly<Record<Operation, string | null>> = {
   dies: null,
   sick: null,
   skips: null,
+  wrecks: null,
 };
 
 /** Returns the file fragments that the unit kind defines for this version, in order. */

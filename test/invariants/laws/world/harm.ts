@@ -65,7 +65,10 @@ export class Harm {
     const max = options.includes("safe") ? Number.POSITIVE_INFINITY : options.includes("concurrent") ? 2 : 1;
     for (const [node, role] of sent) {
       const text = roles[role]?.text ?? "good-";
-      if (!["fails", "cuts", "dies", "sick", "skips"].includes(effectOf(text)) || world.text(node, role) !== text)
+      if (
+        !["fails", "cuts", "dies", "sick", "skips", "wrecks"].includes(effectOf(text)) ||
+        world.text(node, role) !== text
+      )
         continue;
       const last = this.#harmed.get(role);
       const { nodes: all, known: spokenOf } = last?.text === text ? last : { nodes: [], known: [] };

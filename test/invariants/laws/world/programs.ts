@@ -12,17 +12,20 @@ export function program(node: MemoryNode, run: string): SimulatedCommandResult |
   if (direction === "take out") node.values.set(drainKey(drained), "out");
   if (direction === "put back") node.values.delete(drainKey(drained));
   const [, role, other = role] = /^pg_isready -d (\w+)(?: -U (\w+))?$/.exec(run) ?? [];
+  if (role !== undefined && effectOf(textAt(node, pathOf(role))) === "wrecks") node.values.set(wreckKey(role), "yes");
   if (role !== undefined) return isHealthy(node, role, other) ? undefined : failure(node);
   return run === "false" ? failure(node) : undefined;
 }
 
 export const drainKey = (node: string): string => `drained ${node}`;
 
+export const wreckKey = (role: string): string => `wrecked ${role}`;
+
 /** A role is healthy if its version and its secret are good, and `other` has the same secret. */
 export function isHealthy(node: MemoryNode, role: string, other = role): boolean {
   const [own, others] = [role, other].map((one) => secretOn(node, one));
   const isGood = ["good", "picky", "cuts"].includes(effectOf(textAt(node, pathOf(role))));
-  return isGood && own === others && own?.startsWith("wrong") !== true;
+  return isGood && !node.values.has(wreckKey(role)) && own === others && own?.startsWith("wrong") !== true;
 }
 
 export function secretOn(node: MemoryNode, role: string): string | undefined {

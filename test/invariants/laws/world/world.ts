@@ -23,6 +23,7 @@ import { declarationOf } from "../../../../src/units/index.ts";
 import { greenRunWithDrains, unavailabilityCausedBy } from "../availability.ts";
 import { type FileTexts, fileTexts, losses } from "../conservation.ts";
 import { changesDuringFreeze } from "../freezes.ts";
+import { dishonestRollbacks, healthyRoles, repairWrecks } from "../honest-rollbacks.ts";
 import { forgetRetiredBackends, Restoration } from "../restoration.ts";
 import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal } from "../rounds.ts";
 import { leaks } from "../secrecy.ts";
@@ -59,7 +60,7 @@ export class World {
   rounds = NO_ROUNDS;
   /** The violations of the laws that are checked after each command. */
   breaches: readonly {
-    readonly law: "restoration" | "conservation" | "secrecy" | "availability" | "containment";
+    readonly law: "honesty" | "restoration" | "conservation" | "secrecy" | "availability" | "containment";
     readonly what: string;
   }[] = [];
   /** The texts and secret values that an operator has promoted. */
@@ -283,6 +284,7 @@ export class World {
     const isWithin = this.#isAtWork;
     const wasFrozen = this.isFrozen;
     const texts = fileTexts(this);
+    const healthy = healthyRoles(this);
     const finished = finishedRounds(this);
     let isAnswerMissing = this.#isDisturbed(death);
     if (!isWithin && !this.ownsMachines)
@@ -377,6 +379,8 @@ export class World {
       };
       // An unmerged apply counts as an operator's decision.
       this.harm.done(sent, this, !isMerged);
+      this.#note("honesty", dishonestRollbacks(this, healthy));
+      repairWrecks(this);
       this.rounds = roundsAfterCommand(this, finished);
       this.#checkCommand(texts, isAnswerMissing || result === null);
     }

@@ -2,6 +2,8 @@ import { describe, expect, it } from "vitest";
 import { type Board, boardSchema } from "../../../../src/model/document/board.ts";
 import { cloudEventSchema } from "../../../../src/model/document/cloud-event.ts";
 import { planDocumentSchema } from "../../../../src/model/document/plan-document.ts";
+import { contentText } from "../../../../src/model/text-content.ts";
+import { fingerprintPlan } from "../../../../src/plan/document/plan-fingerprint.ts";
 import { slackMessage } from "../../../../src/render/telemetry/slack-message.ts";
 import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
 
@@ -133,10 +135,53 @@ describe("the webhook", () => {
     ]);
   });
 
-  it("need not be known to whoever freezes", async () => {
+  it("is notified by the next run if whoever freezes lacks its secret", async () => {
     const desk = await appliedFleet(NOTIFY);
     const answer = await desk.freeze("holidays");
     expect(answer).toMatchObject({ exit: 0, document: { recorded: true, warnings: [{ code: "notify-failed" }] } });
     expect(desk.told).toEqual([]);
+    desk.secrets = SECRETS;
+    await desk.reconcile();
+    await desk.reconcile();
+    expect(desk.told).toMatchObject([{ type: "rollcall.fleet.frozen", data: { actor: "alice", reason: "holidays" } }]);
+  });
+});
+
+describe("a frozen fleet", () => {
+  const sites = (desk: FleetDesk): string[] =>
+    [...desk.nodes.values()].map(({ files }) => contentText(files.get("/etc/site").content).trim()).sort();
+
+  it("plans the same work as without the freeze, and does it afterwards", async () => {
+    const desk = await appliedFleet();
+    desk.merge(fleetFiles(NAMES, 2, "two\n"));
+    const before = planDocumentSchema.parse((await desk.plan()).document);
+    await desk.freeze("holidays", { until: UNTIL });
+    const plan = await desk.plan();
+    const frozen = planDocumentSchema.parse(plan.document);
+    expect([frozen.counts.nodes, frozen.units]).toEqual([3, before.units]);
+    expect(fingerprintPlan(frozen, [])).toBe(fingerprintPlan(before, []));
+    expect(plan.next).toEqual(["rollcall unfreeze"]);
+    expect(await desk.reconcile()).toMatchObject({ exit: 1, next: ["rollcall unfreeze"] });
+    expect(sites(desk)).toEqual(["one", "one", "one"]);
+    desk.nowMs = Date.parse(UNTIL);
+    expect((await desk.reconcile()).exit).toBe(0);
+    expect(sites(desk)).toEqual(["two", "two", "two"]);
+  });
+
+  it("lets an excepted unit change", async () => {
+    const desk = await appliedFleet();
+    await desk.freeze("hotfix", { except: ["role:web"] });
+    desk.merge(fleetFiles(NAMES, 2, "two\n"));
+    expect((await desk.plan()).next).toEqual(["rollcall reconcile"]);
+    expect((await desk.reconcile()).exit).toBe(0);
+    expect(sites(desk)).toEqual(["two", "two", "two"]);
+  });
+
+  it("stops an active run after the node in progress", async () => {
+    const desk = await appliedFleet();
+    desk.merge(fleetFiles(NAMES, 2, "two\n"));
+    desk.afterVisit = () => desk.freeze("incident");
+    expect((await desk.reconcile()).exit).toBe(1);
+    expect(sites(desk)).toEqual(["one", "one", "two"]);
   });
 });

@@ -20,9 +20,9 @@ async function leftOf(fleet: string): Promise<readonly (number | undefined)[]> {
   return [meanwhile, count()];
 }
 
-it("rollback snapshots are deleted at the end of the run, or immediately if they contain secrets", async () => {
+it("rollback snapshots are deleted at the end of the run, also if they contain secrets", async () => {
   expect(await leftOf("n1 n2 | a")).toEqual([1, 0]);
-  expect(await leftOf("n1 n2 | a | secret")).toEqual([0, 0]);
+  expect(await leftOf("n1 n2 | a | secret")).toEqual([1, 0]);
 });
 
 it("reconcile warns when it applies a change that could lock it out to a node without systemd", async () => {

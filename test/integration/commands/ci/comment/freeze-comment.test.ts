@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { parseCommentCommand } from "../../../../../src/commands/ci/comment/comment-command.ts";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
+import { recurringFiles } from "../../../../support/units/recurring-desk.ts";
 import { fleet, MergeTrial, node, role, site } from "../merge/merge-trial.ts";
 
 closeServers();
@@ -65,4 +66,42 @@ it("a wrong time or unit, or a comment without write access, changes nothing", a
     ["does not exist", "did you mean role:web?", "need write permission"].map((text) => expect.stringContaining(text)),
   );
   expect(world.record.observed).toBe(before);
+});
+
+it("a merge during a freeze shows it, opens no issue, and rolls out after the unfreeze", async () => {
+  const world = await appliedFleet();
+  const number = world.proposed(CHANGE);
+  await world.comment(number, "/rollcall freeze --reason holidays");
+  world.merge(number);
+  expect((await world.reconcile()).result.exitCode).toBe(1);
+  const [status, ...others] = world.comments(number);
+  expect(status).toMatch(/### Rollout: paused\n\n> \[!IMPORTANT\]\n.*holidays/);
+  expect(status).toContain("**next:** `/rollcall unfreeze`");
+  expect(others.join()).not.toContain("needs someone");
+  expect([world.site("n1"), world.openIssues()]).toEqual(["one\n", []]);
+  await world.follow(number, "/rollcall unfreeze");
+  expect(world.site("n1")).toBe("two\n");
+  expect(world.comments(number)[0]).toMatch(/### Rollout: applied\n\n\|/);
+});
+
+it("a plan that was reviewed during a freeze covers the run after it", async () => {
+  const world = await appliedFleet();
+  await world.comment(world.proposed(CHANGE), "/rollcall freeze --reason holidays --until 1h");
+  const number = world.proposed(CHANGE);
+  world.nowMs += 600_000;
+  await world.follow(number, "/rollcall unfreeze");
+  world.merge(number);
+  expect([(await world.reconcile()).result.exitCode, world.site("n1")]).toEqual([0, "two\n"]);
+});
+
+it("a round that falls due during a freeze waits, without an issue", async () => {
+  const world = await appliedFleet();
+  const number = world.mergeFiles({ "roster/fleet.yaml": fleet(2, { signatures: "off" }), ...recurringFiles() });
+  await world.reconcile();
+  await world.comment(number, "/rollcall freeze --reason holidays");
+  world.nowMs += 86_400_000;
+  await world.reconcile({ isScheduled: true });
+  expect([world.nodes.get("n1").passing.size, world.openIssues()]).toEqual([0, []]);
+  await world.follow(number, "/rollcall unfreeze");
+  expect(world.nodes.get("n1").passing.size).toBe(1);
 });

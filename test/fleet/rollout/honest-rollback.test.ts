@@ -1,0 +1,93 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { ParcelFleet } from "../parcels/parcel-fleet.ts";
+
+let fleet: ParcelFleet;
+const SETTINGS =
+  "defaults: { user: ops }\nsecrets: { env: [TOKEN] }\nrollout: { health_wait: 1s, health_timeout: 2s }\n";
+
+beforeAll(async () => {
+  fleet = await ParcelFleet.start("honest-rollback", 2);
+  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SETTINGS}` });
+  fleet.environment.TOKEN = "a-long-token";
+  await fleet.everywhere("touch /run/ok");
+  merge("first");
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+});
+afterAll(() => fleet?.stop());
+
+let version = 0;
+/** Merges a role with a secret, whose service runs `before` each time it starts. */
+function merge(name: string, before = "true"): void {
+  const unit = `# ${name}\n[Service]\nExecStartPre=/bin/sh -c '${before}'\nExecStart=/bin/sleep infinity\nRestart=always\n`;
+  const resources = [
+    { type: "env", path: "/etc/app.env", vars: { TOKEN: { secret_ref: "env:TOKEN" } } },
+    { type: "file", path: "/etc/systemd/system/app.service", content: unit },
+    { type: "systemd_unit", name: "app.service", state: "started" },
+  ];
+  const role = {
+    role: "host",
+    version: String(++version),
+    description: "App.",
+    resources,
+    health: ["test -e /run/ok"],
+  };
+  fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
+}
+
+const INSTALLED = "sed -n '1s/# //p' /etc/systemd/system/app.service";
+const CRASH = "systemctl kill --kill-whom=main -s KILL app.service";
+
+async function until(index: number, condition: string): Promise<void> {
+  const { code } = await fleet.nodes[index].exec(
+    `for try in $(seq 500); do ${condition} && exit 0; sleep 0.1; done; exit 1`,
+  );
+  expect(code, condition).toBe(0);
+}
+
+it("one restart by systemd is no crash loop", async () => {
+  await fleet.canary.exec(CRASH);
+  await until(0, '[ "$(systemctl show -P NRestarts -P SubState app.service | xargs)" = "1 running" ]');
+  expect(await fleet.run("apply", "n1")).toMatchObject({ code: 0 });
+});
+
+it("a node that is restored and still unhealthy is a failed rollback", async () => {
+  merge("wrecking", "rm -f /run/ok");
+  const ran = await fleet.run("reconcile");
+  expect(ran).toMatchObject({ code: 1, text: expect.stringContaining("failed-rollback: restored, still unhealthy") });
+  expect(await fleet.everywhere(`${INSTALLED}; ls /run/ok`)).toEqual(["first\n", "first\n/run/ok\n"]);
+  await fleet.canary.exec("touch /run/ok");
+});
+
+it("a canary that crashes late is rolled back despite its secret, and so is a node that crashes while it is watched", async () => {
+  // The second node starts slowly, so that the canary is older by that time.
+  await fleet.nodes[1].exec("touch /run/slow");
+  merge("crashing", "if [ -e /run/slow ]; then touch /run/starting; sleep 12; fi");
+  const running = fleet.run("reconcile");
+  await until(1, "[ -e /run/starting ]");
+  await fleet.nodes[1].exec("rm /run/slow");
+  await fleet.canary.exec(CRASH);
+  await until(0, `[ "$(${INSTALLED})" = first ]`);
+  await until(1, "pgrep -f '^sleep [0-9]+[.][0-9]{3}$'");
+  await fleet.nodes[1].exec(CRASH);
+  const { code, text } = await running;
+  expect([code, text]).toEqual([1, expect.stringContaining("rolled-back: it was applied, and failed soon after")]);
+  expect(await fleet.everywhere(`${INSTALLED}; systemctl is-active app.service`)).toEqual(
+    Array(2).fill("first\nactive\n"),
+  );
+});
+
+it("a freeze during a run lets the node in progress finish, and no rollback data outlives the run", async () => {
+  await fleet.everywhere("rm -f /run/starting; touch /run/slow");
+  merge("second", "touch /run/starting; while [ -e /run/slow ]; do sleep 0.1; done");
+  const running = fleet.run("reconcile");
+  await expect.poll(() => fleet.everywhere("ls /run/starting"), { timeout: 50_000 }).toContain("/run/starting\n");
+  expect(await fleet.run("freeze", "--reason", "incident")).toMatchObject({ code: 0 });
+  await fleet.everywhere("rm /run/slow");
+  expect(await running).toMatchObject({ code: 1, text: expect.stringContaining("the fleet is frozen by") });
+  await fleet.run("apply");
+  expect((await fleet.everywhere(INSTALLED)).toSorted()).toEqual(["first\n", "second\n"]);
+  await fleet.run("unfreeze");
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+  const left = "find /var/lib/rollcall/undo -name do; cat /var/lib/rollcall/format";
+  expect(await fleet.everywhere(`${INSTALLED}; ${left}`)).toEqual(["second\n", "second\n"]);
+});
