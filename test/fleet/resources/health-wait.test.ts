@@ -99,6 +99,8 @@ describe("the health wait of a started service", () => {
     expect(message).toMatch(
       /^systemd_unit:loops.service still differs after apply: crash-loop.*; its log ends with: .*no database/,
     );
+    // Outside the health wait, only a second restart makes it a loop.
+    await node.exec('until [ "$(systemctl show -P NRestarts loops)" -ge 2 ]; do sleep 0.1; done');
     const again = await applied("loops", role);
     expect(again.message).toMatch(
       /^systemd_unit:loops.service differs: crash-loop.*; its log ends with: .*no database/,
