@@ -85,6 +85,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unknown-label": "No node has this label. Labels are written key=value.",
   "unknown-node": "There is no node of this name. rollcall node list shows them.",
   "unknown-parcel": "There is no parcel of this name.",
+  "unknown-drain-variable": "A drain command uses a variable that is never set. Use $NODE or $NODE_ADDRESS.",
   "unknown-role": "There is no role of this name under host-roles/.",
   "unknown-unit": "There is no such unit. They are written role:NAME or parcel:ID; rollcall board lists them.",
   "unquoted-mode": 'Quote file modes, as in mode: "0644".',

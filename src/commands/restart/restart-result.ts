@@ -2,6 +2,7 @@ import type { RestartRequest } from "../../engine/restart/run-restart.ts";
 import type { RunStopReason } from "../../engine/run/stop-check.ts";
 import { restartCommand } from "../../plan/restart/restart-command.ts";
 import { isNodeDone, type RestartSummary } from "../../plan/restart/restart-summary.ts";
+import { correctDrainStep, readDrainFailure } from "../../plan/waves/drain-failure.ts";
 import { renderRestart } from "../../render/restart/render-restart.ts";
 import { restartJson } from "../json/restarts.ts";
 import { type CommandResult, EXIT } from "../result.ts";
@@ -36,6 +37,8 @@ function nextCommands(
   const first = stop?.reason === "unrecorded" ? stop.hint : hint || (driftedNode && `rollcall apply ${driftedNode}`);
   if (first) return [request.comment === null ? first : first.replace(/^rollcall (rollout )?/, "/rollcall "), again];
   const broken = nodes.find(({ state }) => state === "failed") ?? nodes.find(({ state }) => state === "unreachable");
+  const drain = readDrainFailure(broken?.message ?? "");
+  if (drain !== null) return [`${correctDrainStep(drain)}, then ${again}`];
   const node = broken?.node ?? awaitedNode;
   return [node === null ? again : `repair ${node}, then ${again}`];
 }

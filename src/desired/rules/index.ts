@@ -12,6 +12,7 @@ import { checkAliases } from "./aliases.ts";
 import { checkBootStarts } from "./boot-starts.ts";
 import { checkCanaries } from "./canaries.ts";
 import { checkResourceConflicts } from "./conflicts.ts";
+import { checkDrainVariables } from "./drain-variables.ts";
 import { checkFirstInstall } from "./first-install.ts";
 import { validateHealthChecks } from "./health-checks.ts";
 import { checkJumpHosts } from "./jumps.ts";
@@ -58,6 +59,7 @@ const RULES: readonly ValidationRule[] = [
   checkTemplateVariables,
   checkStageMembers,
   checkDrainSelectors,
+  checkDrainVariables,
   checkGroupConflicts,
   checkEmptyGroups,
   checkUnrenderedJinja,

@@ -65,7 +65,7 @@ export async function previewApply(
     const found = checkOutcome(observed);
     const waits = held.map(({ unit, why }) => `${unit} waits: ${why}`);
     const message = [found.message, applied.get(node)?.message ?? waits.join("; ")].filter(Boolean).join("; ");
-    return { node, outcome: held.length > 0 ? "drift" : found.outcome, message };
+    return { node, outcome: held.length > 0 ? "not-converged" : found.outcome, message };
   });
   for (const { node, outcome } of outcomes) run.progress.event({ kind: "finished", node, outcome });
   return {

@@ -1,4 +1,3 @@
-import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
@@ -10,6 +9,7 @@ import { CheckCache, rolesToCheck } from "../visit/check-cache.ts";
 import type { ApplyAttemptContext, VisitResult } from "../visit/markers.ts";
 import { finishedVisitMarker, verificationGradeOfVisit, visitKind } from "../visit/markers.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
+import type { ServedRole } from "../visit/node-commands.ts";
 import { notVisited, Visits } from "../visit/visits.ts";
 /** What the visits of a dry run would have done, in order. */
 export interface PreviewLog {
@@ -59,8 +59,8 @@ export class PreviewVisits extends Visits {
     return [];
   }
 
-  override async isServing(name: string, role: string, marker: Marker | undefined, run: RunContext): Promise<boolean> {
-    return wasVisited(this.#log, name, unitOfOwner(role)) || super.isServing(name, role, marker, run);
+  override async isServing(name: string, served: ServedRole, run: RunContext): Promise<boolean> {
+    return wasVisited(this.#log, name, unitOfOwner(served.role)) || super.isServing(name, served, run);
   }
 
   override async runOn(on: string, what: string): Promise<null> {

@@ -2,6 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { describeCopies } from "../../model/node/saved-copy.ts";
+import { parseUnit } from "../../model/unit.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { FleetPlan, PlanOptions } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
@@ -179,7 +180,11 @@ function outcomeOf(name: string, { result, before, held, down, state, unchecked 
     const repairs = result.repairs.filter(({ node }) => node === name);
     const described = new Set(repairs.flatMap((one) => one.saved ?? []));
     const copies = describeCopies(saved.filter((copy) => !described.has(copy)));
-    const message = [...repairs.map((one) => one.message), ...waits, copies].filter(Boolean).join("; ");
+    // A patch names the services that it restarted, and the old code that still runs.
+    const parcels = own.filter(({ unit }) => parseUnit(unit)?.kind === "parcel");
+    const message = [...[...repairs, ...parcels].map((one) => one.message), ...waits, copies]
+      .filter(Boolean)
+      .join("; ");
     const outcome = waits.length > 0 ? "not-converged" : "converged";
     return { node: name, outcome, message, ...(saved.length === 0 ? {} : { saved }) };
   }

@@ -1,6 +1,6 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
-import { unitOfOwner } from "../../model/unit.ts";
 import type { Availability } from "../../plan/waves/availability.ts";
+import { describeDrainFailure } from "../../plan/waves/drain-failure.ts";
 import { drainEntries } from "../../plan/waves/drain-record.ts";
 import { quote } from "../../shell/text.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -28,6 +28,19 @@ export function drainMarkerEntries(commands: readonly DrainCommand[]): readonly 
   );
 }
 
+/** Returns the commands that keep unhealthy nodes out of service. A load balancer may forget them when it is reloaded. */
+export function commandsOfNodesThatStayOut(
+  availability: Availability,
+  nodes: ReadonlyMap<string, Node>,
+): DrainCommand[] {
+  const { drainedNodes, versions } = availability;
+  return drainedNodes.flatMap(({ node: name, role: roleName, isOut, hasFailed, hosts }) => {
+    const node = nodes.get(name);
+    const role = [versions.attempted(roleName, name), versions.running(roleName, name)].find((one) => one?.drain);
+    return isOut && !hasFailed && node && role ? hosts.map((host) => ({ role, host, node })) : [];
+  });
+}
+
 /** Takes a node out of service. If a command fails, the others are undone and the failure is returned. */
 export async function drainNode(
   commands: readonly DrainCommand[],
@@ -41,8 +54,10 @@ export async function drainNode(
     if (failure === null) continue;
     const results = await Promise.all(sent.map((one) => runDrainCommand(one, "in", context)));
     const left = sent.filter((_one, index) => results[index] !== null).map(({ host }) => host);
-    const rest =
-      left.length === 0 ? "" : `, but ${command.node.name} may still be drained on ${[...new Set(left)].join(", ")}`;
+    const undo = results.find((one) => one !== null);
+    const rest = undo
+      ? `, but ${command.node.name} may still be drained on ${[...new Set(left)].join(", ")}: ${undo.message}`
+      : "";
     return { message: `${failure.message}; nothing was changed${rest}`, isUndone: left.length === 0 };
   }
   return null;
@@ -59,6 +74,5 @@ export async function runDrainCommand(
   const wasFailing = !recorder.mayAnswer([host]);
   if (failure === null ? wasFailing : !failure.wasSent) recorder.recordCheck(visits.checks.latest(host, run));
   if (failure === null) return null;
-  const message = `drain.${direction} of ${unitOfOwner(role.name)} failed on ${host}: ${failure.message}`;
-  return { ...failure, message };
+  return { ...failure, message: describeDrainFailure({ direction, role: role.name, host }, failure.message) };
 }

@@ -5,7 +5,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DrainedNode } from "../../plan/waves/availability.ts";
 import { Availability } from "../../plan/waves/availability.ts";
-import { drainEntries, roleOfDrainEntry } from "../../plan/waves/drain-record.ts";
+import { drainEntries, hasFailedReboot, roleOfDrainEntry } from "../../plan/waves/drain-record.ts";
 import type { RoleVersions } from "../../plan/waves/role-versions.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
@@ -18,6 +18,8 @@ export interface PutBack {
   readonly drained: DrainedNode;
   /** Why `in` failed, or null if the node is back in service. */
   readonly failure: string | null;
+  /** Whether no later run tries again. */
+  readonly isLast: boolean;
 }
 
 /**
@@ -37,10 +39,11 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     if (versions.length === 0) remaining.set(role, []);
     if (versions.length === 0 || !(await isHealthy(node, drained.servedRole, context))) continue;
     const { failed, failure, hasRun } = await runFirstThatWorks(versions, { node, drained, availability }, context);
-    if (hasRun) attempts.push({ drained, failure });
+    const isLast = !canBeCorrected(drained, availability.versions);
+    if (hasRun) attempts.push({ drained, failure, isLast });
     const hosts = [...failed, ...idleHosts].filter((host) => host !== name);
     const record = { role, hosts, isOut: failure !== null, hasFailed: failure !== null };
-    remaining.set(role, canBeCorrected(drained, availability.versions) ? drainEntries(record) : []);
+    remaining.set(role, isLast ? [] : drainEntries(record));
   }
   for (const { drained = [], ...marker } of recorder.observedState.states.get(name)?.markers ?? []) {
     const left = [...new Set(drained.flatMap((entry) => remaining.get(roleOfDrainEntry(entry)) ?? entry))];
@@ -122,7 +125,8 @@ async function isHealthy(node: Node, role: string, context: DrainContext): Promi
   const declared = assignmentsOf(node, state).find(({ name }) => name === role);
   const isWaiting = marker?.proved && marker.proved.digest !== declared?.digest;
   const judge = isWaiting ? await visitsOfDeployedVersion(node.name, marker, context) : null;
-  return (judge ?? visits).isServing(node.name, role, marker, run);
+  const isExact = hasFailedReboot(recorder.observedState, node.name);
+  return (judge ?? visits).isServing(node.name, { role, marker, isExact }, run);
 }
 
 async function visitsOfDeployedVersion(
@@ -141,7 +145,7 @@ async function visitsOfDeployedVersion(
 
 /** Reports an attempt. A success is listed under the node's role, and a failure under the unit that `blame` selects. */
 export function putBackVisit(
-  { drained, failure }: PutBack,
+  { drained, failure, isLast }: PutBack,
   blame: (units: readonly string[]) => string | undefined,
 ): FinishedVisit {
   const { node, servedRole, markers } = drained;
@@ -154,5 +158,7 @@ export function putBackVisit(
       isRepair: true,
     };
   const unit = blame(markers.map((one) => one.unit)) ?? role;
-  return { unit, outcome: { node, outcome: "failed", message: failure }, reports: [] };
+  if (!isLast) return { unit, outcome: { node, outcome: "failed", message: failure }, reports: [] };
+  const message = `${failure}; ${role} no longer drains ${node}, so no run tries again: put it back by hand`;
+  return { unit, outcome: { node, outcome: "not-converged", message }, reports: [], isRepair: true };
 }

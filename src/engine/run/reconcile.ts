@@ -140,8 +140,12 @@ class Reconciliation {
         unitOfOwner(servedRole),
         ...markers.map(({ unit }) => unit),
       ]);
+      // A change of the load balancer may be what `in` needs.
+      const hosts = drains.flatMap((one) => (one.hasFailed ? one.hosts : []));
       const isComing = (plan: UnitPlan): boolean =>
-        units.includes(plan.unit.id) && attemptedWaves(plan).flat().includes(node);
+        attemptedWaves(plan)
+          .flat()
+          .some((one) => hosts.includes(one) || (one === node && units.includes(plan.unit.id)));
       if (only === null && this.#plans.current().units.some(isComing)) {
         this.#leftDrained.add(node);
         continue;

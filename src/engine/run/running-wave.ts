@@ -1,5 +1,5 @@
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
-import { rolloutId } from "../../model/unit.ts";
+import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
 import { resultsBefore, type StageResult, stageResults } from "../../plan/stages/tested-patches.ts";
 import { Availability } from "../../plan/waves/availability.ts";
@@ -11,7 +11,7 @@ import { type ApplyAttemptContext, begunMarker, nodeStartedEvent, type VisitResu
 import type { NodeCheck } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
 import type { DrainCommand } from "./drains.ts";
-import { drainCommands, drainMarkerEntries, drainNode } from "./drains.ts";
+import { commandsOfNodesThatStayOut, drainCommands, drainMarkerEntries, drainNode, runDrainCommand } from "./drains.ts";
 import { putBackNode, putBackVisit } from "./put-back.ts";
 import type { WaveContext } from "./rollout-run.ts";
 import { WaveResults } from "./wave-results.ts";
@@ -28,6 +28,8 @@ export class RunningWave {
   readonly #results: WaveResults;
   /** The commands that take each node out of service, as they were determined before its marker changed. */
   readonly #drains = new Map<string, readonly DrainCommand[]>();
+  /** The commands to repeat on a load balancer after it has been changed. */
+  #stayingOut: readonly DrainCommand[] | undefined;
   readonly #applied: AppliedVisit[] = [];
   /** The push in progress. Only one runs at a time. */
   #push: Promise<boolean> | null = null;
@@ -123,6 +125,7 @@ export class RunningWave {
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
     const availability = drains && new Availability(drains.state, drains.recorder.observedState, run.clock.now());
+    this.#stayingOut ??= availability ? commandsOfNodesThatStayOut(availability, nodes) : [];
     for (const target of targets) {
       const node = nodes.get(target.node);
       if (node === undefined) continue;
@@ -150,6 +153,7 @@ export class RunningWave {
     const failure = await this.#drain(node, attempt);
     if (failure === null) this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
     else this.#results.record(node, failure);
+    if (failure === null && this.#drains.has(node)) await this.#repeatDrainsOn(node);
     // A companion or an earlier run may have drained the node too, and this version may correct the command.
     if (!drains || !hasDrainRecord(drains.recorder.observedState, node) || staysDrained?.(node, this.unit.id)) return;
     const attempts = failure === null ? await putBackNode(node, drains) : [];
@@ -159,6 +163,18 @@ export class RunningWave {
     // The planner decides whether another node may follow one that is still out of service.
     const records = readDrainRecords(drains.recorder.observedState.states.get(node)?.markers ?? []);
     this.#hasDrainedNode ||= this.drains(node) && records.some(({ isOut }) => isOut);
+  }
+
+  async #repeatDrainsOn(host: string): Promise<void> {
+    const { drains, onNode } = this.#context;
+    for (const command of this.#stayingOut ?? []) {
+      const { name: node } = command.node;
+      if (!drains || command.host !== host || !hasDrainRecord(drains.recorder.observedState, node)) continue;
+      const failure = await runDrainCommand(command, "out", drains);
+      if (failure === null) continue;
+      const message = `${failure.message}; it may get requests again, although it is not healthy`;
+      onNode({ unit: unitOfOwner(command.role.name), outcome: { node, outcome: "failed", message }, reports: [] });
+    }
   }
 
   /** Takes the node out of service if a role asks for that. Returns the failed result if that is not possible. */

@@ -40,14 +40,20 @@ export async function runCommand(
   return { message, wasSent: true };
 }
 
+export interface ServedRole {
+  readonly role: string;
+  readonly marker: Marker | undefined;
+  /** Whether every resource of the role must match, and not only its services and health checks. */
+  readonly isExact: boolean;
+}
+
 /**
  * Returns whether a node can take traffic for the role: the machine has had it, no change is running, the health checks
  * pass, and no service is down.
  */
 export async function isServing(
   name: string,
-  role: string,
-  marker: Marker | undefined,
+  { role, marker, isExact }: ServedRole,
   cache: CheckCache,
   run: RunContext,
 ): Promise<boolean> {
@@ -59,6 +65,7 @@ export async function isServing(
   const applied = marker?.proved?.resources ?? [];
   return !observed.entries.some(
     ({ resource: { spec }, item }) =>
-      applied.some(({ id }) => id === spec.id) && (isHealthCheck(spec) || item.observed?.active === false),
+      applied.some(({ id }) => id === spec.id) &&
+      (isHealthCheck(spec) || item.observed?.active === false || (isExact && item.severity !== "warn")),
   );
 }

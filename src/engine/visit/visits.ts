@@ -32,7 +32,7 @@ import {
 } from "./markers.ts";
 import { rebootIfNeeded } from "./needed-reboot.ts";
 import { type NodeCheck, uncontactedNodeCheck } from "./node-check.ts";
-import type { CommandFailure } from "./node-commands.ts";
+import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runCommand } from "./node-commands.ts";
 import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { confirmOrRollBack, forgetRollbacks, unattendedRollbackOutcome, withFailedReversal } from "./rollback.ts";
@@ -263,8 +263,8 @@ export class Visits {
   }
 
   /** Returns whether a node can take traffic for the role. */
-  isServing(name: string, role: string, marker: Marker | undefined, run: RunContext): Promise<boolean> {
-    return isServing(name, role, marker, this.checks, run);
+  isServing(name: string, served: ServedRole, run: RunContext): Promise<boolean> {
+    return isServing(name, served, this.checks, run);
   }
 
   /** Runs a command that belongs to no resource, one at a time on each node. Returns why it failed, or null. */

@@ -10,6 +10,7 @@ import { isUnrepairable } from "../status/cell.ts";
 import { drainCause } from "../status/drain-cause.ts";
 import { openVisitsOf } from "../status/open-visits.ts";
 import { boardCellsOf } from "../status/status.ts";
+import type { DrainedNode } from "../waves/availability.ts";
 import { unverifiedNodes } from "../waves/claimed-canary.ts";
 import { findFirstInstalls, withFirstInstallNote } from "../waves/first-install.ts";
 import type { Hold } from "../waves/holds.ts";
@@ -103,7 +104,12 @@ function readStatus(
   const open = openVisitsOf(rollout, context);
   const held = holds.pausedRollout(unit.id);
   const proofs = targetProofs(unit, rollout, context);
-  const drained = (context.drained.get(unit.id) ?? []).map((one) => drainCause(one, observedState));
+  const isCorrected = ({ servedRole, node }: DrainedNode): boolean => {
+    const declared = state.roles.get(servedRole)?.drain?.in;
+    const running = context.availability.versions.running(servedRole, node)?.drain?.in;
+    return declared !== undefined && declared !== running && rollout?.nodes.has(node) !== true;
+  };
+  const drained = (context.drained.get(unit.id) ?? []).map((one) => drainCause(one, observedState, isCorrected(one)));
   const status = {
     ...context,
     rollout,

@@ -4,6 +4,7 @@ import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { lastCompletedBefore, wasCompleted } from "../rollout/last-completed.ts";
 import type { Rollout } from "../rollout/rollout.ts";
+import { readDrainFailure } from "../waves/drain-failure.ts";
 import type { DueTarget } from "./due-targets.ts";
 
 interface Surroundings {
@@ -19,7 +20,7 @@ interface Surroundings {
  * A retry helps if the node was at fault, which is likelier if it had this version before.
  */
 export function suggestRemedies(
-  { id, digest, repeats, reversible, rollback, recurrence }: Unit,
+  { id, digest, repeats, reversible, rollback, recurrence, yieldsToRoles }: Unit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,
   { observedState, units, isSomewhere }: Surroundings,
@@ -29,9 +30,14 @@ export function suggestRemedies(
   if (rollout?.rolledBack) return [retry, `rollcall rollout force ${id} --reason "…"`];
   // A retry checks the health again while the service keeps running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
+  const isUntried = ({ candidate: { node } }: DueTarget): boolean =>
+    readDrainFailure(rollout?.failures.get(node)?.message ?? "") !== null;
+  // Reverting a change cannot help if its drain failed before anything was changed.
+  if (failed.length > 0 && failed.every(isUntried)) return [retry];
   if (!repeats) {
     const undone = rollout === null ? [] : conflictingUnits(rollout);
     if (undone.length === 0) return parcelRemedies({ id, reversible, recurrence }, isSomewhere, retry);
+    if (yieldsToRoles) return [`rollcall apply ${failed.map(({ candidate }) => candidate.node).join(" ")}`];
     // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
     return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map(withdrawCommand);
   }

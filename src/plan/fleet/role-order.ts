@@ -7,14 +7,19 @@ import type { Unit } from "../../units/contract.ts";
  */
 export class RoleOrder {
   readonly #unfinished = new Map<string, ReadonlyMap<number | undefined, readonly string[]>>();
+  readonly #awaitedHosts = new Map<string, ReadonlySet<string>>();
   readonly #stageOf: ReadonlyMap<string, number>;
 
   constructor(stageOf: ReadonlyMap<string, number>) {
     this.#stageOf = stageOf;
   }
 
-  /** Records a unit's unfinished nodes. Call it for every unit, in run order. */
-  add(unit: string, nodes: readonly string[]): void {
+  /**
+   * Records a unit's unfinished nodes. Call it for every unit, in run order. `awaitedHosts` are the load balancers on which
+   * its drain has failed. They do not wait for it, because their own change may be the correction.
+   */
+  add(unit: string, nodes: readonly string[], awaitedHosts: readonly string[]): void {
+    this.#awaitedHosts.set(unit, new Set(awaitedHosts));
     if (nodes.length > 0)
       this.#unfinished.set(
         unit,
@@ -26,7 +31,9 @@ export class RoleOrder {
   blockers({ policy: { after = [] } }: Unit, node: string): readonly string[] {
     return after.flatMap((earlier) => {
       const nodes = this.#unfinished.get(earlier)?.get(this.#stageOf.get(node));
-      return nodes === undefined ? [] : `${earlier} on ${abbreviateList(nodes)}`;
+      return nodes === undefined || this.#awaitedHosts.get(earlier)?.has(node)
+        ? []
+        : `${earlier} on ${abbreviateList(nodes)}`;
     });
   }
 }

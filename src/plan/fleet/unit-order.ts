@@ -1,4 +1,5 @@
 import type { Unit } from "../../units/contract.ts";
+import { readDrainFailure } from "../waves/drain-failure.ts";
 import { type BlockedUnits, type BlockersByNode, unitsRequiring } from "./blocked-units.ts";
 import type { DueTarget } from "./due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
@@ -26,7 +27,7 @@ export function blockersOf(
     missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size + heldRotations.size;
   if (causes === 0) return new Map();
   return new Map(
-    due.flatMap(({ candidate: { node, action, unavailable } }) => {
+    due.flatMap(({ candidate: { node, action, unavailable }, because, isOwn }) => {
       // An unavailable node waits only for its own recovery, not for other units.
       if (unavailable) return [];
       const on =
@@ -34,7 +35,8 @@ export function blockersOf(
           ? (earlier.get(node) ?? [])
           : [
               ...missing,
-              ...order.blockers(unit, node),
+              // `after` orders changes, and must not delay the repair of what a node already has.
+              ...(because === "heal" && isOwn ? [] : order.blockers(unit, node)),
               ...blocked.before(node, unit.requires),
               ...(heldRotations.get(unit.id)?.get(node) ?? []),
             ];
@@ -56,13 +58,17 @@ export function afterWaiting(
 
 /** Tells the later units on which nodes this one will be missing. */
 export function noteMissingNodes(
-  { unit, next, asked, repairs }: Pick<UnitPlan, "unit" | "next" | "asked" | "repairs">,
+  { unit, next, asked, repairs, rollout }: Pick<UnitPlan, "unit" | "next" | "asked" | "repairs" | "rollout">,
   targets: TargetStates,
   due: readonly DueTarget[],
   context: UnitPlanContext,
 ): void {
   const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
-  context.order.add(unit.id, leftBehind(unit, due, coming, context));
+  const awaitedHosts = [
+    ...[...(rollout?.failures.values() ?? [])].flatMap(({ message }) => readDrainFailure(message)?.host ?? []),
+    ...(context.drained.get(unit.id) ?? []).flatMap(({ hasFailed, hosts }) => (hasFailed ? hosts : [])),
+  ];
+  context.order.add(unit.id, leftBehind(unit, due, coming, context), awaitedHosts);
   if (!context.required.has(unit.id)) return;
   const served = new Set([...coming, ...repairs.map(({ node }) => node)]);
   context.blocked.add(

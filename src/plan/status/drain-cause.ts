@@ -5,6 +5,8 @@ import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
 import type { DrainedNode } from "../waves/availability.ts";
+import { correctDrainStep } from "../waves/drain-failure.ts";
+import { hasFailedReboot } from "../waves/drain-record.ts";
 import { auditCommand } from "./authority.ts";
 /** Says why a node is out of service, and what puts it back. */
 export interface DrainCause {
@@ -13,11 +15,13 @@ export interface DrainCause {
   readonly runId: string;
   readonly since: string;
   readonly detail: string;
-  /** The next step, or an empty string if the node waits for a load balancer that is marked down. */
+  /** The next step, or an empty string if the node waits for a correction, or for a load balancer that is marked down. */
   readonly hint: string;
 }
 
-export function drainCause(drained: DrainedNode, { heartbeats, reports }: ObservedState): DrainCause {
+/** Set `isCorrected` if main has another `drain.in`, which no run has tried on the node yet. */
+export function drainCause(drained: DrainedNode, observedState: ObservedState, isCorrected: boolean): DrainCause {
+  const { heartbeats, reports } = observedState;
   const { node, role, servedRole, hosts, idleHosts, isOut, hasFailed, markers } = drained;
   const [{ unit, run_id: runId, at: since }] = markers;
   const cause = { node, runId, since };
@@ -29,15 +33,17 @@ export function drainCause(drained: DrainedNode, { heartbeats, reports }: Observ
   // A run can put the node back only through a load balancer that answers.
   const silent = hosts.find((host) => !idleHosts.includes(host) && isUnreachable(host));
   if (hasFailed && isOut && silent === undefined) {
-    const hint = `correct drain.in of ${unitOfOwner(servedRole)} or the load balancer, then rollcall reconcile`;
-    return {
-      ...cause,
-      detail: `${start}; drain.in of ${unitOfOwner(role)} failed, and every run tries it again`,
-      hint,
-    };
+    const failed = `${start}; drain.in of ${unitOfOwner(role)} failed`;
+    if (isCorrected)
+      return { ...cause, detail: `${failed}, and its correction on main waits like any change`, hint: "" };
+    const hint = `${correctDrainStep({ direction: "in", role: servedRole })}, then rollcall reconcile`;
+    return { ...cause, detail: `${failed}, and every run tries it again`, hint };
   }
   const idle = idleHosts.length === 0 ? "" : ` and ${idleHosts.join(", ")} is no longer marked down`;
-  const run = needsRepair ? `repair ${node}, then rollcall reconcile` : "rollcall reconcile";
+  const hasLost =
+    hasFailedReboot(observedState, node) && reports.get(node)?.items.some((one) => one.role === servedRole);
+  const resume = hasLost ? `rollcall apply ${node}` : "rollcall reconcile";
+  const run = needsRepair ? `repair ${node}, then ${resume}` : resume;
   const hint = silent !== undefined ? auditCommand(silent) : isOut || idle === "" ? run : "";
   return { ...cause, detail: `${start}; a run puts it back once it is healthy${idle}`, hint };
 }

@@ -1,4 +1,5 @@
 import type { Marker } from "../../model/observed/marker.ts";
+import { restartActionOf } from "../../model/restart-unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 
 // A marker's `drained` list holds `ROLE` while the node may be out of service, and `ROLE@HOST` for each load balancer
@@ -48,4 +49,10 @@ export function readDrainRecords(all: readonly Marker[]): readonly StoredDrainRe
 
 export function hasDrainRecord({ states }: Pick<ObservedState, "states">, node: string): boolean {
   return states.get(node)?.markers.some(({ drained }) => drained !== undefined) === true;
+}
+
+/** Such a node may have lost a mount that no health check notices, so any drift of its role keeps it out of service. */
+export function hasFailedReboot({ states }: Pick<ObservedState, "states">, node: string): boolean {
+  const markers = states.get(node)?.markers ?? [];
+  return markers.some(({ unit, result }) => restartActionOf(unit) === "reboot" && result === "differs");
 }

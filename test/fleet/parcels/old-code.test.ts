@@ -84,6 +84,7 @@ describe("replaced libraries", () => {
     await ask("rm /run/bad-config");
     const run = await retry("validated");
     expect([run.code, await ask(STALE)], run.text).toEqual([0, "excluded other"]);
+    expect(run.text).toContain("restarted: app.service db@main.service");
   });
 
   it("a patch with nothing to update restarts and reboots nothing", async () => {
@@ -99,6 +100,7 @@ describe("replaced libraries", () => {
       code: 1,
       text: expect.stringContaining("app.service did not start with the updated files"),
     });
+    expect(run.text).toContain(`next: rollcall apply ${fleet.canary.name}`);
     expect((await retry("failing")).code).toBe(1);
     expect(await Promise.all(fleet.nodes.map((node) => installedVersions(node, "demo")))).toEqual(["demo=3", "demo=1"]);
     await everywhere("rm /run/no-app");

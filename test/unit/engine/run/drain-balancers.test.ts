@@ -1,0 +1,178 @@
+import { describe, expect, it } from "vitest";
+import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { contentText } from "../../../../src/model/text-content.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { flat } from "../../../support/units/upgrade-desk.ts";
+import { file } from "./staged-fleet.ts";
+
+const WEB = ["w1", "w2", "w3"];
+const DRAIN = { on: ["role:lb"], out: "out", in: "in" };
+const service = (name) => [
+  file(`/etc/systemd/system/${name}`, "[Service]\nExecStart=/bin/app\n"),
+  { type: "systemd_unit", name, state: "started" },
+];
+
+/** Three web nodes behind a balancer that follows them with `after`. The file /etc/lb names the command that fails on it. */
+class Site {
+  desk = new FleetDesk(["lb", ...WEB], {});
+  declared = { web: "1", lb: "1", drain: DRAIN };
+  generation = 0;
+  out = new Set();
+  unhealthy = new Set();
+
+  static async start() {
+    const site = new Site();
+    site.desk.nodes.get("lb").program = (_node, run) => site.#balance(run);
+    for (const name of WEB)
+      site.desk.nodes.get(name).program = () => ({ exitCode: site.unhealthy.has(name) ? 1 : 0, output: "" });
+    expect(await site.change({})).toMatchObject({ exit: 0 });
+    return site;
+  }
+
+  #balance(run) {
+    const [, node, command] = /^export NODE='?(\w+)'? .*\n(.*)/.exec(run) ?? [];
+    if (!["out", "in"].includes(command) || this.text("lb", "/etc/lb") === `no ${command}`)
+      return { exitCode: 1, output: "refused" };
+    this.out[command === "out" ? "add" : "delete"](node);
+    return { exitCode: 0, output: "" };
+  }
+
+  text(node, path) {
+    return contentText(this.desk.nodes.get(node).files.get(path).content);
+  }
+
+  merge(changes) {
+    const { web, lb, drain } = Object.assign(this.declared, changes);
+    const version = String(++this.generation);
+    const role = (name, text, more) => {
+      const resources = [file(`/etc/${name}`, text), ...service(`${name}.service`)];
+      return [`host-roles/${name}.yaml`, { role: name, version, description: "Test.", resources, ...more }];
+    };
+    const node = (name) => [
+      `roster/nodes/${name}.yaml`,
+      { name, class: "server", address: `${name}.example.org`, roles: [name === "lb" ? "lb" : "web"] },
+    ];
+    const files = [
+      ["roster/fleet.yaml", { version: "2", generation: version }],
+      role("web", web, { drain, health: ["pg_isready"], rollout: { max_unavailable: "1" } }),
+      role("lb", lb, { rollout: { after: ["role:web"] } }),
+      ...["lb", ...WEB].map(node),
+    ];
+    this.desk.merge(Object.fromEntries(files.map(([path, value]) => [path, JSON.stringify(value)])));
+  }
+
+  change(changes) {
+    this.merge(changes);
+    return this.desk.reconcile();
+  }
+}
+
+describe("a balancer that follows the role it drains", () => {
+  it("gets the correction that drain.in needs, and the same run finishes the rollout", async () => {
+    const site = await Site.start();
+    await site.change({ lb: "no in" });
+    expect([(await site.change({ web: "2" })).exit, site.out.size]).toEqual([1, 1]);
+    const run = await site.change({ lb: "corrected" });
+    expect([run.exit, site.out.size, ...WEB.map((name) => site.text(name, "/etc/web"))], run.text).toEqual([
+      0,
+      0,
+      "2",
+      "2",
+      "2",
+    ]);
+  });
+
+  it("gets the correction that drain.out needs, and nobody is told to revert the untried change", async () => {
+    const site = await Site.start();
+    await site.change({ lb: "no out" });
+    expect(flat((await site.change({ web: "2" })).text)).not.toContain("revert");
+    expect((await site.desk.board()).next).toEqual(["rollcall rollout retry role:web"]);
+    await site.change({ lb: "corrected" });
+    await site.desk.signal("retry", "role:web");
+    expect(await site.desk.reconcile()).toMatchObject({ exit: 0 });
+  });
+
+  it("is repaired while a change of that role is paused", async () => {
+    const site = await Site.start();
+    site.merge({ web: "2" });
+    await site.desk.signal("pause", "role:web");
+    putFile(site.desk.nodes.get("lb"), "/etc/lb", "by hand");
+    await site.desk.apply();
+    expect([site.text("lb", "/etc/lb"), site.text("w1", "/etc/web")]).toEqual(["1", "1"]);
+  });
+});
+
+it("an unhealthy node is taken out again after its balancer has restarted", async () => {
+  const site = await Site.start();
+  site.unhealthy.add("w1");
+  await site.desk.restart("role:web", ["w1"]);
+  expect([...site.out]).toEqual(["w1"]);
+  for (const command of [() => site.desk.restart("role:lb"), () => site.change({ lb: "2" })]) {
+    site.out.clear();
+    await command();
+    expect([...site.out]).toEqual(["w1"]);
+  }
+});
+
+it("a node that lost a file in a reboot stays out until the advised apply", async () => {
+  const site = await Site.start();
+  const reboot = () => site.desk.restart(null, ["w1"]);
+  site.desk.faults = [
+    { node: "w1", fault: "controller-killed", at: "end", orphan: "dies", on: { kind: "change", nth: 0 } },
+  ];
+  await expect(reboot()).rejects.toBeInstanceOf(ControllerKilled);
+  site.desk.faults = [];
+  site.desk.nowMs += 11 * 60_000;
+  putFile(site.desk.nodes.get("w1"), "/etc/web", "lost");
+  expect([(await reboot()).exit, (await site.desk.reconcile()).exit, ...site.out]).toEqual([1, 1, "w1"]);
+  expect((await site.desk.board()).next).toContain("rollcall apply w1");
+  expect([(await site.desk.apply()).exit, site.out.size]).toEqual([0, 0]);
+});
+
+describe("after drain.in has failed", () => {
+  const stuck = async () => {
+    const site = await Site.start();
+    await site.change({ web: "2", drain: { ...DRAIN, in: "typo" } });
+    await site.desk.restart("role:web", ["w1"]);
+    expect(site.out.size).toBe(1);
+    return site;
+  };
+
+  it("restart does not blame the node", async () => {
+    const site = await Site.start();
+    await site.change({ lb: "no in" });
+    expect(flat((await site.desk.restart("role:web")).text)).toContain(
+      "next: correct drain.in of role:web or the load balancer, then rollcall restart role:web",
+    );
+  });
+
+  it("a freeze holds the merged correction, and the board does not ask for it again", async () => {
+    const site = await stuck();
+    await site.desk.freeze("incident");
+    await site.change({ drain: DRAIN });
+    expect((await site.desk.board()).next).toEqual(["rollcall unfreeze"]);
+    await site.desk.unfreeze();
+    expect([(await site.desk.reconcile()).exit, site.out.size]).toEqual([0, 0]);
+  });
+
+  it("the run that removes the drain fails, and says that the node is still out", async () => {
+    const site = await stuck();
+    const run = await site.change({ drain: undefined });
+    expect([run.exit, site.out.size]).toEqual([1, 1]);
+    expect(flat(run.text)).toContain("no run tries again: put it back by hand");
+  });
+});
+
+it("a dry run of apply fails like apply for a repair that a freeze holds", async () => {
+  const site = await Site.start();
+  await site.desk.freeze("incident");
+  putFile(site.desk.nodes.get("w2"), "/etc/web", "by hand");
+  for (const dryRun of [true, false]) {
+    const { exit, text } = await site.desk.apply({ dryRun });
+    expect([exit, flat(text)]).toEqual([
+      1,
+      expect.stringContaining("not-converged · role:web waits: the fleet is frozen"),
+    ]);
+  }
+});
