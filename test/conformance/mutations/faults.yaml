@@ -75,8 +75,8 @@
   find: if (killed === undefined) return;
   replace: return;
 - name: one-restart-is-a-crash-loop
-  test: test/unit/engine/visit/honest-rollback.test.ts
-  title: one restart by systemd
+  test: test/unit/resources/cases.test.ts
+  title: one restart is no loop
   file: src/resources/systemd-unit/unit-state.ts
   find: fact.restarts > 1
   replace: fact.restarts > 0

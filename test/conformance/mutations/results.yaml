@@ -38,6 +38,9 @@ faults/manual-edit-is-not-saved:
 faults/no-companion:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'two roles that share a secret'"
   outcome: caught
+faults/one-restart-is-a-crash-loop:
+  detail: "the resource type systemd_unit gives the expected finding and operations: (4) one restart is no loop"
+  outcome: caught
 faults/only-first-when-counts:
   detail: "a resource with when: [true, false] is kept only if every condition holds"
   outcome: caught
@@ -49,6 +52,24 @@ faults/repair-applies-waiting-version:
   outcome: caught
 faults/repair-is-not-planned:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
+faults/rollback-by-the-node-is-not-judged:
+  detail: "a rollback that the node ran after its controller was killed is judged too (wrecked: true)"
+  outcome: caught
+faults/rollback-does-not-watch-services:
+  detail: a rollback is a failed one if the restored service does not stay up
+  outcome: caught
+faults/rollback-health-is-not-judged:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'rollbacks that do not restore health'"
+  outcome: caught
+faults/rollback-is-deleted-after-confirmation:
+  detail: a service that crashes after its health wait is rolled back on every changed node, with secrets and {}
+  outcome: caught
+faults/rollback-of-killed-run-stays:
+  detail: the next run deletes the rollbacks that a killed run left after its successes
+  outcome: caught
+faults/rollback-skips-nodes-after-the-canary:
+  detail: a service that crashes after its health wait is rolled back on every changed node, with secrets and {}
   outcome: caught
 faults/skipped-command-prevents-rollback:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"

@@ -7,7 +7,7 @@ import { desiredFleet, file, type RunSettings, World } from "../run/reconcile-wo
 
 const UNIT = "/etc/systemd/system/app.service";
 const STILL_UNHEALTHY = { outcome: "failed-rollback", message: expect.stringMatching(/^restored, still unhealthy: /) };
-const WAIT_MS = 10_000;
+const VISIT_MS = 100_000;
 
 function textOn(node: MemoryNode, path = "/etc/app"): string {
   const entry = node.files.get(path);
@@ -38,11 +38,11 @@ async function appWorld(names: readonly string[], lifetimeMs: (node: MemoryNode)
       const afterMs = lifetimeMs(node);
       return afterMs === null ? undefined : { afterMs, says: "out of memory" };
     };
-  /** While one node waits for its health, the same time passes on the controller and on the others. */
+  /** While one node is changed, time passes on the controller and on the others. */
   const onChange: RunSettings["onChange"] = (name, { steps }) => {
     if (steps.length === 0) return;
-    world.nowMs += WAIT_MS;
-    for (const [other, node] of world.nodes) if (other !== name) advanceTime(node, WAIT_MS);
+    world.nowMs += VISIT_MS;
+    for (const [other, node] of world.nodes) if (other !== name) advanceTime(node, VISIT_MS);
   };
   const update = async (more: object = {}, settings: RunSettings = {}) =>
     (await world.reconcile(appFleet(names, 2, more), { onChange, ...settings })).result.outcomes;
@@ -126,7 +126,7 @@ describe("a rollback", () => {
 describe("a service that crashes after its health wait", () => {
   const finalOutcomes = (outcomes: readonly { node: string; outcome: string }[]) =>
     Object.fromEntries(outcomes.map(({ node, outcome }) => [node, outcome]));
-  const crashesLate = (node: MemoryNode): number | null => (textOn(node) === "version 2" ? 17_000 : null);
+  const crashesLate = (node: MemoryNode): number | null => (textOn(node) === "version 2" ? 95_000 : null);
 
   it.each([{}, { confirm: "true" }])("is rolled back on every changed node, with secrets and %j", async (more) => {
     const { update, texts } = await appWorld(["n1", "n2"], crashesLate);
@@ -153,7 +153,7 @@ describe("a service that crashes after its health wait", () => {
       if (steps.length === 0) watchedMs += healthWait?.ms ?? 0;
       else {
         world.nowMs += 480_000;
-        advanceTime(world.node("n1"), WAIT_MS);
+        advanceTime(world.node("n1"), VISIT_MS);
       }
     };
     await update({}, { onChange });
@@ -179,11 +179,4 @@ it("the next run deletes the rollbacks that a killed run left after its successe
   expect(stored()).toEqual([1, 1]);
   await world.reconcile(appFleet(["n1", "n2"], 2));
   expect(stored()).toEqual([0, 0]);
-});
-
-it("one restart by systemd before a change does not fail it", async () => {
-  const { world, update } = await appWorld(["n1"]);
-  const node = world.node("n1");
-  node.runtime.set("app.service", { ...node.runtime.get("app.service"), restarts: 1 });
-  expect(await update({ restarts: [] })).toMatchObject([{ outcome: "converged" }]);
 });
