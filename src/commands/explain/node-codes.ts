@@ -89,6 +89,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
     "No source of the node has this package or version. Check the name, the release and apt-get update.",
   "parent-missing": "The parent directory does not exist. Declare it above the file.",
   "read-only": "The file system is mounted read-only. Look at the machine: it may have a disk fault.",
+  "reboot-inhibited":
+    "A program holds a systemd lock that blocks a shutdown. Retry when it has finished; systemd-inhibit --list shows it.",
   "restart-failed":
     "The updates are installed, but a service could not be restarted with them. Fix the cause that the message names, then retry the rollout.",
   "special-in-the-way": "The path is neither a file nor a directory. Move it away by hand.",

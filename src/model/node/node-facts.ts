@@ -267,6 +267,7 @@ export const OPERATION_FAILURES = [
   "package-unknown",
   "parent-missing",
   "read-only",
+  "reboot-inhibited",
   "restart-failed",
   "special-in-the-way",
   "step-timeout",

@@ -18,6 +18,9 @@ import type { PatchSpec } from "./patch-spec.ts";
  */
 const EVIDENCE_LENGTH = 3500;
 
+/** These lines of a receipt also appear in the output of the run. */
+const REMARK = /^(restarted: |no longer running: |security updates kept back |not downgraded |old kernels )/;
+
 /**
  * The `patch` resource type. The node writes a receipt once no eligible update is left and dpkg is clean. Later checks
  * read only the receipt, so new updates do not reopen the parcel.
@@ -98,7 +101,7 @@ export const patch: ResourceType<PatchSpec> = {
   evidence: ({ spec }, facts) =>
     [...describeOldCode(spec, facts), ...receiptLines(spec, facts)].join("; ").slice(0, EVIDENCE_LENGTH),
   remarks: ({ spec }, facts) => [
-    ...receiptLines(spec, facts).filter((line) => line.startsWith("restarted: ")),
+    ...receiptLines(spec, facts).filter((line) => REMARK.test(line)),
     ...describeOldCode(spec, facts),
   ],
 };

@@ -101,11 +101,12 @@ rc_my_unfinished() {
 }
 
 # Prints one line with the package that failed first in the step's last failed call of apt or dpkg, what its script printed, and dpkg's
-# reason. apt itself only says that dpkg failed. Long lines are left out, because a part of a secret would not be redacted.
+# reason, or the first download that failed. apt's last line names neither. Long lines are left out, because a part of a secret would not
+# be redacted.
 rc_my_dpkg_error() {
   awk 'function quote(   at, text, shown) {
       for (at = 1; at <= count && shown < 3; at++)
-        if (tolower(lines[at]) ~ /error|fail|cannot|could not|unable|no space|no such|not found|denied|invalid|depends/) {
+        if (tolower(lines[at]) ~ /error|fail|cannot|could not|unable|no space|no such|not found|denied|invalid|depends|you must/) {
           text = text lines[at] " | "
           shown++
         }
@@ -123,6 +124,7 @@ rc_my_dpkg_error() {
       has_failed = needs_reason = 1
     }
     /^dpkg: (error: |unrecoverable fatal error)/ && !has_failed { cause = $0; has_failed = 1; needs_reason = /:$/ }
+    /^E: Failed to fetch [^ ]*\.deb / && !has_failed { cause = $0; has_failed = 1 }
     NF > 0 { $1 = $1; lines[++count] = $0 }
     END { print cause }' "${rc_log:-/dev/null}"
 }

@@ -39,6 +39,14 @@ rc_newer_kernel() {
   done
 }
 
+# Prints the Debian packages of the kernels that are older than the running one, except the newest of those, which is the fallback.
+rc_old_kernel_packages() {
+  rc_kernel_running=$(uname -r)
+  { printf '%s\n' /boot/vmlinu[xz]-* | sed 's,^/boot/vmlinu.-,,' | rc_kernels_of_flavor "$rc_kernel_running" && echo "$rc_kernel_running"; } |
+    sort -urV | awk -v running="$rc_kernel_running" 'is_older; $0 == running { is_older = 1 }' |
+    while read -r rc_kernel_release; do rc_kernel_package "$rc_kernel_release"; done | tail -n +2
+}
+
 # Records which kernel the coming reboot should start, and whether an earlier one has already failed to.
 rc_expect_kernel() {
   set -- "$(rc_newer_kernel)" first

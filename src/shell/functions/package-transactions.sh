@@ -172,6 +172,8 @@ rc_my_explain_unknown() {
     return 1
   done
   rc_my_said=$(rc_my_dpkg_error)
+  # Outdated lists explain a failed download.
+  case $rc_my_said in 'E: Failed to fetch '*) rc_my_said=${rc_my_update_error:-$rc_my_said} ;; esac
   rc_fail package-failed "${rc_my_said:-$rc_my_update_error}"
 }
 

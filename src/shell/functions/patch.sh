@@ -4,7 +4,7 @@
 # rc_pa_patch RECEIPT_DIRECTORY TESTED SCOPE EXCLUSION...: installs the updates and writes the receipt, unless it already
 # exists. TESTED lists the versions of earlier stages, or is "*" if any version may be installed.
 rc_pa_patch() {
-  rc_pa_name=$1 rc_pa_home=$rc_state/$1 rc_pa_tested=$2
+  rc_pa_name=$1 rc_pa_home=$rc_state/$1 rc_pa_tested=$2 rc_pa_stopped='' rc_pa_insecure='' rc_pa_old_kernels='' rc_pa_downgrades=''
   shift 2
   [ ! -e "$rc_pa_home/done" ] || return 0
   if rc_my_uses_dnf; then
@@ -17,6 +17,7 @@ rc_pa_patch() {
   fi
   # A retry keeps the first inventory, so that the receipt covers every attempt.
   [ -e "$rc_pa_home/before" ] || rc_store "$rc_pa_name/before" "$("${rc_pa_with}_inventory")" || { rc_fail write-failed; return 1; }
+  rc_pa_note_running || { rc_fail write-failed; return 1; }
   rm -f "$rc_pa_home/tested"
   [ "$rc_pa_tested" = '*' ] || rc_store "$rc_pa_name/tested" "$rc_pa_tested" || { rc_fail write-failed; return 1; }
   "${rc_pa_with}_update" "$@"
@@ -27,7 +28,10 @@ rc_pa_patch() {
   rc_pa_remove_old_receipts
   # Debian writes this file only if unattended-upgrades is installed, and rpm systems never do.
   if rc_pa_needs_reboot; then : >>/run/reboot-required; fi
-  if "$rc_pa_restarts" && ! { "$rc_pa_may_reboot" && [ -e /run/reboot-required ]; }; then rc_pa_restart_stale || return 1; fi
+  if ! { "$rc_pa_may_reboot" && [ -e /run/reboot-required ]; }; then
+    if "$rc_pa_restarts"; then rc_pa_restart_stale || return 1; fi
+    rc_pa_check_services || return 1
+  fi
   rc_store "$rc_pa_name/done" "$(rc_pa_summary)" || rc_fail write-failed
 }
 
@@ -46,6 +50,10 @@ rc_pa_compare() {
 rc_pa_summary() {
   echo "$(grep -c . "$rc_pa_home/changes") changed, listed in $rc_pa_home/changes"
   [ ! -s "$rc_pa_home/restarted" ] || { echo restarted: && sort -u "$rc_pa_home/restarted"; } | paste -sd " " - | cut -c 1-500
+  [ -z "$rc_pa_stopped" ] || echo "no longer running:" $rc_pa_stopped | cut -c 1-500
+  [ -z "$rc_pa_insecure" ] || echo "security updates kept back by a hold or an exclusion:" $rc_pa_insecure | cut -c 1-500
+  [ -z "$rc_pa_downgrades" ] || echo "not downgraded to the version that apt pins:" $rc_pa_downgrades | cut -c 1-500
+  [ -z "$rc_pa_old_kernels" ] || echo "old kernels in /boot, which no patch removes:" $rc_pa_old_kernels | cut -c 1-500
   [ -z "$rc_pa_kept" ] || echo "not updated:" $rc_pa_kept | cut -c 1-500
   head -n 100 "$rc_pa_home/changes"
 }
@@ -55,6 +63,9 @@ rc_pa_needs_reboot() {
   if [ -n "$rc_pa_kernel" ] && ! rc_kernel_did_not_boot "$rc_pa_kernel"; then return 0; fi
   if rc_my_uses_dnf; then
     [ -n "$(rc_print_rpm_reboot)" ]
+  elif grep -qE '^(intel|amd64)-microcode[ :]' "$rc_pa_home/changes"; then
+    # Processors load their microcode at boot.
+    return 0
   elif rc_pa_kernel=$(rc_kernel_package "$(uname -r)"); then
     # An update can replace the running kernel without changing its release.
     cut -d ' ' -f 1 "$rc_pa_home/changes" | cut -d : -f 1 | grep -qxF -- "$rc_pa_kernel"
@@ -79,12 +90,12 @@ rc_pa_apt_update() {
     return 1
   fi
   rc_pa_apt_repair || return 1
-  rc_pa_apt_due || { rc_pa_apt_is_clean; return 1; }
+  rc_pa_apt_due && rc_pa_apt_skip_downgrades || { rc_pa_apt_is_clean; return 1; }
   if [ -n "$rc_pa_due" ]; then
     if [ "$rc_pa_scope" = security ]; then set -- install --only-upgrade $rc_pa_due; else set -- upgrade --with-new-pkgs; fi
     # Naming a dependency makes apt mark it as manually installed.
     rc_pa_automatic=$(apt-mark showauto $rc_pa_due)
-    rc_pa_apt --no-remove "$@" || [ -n "$rc_code" ] || rc_fail package-failed "$(rc_my_dpkg_error)"
+    rc_pa_apt --no-remove "$@" || [ -n "$rc_code" ] || rc_fail package-failed "$(rc_pa_apt_error)"
     [ -z "$rc_pa_automatic" ] || apt-mark auto $rc_pa_automatic >/dev/null
     [ -z "$rc_code" ] && rc_pa_apt_due || return 1
   fi
@@ -93,12 +104,47 @@ rc_pa_apt_update() {
     rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due); update them by hand, or exclude them"
     return 1
   fi
-  rc_pa_kept=$(apt list --upgradable 2>/dev/null | sed -n 's|/.*||p')
-  rc_pa_is_limited || return 0
+  rc_pa_said=$(apt list --upgradable 2>/dev/null | grep /)
+  rc_pa_kept=$(printf '%s\n' "$rc_pa_said" | sed 's|/.*||') rc_pa_old_kernels=$(rc_old_kernel_packages)
+  if ! rc_pa_is_limited; then
+    rc_pa_insecure=$(rc_pa_apt_list_insecure)
+    return 0
+  fi
   rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" && rc_pa_apt_due || return 1
   for rc_pa_package in $rc_pa_due; do
     printf '%s\n' "$rc_pa_said" | awk -v name="$rc_pa_package" '$1 == "Inst" && $2 == name { print name, substr($4, 2) }'
   done >"$rc_pa_home/offers"
+}
+
+# A pin can select an older version than the installed one, and apt then refuses every update. This excludes such packages, which
+# rc_pa_said lists after rc_pa_apt_due.
+rc_pa_apt_skip_downgrades() {
+  rc_pa_downgrades=$(printf '%s\n' "$rc_pa_said" | awk '/^[^ ]/ { is_listed = /will be DOWNGRADED:$/; next } is_listed' | sed 's/:[^ ]*//g')
+  [ -n "$rc_pa_downgrades" ] || return 0
+  rc_pa_excluded=$(printf '%s\n\n' "$rc_pa_excluded" && rc_pa_apt_pins $rc_pa_downgrades)
+  rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" "$rc_pa_hidden" && rc_pa_apt_due
+}
+
+# Prints the packages in rc_pa_kept that have a newer version in a security source. rc_pa_said has their lines from `apt list`.
+rc_pa_apt_list_insecure() {
+  [ -n "$rc_pa_kept" ] || return 0
+  { printf '%s\n' "$rc_pa_said" && apt-cache madison $rc_pa_kept; } | awk '
+    /\]$/ { split($1, part, "/"); has[part[1]] = substr($NF, 1, length($NF) - 1); if (part[2] ~ /security/) print part[1], has[part[1]], $2; next }
+    $1 in has && $0 ~ /\|.*\|.*security/ { print $1, has[$1], $3 }' | while read -r rc_pa_package rc_pa_version rc_pa_fixed; do
+    if dpkg --compare-versions "$rc_pa_fixed" gt "$rc_pa_version"; then echo "$rc_pa_package"; fi
+  done | sort -u
+}
+
+# Prints why apt failed. Kernels accumulate until /boot is full, and then `apt-get autoremove` refuses to work, but dpkg does not.
+rc_pa_apt_error() {
+  rc_pa_cause=$(rc_my_dpkg_error)
+  case $rc_pa_cause in
+    *'No space left'*)
+      set -- "$(rc_old_kernel_packages | paste -sd ' ' -)"
+      [ -z "$1" ] || rc_pa_cause="$rc_pa_cause; if /boot is full, remove old kernels with dpkg --purge $1"
+      ;;
+  esac
+  printf '%s\n' "$rc_pa_cause"
 }
 
 # PINS...: makes apt use these pins before the node's own.
@@ -123,8 +169,8 @@ rc_pa_apt_repair() {
 rc_pa_apt_is_clean() {
   rc_pa_said=$(rc_my_unfinished)
   [ -n "$rc_pa_said" ] || return 0
-  rc_pa_cause=$(rc_my_dpkg_error)
-  rc_fail package-failed "dpkg is unfinished: $(echo $rc_pa_said); ${rc_pa_cause:-apt cannot repair it}; fix the cause or remove the package, then retry"
+  rc_pa_cause=$(rc_pa_apt_error)
+  rc_fail package-failed "dpkg is unfinished: $(echo $rc_pa_said); ${rc_pa_cause:-apt cannot repair it}; fix the cause, then retry"
 }
 
 # Prints apt pins for the excluded packages. Unlike holds, pins in a private file leave nothing behind if a run is
@@ -143,7 +189,7 @@ rc_pa_apt_pins() {
 
 # Sets rc_pa_due to the installed packages that have an eligible update.
 rc_pa_apt_due() {
-  rc_pa_said=$(rc_pa_apt -s dist-upgrade) || { rc_fail package-failed; return 1; }
+  rc_pa_said=$(rc_pa_apt -s --allow-downgrades dist-upgrade) || { rc_fail package-failed; return 1; }
   rc_pa_due=$(printf '%s\n' "$rc_pa_said" | grep -E '^Inst [^ ]+ \[' | tr -d '[]' | while read -r _ rc_pa_package rc_pa_version _ rc_pa_origin; do
     if [ "$rc_pa_scope" = all ] || rc_pa_apt_is_security; then echo "$rc_pa_package"; fi
   done)

@@ -3,6 +3,7 @@ import type { OperationBlock } from "../block.ts";
 import kernels from "../functions/kernels.sh";
 import patch from "../functions/patch.sh";
 import restartFunctions from "../functions/patch-restarts.sh";
+import serviceChecks from "../functions/patch-services.sh";
 import testedVersions from "../functions/patch-tested.sh";
 import releaseLock from "../functions/release-lock.sh";
 import staleProcesses from "../functions/stale-processes.sh";
@@ -14,6 +15,7 @@ export const PATCH_FUNCTIONS: string = [
   patch,
   testedVersions,
   restartFunctions,
+  serviceChecks,
   staleProcesses,
   kernels,
   releaseLock,
@@ -23,7 +25,7 @@ export const PATCH_FUNCTIONS: string = [
 export const patchPackages: OperationBlock<"patch-packages"> = (operation) => {
   const { receipt, tested = "*", updates, exclude, restarts = [], mayReboot = false } = operation;
   return `${defineServices(restarts)}
-rc_pa_restarts=${restarts.length > 0} rc_pa_may_reboot=${mayReboot}
+rc_pa_restarts=${restarts.length > 0} rc_pa_may_reboot=${mayReboot} rc_pa_guards_services=${operation.restarts !== undefined}
 rc_pa_patch ${quoteWords(receipt, tested, updates, ...exclude)}`;
 };
 
