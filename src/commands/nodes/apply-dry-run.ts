@@ -13,6 +13,7 @@ import { pickJsonFields } from "../json/fields.ts";
 import type { AppliedFiles } from "../locked-run.ts";
 import { openLockedRun } from "../locked-run.ts";
 import type { CommandResult } from "../result.ts";
+import { EXIT } from "../result.ts";
 import { applyExitCode } from "./apply-exit.ts";
 import { selectedWork } from "./apply-under-lock.ts";
 import { checkSelectedNodes } from "./check-selected-nodes.ts";
@@ -38,10 +39,15 @@ export async function runApplyDryRun(request: DryRunRequest): Promise<CommandRes
   const { fleet, selection } = request;
   const recurring = refuseRecurringUnit(fleet, selection);
   if (recurring !== null) return recurring;
-  const result = (await preview(request)) ?? { ...(await checkSelectedNodes(fleet, selection)), held: [], drains: [] };
+  const result = (await preview(request)) ?? {
+    ...(await checkSelectedNodes(fleet, selection)),
+    held: [],
+    drains: [],
+    isRefused: false,
+  };
   const drains = result.drains.map(({ on, what }) => `would run ${what} on ${on}\n`).join("");
   return {
-    exitCode: applyExitCode(result.outcomes),
+    exitCode: result.isRefused ? EXIT.refused : applyExitCode(result.outcomes),
     document: {
       ...checkJson(result, fleet.view.leftOut),
       held: result.held.map((unit) => pickJsonFields(unit, "node", "unit", "why", "hint")),

@@ -20,6 +20,8 @@ import { PreviewVisits } from "./preview-visits.ts";
 export interface ApplyPreview extends CheckResult {
   /** The units that are due on these nodes and would not be applied. */
   readonly held: readonly DeferredUnit[];
+  /** Whether `apply` would change nothing, because other nodes must go first. */
+  readonly isRefused: boolean;
   /** The drain commands, such as `drain out web-01`, each with the node that would run it. */
   readonly drains: PreviewLog["commands"];
 }
@@ -41,6 +43,7 @@ export async function previewApply(
   );
   run.progress.event({ kind: "begin", task: "check", nodes });
   const result = await applyRecorded(request, { ...run, progress: NO_PROGRESS }, visits);
+  const isRefused = result.kind === "refused";
   const applied = new Map((result.kind === "applied" ? result.outcomes : []).map((one) => [one.node, one]));
   const visited = groupBy(log.visits, ({ observed }) => observed.work.node.name);
   const waiting = groupBy(result.held, ({ node }) => node);
@@ -54,7 +57,7 @@ export async function previewApply(
     const [own, held] = [visited.get(node) ?? [], waiting.get(node) ?? []];
     const decided = new Set([...own, ...held].map(({ unit }) => unit));
     const others = whole.observed.entries.filter(
-      ({ item }) => !decided.has(unitOfItem(item)) && units?.has(unitOfItem(item)) !== false,
+      ({ item }) => !isRefused && !decided.has(unitOfItem(item)) && units?.has(unitOfItem(item)) !== false,
     );
     const entries = [...others, ...own.flatMap(({ observed }) => observed.entries)];
     const observed = {
@@ -72,6 +75,7 @@ export async function previewApply(
     reports: observations.map((observed) => driftReport(observed, run, { dryRun: true })),
     outcomes,
     held: result.held,
+    isRefused,
     drains: log.commands,
     ...(diff && {
       diffs: await contentDiffs(

@@ -2,7 +2,7 @@ import type { Node, Role } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { unitOfOwner } from "../../model/unit.ts";
+import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { DrainedNode } from "../../plan/waves/availability.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { drainEntries, hasFailedReboot, roleOfDrainEntry } from "../../plan/waves/drain-record.ts";
@@ -141,6 +141,28 @@ async function visitsOfDeployedVersion(
     return null;
   const fleet = await loadDeployedFleet(state, plans, new Set([node]), commits);
   return fleet.loaded.some((one) => one.version === version) ? visitsForDeployedFleet(fleet, context) : null;
+}
+
+/**
+ * Runs `in` for a node that has got a role back, because it was left drained when it released the role. A failure stops
+ * nothing: a load balancer that takes its list of servers from the role does not know the node yet.
+ */
+export async function putBackReturnedNode(
+  unit: string,
+  name: string,
+  context: DrainContext,
+): Promise<readonly FinishedVisit[]> {
+  const { state, recorder, run } = context;
+  const availability = new Availability(state, recorder.observedState, run.clock.now());
+  const node = state.nodes.find((one) => one.name === name);
+  const role = availability.versions.running(ownerOf(unit), name);
+  if (node === undefined || role?.drain === undefined) return [];
+  const hosts = availability.hosts(role, name);
+  const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
+  return results.flatMap((failure) => {
+    const message = `${failure?.message}; check that the load balancer sends requests to ${name}`;
+    return failure ? { unit, outcome: { node: name, outcome: "converged", message }, reports: [], isRepair: true } : [];
+  });
 }
 
 /** Reports an attempt. A success is listed under the node's role, and a failure under the unit that `blame` selects. */

@@ -12,7 +12,7 @@ import type { NodeCheck } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
 import type { DrainCommand } from "./drains.ts";
 import { commandsOfNodesThatStayOut, drainCommands, drainMarkerEntries, drainNode, runDrainCommand } from "./drains.ts";
-import { putBackNode, putBackVisit } from "./put-back.ts";
+import { putBackNode, putBackReturnedNode, putBackVisit } from "./put-back.ts";
 import type { WaveContext } from "./rollout-run.ts";
 import { WaveResults } from "./wave-results.ts";
 
@@ -154,6 +154,12 @@ export class RunningWave {
     if (failure === null) this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
     else this.#results.record(node, failure);
     if (failure === null && this.#drains.has(node)) await this.#repeatDrainsOn(node);
+    if (
+      drains &&
+      attempt.earlier?.result === "released" &&
+      drains.recorder.markerOn(node, this.unit.id)?.result === "converged"
+    )
+      for (const visit of await putBackReturnedNode(this.unit.id, node, drains)) onNode(visit);
     // A companion or an earlier run may have drained the node too, and this version may correct the command.
     if (!drains || !hasDrainRecord(drains.recorder.observedState, node) || staysDrained?.(node, this.unit.id)) return;
     const attempts = failure === null ? await putBackNode(node, drains) : [];

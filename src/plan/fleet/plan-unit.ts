@@ -3,7 +3,6 @@ import { deployedVersions } from "../deployed/deployed-version.ts";
 import { dueRepairs, withConditions } from "../deployed/repairs.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
-import type { Rollout } from "../rollout/rollout.ts";
 import { packageLists } from "../stages/tested-patches.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
@@ -37,7 +36,8 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   const unit = rolledBackUnit(declared, rollout, context.observedState);
   const work = { purpose: purposeOf(unit, rollout), trigger: context.trigger, unit };
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
-  const { open, held, drained, ...targets } = readStatus(unit, rollout, missing, context);
+  const hold = holds.find(work);
+  const { open, held, drained, ...targets } = readStatus(unit, { rollout, hold }, missing, context);
   const { cells, proofs } = targets;
   const all = dueTargets(unit, targets, { rollout, open }, context);
   const blockers = blockersOf(unit, all, holds.obeys("missing-secret", work) ? missing : [], earlier, context);
@@ -48,7 +48,6 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     { ...context, stageOf: context.staging.stageOf, withdrawn: state.fleet.withdrawn },
   );
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
-  const hold = holds.find(work);
   const change: ChangeInput = {
     ...work,
     cells,
@@ -96,7 +95,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
 
 function readStatus(
   unit: Unit,
-  rollout: Rollout | null,
+  { rollout, hold }: Pick<ChangeInput, "rollout" | "hold">,
   missing: readonly string[],
   context: PlanContext,
 ): TargetStates & Pick<UnitPlan, "open" | "held" | "drained"> {
@@ -109,7 +108,9 @@ function readStatus(
     const running = context.availability.versions.running(servedRole, node)?.drain?.in;
     return declared !== undefined && declared !== running && rollout?.nodes.has(node) !== true;
   };
-  const drained = (context.drained.get(unit.id) ?? []).map((one) => drainCause(one, observedState, isCorrected(one)));
+  const drained = (context.drained.get(unit.id) ?? []).map((one) =>
+    drainCause(one, observedState, { isCorrected: isCorrected(one), unblock: hold?.hint }),
+  );
   const status = {
     ...context,
     rollout,

@@ -19,9 +19,19 @@ export interface DrainCause {
   readonly hint: string;
 }
 
-/** Set `isCorrected` if main has another `drain.in`, which no run has tried on the node yet. */
-export function drainCause(drained: DrainedNode, observedState: ObservedState, isCorrected: boolean): DrainCause {
-  const { heartbeats, reports } = observedState;
+interface RoleSituation {
+  /** Whether main has another `drain.in`, which no run has tried on the node yet. */
+  readonly isCorrected: boolean;
+  /** The command that lifts a hold on the role's changes and repairs, if there is one. */
+  readonly unblock: string | undefined;
+}
+
+export function drainCause(
+  drained: DrainedNode,
+  observedState: ObservedState,
+  { isCorrected, unblock }: RoleSituation,
+): DrainCause {
+  const { heartbeats, reports, states } = observedState;
   const { node, role, servedRole, hosts, idleHosts, isOut, hasFailed, markers } = drained;
   const [{ unit, run_id: runId, at: since }] = markers;
   const cause = { node, runId, since };
@@ -42,7 +52,10 @@ export function drainCause(drained: DrainedNode, observedState: ObservedState, i
   const idle = idleHosts.length === 0 ? "" : ` and ${idleHosts.join(", ")} is no longer marked down`;
   const hasLost =
     hasFailedReboot(observedState, node) && reports.get(node)?.items.some((one) => one.role === servedRole);
-  const resume = hasLost ? `rollcall apply ${node}` : "rollcall reconcile";
+  const own = states.get(node)?.markers.find((one) => one.unit === unitOfOwner(servedRole));
+  const isReplaced = own !== undefined && own.machine_id !== states.get(node)?.machine_id;
+  const command = hasLost ? `rollcall apply ${node}` : "rollcall reconcile";
+  const resume = hasLost || isReplaced ? (unblock ?? command) : command;
   const run = needsRepair ? `repair ${node}, then ${resume}` : resume;
   const hint = silent !== undefined ? auditCommand(silent) : isOut || idle === "" ? run : "";
   return { ...cause, detail: `${start}; a run puts it back once it is healthy${idle}`, hint };

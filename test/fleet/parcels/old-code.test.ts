@@ -100,7 +100,6 @@ describe("replaced libraries", () => {
       code: 1,
       text: expect.stringContaining("app.service did not start with the updated files"),
     });
-    expect(run.text).toContain(`next: rollcall apply ${fleet.canary.name}`);
     expect((await retry("failing")).code).toBe(1);
     expect(await Promise.all(fleet.nodes.map((node) => installedVersions(node, "demo")))).toEqual(["demo=3", "demo=1"]);
     await everywhere("rm /run/no-app");
@@ -163,6 +162,7 @@ it("an update that stops a declared service fails, and `apply` repairs the node 
   await ask(`release main tool 4 '' 'echo systemctl stop app >>DEBIAN/postinst'`);
   const run = await patch("stopping");
   expect(run).toMatchObject({ code: 1, text: expect.stringContaining("systemd_unit:app.service (inactive)") });
+  expect(run.text).toContain(`next: rollcall apply ${fleet.canary.name}`);
   expect((await fleet.run("board", "--json")).text).toContain(`"hint": "rollcall apply ${fleet.canary.name}"`);
   await fleet.run("apply", fleet.canary.name);
   expect([(await fleet.run("board")).code, await ask("systemctl is-active app")]).toEqual([0, "active"]);

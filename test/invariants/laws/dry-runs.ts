@@ -3,7 +3,7 @@ import type { World } from "./world/world.ts";
 /** Runs `apply`, and checks that its dry run listed exactly what it did. After a failure, it may have done less. */
 export async function applyAsPreviewed(world: World, nodes: readonly string[]): Promise<boolean> {
   const previewed = world.clone();
-  const { document } = await previewed.apply(nodes, null, { dryRun: true });
+  const { document, exitCode } = await previewed.apply(nodes, null, { dryRun: true });
   const touchesNothing = previewed.told.changes.length === 0 && previewed.refs.observed === world.refs.observed;
   const result = await world.apply(nodes);
   if (result === null) return false;
@@ -28,6 +28,9 @@ export async function applyAsPreviewed(world: World, nodes: readonly string[]): 
   const isBookkeeping = (step: string) => /daemon-reload/.test(step);
   const whats = [
     ...(touchesNothing ? [] : ["a dry run changed something"]),
+    ...(isTroubled || exitCode === result.exitCode
+      ? []
+      : [`a dry run exited ${exitCode}, and apply ${result.exitCode}`]),
     ...[...sent].flatMap((step) =>
       listed.has(step) || isBookkeeping(step) ? [] : `apply did what its dry run left out: ${step}`,
     ),

@@ -16,7 +16,7 @@ const service = (name) => [
 /** Three web nodes behind a balancer that follows them with `after`. The file /etc/lb names the command that fails on it. */
 class Site {
   desk = new FleetDesk(["lb", ...WEB], {});
-  declared = { web: "1", lb: "1", drain: DRAIN };
+  declared = { web: "1", lb: "1", drain: DRAIN, spare: null };
   generation = 0;
   out = new Set();
   unhealthy = new Set();
@@ -43,7 +43,7 @@ class Site {
   }
 
   merge(changes) {
-    const { web, lb, drain } = Object.assign(this.declared, changes);
+    const { web, lb, drain, spare } = Object.assign(this.declared, changes);
     const version = String(++this.generation);
     const role = (name, text, more) => {
       const resources = [file(`/etc/${name}`, text), ...service(`${name}.service`)];
@@ -51,7 +51,12 @@ class Site {
     };
     const node = (name) => [
       `roster/nodes/${name}.yaml`,
-      { name, class: "server", address: `${name}.example.org`, roles: [name === "lb" ? "lb" : "web"] },
+      {
+        name,
+        class: "server",
+        address: `${name}.example.org`,
+        roles: name === spare ? [] : [name === "lb" ? "lb" : "web"],
+      },
     ];
     const files = [
       ["roster/fleet.yaml", { version: "2", generation: version }],
@@ -113,6 +118,12 @@ it("an unhealthy node is taken out again after its balancer has restarted", asyn
     await command();
     expect([...site.out]).toEqual(["w1"]);
   }
+});
+
+it("a node that gets its role back is put back in service", async () => {
+  const site = await Site.start();
+  expect([(await site.change({ spare: "w3" })).exit, ...site.out]).toEqual([0, "w3"]);
+  expect([(await site.change({ spare: null })).exit, ...site.out]).toEqual([0]);
 });
 
 it("a node that lost a file in a reboot stays out until the advised apply", async () => {
