@@ -26,9 +26,10 @@ export async function applyAsPreviewed(world: World, nodes: readonly string[]): 
   );
   const isTroubled = hasFailed || result.document.units?.some(({ standing }) => standing === "failed");
   const isBookkeeping = (step: string) => /daemon-reload/.test(step);
+  // A dry run also exits 1 if it lists a change, so only the failures of apply are compared.
   const whats = [
     ...(touchesNothing ? [] : ["a dry run changed something"]),
-    ...(isTroubled || exitCode === result.exitCode
+    ...(isTroubled || result.exitCode === 0 || exitCode === result.exitCode
       ? []
       : [`a dry run exited ${exitCode}, and apply ${result.exitCode}`]),
     ...[...sent].flatMap((step) =>
