@@ -17,6 +17,12 @@ faults/copy-of-removed-role-is-not-reported:
 faults/down-balancer-counts-as-restored:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'lost load balancers'"
   outcome: caught
+faults/drain-of-main-is-used-everywhere:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drains that wait'"
+  outcome: caught
+faults/dry-run-lists-waiting-change:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'dry runs during a wait'"
+  outcome: caught
 faults/earlier-age-value-is-printed:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'mistyped age secrets'"
   outcome: caught
@@ -29,8 +35,17 @@ faults/edited-archive-is-no-drift:
 faults/failed-drain-counts-as-undone:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'lost load balancers'"
   outcome: caught
+faults/failed-put-back-stops-nothing:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drains that fail'"
+  outcome: caught
+faults/freeze-holds-no-restart:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'freezes'"
+  outcome: caught
 faults/killed-run-keeps-broken-change:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"
+  outcome: caught
+faults/lapsed-down-mark-counts:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'down marks that lapse'"
   outcome: caught
 faults/manual-edit-is-not-saved:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'manual edits'"
@@ -76,6 +91,9 @@ faults/skipped-command-prevents-rollback:
   outcome: caught
 faults/waiting-node-is-not-repaired:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
+faults/waiting-role-hides-drained-node:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drains that wait'"
   outcome: caught
 faults/wrong-env-secret-stays:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'mistyped env secrets'"
