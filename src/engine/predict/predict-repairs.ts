@@ -1,5 +1,6 @@
 import { formerNames } from "../../desired/former-names.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { versionKey } from "../../plan/deployed/deployed-version.ts";
 import type { PredictedRepair } from "../../plan/document/planned-unit.ts";
@@ -34,7 +35,12 @@ export async function predictRepairs(
     fleet.loaded.filter(({ version, lacks }) => due.has(version) && lacks.length === 0),
     (one) => `${versionKey(one.version)} ${isKnown(one)}`,
   );
-  const predicted: (PredictedRepair & { readonly waiting: string })[] = [];
+  const predicted: (PredictedRepair & { readonly waiting: string })[] = fleet.loaded
+    .filter(({ version, lacks }) => due.has(version) && lacks.length > 0)
+    .map(({ waiting, unit, version, lacks }) => {
+      const refusal = `while this change waits, ${version.node} gets nothing of ${unit.id}, because its services need the earlier ${abbreviateList(lacks)}`;
+      return { waiting, unit, version, items: new Map(), refusal };
+    });
   for (const versions of alike.values()) {
     const [first] = versions;
     if (first === undefined) continue;

@@ -32,6 +32,8 @@ export interface PredictedRepair {
   readonly unit: Unit;
   readonly version: VerifiedVersion;
   readonly items: ReadonlyMap<string, readonly PlannedItem[]>;
+  /** Set if the version is not installed after all, and says on which node and why. */
+  readonly refusal?: string;
 }
 
 /** The context shared by all units of one plan. */
@@ -73,12 +75,15 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
   const rechecked = plan.uncompared.filter((node) => attempted.has(node));
   const shared = context.shared.get(unit.id) ?? null;
   const isBeside = (id: string) => shared !== null && context.shared.get(id) === shared;
-  const repairs = (context.repairs.get(unit.id) ?? []).map((repair) => ({
-    version: repair.version,
-    groups: groupsOf(repair, new Set(repair.items.keys()), repair.items).map((group) =>
-      withDrainItems(group, repair.unit, context.availability),
-    ),
-  }));
+  const predicted = context.repairs.get(unit.id) ?? [];
+  const repairs = predicted
+    .filter(({ refusal }) => refusal === undefined)
+    .map((repair) => ({
+      version: repair.version,
+      groups: groupsOf(repair, new Set(repair.items.keys()), repair.items).map((group) =>
+        withDrainItems(group, repair.unit, context.availability),
+      ),
+    }));
   const routineNotes = [
     ...context.companionsOf(plan).map(companionNote),
     ...recheckNotes(groups),
@@ -119,6 +124,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     notes: [
       ...adoptionNotes(unit.id, context.state, context.observedState),
       ...repairs.flatMap(({ version, groups }) => groups.map((group) => repairNote(version, group))),
+      ...predicted.flatMap(({ refusal }) => refusal ?? []),
       ...(rechecked.length === 0
         ? []
         : [

@@ -14,6 +14,17 @@ import { compareSnapshots, snapshot } from "../snapshot.ts";
 
 const VERSIONS = Object.keys(RELEASE_COMMITS) as ReleaseVersion[];
 const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = { "0.2.0": 2, "0.3.0": 3 };
+/**
+ * Items that the releases listed wrongly for this fleet, each with the output that must still print their fields:
+ * a dry run listed a parcel that `apply` does not run, and a plan listed an install that lacks a withheld file.
+ */
+const CORRECTED: readonly (readonly [RegExp, string])[] = [
+  [
+    /^apply --dry-run --diff: (?=\.reports\[\]\.(stats\.by_|items\[\]\.(declared|action_to_apply\.params)\.))/,
+    "check --diff: ",
+  ],
+  [/^plan[^:]*: \.units\[\]\.repairs\[\](?=\.groups\[\]\.items\[\]\.(params\.|id |detail ))/, "plan: .units[]"],
+];
 let fleet: FixtureFleet;
 
 function useRestoredFleet(version: ReleaseVersion): void {
@@ -122,6 +133,8 @@ printf '[Service]\\nRestartSec=1h\\n' >/run/systemd/system/service.d/wait.conf; 
 timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q auto-restart; do sleep 0.1; done'`);
     const released = readFileSync(fixturePath(fleet.release, "json-fields.txt"), "utf8").trimEnd().split("\n");
     const current = new Set(await printedJsonFields(fleet));
-    expect(released.filter((line) => !current.has(line))).toEqual([]);
+    const isPrinted = (line: string): boolean =>
+      current.has(line) || CORRECTED.some(([items, elsewhere]) => current.has(line.replace(items, elsewhere)));
+    expect(released.filter((line) => !isPrinted(line))).toEqual([]);
   }, 900_000);
 });

@@ -295,7 +295,8 @@ describe("a secret whose new value waits", () => {
     const rebuilt = staged.install("p1");
     await staged.desk.audit();
     for (const _run of [1, 2]) {
-      const { run } = await staged.reconcileAsPlanned();
+      const { plan, run } = await staged.reconcileAsPlanned();
+      expect(flat(plan.text)).toContain("p1 gets nothing of role:web, because its services need the earlier /etc/pw");
       expect([run.exit, staged.desk.sent]).toEqual([1, []]);
       expect(flat(run.text)).toContain("main has replaced what /etc/pw held");
     }
