@@ -144,7 +144,10 @@ export function contextOf(given: StatusCase): StatusContext {
     ignores: () => undefined,
     contested: new Set(),
     drained: readDrainRecords(observedState.states.get("web-01")?.markers ?? []).map((record) =>
-      drainCause({ ...record, node: "web-01", servedRole: record.role, idleHosts: [] }, observedState),
+      drainCause({ ...record, node: "web-01", servedRole: record.role, idleHosts: [] }, observedState, {
+        isCorrected: false,
+        unblock: undefined,
+      }),
     ),
     brokenBy: new Map(),
     now: new Date("2026-11-30T10:00:00Z"),
