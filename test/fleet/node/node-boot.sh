@@ -47,7 +47,7 @@ mount_tree() { # mount_tree ROOT: disk, kernel views and devices of the node, un
   mount -o remount,bind,ro "$root/srv/apt"
   # A container engine stacks an overlay of its own, which an overlay cannot carry.
   if [[ -x $root/usr/sbin/dockerd ]]; then
-    for x in var/lib/docker var/lib/containerd; do
+    for x in var/lib/docker var/lib/containerd var/lib/containers; do
       mkdir -p "$directory/volumes/$x" "$root/$x"
       mount --bind "$directory/volumes/$x" "$root/$x"
     done

@@ -1,0 +1,39 @@
+import { type Fleet, startFleet } from "../../../fleet/fleet.ts";
+import type { FleetNode } from "../../../fleet/fleet-node.ts";
+import { sh } from "./docker-node.ts";
+import { buildLayers, REGISTRY, Registry, serveRegistry } from "./registry.ts";
+
+const DOCKER = ["docker.io", "docker-cli", "docker-compose", "iptables", "docker-registry"];
+const PODMAN = ["podman", "crun", "netavark", "aardvark-dns"];
+
+export interface ComposeFleet extends Fleet {
+  readonly registry: Registry;
+  /** The extra node that serves the registry. It is not one of `nodes`. */
+  readonly registryNode: FleetNode;
+}
+
+/** Boots Debian 13 nodes with Docker, Compose 2 and Podman. They trust an empty registry, and nobody is logged in. */
+export async function startComposeFleet(id: string, count: number): Promise<ComposeFleet> {
+  const layers = await buildLayers();
+  const fleet = await startFleet({ id, nodes: count + 1, suite: "trixie", extraPackages: [...DOCKER, ...PODMAN] });
+  const [nodes, registryNode] = [fleet.nodes.slice(0, count), fleet.nodes[count]];
+  try {
+    const [address] = (await sh(registryNode, "hostname -I")).split(" ");
+    await Promise.all([serveRegistry(registryNode), ...nodes.map((node) => sh(node, trustRegistry(address)))]);
+  } catch (error) {
+    await fleet.stop();
+    throw error;
+  }
+  return { ...fleet, nodes, registryNode, registry: new Registry(registryNode.address, layers) };
+}
+
+function trustRegistry(address: string): string {
+  return `systemctl -q disable --now docker-registry
+echo '${address} ${REGISTRY.split(":")[0]}' >>/etc/hosts
+echo '{"insecure-registries": ["${REGISTRY}"]}' >/etc/docker/daemon.json
+systemctl reload docker
+printf '[[registry]]\\nlocation = "${REGISTRY}"\\ninsecure = true\\n' >/etc/containers/registries.conf.d/test.conf
+# Nodes have no cgroup controllers, so Podman's default limit on processes would fail.
+printf '[containers]\\npids_limit = 0\\n' >/etc/containers/containers.conf
+until docker info -f '{{json .RegistryConfig.IndexConfigs}}' | grep -qF ${REGISTRY}; do sleep 0.05; done`;
+}
