@@ -3,14 +3,22 @@ import type { FileContent } from "../model/file-content.ts";
 import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drift-item.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeOperation } from "../model/node/node-operation.ts";
-import type { NodeQueries, SecretTextQuery, UnitName } from "../model/node/node-query.ts";
-import type { PatchResult } from "../model/observed/patch-result.ts";
+import type { NodeQueries, SecretTextQuery } from "../model/node/node-query.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { ReportedFields } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
+import type {
+  AccessCapability,
+  EditCapability,
+  PackingCapability,
+  ParcelCapability,
+  TemplatingCapability,
+  UnverifiedCapability,
+} from "./capabilities.ts";
 import type { PathWrite } from "./path-write.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
+import type { Service } from "./service-contract.ts";
 
 /** A resource's declaration from a role manifest, with defaults filled in. */
 export interface ResourceSpec {
@@ -34,7 +42,7 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly spec: R;
   /** The content to write, or null if the type has no content or the resource is absent. */
   readonly content: FileContent | null;
-  /** The files that {@link ResourceType.pack} collected. */
+  /** The files that {@link PackingCapability.pack} collected. */
   readonly files?: ShippedFiles;
   /** Selectors for the nodes that get the resource. If omitted, all nodes with the role get it. */
   readonly only?: readonly string[];
@@ -58,13 +66,6 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
 
 /** Files of the repository, by their relative names. */
 export type ShippedFiles = readonly { readonly name: string; readonly content: FileContent }[];
-
-export interface PackedResource<R extends ResourceSpec> {
-  readonly spec: R;
-  /** Stands for the files and values in digests and diffs. It may contain secret marks. */
-  readonly content: FileContent;
-  readonly files: ShippedFiles;
-}
 
 /** Access to the secret values that are available in one run. */
 export interface SecretValues {
@@ -97,20 +98,6 @@ export interface ResourceFinding {
   /** Stable reason codes, most important first. Reports show them as `params.reasons`. */
   readonly reasons: readonly string[];
   readonly params: Readonly<Record<string, unknown>>;
-}
-
-export interface VisitOptions {
-  /**
-   * True if the visit is a rollback. Types without {@link ResourceType.forVisit} roll back by applying an earlier
-   * commit.
-   */
-  readonly undoes: boolean;
-  /** True if the node is a canary, which is monitored twice as long. */
-  readonly isCanary: boolean;
-  /** True if an operator has allowed a rollback to overwrite files that were edited after the upgrade. */
-  readonly overwritesEdits?: boolean;
-  /** What a patch with `only_tested` did in the stages before the node's own. */
-  readonly earlierResults?: readonly PatchResult[];
 }
 
 /** Information about the node's other resources that a comparison may use. */
@@ -161,7 +148,7 @@ export interface ResourceProblem {
   readonly isErrorIfNew?: true;
 }
 
-/** A restart or reload of a systemd unit that is caused by a change to another resource. */
+/** A restart or reload of a service that is caused by a change to another resource. */
 export interface RestartTrigger {
   readonly unit: { readonly name: string; readonly user: string | null };
   readonly how: "restart" | "reload";
@@ -206,12 +193,6 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   readonly appliesOnce?: true;
   /** If true, a plan cannot list what the resource does, so it may interrupt any service of the node. */
   readonly hasUnknownEffects?: true;
-  /** The keys whose values keep the types that variables have. They need `syntax: jinja`, and `vars` also gets `inherit_vars`. */
-  readonly typedKeys?: readonly string[];
-  /** If true, the output of the resource's check appears in reports, and is withheld when it may contain a secret. */
-  readonly reportsOutput?: true;
-  /** If true, the type needs neither systemd nor GNU tools, and so works on macOS. */
-  readonly runsOnMacos?: true;
   /** The properties that `keep` can take over from a node. Each is a reason code, a key and an observed field. */
   readonly keeps?: readonly KeptProperty[];
   /**
@@ -219,16 +200,6 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * This is a stored format: never add to it, and never change one of these defaults.
    */
   readonly alwaysHashed?: readonly string[];
-  /**
-   * Returns the id of one loop instance if default ids would collide, or null. `entryId` is the id of the looping
-   * entry.
-   */
-  loopId?(fields: Readonly<Record<string, unknown>>, entryId: string): string | null;
-  /** Returns a problem if a template inserted text that the type would not take literally. Both arguments are manifest keys. */
-  misreadInsertion?(
-    written: Readonly<Record<string, unknown>>,
-    rendered: Readonly<Record<string, unknown>>,
-  ): Pick<ResourceProblem, "key" | "message" | "hint"> | null;
   /** The kind of object that this type creates and that other resources can depend on. */
   readonly provides?: "file" | "directory" | "package" | "account" | "group";
   /** Returns the detail that a plan shows beside the action, such as a link's target, or an empty string. */
@@ -264,17 +235,6 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * of access through it. The list must have the same length and order before and after {@link bind}.
    */
   writes(resource: DeclaredResource<R>): readonly PathWrite[];
-  /** Returns one line for each access right that the resource grants. Plans show changes to these in full. */
-  grants?(spec: R): readonly string[];
-  /** Returns the declaration with only those of its grants that are listed. */
-  withGrants?(spec: R, grants: ReadonlySet<string>): R;
-  /** Returns whether applying the declaration revokes a grant that it does not list. */
-  revokes?(spec: R, grant: string): boolean;
-  /**
-   * Returns whether the resource lets someone log in. Such a resource is still reported after it is undeclared, until
-   * it is removed.
-   */
-  admitsLogin?(spec: R, facts: NodeFacts): boolean;
   /** Returns the path of the file whose diff the plan shows. Secrets appear in the diff as references. */
   shownPath?(spec: R): string;
   /** Returns every shell script that the resource may run on a node, so that reviewers can see them. */
@@ -298,22 +258,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * source directory.
    */
   expand?(spec: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
-  /** Returns the directories below the role's `files/` that {@link pack} reads. */
-  sources?(spec: R): readonly string[];
-  /** Combines whole directories into one resource. `read` returns the same list for the same directory. */
-  pack?(spec: R, role: string, read: (source: string) => ShippedFiles): PackedResource<R>;
   /** Returns whether the resource fills its directory with files that the repository does not list. */
   fillsPath?(spec: R): boolean;
-  /** If true, the type changes part of a file that it does not own. */
-  readonly editsPath?: true;
-  /**
-   * Returns the lines that the resource keeps in its file, and a predicate for other lines that it would replace or
-   * delete.
-   */
-  editedLines?(resource: DeclaredResource<R>): {
-    readonly wanted: readonly string[];
-    readonly displaces: ((line: string) => boolean) | null;
-  };
   /**
    * Returns whether the operations depend on the node's current state, so the node must be read again after an earlier
    * package or command.
@@ -350,38 +296,14 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * rest.
    */
   actions(resource: DeclaredResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
-  /** Returns the systemd units and files that a node must already have before it can get this resource. */
-  presupposes?(spec: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
-  /** Returns the systemd unit that the resource manages, for types that manage one. */
-  unit?(spec: R): UnitName;
-  /** Returns whether that unit is enabled at boot, or undefined if the resource leaves that as it is. */
-  enablesUnit?(spec: R): boolean | undefined;
-  /** Returns that unit and its validator if the resource keeps it running, and otherwise null. */
-  startedUnit?(spec: R): { readonly unit: UnitName; readonly validate: string | null } | null;
+  /** Returns the service that the resource manages. */
+  service?(spec: R): Service;
   /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */
   interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
-  /** Returns those changed files that configure the service but do not trigger its restart or reload. */
-  unread?(spec: R, changed: Iterable<string>): readonly string[];
-  /**
-   * Adapts the declaration to one visit, such as a rollback or a canary. Without this hook, all visits use the same
-   * declaration.
-   */
-  forVisit?(spec: R, visit: VisitOptions): R;
-  /**
-   * Returns the evidence to store in the marker after a successful check. By default the marker only notes that the
-   * state was read back.
-   */
-  evidence?(resource: DeclaredResource<R>, facts: NodeFacts): string;
   /** Returns what the result of a successful apply must tell the operator. */
   remarks?(resource: DeclaredResource<R>, facts: NodeFacts): readonly string[];
-  /** Returns why the node cannot verify the resource, or null if it can. Its unit is then claimed there, and not applied. */
-  whyUnverified?(resource: DeclaredResource<R>, facts: NodeFacts): string | null;
-  /** Predicts {@link whyUnverified} from the declaration, for plans. */
-  whyProbablyUnverified?(resource: DeclaredResource<R>): string | null;
-  /** Returns the package lists to store in the marker after a successful check, or null if there are none. */
-  patchResult?(resource: DeclaredResource<R>, facts: NodeFacts): PatchResult | null;
   /**
-   * Returns the restart or reload that a change to `other` causes for this resource's unit, or null. `other` may belong
+   * Returns the restart or reload that a change to `other` causes for this resource's service, or null. `other` may belong
    * to any role, and `siblings` are the resources of this role.
    */
   trigger?(
@@ -390,6 +312,12 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
     facts: NodeFacts,
     siblings: readonly DeclaredResource[],
   ): RestartTrigger | null;
+  readonly access?: AccessCapability<R>;
+  readonly edits?: EditCapability<R>;
+  readonly packing?: PackingCapability<R>;
+  readonly parcel?: ParcelCapability<R>;
+  readonly templating?: TemplatingCapability;
+  readonly unverified?: UnverifiedCapability<R>;
 }
 
 /** A property that the repository can take over from a node. Content is observed as `sha256`. */

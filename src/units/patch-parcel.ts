@@ -3,7 +3,8 @@ import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
 import { stageOf } from "../desired/stage-of.ts";
 import type { PatchRestart } from "../model/node/node-operation.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
-import { resourceProvides, resourceType } from "../resources/index.ts";
+import { declaredService } from "../resources/declared-services.ts";
+import { resourceProvides } from "../resources/index.ts";
 import type { PatchSpec } from "../resources/patch/patch-spec.ts";
 import type { ParcelKindSettings } from "./command-parcel.ts";
 import type { Assignment } from "./contract.ts";
@@ -36,7 +37,7 @@ export function patchResource(
   state: DesiredState,
 ): Pick<DeclaredResource, "spec" | "marked"> {
   const roles = node === null ? [] : ROLE_KIND.assignments(node, state);
-  const services = restart === "never" ? null : startedServices(roles);
+  const services = restart === "never" ? null : startedUnits(roles);
   const { stages } = state.fleet;
   const stage = node === null ? 0 : stageOf(node, stages, state.roles);
   const spec: PatchSpec = {
@@ -55,15 +56,15 @@ export function patchResource(
 }
 
 /** Returns the units that enforced roles keep running, and that run code, with the secrets in their validators. */
-function startedServices(
+function startedUnits(
   roles: readonly Assignment[],
 ): readonly (PatchRestart & { role: string; marked: readonly string[] })[] {
   return roles
     .flatMap(({ mode, resources }) => (mode === "enforce" ? resources : []))
     .flatMap(({ spec, role, marked = [] }) => {
-      const started = resourceType(spec.type).startedUnit?.(spec) ?? null;
-      return started !== null && /\.(service|target|socket)$/.test(started.unit.name)
-        ? { ...started, role, marked }
+      const service = declaredService(spec);
+      return service?.unit && service.isStarted && /\.(service|target|socket)$/.test(service.name.name)
+        ? { unit: service.name, validate: service.unit.validate, role, marked }
         : [];
     });
 }

@@ -9,6 +9,7 @@ import { sha256Hex } from "../kit/digest.ts";
 import { addToGroup } from "../kit/group-by.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
+import { isServiceType } from "../resources/declared-services.ts";
 import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
@@ -162,9 +163,9 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
 }
 
 function verifiabilityOf({ resources }: Role): Pick<Unit, "verifiability"> {
-  const doubtful = resources.filter(({ spec }) => resourceType(spec.type).whyUnverified !== undefined);
+  const doubtful = resources.filter(({ spec }) => resourceType(spec.type).unverified !== undefined);
   if (doubtful.length === 0) return {};
-  const [doubt = null] = doubtful.flatMap((one) => resourceType(one.spec.type).whyProbablyUnverified?.(one) ?? []);
+  const [doubt = null] = doubtful.flatMap((one) => resourceType(one.spec.type).unverified?.predict(one) ?? []);
   return { verifiability: { doubt } };
 }
 
@@ -176,9 +177,7 @@ function secretsOf({ resources }: Role): readonly string[] {
 function mayInterruptServices({ resources, reboot }: Role): boolean {
   return (
     reboot !== "never" ||
-    resources.some(
-      ({ spec }) => resourceType(spec.type).unit !== undefined || resourceType(spec.type).hasUnknownEffects,
-    )
+    resources.some(({ spec }) => isServiceType(spec.type) || resourceType(spec.type).hasUnknownEffects)
   );
 }
 

@@ -203,9 +203,9 @@ export class ResourceTemplate {
         : value,
     );
     const type = RESOURCE_CATALOGUE.find((one) => one.type === fields.type);
-    if (type?.typedKeys !== undefined) this.#inheritVariables(fields, scope);
-    if (fields.id === null) fields.id = type?.loopId?.(fields, this.alias) ?? null;
-    const misread = type?.misreadInsertion?.(this.#fields, fields) ?? null;
+    if (type?.templating?.typedKeys !== undefined) this.#inheritVariables(fields, scope);
+    if (fields.id === null) fields.id = type?.templating?.loopId?.(fields, this.alias) ?? null;
+    const misread = type?.templating?.misreadInsertion?.(this.#fields, fields) ?? null;
     if (misread !== null) scope.noteAmbiguousUse(childOrigin(this.#origin, misread.key), "inserted", misread);
     const content = this.#inlineContent(scope, item);
     const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>

@@ -146,7 +146,7 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
     const hint = `${place}, make the directory writable only by root, and give the service a separate directory for its data.`;
     return { code: "unsafe-path", message, hint };
   }
-  if (resourceType(spec.type).editsPath && Reflect.get(spec, "path") === file) {
+  if (resourceType(spec.type).edits && Reflect.get(spec, "path") === file) {
     const hint = `${place}, remove ${spec.id}, and put its text into the upgrade's template.`;
     const message = `${file} is edited by ${whose}, and each would undo the other`;
     return { code: "two-owners", severity: "warning", isErrorIfNew: true, message, hint };

@@ -1,6 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { PackedResource, ResourceSpec, ShippedFiles } from "../../resources/contract.ts";
+import type { PackedResource } from "../../resources/capabilities.ts";
+import type { ResourceSpec, ShippedFiles } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { gitPlaceholderProblem } from "../git-pointer.ts";
 import { roleFilesDirectory } from "../layout.ts";
@@ -12,15 +13,15 @@ const directories = new WeakMap<DesiredFiles, Map<string, ShippedFiles>>();
 
 /** Loads the directories of a resource that ships them as a whole. Returns null for any other type. */
 export function packResource(spec: ResourceSpec, role: string, files: DesiredFiles): PackResult | null {
-  const { pack, sources } = resourceType(spec.type);
-  if (pack === undefined) return null;
+  const { packing } = resourceType(spec.type);
+  if (packing === undefined) return null;
   const directoryOf = (source: string): string => `${roleFilesDirectory(role)}${source}/`;
   const read = (source: string): ShippedFiles => readDirectory(directoryOf(source), files);
-  for (const source of sources?.(spec) ?? []) {
+  for (const source of packing.sources(spec)) {
     const problem = directoryProblem(directoryOf(source), read(source));
     if (problem !== null) return { content: null, problem };
   }
-  return { ...pack(spec, role, read), problem: null };
+  return { ...packing.pack(spec, role, read), problem: null };
 }
 
 function readDirectory(directory: string, files: DesiredFiles): ShippedFiles {

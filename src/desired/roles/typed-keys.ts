@@ -4,7 +4,7 @@ import { problemAt } from "../problem-at.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 
 const TYPED_KEYS = new Map<unknown, readonly string[]>(
-  RESOURCE_CATALOGUE.map(({ type, typedKeys = [] }) => [type, typedKeys]),
+  RESOURCE_CATALOGUE.map(({ type, templating }) => [type, templating?.typedKeys ?? []]),
 );
 
 /** Returns the keys of a written resource whose values keep the types that variables have. */

@@ -1,4 +1,5 @@
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { declaredService } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "../../resources/paths/declared-path.ts";
 import { readUnitSettings } from "../../resources/unit-settings.ts";
@@ -66,10 +67,10 @@ interface DeclaredUnit {
 }
 
 function unitOf({ spec }: DeclaredResource): DeclaredUnit | null {
-  const type = resourceType(spec.type);
-  if (type.unit === undefined || type.enablesUnit === undefined) return null;
-  const isStarted = (type.startedUnit?.(spec) ?? null) !== null;
-  return { name: type.unit(spec).name, isStarted, enabled: type.enablesUnit(spec) };
+  const service = declaredService(spec);
+  return service?.unit
+    ? { name: service.name.name, isStarted: service.isStarted, enabled: service.unit.enabled }
+    : null;
 }
 
 function isFileOf(name: string, resource: DeclaredResource): boolean {

@@ -1,6 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { declaredService } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
@@ -19,7 +20,7 @@ export const checkRestartTargets: ValidationRule = (draft) => {
         (declared.spec[key] ?? []).flatMap((name, place) => {
           const having = new Set(
             everyResource(draft)
-              .filter((other) => startsUnit(other, name))
+              .filter((other) => startsService(other, name))
               .flatMap(nodesOf),
           );
           const lacking = nodesOf(declared).filter((node) => !having.has(node));
@@ -40,7 +41,7 @@ export const checkEditsOfManagedFiles: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
-      if (resourceType(declared.spec.type).editsPath !== true) return [];
+      if (resourceType(declared.spec.type).edits === undefined) return [];
       const path = declaredPath(declared);
       const owner = everyResource(draft)
         .filter((other) => (declaredPath(other) === path && ownsContent(other)) || generatesFile(other, path))
@@ -77,7 +78,7 @@ export const checkConflictingEdits: ValidationRule = (draft) => {
   const edits = draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const type = resourceType(declared.spec.type);
-      const lines = type.editedLines?.(declared);
+      const lines = type.edits?.lines(declared);
       return lines === undefined ? [] : { entry, index, declared, claims: type.claims(declared.spec), ...lines };
     }),
   );
@@ -183,8 +184,9 @@ function shareNode(one: DeclaredResource, other: DeclaredResource, nodesOf: Retu
   return nodesOf(other).some((node) => nodes.has(node));
 }
 
-function startsUnit({ spec }: DeclaredResource, name: string): boolean {
-  return resourceType(spec.type).unit?.(spec).name === name && "state" in spec && spec.state === "started";
+function startsService({ spec }: DeclaredResource, name: string): boolean {
+  const service = declaredService(spec);
+  return service?.name.name === name && service.isStarted;
 }
 
 function ownsContent({ spec, content }: DeclaredResource): boolean {

@@ -1,6 +1,7 @@
 import { compareNode, type DriftEntry, type NodeComparison, type PendingChanges } from "../../plan/drift/drift.ts";
 import { claimsOf } from "../../resources/claims.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit, Assignment } from "../../units/contract.ts";
@@ -55,7 +56,7 @@ export function servicesRestartedInOtherRoles(work: NodeWork, entries: readonly 
 }
 
 function isService({ resource }: Pick<DriftEntry, "resource">): boolean {
-  return resourceType(resource.spec.type).unit !== undefined;
+  return isServiceType(resource.spec.type);
 }
 
 /**

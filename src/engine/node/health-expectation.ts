@@ -1,10 +1,9 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { unitKey } from "../../model/node/node-query.ts";
 import { type RollbackNoteKind, rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceType } from "../../resources/index.ts";
-import { isCrashLooping, isUnitActive } from "../../resources/systemd-unit/unit-state.ts";
+import type { ServiceState } from "../../resources/service-contract.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { affectedRoles, type HealthExpectation } from "./node-work.ts";
 import type { ObservedNode } from "./observe-node.ts";
@@ -26,11 +25,12 @@ export function healthCheckPasses(id: string, { checks }: NodeFacts): boolean {
  */
 export function withHealthExpectation(observed: ObservedNode, earlier?: Marker, digest?: string): ObservedNode {
   const { work, facts } = observed;
-  const running = declaredServiceKeys(affectedRoles(work)).filter((key) => {
-    const service = facts.units.get(key);
-    return service !== undefined && isUnitActive(service) && !isCrashLooping(service);
-  });
-  const health = { ...healthExpectation(work.everyRole, facts, earlier, digest), running: new Set(running) };
+  const running = serviceKeysWhere(
+    affectedRoles(work),
+    facts,
+    ({ isUp, isCrashLooping, crashed }) => isUp && !isCrashLooping && crashed === null,
+  );
+  const health = { ...healthExpectation(work.everyRole, facts, earlier, digest), running };
   return { ...observed, work: { ...work, health } };
 }
 
@@ -42,14 +42,22 @@ export function withNotedHealth(observed: ObservedNode, notes: readonly string[]
   const checks = healthCheckIds(work.everyRole);
   const passed = new Set([...(work.health?.passed ?? []), ...noted("passed", checks)]);
   const tolerated = new Set(noted("tolerated", checks).filter((id) => !passed.has(id)));
-  const running = new Set(noted("running", declaredServiceKeys(work.everyRole)));
+  const services = work.everyRole.flatMap(declaredServices).map(({ key }) => key);
+  const running = new Set(noted("running", services));
   return { ...observed, work: { ...work, health: { passed, tolerated, running } } };
 }
 
-/** Returns the keys of the systemd units that these roles manage. */
-export function declaredServiceKeys(roles: readonly Pick<ApplicableUnit, "resources">[]): readonly string[] {
-  const specs = roles.flatMap(({ resources }) => resources.map(({ spec }) => spec));
-  return specs.flatMap((spec) => resourceType(spec.type).unit?.(spec) ?? []).map(unitKey);
+/** Returns the keys of those services of the roles whose state passes a test. */
+export function serviceKeysWhere(
+  roles: readonly Pick<ApplicableUnit, "resources">[],
+  facts: NodeFacts,
+  test: (state: ServiceState) => boolean,
+): ReadonlySet<string> {
+  const services = roles.flatMap(declaredServices).filter((service) => {
+    const state = service.state(facts);
+    return state !== null && test(state);
+  });
+  return new Set(services.map(({ key }) => key));
 }
 
 function healthExpectation(

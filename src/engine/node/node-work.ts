@@ -4,7 +4,9 @@ import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/nod
 import type { Marker } from "../../model/observed/marker.ts";
 import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
-import type { DeclaredResource, ResourceBinding, SecretValues, VisitOptions } from "../../resources/contract.ts";
+import type { VisitOptions } from "../../resources/capabilities.ts";
+import type { DeclaredResource, ResourceBinding, SecretValues } from "../../resources/contract.ts";
+import { isServiceType } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
@@ -149,7 +151,7 @@ export function nodeWork(
 function runsOn({ unit, resources }: Assignment, { os, claims, declines }: Node): boolean {
   if (os !== "macos") return true;
   return (
-    resources.some(({ spec }) => resourceType(spec.type).runsOnMacos) &&
+    resources.some(({ spec }) => resourceType(spec.type).parcel?.runsOnMacos) &&
     ![...claims, ...declines].some((one) => one.unit === unit)
   );
 }
@@ -178,8 +180,8 @@ export function secretQueries(roles: readonly ApplicableUnit[], isReadOnly: bool
   if (paths.size === 0) return NO_QUERIES;
   const resources = all.filter((resource) => paths.has(pathOf(resource)));
   const secretTexts = resources.flatMap((resource) => {
-    const { editsPath, secretText } = resourceType(resource.spec.type);
-    return (editsPath && !isReadOnly ? null : secretText?.(resource)) ?? [];
+    const { edits, secretText } = resourceType(resource.spec.type);
+    return (edits && !isReadOnly ? null : secretText?.(resource)) ?? [];
   });
   return mergeQueries([{ ...NO_QUERIES, secretTexts }, ...resources.map(historyQueries)]);
 }
@@ -189,7 +191,7 @@ export function workForVisit(work: NodeWork, visit: VisitOptions): NodeWork {
   const roles = work.roles.map((role) => ({
     ...role,
     resources: role.resources.map((resource) => {
-      const spec = resourceType(resource.spec.type).forVisit?.(resource.spec, visit);
+      const spec = resourceType(resource.spec.type).parcel?.forVisit?.(resource.spec, visit);
       return spec === undefined ? resource : { ...resource, spec };
     }),
   }));
@@ -197,7 +199,7 @@ export function workForVisit(work: NodeWork, visit: VisitOptions): NodeWork {
 }
 
 function hasServices({ resources }: Assignment): boolean {
-  return resources.some(({ spec }) => resourceType(spec.type).unit !== undefined);
+  return resources.some(({ spec }) => isServiceType(spec.type));
 }
 
 function bind(role: Assignment, binding: ResourceBinding): Assignment {

@@ -52,7 +52,8 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
   if (!lacksSecret && !confidential && !hasEarlier) return facts;
   const checks = new Map(facts.checks);
   for (const { spec } of work.everyRole.flatMap(({ resources }) => resources)) {
-    const check = isHealthCheck(spec) || resourceType(spec.type).reportsOutput ? checks.get(spec.id) : undefined;
+    const check =
+      isHealthCheck(spec) || resourceType(spec.type).parcel?.reportsOutput ? checks.get(spec.id) : undefined;
     if (check?.kind === "ran")
       checks.set(spec.id, { ...check, output: showableOutput(work, withoutCutWord(check.output)) });
   }

@@ -58,7 +58,7 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
     ];
     const units = [
       ...queries.units.map(({ name }) => name),
-      ...(type.presupposes?.(spec).units ?? []).map(({ name }) => name),
+      ...(type.parcel?.presupposes?.(spec).units ?? []).map(({ name }) => name),
       ...(spec.restarts ?? []),
       ...(spec.reloads ?? []),
     ];

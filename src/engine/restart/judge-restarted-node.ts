@@ -1,19 +1,17 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import type { StepResult, UnitFact } from "../../model/node/node-facts.ts";
+import type { StepResult } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { unitKey } from "../../model/node/node-query.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { declaredServices, type StartedUnit, startedUnits } from "../../plan/restart/declared-services.ts";
+import type { DeclaredService } from "../../resources/declared-services.ts";
+import { declaredService, restartedServices, startedServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceType } from "../../resources/index.ts";
-import { isUnitActive } from "../../resources/systemd-unit/unit-state.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { determineNodeOutcome, outputFilter } from "../visit/determine-node-outcome.ts";
-import { errorSummary, hasCrashed } from "../visit/service-failures.ts";
+import { errorSummary } from "../visit/service-failures.ts";
 
 interface SentSteps {
   readonly before: ObservedNode;
@@ -42,8 +40,8 @@ export function judgeRestartedNode(
   });
   if (results.some(({ state }) => state !== "done")) return outcome;
   const [message] = after.work.roles
-    .flatMap(action === "reboot" ? startedUnits : declaredServices)
-    .flatMap((service) => describeStoppedUnit(service, after, action, outputFilter(after, redact)) ?? []);
+    .flatMap(action === "reboot" ? startedServices : restartedServices)
+    .flatMap((service) => describeStoppedService(service, after, action, outputFilter(after, redact)) ?? []);
   return message === undefined ? outcome : { ...outcome, outcome: "not-converged", message };
 }
 
@@ -71,8 +69,7 @@ export function withLostResources(
 /** Health checks have their own rules, and a job is not expected to run at boot. */
 function differences({ entries, facts }: ObservedNode): readonly DriftEntry[] {
   return entries.filter(({ finding, release, resource: { spec } }) => {
-    const unit = resourceType(spec.type).unit?.(spec);
-    if (unit !== undefined && isJob(facts.units.get(unitKey(unit)))) return false;
+    if (declaredService(spec)?.state(facts)?.isJob) return false;
     return finding.severity !== "warn" && release === undefined && !isHealthCheck(spec);
   });
 }
@@ -82,25 +79,19 @@ function noteOf({ role, resource }: DriftEntry): string {
   return `differs ${sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12)}`;
 }
 
-function describeStoppedUnit(
-  { unit }: StartedUnit,
+function describeStoppedService(
+  service: DeclaredService,
   { facts }: ObservedNode,
   action: string,
   redact: (text: string) => string,
 ): string | null {
-  const own = facts.units.get(unitKey(unit));
-  const parts = (own?.parts ?? []).flatMap((name) => facts.units.get(unitKey({ ...unit, name })) ?? []);
-  const crashed = [...(own === undefined || isJob(own) ? [] : [own]), ...parts].find(hasCrashed);
-  if (crashed !== undefined) {
-    const log = errorSummary(crashed.said, redact);
-    return `${crashed.id} did not stay up after the ${action}${log === "" ? "" : `: ${log}`}`;
+  const state = service.state(facts);
+  if (state?.isJob) return null;
+  if (state?.crashed) {
+    const log = errorSummary(state.crashed.log, redact);
+    return `${state.crashed.name} did not stay up after the ${action}${log === "" ? "" : `: ${log}`}`;
   }
-  if (own !== undefined && (isUnitActive(own) || isJob(own))) return null;
-  const cause = action === "reboot" && own?.unitFileState === "disabled" ? "; declare it with enabled: true" : "";
-  return `${unit.name} is not running after the ${action}${cause}`;
-}
-
-/** A oneshot unit that does not remain active is a job, such as a migration. Restarting it would repeat its work. */
-export function isJob(fact: UnitFact | undefined): boolean {
-  return fact?.type === "oneshot" && !fact.remainAfterExit;
+  if (state?.isUp) return null;
+  const advice = action === "reboot" && state?.bootAdvice ? `; ${state.bootAdvice}` : "";
+  return `${service.name.name} is not running after the ${action}${advice}`;
 }

@@ -1,16 +1,14 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { type UnitName, unitKey } from "../../model/node/node-query.ts";
-import { declaredServices, type StartedUnit } from "../../plan/restart/declared-services.ts";
-import { isRunning } from "../../shell/services/health-wait.ts";
+import { restartedServices } from "../../resources/declared-services.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "../visit/converge-node.ts";
 import { rebootNode, withBootedKernel } from "../visit/needed-reboot.ts";
-import { waitForHealth } from "../visit/waits.ts";
-import { isJob, judgeRestartedNode, noteDifferences, withLostResources } from "./judge-restarted-node.ts";
+import { runningInvocations, waitForHealth } from "../visit/waits.ts";
+import { judgeRestartedNode, noteDifferences, withLostResources } from "./judge-restarted-node.ts";
 
 export type RestartAction = "restart" | "reboot";
 
@@ -33,14 +31,14 @@ interface RestartedNode {
 const BOOT = "boot";
 
 /**
- * Returns the ids that a restart replaces: the node's boot id, or the invocation id of each service. For a reboot it
+ * Returns the ids that a restart replaces: the node's boot id, or the instance of each service. For a reboot it
  * also lists the resources that already differ, so that a later run can tell what the reboot broke.
  */
 export function instancesOf(action: RestartAction, observed: ObservedNode): Instances {
   const { work, facts } = observed;
   if (action === "reboot") return { ...noteDifferences(observed), [BOOT]: facts.identity.bootId ?? "" };
-  const keys = work.roles.flatMap(declaredServices).map((service) => unitKey(service.unit));
-  return Object.fromEntries(keys.map((key) => [key, facts.units.get(key)?.invocation ?? ""]));
+  const services = work.roles.flatMap(restartedServices);
+  return Object.fromEntries(services.map((service) => [service.key, service.state(facts)?.instance ?? ""]));
 }
 
 /** Restarts the services of the observed roles, or reboots the node, unless that has happened. Then it judges the node. */
@@ -88,20 +86,12 @@ function withoutBootId(node: string): NodeOutcome {
 /** All validators run first, so that a broken configuration leaves every service running. */
 function restartSteps({ work }: ObservedNode, facts: NodeFacts, isDue: (key: string) => boolean): readonly Step[] {
   return work.roles.flatMap((role) => {
-    const isRestarted = (unit: UnitName): boolean => isDue(unitKey(unit)) && !isJob(facts.units.get(unitKey(unit)));
-    const services = declaredServices(role).filter((service) => isRestarted(service.unit));
-    const step = ({ id }: StartedUnit, action: string, operation: Step["operations"][number]): Step => ({
-      role: role.name,
-      resource: id,
-      action,
-      needs: [role.name],
-      operations: [operation],
-    });
+    const services = restartedServices(role).filter((service) => isDue(service.key) && !service.state(facts)?.isJob);
+    const step = (resource: string, action: string, operations: Step["operations"]): readonly Step[] =>
+      operations.length === 0 ? [] : [{ role: role.name, resource, action, needs: [role.name], operations }];
     return [
-      ...services.flatMap((service) =>
-        service.validate === null ? [] : step(service, "validate", { do: "validate-unit", run: service.validate }),
-      ),
-      ...services.map((service) => step(service, "restart", { do: "restart-unit", unit: service.unit })),
+      ...services.flatMap((service) => step(service.id, "validate", service.restart().validation)),
+      ...services.flatMap((service) => step(service.id, "restart", service.restart().operations)),
     ];
   });
 }
@@ -113,7 +103,7 @@ function healthWaitOf({ work }: ObservedNode, earlier: NodeFacts | null): Pick<C
   return {
     healthWait: {
       ms: Math.max(0, ...work.roles.map(({ healthWaitMs }) => healthWaitMs)),
-      known: [...(earlier?.units.values() ?? [])].filter(isRunning).map(({ invocation }) => invocation),
+      known: earlier === null ? [] : runningInvocations(earlier),
       continues: true,
       ...(checks && { checks: { ...checks, onFailure: [] } }),
     },

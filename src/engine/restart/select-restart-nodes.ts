@@ -4,10 +4,10 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { describeUnreadable } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { currentPlan, unitStatus } from "../../plan/fleet/unit-status.ts";
-import { declaredServices } from "../../plan/restart/declared-services.ts";
 import { isMarkedDown } from "../../plan/status/down-verdict.ts";
 import type { Circumstances } from "../../plan/waves/hold-table.ts";
 import { obeys } from "../../plan/waves/hold-table.ts";
+import { restartedServices } from "../../resources/declared-services.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type DeployedFleet, type EarlierCommits, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
@@ -122,7 +122,7 @@ function whyUnreadable(role: string, { name }: Node, { unreadable }: DeployedFle
 
 function whyNoServices(role: string, [verified]: readonly Assignment[]): string | null {
   if (verified === undefined) return `no version of ${unitId("role", role)} from main is applied there`;
-  return declaredServices(verified).length === 0 ? `${unitId("role", role)} declares no started service there` : null;
+  return restartedServices(verified).length === 0 ? `${unitId("role", role)} declares no started service there` : null;
 }
 
 /** A restart would put into effect what a failed or interrupted change has left, and could cut into a running parcel. */

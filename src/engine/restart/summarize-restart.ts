@@ -2,13 +2,12 @@ import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { declaredServices } from "../../plan/restart/declared-services.ts";
 import { planRestart, stopsRestart } from "../../plan/restart/plan-restart.ts";
 import type { RestartNodeSummary, RestartSummary } from "../../plan/restart/restart-summary.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
+import { isServiceType, restartedServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceType } from "../../resources/index.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
 import type { PreparedRestart } from "./run-restart.ts";
 
@@ -31,7 +30,7 @@ export function summarizeRestart(
     return {
       node: name,
       ...resultOn(name, plan, outcomes ?? []),
-      services: request.role === null ? [] : roles.flatMap(declaredServices).map(({ unit }) => unit.name),
+      services: request.role === null ? [] : roles.flatMap(restartedServices).map(({ name }) => name.name),
       drains: availability.drained(restart.unit, name).map((role) => role.name),
       isDrained: hasDrainRecord(observedState, name),
     };
@@ -86,9 +85,6 @@ function hasRepairableDrift(node: string, { reports, states }: ObservedState): b
     true;
   return (report?.items ?? []).some(
     ({ role, resource, severity }) =>
-      severity === "drift" &&
-      resourceType(resource.type).unit === undefined &&
-      !isHealthCheck(resource) &&
-      isApplied(role),
+      severity === "drift" && !isServiceType(resource.type) && !isHealthCheck(resource) && isApplied(role),
   );
 }

@@ -18,6 +18,7 @@ import {
 import { actionableEntries } from "../../plan/drift/steps.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
+import { declaredService } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { affectedRoles } from "../node/node-work.ts";
@@ -260,12 +261,9 @@ export function serviceLogSummary(
   { resource }: DriftEntry,
   { after, redact }: Pick<AppliedStepResults, "after" | "redact">,
 ): string {
+  const state = declaredService(resource.spec)?.state(after.facts);
+  if (state) return errorSummary(state.log, redact);
+  // An upgrade or an agent's session reads a unit without declaring it.
   const [unit] = resourceType(resource.spec.type).queries(resource.spec).units;
-  if (unit === undefined) return "";
-  const { units } = after.facts;
-  const names = [unit.name, ...(units.get(unitKey(unit))?.parts ?? [])];
-  return errorSummary(
-    names.flatMap((name) => units.get(unitKey({ name, user: unit.user }))?.said ?? []),
-    redact,
-  );
+  return errorSummary((unit && after.facts.units.get(unitKey(unit))?.said) ?? [], redact);
 }

@@ -11,7 +11,7 @@ import type { Marker, Proof, VerificationGrade } from "../../model/observed/mark
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
-import type { VisitOptions } from "../../resources/contract.ts";
+import type { VisitOptions } from "../../resources/capabilities.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -169,7 +169,7 @@ function requiredBy(before: Marker | undefined, result: Marker["result"], { unit
 function evidenceOf({ work, facts }: ObservedNode): string {
   const resources = work.roles.flatMap((role) => role.resources);
   const evidenceLines = resources.flatMap(
-    (resource) => resourceType(resource.spec.type).evidence?.(resource, facts) ?? [],
+    (resource) => resourceType(resource.spec.type).parcel?.evidence?.(resource, facts) ?? [],
   );
   if (evidenceLines.length > 0) return evidenceLines.join("; ");
   return `${plural(resources.length, "resource")} read back`;
@@ -177,7 +177,7 @@ function evidenceOf({ work, facts }: ObservedNode): string {
 
 function patchResultOf({ work, facts }: ObservedNode): Pick<Proof, "patch"> {
   const [patch] = work.roles.flatMap(({ resources }) =>
-    resources.flatMap((resource) => resourceType(resource.spec.type).patchResult?.(resource, facts) ?? []),
+    resources.flatMap((resource) => resourceType(resource.spec.type).parcel?.patchResult?.(resource, facts) ?? []),
   );
   return patch === undefined ? {} : { patch };
 }

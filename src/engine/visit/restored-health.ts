@@ -1,33 +1,28 @@
-import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { isUnitActive } from "../../resources/systemd-unit/unit-state.ts";
-import { declaredServiceKeys } from "../node/health-expectation.ts";
+import { serviceKeysWhere } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { outputFilter } from "./determine-node-outcome.ts";
-import { describeFailedHealthCheck, errorSummary, hasCrashed } from "./service-failures.ts";
+import { describeFailedHealthCheck, errorSummary } from "./service-failures.ts";
 
 /** Describes the first service or check that was healthy before a change and is not after its rollback, or returns null. */
 export function describeLostHealth(after: ObservedNode, { secrets }: RunContext): string | null {
   const { work, facts } = after;
-  const { passed = new Set<string>(), running = [] } = work.health ?? {};
+  const { passed = new Set<string>(), running = new Set<string>() } = work.health ?? {};
   const redact = outputFilter(after, (text) => secrets.redact(text));
-  for (const key of running) {
-    const service = facts.units.get(key);
-    if (service === undefined || isUp(service)) continue;
-    const log = errorSummary(service.said, redact);
-    return `${service.id} did not stay up${log === "" ? "" : `: ${log}`}`;
+  for (const service of work.everyRole.flatMap(declaredServices)) {
+    const state = running.has(service.key) ? service.state(facts) : null;
+    if (state === null || (state.isUp && state.crashed === null)) continue;
+    const log = errorSummary(state.crashed?.log ?? state.log, redact);
+    return `${state.crashed?.name ?? service.name.name} did not stay up${log === "" ? "" : `: ${log}`}`;
   }
   // No role has changed any more, so only the checks that passed before have to pass.
   return describeFailedHealthCheck(
     { ...after, work: { ...work, roles: [], health: { passed, tolerated: new Set() } } },
     redact,
   );
-}
-
-function isUp(service: UnitFact): boolean {
-  return isUnitActive(service) && !hasCrashed(service);
 }
 
 /**
@@ -46,10 +41,7 @@ export function withVerifiedHealth(observed: ObservedNode, earlier: Marker | und
     ...role,
     resources: role.resources.filter(({ spec }) => verified.has(spec.id)),
   }));
-  const running = declaredServiceKeys(roles).filter((key) => {
-    const service = facts.units.get(key);
-    return service !== undefined && hasCrashed(service);
-  });
-  const health = { passed: new Set(passed), tolerated: new Set<string>(), running: new Set(running) };
+  const running = serviceKeysWhere(roles, facts, ({ crashed }) => crashed !== null);
+  const health = { passed: new Set(passed), tolerated: new Set<string>(), running };
   return { ...observed, work: { ...work, health } };
 }

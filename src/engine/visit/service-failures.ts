@@ -1,6 +1,7 @@
 import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { hasCrashed } from "../../resources/systemd-unit/unit-state.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -84,8 +85,4 @@ export function describeBrokenDependent(
 function wasBroken(before: UnitFact | undefined, now: UnitFact): boolean {
   if (before !== undefined && hasCrashed(before)) return false;
   return hasCrashed(now) || (before !== undefined && isRunning(before) && now.activeState === "inactive");
-}
-
-export function hasCrashed({ activeState, subState, replaced }: UnitFact): boolean {
-  return activeState === "failed" || subState.startsWith("auto-restart") || replaced;
 }

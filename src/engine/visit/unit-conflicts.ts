@@ -1,12 +1,10 @@
-import { unitKey } from "../../model/node/node-query.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { describeUnitConflict } from "../../plan/rollout/conflicts.ts";
-import { resourceType } from "../../resources/index.ts";
+import { declaredService } from "../../resources/declared-services.ts";
 import type { NodeObservation, ObservedNode } from "../node/observe-node.ts";
 import type { ConvergeResult } from "./converge-node.ts";
 import { outputFilter, serviceLogSummary } from "./determine-node-outcome.ts";
-import { hasCrashed } from "./service-failures.ts";
 
 type Whole = Extract<NodeObservation, { kind: "observed" }>;
 
@@ -27,14 +25,7 @@ export function withUnitConflicts(
   const turned = differing(whole(after).observed).filter((one) => !own.has(one.role.name) && !known.has(keyOf(one)));
   if (turned.length === 0) return ended;
   // A crashed service means that the change failed, rather than that two units conflict.
-  const crashed = turned.find(({ resource: { spec } }) => {
-    const unit = resourceType(spec.type).unit?.(spec);
-    const fact = unit === undefined ? undefined : after.facts.units.get(unitKey(unit));
-    return (
-      fact !== undefined &&
-      (hasCrashed(fact) || fact.parts?.some((name) => after.facts.units.get(name)?.activeState === "failed"))
-    );
-  });
+  const crashed = turned.find(({ resource }) => declaredService(resource.spec)?.state(after.facts)?.crashed);
   if (crashed !== undefined) {
     const log = serviceLogSummary(crashed, { after, redact: outputFilter(after, redact) });
     const message = `${crashed.item.resource.id} of ${unitOfOwner(crashed.role.name)} crashed${log === "" ? "" : `: ${log}`}`;

@@ -1,14 +1,13 @@
 import { inParallel } from "../../kit/in-parallel.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { unitKey } from "../../model/node/node-query.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
 import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
+import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
@@ -255,10 +254,8 @@ export class Visits {
         observed.entries.some(({ role, release }) => release !== undefined || role.name !== ownerOf(unit.id))
       )
         return true;
-      const services = observed.work.roles.flatMap(({ resources }) =>
-        resources.flatMap(({ spec }) => resourceType(spec.type).unit?.(spec) ?? []),
-      );
-      return services.some((service) => observed.facts.units.get(unitKey(service))?.activeState !== "inactive");
+      const services = observed.work.roles.flatMap(declaredServices);
+      return services.some((service) => !service.state(observed.facts)?.isInactive);
     });
   }
 

@@ -47,7 +47,7 @@ export function waitFor(ms: number): Wait {
   return { healthWait: { ms, known: [], continues: true, checks } };
 }
 
-function runningInvocations({ units }: NodeFacts): string[] {
+export function runningInvocations({ units }: NodeFacts): string[] {
   return [...units.values()].filter(isRunning).map(({ invocation }) => invocation);
 }
 

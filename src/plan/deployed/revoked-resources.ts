@@ -46,9 +46,9 @@ export function withoutRevokedAccess(
   if (type.removal(resource.spec) === null) return resource;
   const present = successors.filter(({ spec }) => spec.type === type.type && type.removal(spec) !== null);
   if (present.length === 0) return withheld;
-  const granted = new Set(present.flatMap(({ spec }) => type.grants?.(spec) ?? []));
-  if ((type.grants?.(resource.spec) ?? []).every((grant) => granted.has(grant))) return resource;
-  const spec = isInstall ? type.withGrants?.(resource.spec, granted) : undefined;
+  const granted = new Set(present.flatMap(({ spec }) => type.access?.grants(spec) ?? []));
+  if ((type.access?.grants(resource.spec) ?? []).every((grant) => granted.has(grant))) return resource;
+  const spec = isInstall ? type.access?.withGrants(resource.spec, granted) : undefined;
   return spec === undefined ? withheld : { ...resource, spec };
 }
 
@@ -62,7 +62,7 @@ export function filesThatServicesLack(
   drains: boolean,
 ): readonly string[] {
   const types = resources.map(({ spec }) => resourceType(spec.type));
-  if (!drains && !types.some(({ unit, hasUnknownEffects }) => unit !== undefined || hasUnknownEffects)) return [];
+  if (!drains && !types.some(({ service, hasUnknownEffects }) => service !== undefined || hasUnknownEffects)) return [];
   return resources.flatMap((resource) => {
     const path = resource.isWithheld ? declaredPath(resource) : null;
     const isProvided = claimsOf(resource).some((claim) => takenClaims.has(claim));

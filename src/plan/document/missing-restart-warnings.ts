@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { PlannedGroup } from "../../model/document/plan-document.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { resourceType } from "../../resources/index.ts";
+import { declaredServices } from "../../resources/declared-services.ts";
 
 /**
  * Warns about services whose configuration file under /etc changes without a restart or reload. Verifying the file
@@ -16,13 +16,9 @@ export function missingRestartWarnings(
   const changed = new Set(items.flatMap(({ kind, resource }) => (kind === "change" ? resource : [])));
   const planned = new Set(items.map(({ resource }) => resource));
   const resources = roles.get(parseUnit(unit)?.name ?? "")?.resources ?? [];
-  return resources.flatMap(({ spec }) => {
-    const type = resourceType(spec.type);
-    if (planned.has(spec.id)) return [];
-    const unread = type.unread?.(spec, changed) ?? [];
-    return unread.map(
-      (file) =>
-        `${type.unit?.(spec).name} is not restarted for ${file}: name it in restart_on, unless it reads it again`,
-    );
-  });
+  return declaredServices({ resources }).flatMap(({ id, name, unit: systemd }) =>
+    (planned.has(id) ? [] : (systemd?.unread(changed) ?? [])).map(
+      (file) => `${name.name} is not restarted for ${file}: name it in restart_on, unless it reads it again`,
+    ),
+  );
 }

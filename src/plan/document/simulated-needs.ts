@@ -3,6 +3,7 @@ import { directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { declaredService } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { directoriesAbove } from "../../resources/paths/unsafe-path.ts";
@@ -40,7 +41,7 @@ export function simulatedPrerequisites(
   const going = leaving.filter(({ spec }) => resourceProvides(spec, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
   const groups = [...all.map(({ spec }) => field(spec, "group")).filter(isText), ...all.flatMap(groupsOf)];
-  const presupposed = all.flatMap(({ spec }) => resourceType(spec.type).presupposes?.(spec) ?? []);
+  const presupposed = all.flatMap(({ spec }) => resourceType(spec.type).parcel?.presupposes?.(spec) ?? []);
   const services = presupposed.flatMap((one) => one.units);
   return {
     name,
@@ -228,7 +229,8 @@ function fileNames(unit: string): readonly string[] {
 }
 
 function unitOf({ spec }: DeclaredResource): UnitName | undefined {
-  return resourceType(spec.type).unit?.(spec);
+  const service = declaredService(spec);
+  return service?.unit && service.name;
 }
 
 function pathOf({ spec }: DeclaredResource): string {

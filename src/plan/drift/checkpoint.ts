@@ -42,10 +42,10 @@ function afterPathChange(resources: readonly DeclaredResource[], acted: Readonly
 
   for (const [index, resource] of resources.entries()) {
     const path = declaredPath(resource);
-    const { editsPath, fillsPath, provides } = resourceType(resource.spec.type);
-    const dependsOnPath = editsPath === true || fillsPath?.(resource.spec) === true;
+    const { edits, fillsPath, provides } = resourceType(resource.spec.type);
+    const dependsOnPath = edits !== undefined || fillsPath?.(resource.spec) === true;
     if (dependsOnPath && changed.some((earlier) => earlier === ANY_PATH || isWithin(path ?? "", earlier))) return index;
-    if (editsPath || !acted.has(resource)) continue;
+    if (edits || !acted.has(resource)) continue;
     // Creating an account also creates its home directory and changes several files in /etc.
     if (provides === "account") changed.push(ANY_PATH);
     else if (path !== null) changed.push(path);

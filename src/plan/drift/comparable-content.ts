@@ -42,7 +42,7 @@ export function comparableContents(
     if (found !== null && found.type !== "file") return [];
     const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
     // The rest of an edited file belongs to the node and may be secret, so it is shown only for a simulated node.
-    if (type.editsPath === true && !isSimulated) return editedPart(role.name, resource, path);
+    if (type.edits !== undefined && !isSimulated) return editedPart(role.name, resource, path);
     const isConfidential = before.has(path) || canHoldSecrets(resource);
     return {
       role: role.name,

@@ -91,7 +91,7 @@ function judge(
   if (found === null) return null;
   if (fated === "remove" && REMOVALS.has(found.verb)) return removed(found);
   const kept = left(found.reasons, fated);
-  const login = resourceType(gone.spec.type).admitsLogin?.(gone.spec, facts) ? LOGIN_STAYS : found.params.login;
+  const login = resourceType(gone.spec.type).access?.admitsLogin(gone.spec, facts) ? LOGIN_STAYS : found.params.login;
   return login === undefined ? kept : { ...kept, params: { ...kept.params, login } };
 }
 
@@ -119,7 +119,7 @@ function entryOf(
  */
 function isReworded(gone: DeclaredResource, { roles }: Scope): boolean {
   const editsFile = (one: DeclaredResource): boolean =>
-    resourceType(one.spec.type).editsPath === true && declaredPath(one) === declaredPath(gone);
+    resourceType(one.spec.type).edits !== undefined && declaredPath(one) === declaredPath(gone);
   return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
 }
 

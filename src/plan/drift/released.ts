@@ -128,13 +128,13 @@ export function preexistingLoginEntry(
 ): OwnedResource | null {
   const type = resourceType(spec.type);
   const name = own.removal?.name;
-  if (name === undefined || !type.grants?.(spec).length || !type.admitsLogin?.(spec, facts)) return null;
+  if (name === undefined || !type.access?.grants(spec).length || !type.access?.admitsLogin(spec, facts)) return null;
   return { ...own, id: `${WATCHED}${name}`, removal: null, on_release: "keep" };
 }
 
 export function isPreexistingLogin({ id, type, removal, on_release }: OwnedResource): boolean {
   const isMarked = removal === null && on_release === "keep" && id.startsWith(WATCHED);
-  return isMarked && resourceType(type).admitsLogin !== undefined;
+  return isMarked && resourceType(type).access !== undefined;
 }
 
 /** Caches one entry per resource spec, so that each is validated only once. */

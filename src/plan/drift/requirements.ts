@@ -41,8 +41,7 @@ export function isBlockingError({ resource, finding, release }: DriftEntry): boo
  */
 export function findInapplicableEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   return entries.filter(({ resource, finding, release }, index) => {
-    if (release !== undefined || finding.severity !== "error" || !resourceType(resource.spec.type).editsPath)
-      return false;
+    if (release !== undefined || finding.severity !== "error" || !resourceType(resource.spec.type).edits) return false;
     return !entries.slice(0, index).some((earlier) => mayChange(earlier, declaredPath(resource)));
   });
 }

@@ -74,7 +74,7 @@ function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResour
   const path = declaredPath(removed);
   if (path === null) return generatedPaths(removed, facts).includes(name) && pointsTo(name, by);
   const inside = pathInside(path, name);
-  if (inside === null || resourceType(spec.type).editsPath) return false;
+  if (inside === null || resourceType(spec.type).edits) return false;
   // A file may be removed so that a command or an edit creates it again.
   if (facts.paths.get(path)?.found?.type !== "directory") return inside === "" && pointsTo(name, by);
   // An archive removes only its own files, and spares those that are needed.

@@ -131,7 +131,7 @@ function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, str
 export function grantFacts(state: DesiredState): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
     resources.flatMap(({ spec }) =>
-      (resourceType(spec.type).grants?.(spec) ?? []).map((value) => ({
+      (resourceType(spec.type).access?.grants(spec) ?? []).map((value) => ({
         code: "account" as const,
         node: null,
         subject: `${resourceName(spec, spec)} (${name})`,
@@ -151,8 +151,10 @@ export function unrevokedGrantFacts(base: DesiredState, head: DesiredState): rea
       const account = resourceName(spec, spec);
       const now = declared.get(account) ?? [];
       const unless = now.length === 0 && onRelease === "remove" ? " unless rollcall created the account" : "";
-      return (type.grants?.(spec) ?? [])
-        .filter((grant) => !now.some((one) => type.revokes?.(one, grant) || type.grants?.(one).includes(grant)))
+      return (type.access?.grants(spec) ?? [])
+        .filter(
+          (grant) => !now.some((one) => type.access?.revokes(one, grant) || type.access?.grants(one).includes(grant)),
+        )
         .map(
           (grant): TrustFact => ({
             code: "account",

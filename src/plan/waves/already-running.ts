@@ -1,10 +1,9 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { resourceType } from "../../resources/index.ts";
+import { isServiceType, startedServices } from "../../resources/declared-services.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
 import { roleOnNode } from "../../units/role.ts";
-import { startedUnits } from "../restart/declared-services.ts";
 
 /**
  * Returns whether a role with `first_install: together` would take over a service that is already active on a node, as
@@ -25,8 +24,10 @@ export function isAlreadyRunning(
   const report = reports.get(node.name);
   if (report?.digests[unit] === undefined) {
     const left = marker?.proved?.resources.filter(({ on_release }) => on_release !== "remove") ?? [];
-    return left.some(({ type }) => resourceType(type).unit !== undefined);
+    return left.some(({ type }) => isServiceType(type));
   }
   const inactive = report.items.filter((item) => item.role === name && asReportedFields(item.observed).active !== true);
-  return startedUnits(roleOnNode(role, node, state)).some(({ id }) => !inactive.some((one) => one.resource.id === id));
+  return startedServices(roleOnNode(role, node, state)).some(
+    ({ id }) => !inactive.some((one) => one.resource.id === id),
+  );
 }

@@ -1,5 +1,6 @@
 import type { DesiredState, Role } from "../../desired/desired-state.ts";
 import { ownerOf } from "../../model/unit.ts";
+import { declaredService, declaredServices } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -12,7 +13,7 @@ import { declarationsOf } from "../../units/index.ts";
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
   const owner = unit.restart?.role ?? ownerOf(unit.id);
   if (owner === role.name || !unit.repeats || unit.reboot !== "never") return true;
-  const services = role.resources.flatMap(({ spec }) => resourceType(spec.type).unit?.(spec).name ?? []);
+  const services = declaredServices(role).map(({ name }) => name.name);
   const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
   const unitFiles = role.resources
     .flatMap((one) =>
@@ -22,7 +23,7 @@ export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boole
   return (declarationsOf(state).get(owner)?.resources ?? []).some((resource) => {
     const { spec } = resource;
     const path = declaredPath(resource);
-    const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), resourceType(spec.type).unit?.(spec).name];
+    const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), declaredService(spec)?.name.name];
     return (
       resourceType(spec.type).hasUnknownEffects === true ||
       services.some((name) => named.includes(name)) ||

@@ -4,7 +4,7 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker, Proof } from "../../model/observed/marker.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { resourceType } from "../../resources/index.ts";
+import { isServiceType } from "../../resources/declared-services.ts";
 
 /** The keys of a role that keep it available during a change. They are in no node's digest. */
 export type AvailabilityRules = Pick<Role, "drain"> & { readonly rollout: Pick<Role["rollout"], "maxUnavailable"> };
@@ -116,6 +116,6 @@ export class RoleVersions {
 
   #servicesOf(name: string, node: string): readonly string[] {
     const resources = this.markerOf(name, node)?.proved?.resources ?? [];
-    return resources.flatMap(({ type, id }) => (resourceType(type).unit === undefined ? [] : id));
+    return resources.flatMap(({ type, id }) => (!isServiceType(type) ? [] : id));
   }
 }

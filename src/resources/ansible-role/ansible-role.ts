@@ -32,9 +32,8 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   guards: true,
   hasSideEffects: true,
   hasUnknownEffects: true,
-  typedKeys: ["vars", "params", "hosts", "secret_files"],
-  sources: sourcesOf,
-  pack: packRole,
+  templating: { typedKeys: ["vars", "params", "hosts", "secret_files"] },
+  packing: { sources: sourcesOf, pack: packRole },
   problems: roleProblems,
   bind: (resource, { scope }): BoundRole => ({
     ...resource,
@@ -68,13 +67,15 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   actions: (resource, finding) => [
     { name: finding.verb, operations: operations(resource), timeoutMs: applyTimeoutMs(resource.spec), undo: null },
   ],
-  whyUnverified: ({ spec }, facts) => {
-    const { status, tasks, count } = readCheck(spec, facts);
-    return status === "claimed" ? `${spec.id}: ${describeUnverifiable(tasks, count)}` : null;
-  },
-  whyProbablyUnverified: ({ spec, files = [] }) => {
-    const tasks = analyzeRole(files).unverifiable;
-    return tasks.length === 0 ? null : `${spec.id}: ${describeUnverifiable(tasks, tasks.length)}`;
+  unverified: {
+    why: ({ spec }, facts) => {
+      const { status, tasks, count } = readCheck(spec, facts);
+      return status === "claimed" ? `${spec.id}: ${describeUnverifiable(tasks, count)}` : null;
+    },
+    predict: ({ spec, files = [] }) => {
+      const tasks = analyzeRole(files).unverifiable;
+      return tasks.length === 0 ? null : `${spec.id}: ${describeUnverifiable(tasks, tasks.length)}`;
+    },
   },
 };
 

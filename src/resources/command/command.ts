@@ -83,11 +83,13 @@ type CommandSpec = z.output<typeof schema>;
 export const command: ResourceType<CommandSpec> = {
   type: "command",
   alwaysHashed: ["idempotent"],
-  // The default id is the start of the text, which the instances of a loop often share.
-  loopId: ({ creates, run, user, cwd }, entryId) =>
-    creates === undefined
-      ? `${entryId.replace(/^command:.*/, "command")}-${sha256Hex(JSON.stringify([run, user, cwd])).slice(0, 8)}`
-      : null,
+  templating: {
+    // The default id is the start of the text, which the instances of a loop often share.
+    loopId: ({ creates, run, user, cwd }, entryId) =>
+      creates === undefined
+        ? `${entryId.replace(/^command:.*/, "command")}-${sha256Hex(JSON.stringify([run, user, cwd])).slice(0, 8)}`
+        : null,
+  },
   summary: "A shell command, with the path that it creates, a check of its result, or the changes that trigger it.",
   query: "lstat of creates; the exit status of unless",
   docs: COMMAND_DOCS,

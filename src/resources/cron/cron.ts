@@ -4,6 +4,7 @@ import { account } from "../../model/scalar.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
+import type { TemplatingCapability } from "../capabilities.ts";
 import { commonKeys, environmentName, presenceSchema, withDefaultId } from "../common-keys.ts";
 import type { ResourceProblem, ResourceType } from "../contract.ts";
 import { inlineSecretProblems, requiredWhenPresent } from "../key-problems.ts";
@@ -108,7 +109,7 @@ function overlongVariable(name: string, value: string): readonly ResourceProblem
 }
 
 /** Reports `\%` in a value that a template inserted into `run`, where it means `%` as in a crontab. */
-const misreadInsertion: ResourceType["misreadInsertion"] = (written, rendered) => {
+const misreadInsertion: TemplatingCapability["misreadInsertion"] = (written, rendered) => {
   const escapes = (run: unknown): number =>
     (String(run).match(/\\[\\%]/g) ?? []).filter((pair) => pair === "\\%").length;
   // A variable may hold a whole line of a crontab, in which the escape is meant.
@@ -162,7 +163,7 @@ export const cron: ResourceType<CronSpec> = {
   },
   schema,
   problems: ({ spec }) => problems(spec),
-  misreadInsertion,
+  templating: { misreadInsertion },
   needs: ({ user }) => ({ accounts: [user] }),
   claims: (spec) => [`path:${fileOf(spec).path}`],
   stands: ({ spec }, facts) => pathExistsOnNode(fileOf(spec).path, facts),

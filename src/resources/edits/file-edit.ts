@@ -192,9 +192,8 @@ type Hooks =
   | "secretText"
   | "shownPath"
   | "shownContent"
-  | "editsPath"
   | "writes"
-  | "editedLines"
+  | "edits"
   | "readsEarlier";
 
 /** Builds the hooks of a resource type that edits lines in a file, given the function that computes the edit. */
@@ -211,14 +210,15 @@ export function fileEditor<R extends EditSpec>(
         });
   return {
     query: "lstat and the content of each file, up to 256 KiB",
-    editsPath: true,
     writes: (resource) => [
       {
         path: resource.spec.path,
         effect: { kind: "lines", lines: insertedLines(edit(resource, [])), notes: describePlacement(resource.spec) },
       },
     ],
-    editedLines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.spec) }),
+    edits: {
+      lines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.spec) }),
+    },
     secretText: (resource) => secretText(resource, edit(resource, [])),
     readsEarlier: () => true,
     runs: validationRuns,

@@ -96,10 +96,12 @@ export const patch: ResourceType<PatchSpec> = {
     const names = [...new Set(services?.map(({ unit }) => unit.name))];
     return names.length === 0 ? "" : `may restart ${abbreviateList(names)}`;
   },
-  forVisit: (spec, { earlierResults = [] }) => (spec.onlyTested === undefined ? spec : { ...spec, earlierResults }),
-  patchResult: ({ spec }, facts) => readPatchResult(spec, facts),
-  evidence: ({ spec }, facts) =>
-    [...describeOldCode(spec, facts), ...receiptLines(spec, facts)].join("; ").slice(0, EVIDENCE_LENGTH),
+  parcel: {
+    forVisit: (spec, { earlierResults = [] }) => (spec.onlyTested === undefined ? spec : { ...spec, earlierResults }),
+    patchResult: ({ spec }, facts) => readPatchResult(spec, facts),
+    evidence: ({ spec }, facts) =>
+      [...describeOldCode(spec, facts), ...receiptLines(spec, facts)].join("; ").slice(0, EVIDENCE_LENGTH),
+  },
   remarks: ({ spec }, facts) => [
     ...receiptLines(spec, facts).filter((line) => REMARK.test(line)),
     ...describeOldCode(spec, facts),

@@ -18,8 +18,6 @@ import { type BuiltinCheckResult, redirectWarning, verificationOf } from "./veri
 export const procedure: ResourceType<ProcedureSpec> = {
   type: "procedure",
   appliesOnce: true,
-  runsOnMacos: true,
-  reportsOutput: true,
   summary: "What a parcel does on one node: verify, apply where that fails, verify again.",
   query: "what verify reads, or its exit status",
   docs: PROCEDURE_DOCS,
@@ -48,7 +46,7 @@ export const procedure: ResourceType<ProcedureSpec> = {
       undo: spec.rollback === null ? null : [runStep(spec, spec.rollback, false)],
     },
   ],
-  evidence: ({ spec }, facts) => evidence(spec, facts),
+  parcel: { runsOnMacos: true, reportsOutput: true, evidence: ({ spec }, facts) => evidence(spec, facts) },
 };
 
 function runs({ apply, verify, rollback, run_as }: ProcedureSpec): readonly ReviewableScript[] {

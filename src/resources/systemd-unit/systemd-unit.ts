@@ -2,7 +2,6 @@ import * as z from "zod";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
-import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { Action, DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
@@ -14,6 +13,7 @@ import { installLinkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
 import { unitProblems } from "./unit-problems.ts";
+import { unitService } from "./unit-service.ts";
 import { isCrashLooping, isMasked, isUnitActive, unitExists } from "./unit-state.ts";
 import { triggerOf } from "./unit-triggers.ts";
 
@@ -105,15 +105,9 @@ export const systemdUnit: ResourceType<UnitSpec> = {
     name.endsWith(".socket") && serviceInterruptionOf(finding) !== null
       ? "also restarts its service, if that runs"
       : "",
-  unit: unitName,
-  enablesUnit: ({ enabled }) => enabled,
-  startedUnit: (spec) => (spec.state === "started" ? { unit: unitName(spec), validate: spec.validate ?? null } : null),
+  service: unitService,
   agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate"),
   interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
-  unread: ({ name, state, restart_on, reload_on }, changed) =>
-    state === "started" && name.endsWith(".service")
-      ? [...changed].filter((file) => isConfigurationOf(name, file) && ![...restart_on, ...reload_on].includes(file))
-      : [],
 };
 
 /**

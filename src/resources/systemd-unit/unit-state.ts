@@ -43,6 +43,11 @@ export function isCrashLooping(fact: UnitFact): boolean {
   return isUnitActive(fact) && fact.restarts > 1 && fact.activeForMs !== null && fact.activeForMs < STABLE_AFTER_MS;
 }
 
+/** Returns whether a unit has failed, waits for its restart, or was restarted while it was watched. */
+export function hasCrashed({ activeState, subState, replaced }: UnitFact): boolean {
+  return activeState === "failed" || subState.startsWith("auto-restart") || replaced;
+}
+
 function isAutoRestart(fact: UnitFact): boolean {
   return fact.activeState === "activating" && fact.subState.startsWith("auto-restart");
 }

@@ -35,5 +35,7 @@ export const upgradeConfig: ResourceType<UpgradeConfigSpec> = {
   },
   // No action is needed, because the `upgrade` resource writes the file.
   actions: () => [],
-  forVisit: (spec, { undoes }) => ({ ...spec, direction: undoes ? "back" : "forward" }),
+  parcel: {
+    forVisit: (spec, { undoes }) => ({ ...spec, direction: undoes ? "back" : "forward" }),
+  },
 };

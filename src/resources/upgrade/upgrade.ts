@@ -53,16 +53,18 @@ export const upgrade: ResourceType<UpgradeSpec> = {
     // them.
     return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] })) : actions;
   },
-  presupposes: (spec) => runtimeOf(spec.runtime).presupposes(spec),
   interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
-  forVisit: (spec, { undoes, isCanary, overwritesEdits = false }) => {
-    // A rollback restores a version that already ran, so a short health wait is enough.
-    const waitMs = undoes ? ROLLBACK_HEALTH_WAIT_MS : spec.health.waitMs * (isCanary ? 2 : 1);
-    return { ...spec, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...spec.health, waitMs } };
-  },
-  evidence: ({ spec }, facts) => {
-    const { version, notes = [] } = statusOf(spec, facts);
-    return [version === null ? `${spec.program} is the declared one` : `runs ${version}`, ...notes].join("; ");
+  parcel: {
+    presupposes: (spec) => runtimeOf(spec.runtime).presupposes(spec),
+    forVisit: (spec, { undoes, isCanary, overwritesEdits = false }) => {
+      // A rollback restores a version that already ran, so a short health wait is enough.
+      const waitMs = undoes ? ROLLBACK_HEALTH_WAIT_MS : spec.health.waitMs * (isCanary ? 2 : 1);
+      return { ...spec, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...spec.health, waitMs } };
+    },
+    evidence: ({ spec }, facts) => {
+      const { version, notes = [] } = statusOf(spec, facts);
+      return [version === null ? `${spec.program} is the declared one` : `runs ${version}`, ...notes].join("; ");
+    },
   },
 };
 

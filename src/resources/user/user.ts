@@ -135,29 +135,31 @@ export const user: ResourceType<UserSpec> = {
     `user:${spec.name}`,
     ...(spec.authorized_keys === undefined ? [] : [`path:${defaultKeyFile(spec)}`]),
   ],
-  grants: ({ group: primary, groups = [], authorized_keys = [] }) => [
-    ...(primary === undefined ? [] : [`${PRIMARY_GROUP}${primary}`]),
-    ...groups.map((group) => `group ${group}`),
-    ...authorized_keys,
-  ],
-  withGrants: (spec, grants) => ({
-    ...spec,
-    group: grants.has(`${PRIMARY_GROUP}${spec.group}`) ? spec.group : undefined,
-    groups: spec.groups?.filter((group) => grants.has(`group ${group}`)),
-    authorized_keys: spec.authorized_keys?.filter((key) => grants.has(key)),
-  }),
-  revokes: ({ state, group, groups, append, authorized_keys }, grant) => {
-    if (state === "absent") return true;
-    if (grant.startsWith(PRIMARY_GROUP)) return group !== undefined;
-    return grant.startsWith("group ") ? groups !== undefined && append !== true : authorized_keys !== undefined;
-  },
-  admitsLogin: (spec, facts) => {
-    const account = accountOf(spec.name, facts) ?? null;
-    if (account === null || spec.name === "root") return false;
-    return (
-      !/\/(nologin|false)$/.test(account.shell) ||
-      readSshLoginSettings(spec, facts).own.some(({ keys }) => keys?.length !== 0)
-    );
+  access: {
+    grants: ({ group: primary, groups = [], authorized_keys = [] }) => [
+      ...(primary === undefined ? [] : [`${PRIMARY_GROUP}${primary}`]),
+      ...groups.map((group) => `group ${group}`),
+      ...authorized_keys,
+    ],
+    withGrants: (spec, grants) => ({
+      ...spec,
+      group: grants.has(`${PRIMARY_GROUP}${spec.group}`) ? spec.group : undefined,
+      groups: spec.groups?.filter((group) => grants.has(`group ${group}`)),
+      authorized_keys: spec.authorized_keys?.filter((key) => grants.has(key)),
+    }),
+    revokes: ({ state, group, groups, append, authorized_keys }, grant) => {
+      if (state === "absent") return true;
+      if (grant.startsWith(PRIMARY_GROUP)) return group !== undefined;
+      return grant.startsWith("group ") ? groups !== undefined && append !== true : authorized_keys !== undefined;
+    },
+    admitsLogin: (spec, facts) => {
+      const account = accountOf(spec.name, facts) ?? null;
+      if (account === null || spec.name === "root") return false;
+      return (
+        !/\/(nologin|false)$/.test(account.shell) ||
+        readSshLoginSettings(spec, facts).own.some(({ keys }) => keys?.length !== 0)
+      );
+    },
   },
   mayLockOut: () => true,
   readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined,

@@ -56,9 +56,7 @@ function directMeetings(first: Shape, second: Shape): Meeting[] {
   ] as const;
   const meetings = ways.flatMap(([fits, words, inside]) => (fits ? meeting(first, words, second, inside, false) : []));
   // An edit of another role's file stops the next version, so these two also meet in one role, where it is applied.
-  const edits = resourceType(second.type).editsPath
-    ? meetings.filter(({ inside }) => inside === `/${first.contains}`)
-    : [];
+  const edits = resourceType(second.type).edits ? meetings.filter(({ inside }) => inside === `/${first.contains}`) : [];
   return [
     ...meetings,
     ...edits.map((one): Meeting => ({ ...one, title: `${one.title}, in one role`, isOneRole: true })),

@@ -31,7 +31,7 @@ function judged(verify: BuiltinCheck, facts: Parameters<typeof caseFacts>[0]) {
   };
   const resource = { role: "parcel:x", spec, content: null };
   const answered = caseFacts(facts);
-  return { finding: type.compare(resource, answered, context), evidence: type.evidence?.(resource, answered) };
+  return { finding: type.compare(resource, answered, context), evidence: type.parcel?.evidence?.(resource, answered) };
 }
 
 describe("a parcel's declarative verify", () => {

@@ -78,7 +78,7 @@ describe("the actions of a service upgrade", () => {
 
   // upgrade-rollout/15.one-wait upgrade-rollout/12.previous-address
   it("download nothing and wait only three seconds for health during a rollback", () => {
-    const back = upgrade.forVisit?.(RECORD, { undoes: true, isCanary: false }) as UpgradeSpec;
+    const back = upgrade.parcel?.forVisit?.(RECORD, { undoes: true, isCanary: false }) as UpgradeSpec;
     const operations = buildUpgradeActions(systemd, back, facts("current \nv2.0.0")).flatMap(
       (action) => action.operations,
     );

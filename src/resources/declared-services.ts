@@ -1,0 +1,40 @@
+import { unitKey } from "../model/node/node-query.ts";
+import type { DeclaredResource, ResourceSpec } from "./contract.ts";
+import { resourceType } from "./index.ts";
+import type { Service } from "./service-contract.ts";
+
+export interface DeclaredService extends Service {
+  /** The id of the resource that declares it. */
+  readonly id: string;
+  /** Its name as one string, which is unique on a node. */
+  readonly key: string;
+}
+
+interface Declarations {
+  readonly resources: readonly DeclaredResource[];
+}
+
+/** Returns the service that a resource declares, or null. */
+export function declaredService(spec: ResourceSpec): DeclaredService | null {
+  const service = resourceType(spec.type).service?.(spec);
+  return service === undefined ? null : { ...service, id: spec.id, key: unitKey(service.name) };
+}
+
+export function isServiceType(type: ResourceSpec["type"]): boolean {
+  return resourceType(type).service !== undefined;
+}
+
+/** Returns all services of a role, in declared order. */
+export function declaredServices({ resources }: Declarations): readonly DeclaredService[] {
+  return resources.flatMap(({ spec }) => declaredService(spec) ?? []);
+}
+
+/** Returns the services that a role keeps running. */
+export function startedServices(role: Declarations): readonly DeclaredService[] {
+  return declaredServices(role).filter(({ isStarted }) => isStarted);
+}
+
+/** Returns the services that a restart of the role restarts. */
+export function restartedServices(role: Declarations): readonly DeclaredService[] {
+  return startedServices(role).filter(({ runsCode }) => runsCode);
+}

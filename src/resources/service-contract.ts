@@ -1,0 +1,55 @@
+import type { NodeFacts } from "../model/node/node-facts.ts";
+import type { NodeOperation } from "../model/node/node-operation.ts";
+import type { UnitName } from "../model/node/node-query.ts";
+
+/**
+ * Something that runs on a node: a systemd unit or a Compose stack. The engine starts, restarts, watches and rolls back
+ * services, and counts them for drains and turns, without knowing their kind.
+ */
+export interface Service {
+  /** The name that `restarts` uses, and under which a pending restart is recorded. */
+  readonly name: UnitName;
+  /** Whether the declaration keeps it running. */
+  readonly isStarted: boolean;
+  /** False for something like a mount or a timer, which a restart of its role leaves alone. */
+  readonly runsCode: boolean;
+  /** Returns its state, or null if the node did not report it. */
+  state(facts: NodeFacts): ServiceState | null;
+  /** Returns the operations that must pass before a restart, and those that restart it. */
+  restart(): { readonly validation: readonly NodeOperation[]; readonly operations: readonly NodeOperation[] };
+  /** Set for a systemd unit. */
+  readonly unit?: SystemdSettings;
+}
+
+export interface SystemdSettings {
+  /** Whether the unit starts at boot, or undefined if the resource leaves that as it is. */
+  readonly enabled: boolean | undefined;
+  /** The command that must pass before a restart, or null if there is none. */
+  readonly validate: string | null;
+  /** Returns those changed files that configure the unit but do not trigger its restart or reload. */
+  unread(changed: Iterable<string>): readonly string[];
+}
+
+export interface ServiceState {
+  readonly isUp: boolean;
+  /** Whether nothing of it runs or has failed, so that starting it interrupts nothing. */
+  readonly isInactive: boolean;
+  /** Whether it keeps being restarted. */
+  readonly isCrashLooping: boolean;
+  /** Whether it runs once and ends, as a migration does. Restarting it would repeat its work. */
+  readonly isJob: boolean;
+  /** An id that changes with every start, or an empty string if it never started. */
+  readonly instance: string;
+  /** The service itself or the first of its parts that has crashed, or null. */
+  readonly crashed: ServicePart | null;
+  /** The last lines that it and its parts logged, if they failed. Secrets in them are not masked yet. */
+  readonly log: readonly string[];
+  /** What to declare so that it starts at boot, or null if it does. */
+  readonly bootAdvice: string | null;
+}
+
+/** A unit or a container. */
+export interface ServicePart {
+  readonly name: string;
+  readonly log: readonly string[];
+}

@@ -1,0 +1,48 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { isConfigurationOf } from "../../model/node/resource-name.ts";
+import type { Service, ServiceState } from "../service-contract.ts";
+import type { UnitSpec } from "./systemd-unit.ts";
+import { hasCrashed, isCrashLooping, isUnitActive } from "./unit-state.ts";
+
+export function unitService(spec: UnitSpec): Service {
+  const { name, state, enabled, validate, restart_on, reload_on } = spec;
+  const unit = { name, user: spec.user ?? null };
+  return {
+    name: unit,
+    isStarted: state === "started",
+    runsCode: /\.(service|target)$/.test(name),
+    state: (facts) => stateOf(unit, facts),
+    restart: () => ({
+      validation: validate === undefined ? [] : [{ do: "validate-unit", run: validate }],
+      operations: [{ do: "restart-unit", unit }],
+    }),
+    unit: {
+      enabled,
+      validate: validate ?? null,
+      unread: (changed) =>
+        state === "started" && name.endsWith(".service")
+          ? [...changed].filter(
+              (file) => isConfigurationOf(name, file) && ![...restart_on, ...reload_on].includes(file),
+            )
+          : [],
+    },
+  };
+}
+
+function stateOf(unit: UnitName, { units }: NodeFacts): ServiceState | null {
+  const own = units.get(unitKey(unit));
+  if (own === undefined) return null;
+  const all = [own, ...(own.parts ?? []).flatMap((name) => units.get(unitKey({ ...unit, name })) ?? [])];
+  const crashed = all.find(hasCrashed);
+  return {
+    isUp: isUnitActive(own),
+    isInactive: own.activeState === "inactive",
+    isCrashLooping: isCrashLooping(own),
+    isJob: own.type === "oneshot" && !own.remainAfterExit,
+    instance: own.invocation,
+    crashed: crashed === undefined ? null : { name: crashed.id, log: crashed.said },
+    log: all.flatMap(({ said }) => said),
+    bootAdvice: own.unitFileState === "disabled" ? "declare it with enabled: true" : null,
+  };
+}
