@@ -1,59 +1,61 @@
-// The parts of the contract that only a few resource types implement. A type has all members of a capability or none.
+// The parts of the contract that only a few resource types implement.
 
 import type { FileContent } from "../model/file-content.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { UnitName } from "../model/node/node-query.ts";
 import type { PatchResult } from "../model/observed/patch-result.ts";
-import type { DeclaredResource, ResourceProblem, ResourceSpec, ShippedFiles } from "./contract.ts";
 
 /** The access rights that a resource grants. */
-export interface AccessCapability<R extends ResourceSpec> {
+export interface AccessCapability<Spec> {
   /** Returns one line for each access right that the resource grants. Plans show changes to these in full. */
-  grants(spec: R): readonly string[];
+  grants(spec: Spec): readonly string[];
   /** Returns the declaration with only those of its grants that are listed. */
-  withGrants(spec: R, grants: ReadonlySet<string>): R;
+  withGrants(spec: Spec, grants: ReadonlySet<string>): Spec;
   /** Returns whether applying the declaration revokes a grant that it does not list. */
-  revokes(spec: R, grant: string): boolean;
+  revokes(spec: Spec, grant: string): boolean;
   /**
    * Returns whether the resource lets someone log in. Such a resource is still reported after it is undeclared, until
    * it is removed.
    */
-  admitsLogin(spec: R, facts: NodeFacts): boolean;
+  admitsLogin(spec: Spec, facts: NodeFacts): boolean;
 }
+
+/** Files of the repository, by their relative names. */
+export type ShippedFiles = readonly { readonly name: string; readonly content: FileContent }[];
 
 /** Ships whole directories of the repository as one resource. */
-export interface PackingCapability<R extends ResourceSpec> {
+export interface PackingCapability<Spec> {
   /** Returns the directories below the role's `files/` that {@link pack} reads. */
-  sources(spec: R): readonly string[];
+  sources(spec: Spec): readonly string[];
   /** Combines the directories into one resource. `read` returns the same list for the same directory. */
-  pack(spec: R, role: string, read: (source: string) => ShippedFiles): PackedResource<R>;
+  pack(spec: Spec, role: string, read: (source: string) => ShippedFiles): PackedResource<Spec>;
 }
 
-export interface PackedResource<R extends ResourceSpec> {
-  readonly spec: R;
+export interface PackedResource<Spec> {
+  readonly spec: Spec;
   /** Stands for the files and values in digests and diffs. It may contain secret marks. */
   readonly content: FileContent;
   readonly files: ShippedFiles;
 }
 
 /** Changes part of a file that the resource does not own. */
-export interface EditCapability<R extends ResourceSpec> {
+export interface EditCapability<Resource> {
   /**
    * Returns the lines that the resource keeps in its file, and a predicate for other lines that it would replace or
    * delete.
    */
-  lines(resource: DeclaredResource<R>): {
+  lines(resource: Resource): {
     readonly wanted: readonly string[];
     readonly displaces: ((line: string) => boolean) | null;
   };
 }
 
 /** For a resource that a node may be unable to verify. Its unit is then claimed there, and not applied. */
-export interface UnverifiedCapability<R extends ResourceSpec> {
+export interface UnverifiedCapability<Resource> {
   /** Returns why the node cannot verify the resource, or null if it can. */
-  why(resource: DeclaredResource<R>, facts: NodeFacts): string | null;
+  why(resource: Resource, facts: NodeFacts): string | null;
   /** Predicts {@link why} from the declaration, for plans. */
-  predict(resource: DeclaredResource<R>): string | null;
+  predict(resource: Resource): string | null;
 }
 
 /** How a role with `syntax: jinja` renders the declaration. */
@@ -69,29 +71,29 @@ export interface TemplatingCapability {
   misreadInsertion?(
     written: Readonly<Record<string, unknown>>,
     rendered: Readonly<Record<string, unknown>>,
-  ): Pick<ResourceProblem, "key" | "message" | "hint"> | null;
+  ): { readonly key: string; readonly message: string; readonly hint: string } | null;
 }
 
 /** What the resources of parcels need beyond those of roles. */
-export interface ParcelCapability<R extends ResourceSpec> {
+export interface ParcelCapability<Spec, Resource> {
   /** If true, the output of the resource's check appears in reports, and is withheld when it may contain a secret. */
   readonly reportsOutput?: true;
   /** If true, the type needs neither systemd nor GNU tools, and so works on macOS. */
   readonly runsOnMacos?: true;
   /** Returns the systemd units and files that a node must already have before it can get this resource. */
-  presupposes?(spec: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
+  presupposes?(spec: Spec): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
   /**
    * Adapts the declaration to one visit, such as a rollback or a canary. Without this hook, all visits use the same
    * declaration.
    */
-  forVisit?(spec: R, visit: VisitOptions): R;
+  forVisit?(spec: Spec, visit: VisitOptions): Spec;
   /**
    * Returns the evidence to store in the marker after a successful check. By default the marker only notes that the
    * state was read back.
    */
-  evidence?(resource: DeclaredResource<R>, facts: NodeFacts): string;
+  evidence?(resource: Resource, facts: NodeFacts): string;
   /** Returns the package lists to store in the marker after a successful check, or null if there are none. */
-  patchResult?(resource: DeclaredResource<R>, facts: NodeFacts): PatchResult | null;
+  patchResult?(resource: Resource, facts: NodeFacts): PatchResult | null;
 }
 
 export interface VisitOptions {

@@ -13,6 +13,7 @@ import type {
   EditCapability,
   PackingCapability,
   ParcelCapability,
+  ShippedFiles,
   TemplatingCapability,
   UnverifiedCapability,
 } from "./capabilities.ts";
@@ -63,9 +64,6 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   /** Returns the drift code for a finding, if this kind of unit has its own codes. */
   readonly codeOf?: (finding: ResourceFinding) => string;
 }
-
-/** Files of the repository, by their relative names. */
-export type ShippedFiles = readonly { readonly name: string; readonly content: FileContent }[];
 
 /** Access to the secret values that are available in one run. */
 export interface SecretValues {
@@ -313,11 +311,11 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
     siblings: readonly DeclaredResource[],
   ): RestartTrigger | null;
   readonly access?: AccessCapability<R>;
-  readonly edits?: EditCapability<R>;
+  readonly edits?: EditCapability<DeclaredResource<R>>;
   readonly packing?: PackingCapability<R>;
-  readonly parcel?: ParcelCapability<R>;
+  readonly parcel?: ParcelCapability<R, DeclaredResource<R>>;
   readonly templating?: TemplatingCapability;
-  readonly unverified?: UnverifiedCapability<R>;
+  readonly unverified?: UnverifiedCapability<DeclaredResource<R>>;
 }
 
 /** A property that the repository can take over from a node. Content is observed as `sha256`. */

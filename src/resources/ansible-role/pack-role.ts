@@ -3,8 +3,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import { containsSecret, filterMark } from "../../templates/jinja/secret-marks.ts";
-import type { PackedResource } from "../capabilities.ts";
-import type { ShippedFiles } from "../contract.ts";
+import type { PackedResource, ShippedFiles } from "../capabilities.ts";
 import { textOf } from "./analyze-role.ts";
 import { type AnsibleRoleSpec, type InventoryNode, lastName, playbookPath } from "./ansible-role-spec.ts";
 

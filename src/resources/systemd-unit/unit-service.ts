@@ -2,10 +2,15 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { Service, ServiceState } from "../service-contract.ts";
-import type { UnitSpec } from "./systemd-unit.ts";
 import { hasCrashed, isCrashLooping, isUnitActive } from "./unit-state.ts";
+import type { TriggeredUnit } from "./unit-triggers.ts";
 
-export function unitService(spec: UnitSpec): Service {
+interface DeclaredUnit extends TriggeredUnit {
+  readonly enabled?: boolean | undefined;
+  readonly validate?: string | undefined;
+}
+
+export function unitService(spec: DeclaredUnit): Service {
   const { name, state, enabled, validate, restart_on, reload_on } = spec;
   const unit = { name, user: spec.user ?? null };
   return {

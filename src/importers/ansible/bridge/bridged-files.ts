@@ -2,7 +2,7 @@ import { cached } from "../../../kit/cached.ts";
 import { textContent } from "../../../model/text-content.ts";
 import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isRoleFile } from "../../../resources/ansible-role/pack-role.ts";
-import type { ShippedFiles } from "../../../resources/contract.ts";
+import type { ShippedFiles } from "../../../resources/capabilities.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { tryTranslate, Untranslatable, untranslatable } from "../playbooks/findings.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";

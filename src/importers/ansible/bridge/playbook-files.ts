@@ -1,5 +1,5 @@
 import { analyzeRole, roleTasks } from "../../../resources/ansible-role/analyze-role.ts";
-import type { ShippedFiles } from "../../../resources/contract.ts";
+import type { ShippedFiles } from "../../../resources/capabilities.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { baseName, containsJinja, parentDirectoryOf } from "../playbooks/values.ts";
 import { cannotBridge } from "./bridged-files.ts";

@@ -3,7 +3,7 @@ import { MAX_SECRET_BYTES } from "../../../model/secret/secret.ts";
 import { byteContent, textContent } from "../../../model/text-content.ts";
 import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isSecretFileName } from "../../../resources/ansible-role/ansible-role-spec.ts";
-import type { ShippedFiles } from "../../../resources/contract.ts";
+import type { ShippedFiles } from "../../../resources/capabilities.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
 import { untranslatable } from "../playbooks/findings.ts";
