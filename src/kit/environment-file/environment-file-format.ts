@@ -3,7 +3,7 @@ import { ENVIRONMENT_NAME } from "./environment-name.ts";
 
 /** The reason why a variable cannot be written to an environment file. Messages never contain its value. */
 export interface EnvironmentProblem {
-  readonly code: "invalid-name" | "nul" | "not-text" | "too-long" | "too-large";
+  readonly code: "invalid-name" | "nul" | "not-text" | "too-long" | "too-large" | "line-break";
   /** The variable's name, or empty if the problem concerns all variables together. */
   readonly name: string;
   readonly message: string;
@@ -19,14 +19,20 @@ export type EnvironmentFormatting =
  * Values use double quotes, because shells and older systemd versions disagree about single quotes.
  */
 export function formatEnvironmentFile(vars: ReadonlyMap<string, string>): EnvironmentFormatting {
+  const problems = findEnvironmentProblems(vars);
+  if (problems.length > 0) return { kind: "problems", problems };
+  return { kind: "formatted", text: [...vars].map(([name, value]) => `${name}=${quoted(value)}\n`).join("") };
+}
+
+/** Returns why a process could not get these variables, whatever the syntax of their file. */
+export function findEnvironmentProblems(vars: ReadonlyMap<string, string>): readonly EnvironmentProblem[] {
   const problems = [...vars].flatMap(([name, value]) => problemOf(name, value) ?? []);
   const total = [...vars].reduce((sum, [name, value]) => sum + assignmentSize(name, value), 0);
   if (total > TOTAL_LIMIT) {
     const message = `the variables have ${total} bytes together; Linux guarantees only ${TOTAL_LIMIT}`;
     problems.push({ code: "too-large", name: "", message, hint: FILE_HINT });
   }
-  if (problems.length > 0) return { kind: "problems", problems };
-  return { kind: "formatted", text: [...vars].map(([name, value]) => `${name}=${quoted(value)}\n`).join("") };
+  return problems;
 }
 
 /** The maximum size of one `NAME=value` in bytes: Linux's MAX_ARG_STRLEN, less the final NUL. */

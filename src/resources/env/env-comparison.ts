@@ -1,4 +1,3 @@
-import { parseEnvironmentFile } from "../../kit/environment-file/environment-file.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type {
   CompareContext,
@@ -16,9 +15,11 @@ import {
   type OwnedPath,
 } from "../paths/path-comparison.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { type EnvFormatName, envFormatOf } from "./env-formats.ts";
 
 interface ComparedEnv extends ResourceSpec, OwnedPath {
   readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
+  readonly format?: EnvFormatName | undefined;
   readonly state: "present" | "absent";
 }
 
@@ -36,7 +37,7 @@ export function observeEnv(
   const { type, mode, owner, group, target, acl } = fact.found;
   const more = { ...(type === "link" ? { target } : {}), ...(acl === undefined ? {} : { acl }) };
   const known = { exists: true, type, mode, owner, group, ...more };
-  const values = type === "file" && spec.state === "present" ? observedValues(spec.path, facts) : null;
+  const values = type === "file" && spec.state === "present" ? observedValues(spec, facts) : null;
   if (values === null) return known;
   const shown = [...values].map(([name, value]) => {
     const inClear = spec.vars[name] === value;
@@ -59,10 +60,13 @@ export function compareEnv(
   if (obstacle !== null) return obstacle;
   if (content === null) return withoutContent(resource, facts, fact.found);
   if (fact.found === null) return write(spec, ["missing"], Object.keys(spec.vars));
-  const observed = observedValues(spec.path, facts);
+  const observed = observedValues(spec, facts);
   // No service can start with an unparsable environment file, so all variables count as changed and the file is
   // rewritten.
-  const changed = observed === null ? Object.keys(spec.vars) : changedNames(content.bytes(), observed);
+  const changed =
+    observed === null
+      ? Object.keys(spec.vars)
+      : changedNames(envFormatOf(spec).read(content.bytes()) ?? new Map(), observed);
   if (observed !== null && changed.length === 0) return attributeFinding(spec, fact.found);
   const rotated = observed !== null && changed.every((name) => isSecret(spec, name) && observed.has(name));
   const first = observed === null ? "malformed" : rotated ? "secret-rotated" : "vars";
@@ -94,7 +98,7 @@ function differingInClear(
   facts: NodeFacts,
   found: NonNullable<PathFact["found"]>,
 ): readonly string[] {
-  const observed = observedValues(spec.path, facts);
+  const observed = observedValues(spec, facts);
   const declared = Object.entries(spec.vars);
   const isSame =
     observed?.size === declared.length &&
@@ -113,8 +117,7 @@ function write(spec: ComparedEnv, reasons: readonly string[], vars: readonly str
   return { verb: "write", severity: "drift", reasons, params: { mode, owner, group, vars } };
 }
 
-function changedNames(declared: Uint8Array, observed: ReadonlyMap<string, string>): readonly string[] {
-  const wanted = valuesOf(declared) ?? new Map<string, string>();
+function changedNames(wanted: ReadonlyMap<string, string>, observed: ReadonlyMap<string, string>): readonly string[] {
   const names = new Set([...wanted.keys(), ...observed.keys()]);
   return [...names].filter((name) => wanted.get(name) !== observed.get(name));
 }
@@ -123,14 +126,7 @@ function isSecret(spec: ComparedEnv, name: string): boolean {
   return typeof spec.vars[name] === "object";
 }
 
-function observedValues(path: string, facts: NodeFacts): ReadonlyMap<string, string> | null {
-  const bytes = facts.texts.get(path) ?? null;
-  return bytes === null ? null : valuesOf(bytes);
-}
-
-function valuesOf(bytes: Uint8Array): ReadonlyMap<string, string> | null {
-  const reading = parseEnvironmentFile(bytes);
-  // Syntax that another systemd version or a shell might read differently also counts as malformed.
-  if (reading.kind === "refused" || reading.oddities.length > 0) return null;
-  return new Map(reading.entries.map(({ name, value }) => [name, value]));
+function observedValues(spec: ComparedEnv, facts: NodeFacts): ReadonlyMap<string, string> | null {
+  const bytes = facts.texts.get(spec.path) ?? null;
+  return bytes === null ? null : envFormatOf(spec).read(bytes);
 }

@@ -38,7 +38,7 @@ export const ENV_DOCS: ResourceDocs = {
     {
       codes: ["malformed"],
       severity: "drift",
-      means: "the existing file is not a valid environment file, or versions of systemd read it differently",
+      means: "the existing file is not valid in its format, or programs may read it differently",
     },
     ...ATTRIBUTE_REASONS,
     ...FILE_REMOVAL_REASONS,

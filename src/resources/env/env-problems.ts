@@ -1,11 +1,12 @@
-import { formatEnvironmentFile } from "../../kit/environment-file/environment-file-format.ts";
 import type { ResourceProblem } from "../contract.ts";
 import { inlineSecretProblems } from "../key-problems.ts";
 import { pathProblems } from "../paths/path-problems.ts";
+import { type EnvFormatName, envFormatOf } from "./env-formats.ts";
 
 interface EnvDeclaration {
   readonly path: string;
   readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
+  readonly format?: EnvFormatName | undefined;
   readonly state: "present" | "absent";
 }
 
@@ -13,8 +14,9 @@ interface EnvDeclaration {
  * Validates what the `env` schema cannot express: plaintext secrets, and names or values that an environment file
  * cannot hold.
  */
-export function envProblems({ path, vars, state }: EnvDeclaration): readonly ResourceProblem[] {
-  return [...pathProblems(path), ...absentProblems(state, vars), ...inlineSecretProblems("vars", vars), ...unfit(vars)];
+export function envProblems(spec: EnvDeclaration): readonly ResourceProblem[] {
+  const { path, vars, state } = spec;
+  return [...pathProblems(path), ...absentProblems(state, vars), ...inlineSecretProblems("vars", vars), ...unfit(spec)];
 }
 
 function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["vars"]): readonly ResourceProblem[] {
@@ -29,9 +31,11 @@ function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["va
  * Reports variables that an environment file cannot hold. Secret values are unknown here, so only their names are
  * checked.
  */
-function unfit(vars: EnvDeclaration["vars"]): readonly ResourceProblem[] {
-  const values = Object.entries(vars).map(([name, value]) => [name, typeof value === "string" ? value : ""] as const);
-  const formatted = formatEnvironmentFile(new Map(values));
+function unfit(spec: EnvDeclaration): readonly ResourceProblem[] {
+  const values = Object.entries(spec.vars).map(
+    ([name, value]) => [name, typeof value === "string" ? value : ""] as const,
+  );
+  const formatted = envFormatOf(spec).write(new Map(values));
   if (formatted.kind === "formatted") return [];
   return formatted.problems.map(({ code, name, message, hint }) => ({
     code: `env-${code}`,

@@ -1,5 +1,4 @@
 import * as z from "zod";
-import { formatEnvironmentFile } from "../../kit/environment-file/environment-file-format.ts";
 import type { SecretTextQuery } from "../../model/node/node-query.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, mode } from "../../model/scalar.ts";
@@ -15,12 +14,14 @@ import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
+import { ENV_FORMAT_NAMES, type EnvFormatName, envFormatOf } from "./env-formats.ts";
 import { envProblems } from "./env-problems.ts";
 
 export interface EnvSpec extends PathSpec {
   readonly type: "env";
   /** The variables in declaration order. A secret is given by reference, as in `{ secret_ref: "env:API_TOKEN" }`. */
   readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
+  readonly format?: EnvFormatName | undefined;
 }
 
 const schema = z
@@ -34,18 +35,24 @@ const schema = z
       .describe(
         "Name → value, or `{ secret_ref: … }` with `env:NAME`, `file:PATH` or `age:PATH`. Written in this order; the file contains only these.",
       ),
+    format: z
+      .enum(ENV_FORMAT_NAMES, { error: "must be systemd, compose or raw" })
+      .optional()
+      .describe(
+        "Who reads the file, which decides how values are quoted. `systemd`, the default: a unit's `EnvironmentFile=`, or a shell. `compose`: Compose's `.env` or `env_file`. `raw`: `--env-file` of Docker and Podman, or a quadlet.",
+      ),
     mode: mode.prefault("0640").describe('Octal, quoted: "0640".'),
     ...ownerKeys,
   })
   .transform((written): EnvSpec => ({ ...written, id: written.id ?? `env:${written.path}` }));
 
-/** The `env` resource type, which manages a file for systemd's `EnvironmentFile=`. */
+/** The `env` resource type, which manages an environment file. */
 export const env: ResourceType<EnvSpec> = {
   type: "env",
   alwaysHashed: ["vars", "mode", "owner", "group", "state"],
   replay: replayPath,
   provides: "file",
-  summary: "An environment file for systemd's EnvironmentFile=, with secrets by reference.",
+  summary: "An environment file for systemd, Compose or a container, with secrets by reference.",
   query: "lstat of all paths and their parent directories; the content of small regular files",
   docs: ENV_DOCS,
   schema,
@@ -84,16 +91,12 @@ export const env: ResourceType<EnvSpec> = {
  * Returns the query that reads the file without its secrets. Common quoting styles count as equal, so an existing file
  * can be adopted.
  */
-function secretText({
-  spec: { path, vars },
-  secrets,
-  marked,
-  content,
-}: DeclaredResource<EnvSpec>): SecretTextQuery | null {
+function secretText({ spec, secrets, marked, content }: DeclaredResource<EnvSpec>): SecretTextQuery | null {
+  const { path, vars } = spec;
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
   const expected = Object.entries(vars).flatMap(([name, written]) => {
     const value = typeof written === "string" ? written : (secrets?.valueOf(written.secret_ref) ?? "");
-    const ours = formatEnvironmentFile(new Map([[name, value]]));
+    const ours = envFormatOf(spec).write(new Map([[name, value]]));
     return [
       ...(ours.kind === "formatted" ? [ours.text.slice(0, -1)] : []),
       ...["", '"', "'"].map((mark) => `${name}=${mark}${value}${mark}`),
@@ -114,7 +117,7 @@ function bind(resource: DeclaredResource<EnvSpec>, { secrets }: ResourceBinding)
     if (known === null) return { ...resource, secrets };
     vars.set(name, known);
   }
-  const formatted = formatEnvironmentFile(vars);
+  const formatted = envFormatOf(resource.spec).write(vars);
   // Validation has checked the declared values, so only a secret's value can be invalid here.
   if (formatted.kind === "problems") return { ...resource, secrets };
   return { ...resource, secrets, content: textContent(formatted.text) };
