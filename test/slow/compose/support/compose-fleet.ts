@@ -31,9 +31,9 @@ function trustRegistry(address: string): string {
   return `systemctl -q disable --now docker-registry
 echo '${address} ${REGISTRY.split(":")[0]}' >>/etc/hosts
 echo '{"insecure-registries": ["${REGISTRY}"]}' >/etc/docker/daemon.json
-systemctl reload docker
 printf '[[registry]]\\nlocation = "${REGISTRY}"\\ninsecure = true\\n' >/etc/containers/registries.conf.d/test.conf
 # Nodes have no cgroup controllers, so Podman's default limit on processes would fail.
 printf '[containers]\\npids_limit = 0\\n' >/etc/containers/containers.conf
-until docker info -f '{{json .RegistryConfig.IndexConfigs}}' | grep -qF ${REGISTRY}; do sleep 0.05; done`;
+# After a reload, Docker would use its cached copy of /etc/hosts for some seconds.
+systemctl restart docker`;
 }
