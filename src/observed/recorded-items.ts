@@ -37,6 +37,13 @@ export function isSecretChange({ action_to_apply: { params } }: DriftItem | Reco
   return params?.new_secret === true || (Array.isArray(params?.reasons) && params.reasons.includes("secret-rotated"));
 }
 
+/** Returns whether a new value of a secret explains one of a node's `items`, or the restart or command that it is. */
+export function isCausedBySecretChange(item: RecordedItem, items: readonly RecordedItem[]): boolean {
+  const isTriggered = item.action_to_apply.params?.because !== undefined;
+  const isRotating = (one: RecordedItem): boolean => unitOfItem(one) === unitOfItem(item) && isSecretChange(one);
+  return isSecretChange(item) || (isTriggered && items.some(isRotating));
+}
+
 /** Returns the references of the secrets whose new values caused these items. */
 export function rotatedSecrets(items: readonly (DriftItem | RecordedItem)[]): readonly string[] {
   return [
@@ -85,13 +92,14 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Differences that release 0.1.0 did not detect. */
+/** Differences that an earlier release did not detect. */
 const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
   "key-files",
   "key-permissions",
   "account-locked",
   "invalid-key",
   "no-key-file",
+  "source-not-loaded",
 ]);
 
 /**

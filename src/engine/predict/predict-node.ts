@@ -7,9 +7,9 @@ import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { itemKey } from "../../observed/recorded-items.ts";
+import { isCausedBySecretChange, itemKey } from "../../observed/recorded-items.ts";
 import { healthCheckItems } from "../../plan/document/check-items.ts";
-import { itemFromReport } from "../../plan/document/item-from-report.ts";
+import { itemFromReport, recordedReasons } from "../../plan/document/item-from-report.ts";
 import { itemKind, plannedItem } from "../../plan/document/planned-item.ts";
 import { forgetPreservedAttributes } from "../../plan/document/preserved-attributes.ts";
 import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simulated-needs.ts";
@@ -49,7 +49,7 @@ export interface NodeSimulationInput {
 
 interface Known {
   readonly grounds: ReadonlyMap<string, RoleBaseline>;
-  /** The claims (paths, packages and so on) of all resources that were verified on the node. */
+  /** The identities of all resources that were verified on the node. */
   readonly claimed: ReadonlySet<string>;
   readonly applied: readonly DeclaredResource[];
   /**
@@ -96,7 +96,7 @@ export async function simulateNode(
   const proved = [...before.flatMap((role) => role.resources), ...gone];
   const known = {
     grounds: new Map(simulated.grounds.map((baseline) => [baseline.role, baseline])),
-    claimed: new Set(proved.flatMap(claimsOf)),
+    claimed: new Set(proved.flatMap(identitiesOf)),
     applied: proved,
     beyond,
   };
@@ -196,21 +196,23 @@ function itemsOf(
   contents: Awaited<ReturnType<typeof simulatedContents>>,
 ): readonly PlannedItem[] {
   const baseline = known.grounds.get(role);
-  const drift = new Map((baseline?.drift ?? []).map((item) => [itemKey(item), item]));
+  const found = { halfway: baseline?.halfway === true, drift: baseline?.drift ?? [] };
+  const drift = new Map(found.drift.map((item) => [itemKey(item), item]));
   const items = entries
     .filter((entry) => !isSimulatorArtifact(entry, known.beyond.get(itemKey(entry.item))))
     .map((entry) => {
-      const seen = drift.has(itemKey(entry.item)) && !isFirstApply(entry, baseline);
+      const seen = isFirstApply(entry, baseline) ? undefined : drift.get(itemKey(entry.item));
+      const hasNewSecret = seen !== undefined && isCausedBySecretChange(seen, found.drift);
+      const isManual = seen !== undefined && !hasNewSecret && !found.halfway;
       const isOther = entry.role.name !== role;
-      const basis =
-        seen && baseline?.halfway !== true ? "audit" : baseline === undefined && !isOther ? "unknown" : "desired";
-      const declaredBefore = claimsOf(entry.resource).some((claim) => known.claimed.has(claim));
+      const basis = isManual ? "audit" : baseline === undefined && !isOther ? "unknown" : "desired";
+      const declaredBefore = identitiesOf(entry.resource).some((one) => known.claimed.has(one));
       const content = contents.get(contentKey(entry.role.name, entry.resource.spec.id)) ?? null;
-      return withExample(
-        plannedItem(entry, { basis, declaredBefore, facts, entries, exposedSecrets: work.exposedSecrets }, content),
-        entry.resource,
-        work.node,
-      );
+      const { exposedSecrets } = work;
+      const item = plannedItem(entry, { basis, declaredBefore, hasNewSecret, facts, entries, exposedSecrets }, content);
+      // The simulated file has unknown content, which says nothing about the syntax of the real one.
+      const reasons = seen !== undefined && item.reasons.includes("malformed") ? recordedReasons(seen) : item.reasons;
+      return withExample({ ...item, reasons }, entry.resource, work.node);
     });
   const shown = new Set(entries.map(({ item }) => itemKey(item)));
   const recorded = new Map(
@@ -227,10 +229,16 @@ function itemsOf(
       const key = declaredKey(own.name, resource);
       const item = shown.has(key) || isHealthCheck(resource.spec) ? undefined : drift.get(key);
       if (item === undefined || adoptsManualChange(resource, item) || isDueOnlyFor(item, adopted)) return [];
-      return itemFromReport(item, resource, baseline?.halfway === true, facts);
+      return itemFromReport(item, resource, found, facts);
     }),
   );
   return [...items, ...unseen, ...work.roles.flatMap((own) => healthCheckItems(own, known.applied, items))];
+}
+
+/** Returns a resource's claims, such as its path. A resource without any, such as most commands, is known by its id. */
+function identitiesOf(resource: DeclaredResource): readonly string[] {
+  const claims = claimsOf(resource);
+  return claims.length > 0 ? claims : [declaredKey(resource.role, resource)];
 }
 
 /** What is missing or has not run is no manual change, unless the role has been applied to the node. */

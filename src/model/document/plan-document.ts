@@ -343,6 +343,11 @@ export const planDocumentSchema = z.strictObject({
   decisions: z.array(decision),
   /** The variables, secrets and versions that this change sets. Absent if there are none. */
   causes: z.array(cause).optional(),
+  /**
+   * The secrets without a revision in git, so that only a run can find a new value. Absent if there are none, or if
+   * the plan has units.
+   */
+  unseen_secrets: z.array(z.string()).optional(),
   /** The totals of the plan. `units` and `nodes` count those that change, and `of_nodes` counts the whole roster. */
   counts: z.strictObject({ ...counts, units: count, nodes: count, of_nodes: count }),
   worst_risk: z.enum(["none", "safe", "risky"]),

@@ -13,6 +13,7 @@ import type {
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import { isRestartUnit, restartedRoleOf } from "../../model/restart-unit.ts";
+import { managedSecret } from "../../model/secret/managed-secret.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
@@ -63,6 +64,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const units = withOrigins(unitsOf(shown, source, nodes), source);
   const schedules = plannedSchedules(source);
   const { causes = [] } = source;
+  const unseen = units.length === 0 ? unseenSecrets(plan) : [];
   const freeze = activeFreeze(observedState, source.now);
   return {
     plan_version: 1,
@@ -76,12 +78,18 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source)),
     ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),
+    ...(unseen.length > 0 && { unseen_secrets: unseen }),
     counts: countsOf(units, state),
     worst_risk: worstRisk(units),
     units,
     ...(schedules.length > 0 && { schedules }),
     nodes,
   };
+}
+
+function unseenSecrets({ units }: FleetPlan): string[] {
+  const used = units.flatMap(({ unit }) => (unit.enforced && unit.targets.length > 0 ? unit.secrets : []));
+  return [...new Set(used)].filter((reference) => managedSecret(reference) === null).sort();
 }
 
 /**

@@ -1,25 +1,36 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import type { RecordedItem } from "../../observed/recorded-items.ts";
+import { isCausedBySecretChange, type RecordedItem } from "../../observed/recorded-items.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
-import { describeRecordedDrift, detailField, idField, irreversibleField, itemKind } from "./planned-item.ts";
+import {
+  describeRecordedDrift,
+  describeTriggers,
+  detailField,
+  idField,
+  irreversibleField,
+  itemKind,
+  NEW_SECRET_VALUE,
+} from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
 
 /**
  * Builds a planned item from recorded drift that simulation cannot reproduce, such as the state of a service. `now` is
- * the current declaration, and `halfway` means that an unfinished change caused the drift.
+ * the current declaration, `drift` is all drift of its role, and `halfway` means that an unfinished change caused it.
  */
 export function itemFromReport(
-  { role, resource, declared, action_to_apply, severity }: RecordedItem,
+  item: RecordedItem,
   now: DeclaredResource,
-  halfway: boolean,
+  { halfway, drift }: { readonly halfway: boolean; readonly drift: readonly RecordedItem[] },
   facts: NodeFacts,
 ): PlannedItem {
-  const { reasons: written, ...params } = action_to_apply.params ?? {};
-  const reasons = Array.isArray(written) ? written.map(String).filter((reason) => reason !== "") : [];
+  const { role, resource, declared, action_to_apply, severity } = item;
+  const { reasons: _reasons, ...params } = action_to_apply.params ?? {};
+  const reasons = recordedReasons(item);
+  const isRotation = isCausedBySecretChange(item, drift);
+  const cause = isRotation ? NEW_SECRET_VALUE : halfway ? LEFT : describeRecordedDrift(resource.type);
   const finding: ResourceFinding = { verb: action_to_apply.verb, severity, reasons, params };
   return {
     role,
@@ -33,9 +44,8 @@ export function itemFromReport(
     runs: typeof params.run === "string" ? [{ step: "apply", text: params.run, as: "root" }] : [],
     severity,
     reasons,
-    basis: halfway ? "desired" : "audit",
-    why:
-      finding.verb === "noop" ? "cannot be applied as declared" : halfway ? LEFT : describeRecordedDrift(resource.type),
+    basis: halfway || isRotation ? "desired" : "audit",
+    why: finding.verb === "noop" ? "cannot be applied as declared" : (describeTriggers(finding) ?? cause),
     guarded: mayLockOut(now),
     // The report may be about an earlier declaration, and a resource that is now absent has no content to write.
     ...(finding.verb === "run" || finding.verb === "remove"
@@ -43,4 +53,8 @@ export function itemFromReport(
       : {}),
     content: null,
   };
+}
+
+export function recordedReasons({ action_to_apply: { params } }: RecordedItem): string[] {
+  return Array.isArray(params?.reasons) ? params.reasons.map(String).filter((reason) => reason !== "") : [];
 }

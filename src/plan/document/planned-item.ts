@@ -25,6 +25,8 @@ export interface PlannedItemContext {
   readonly entries: readonly DriftEntry[];
   /** Whether a version already applied to the node declared this resource. */
   readonly declaredBefore: boolean;
+  /** Whether a run or an audit has found that one of the resource's secrets has a new value. */
+  readonly hasNewSecret?: boolean;
   /** The passwords in plain variables, which no item shows. */
   readonly exposedSecrets: readonly string[];
 }
@@ -172,17 +174,33 @@ export function itemKind(finding: ResourceFinding, type: ResourceTypeName, relea
   }
 }
 
-function isOnlyRestart({ params, reasons }: ResourceFinding): boolean {
-  const due = params.restart === true || params.reload === true;
-  return due && reasons.every((reason) => TRIGGERED_REASONS.has(reason));
+function isOnlyRestart(finding: ResourceFinding): boolean {
+  return (finding.params.restart === true || finding.params.reload === true) && isOnlyTriggered(finding);
 }
+
+/** Returns whether a resource is as declared, and only reacts to the change of another. */
+function isOnlyTriggered({ reasons }: Pick<ResourceFinding, "reasons">): boolean {
+  return reasons.length > 0 && reasons.every((reason) => TRIGGERED_REASONS.has(reason));
+}
+
+/** Names the changes that a resource reacts to, or returns null if it differs itself. */
+export function describeTriggers(finding: ResourceFinding): string | null {
+  const { because } = finding.params;
+  return Array.isArray(because) && because.length > 0 && isOnlyTriggered(finding)
+    ? `because of ${because.join(", ")}`
+    : null;
+}
+
+export const NEW_SECRET_VALUE = "a secret has a new value";
 
 /** Returns whether an item deletes the contents of a resource while keeping the resource itself. */
 export function isPurging({ params }: Pick<PlannedItem, "params">): boolean {
   return params.purges !== undefined;
 }
 
-export function isOverwriting({ basis, kind, type }: Pick<PlannedItem, "basis" | "kind" | "type">): boolean {
+export function isOverwriting(item: Pick<PlannedItem, "basis" | "kind" | "type" | "reasons">): boolean {
+  const { basis, kind, type } = item;
+  if (isOnlyTriggered(item)) return false;
   return basis === "audit" && (kind === "change" || kind === "create") && !resourceType(type).appliesOnce;
 }
 
@@ -193,14 +211,18 @@ export function describeRecordedDrift(type: ResourceTypeName): string {
 }
 
 /** Explains an item in one line. The text is the same for equivalent nodes, so that they can be grouped. */
-function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefore }: PlannedItemContext): string {
+function whyOf(
+  { finding, release, resource }: DriftEntry,
+  { basis, declaredBefore, hasNewSecret }: PlannedItemContext,
+): string {
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;
   if (release !== undefined) return releasedWhy(finding);
   if (resourceType(resource.spec.type).appliesOnce && typeof params.reason === "string") return params.reason;
   if (verb === "noop") return "cannot be applied as declared";
-  const because = Array.isArray(params.because) ? params.because.map(String).join(", ") : "";
-  if (because !== "" && isOnlyRestart(finding)) return `because of ${because}`;
+  const triggers = describeTriggers(finding);
+  if (triggers !== null) return triggers;
+  if (hasNewSecret) return NEW_SECRET_VALUE;
   switch (basis) {
     case "live":
       return "read now";

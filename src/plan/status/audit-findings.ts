@@ -4,7 +4,7 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { UnitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { isSecretChange, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
+import { isCausedBySecretChange, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import {
@@ -93,15 +93,9 @@ function isAsked(unit: string, node: Node, state: DesiredState): boolean {
   return unitModeOf(unit, state) === "enforce" && declineOrClaimOf(unit, node, state) === null;
 }
 
-/** Returns whether a new value of a secret explains a difference, or the restart that it causes. */
-function isRotation({ unit, item }: NodeFinding, { items }: NodeReport): boolean {
-  const isTriggered = item.action_to_apply.params?.because !== undefined;
-  return isSecretChange(item) || (isTriggered && items.some((one) => unitOfItem(one) === unit && isSecretChange(one)));
-}
-
 function isProvedLost(finding: NodeFinding, observedState: ObservedState, report: NodeReport): boolean {
   const { node, unit } = finding;
-  if (isRotation(finding, report)) return false;
+  if (isCausedBySecretChange(finding.item, report.items)) return false;
   const marker = observedState.states.get(node)?.markers.find((one) => one.unit === unit);
   const isHere = marker?.digest === report.digests[unit] && marker?.machine_id === report.machine_id;
   return marker?.result === "converged" && isHere;

@@ -52,7 +52,7 @@ export const PATH_OBSTACLES: readonly ReasonDoc[] = [
   {
     codes: ["unsafe-path"],
     severity: "error",
-    means: "another user could redirect what root writes; followed by the directory that makes it possible",
+    means: "another user could redirect what root writes, through the named directory",
   },
 ];
 

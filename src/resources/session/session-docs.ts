@@ -20,8 +20,7 @@ export const SESSION_DOCS: ResourceDocs = {
     {
       codes: ["missing-session", "crash-loop"],
       severity: "drift",
-      means:
-        "the agent does not run, keeps ending, or runs without a tmux session of its name; followed by what systemd says",
+      means: "the agent does not run, keeps ending, or runs without a tmux session of its name",
     },
     {
       codes: ["projection-drift", "restart-due"],

@@ -22,7 +22,7 @@ export interface Headline {
 }
 
 export function headlineOf(
-  { blocks, trust, counts, schedules = [] }: PlanDocument,
+  { blocks, trust, counts, schedules = [], unseen_secrets: unseen = [] }: PlanDocument,
   units: readonly PlannedUnit[],
   commands: readonly PlannedCommand[],
   causes: Causes,
@@ -71,8 +71,10 @@ export function headlineOf(
     return { action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}`, alarms, assurances };
   }
   const isIdle = units.length === 0 && trust.length === 0;
+  const secret = unseen.length === 1 ? phrase`the secret ${list(unseen.map(code))}` : "a secret";
+  const caveat = unseen.length === 0 ? "" : phrase`, unless ${secret} has a new value`;
   return {
-    action: isIdle ? phrase`Nothing to do on ${plural(counts.of_nodes, "node")}` : phrase`Changes no node now`,
+    action: isIdle ? phrase`Nothing to do on ${plural(counts.of_nodes, "node")}${caveat}` : phrase`Changes no node now`,
     alarms,
     assurances,
   };

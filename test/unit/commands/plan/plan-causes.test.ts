@@ -1,0 +1,63 @@
+import { beforeEach, expect, it } from "vitest";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+
+const fleetFiles = (version: number) => ({
+  "roster/fleet.yaml": `version: 2\ngeneration: ${version}\nsecrets: { env: [P] }\n`,
+  "roster/nodes/n1.yaml": "name: n1\nclass: a\naddress: 192.0.2.1\n",
+  "host-roles/host.yaml": `role: host\nversion: ${version}\ndescription: An application.\nresources:
+  - { type: env, id: env, path: /etc/app.env, restarts: [app.service], vars: { A: "${version}", P: { secret_ref: "env:P" } } }
+  - { type: file, path: /etc/systemd/system/app.service, content: "[Service]\\nExecStart=/bin/app\\n" }
+  - { type: command, id: generate, run_on: [env], run: touch /x, undo: rm /x }
+  - { type: systemd_unit, name: app.service, state: started }\n`,
+});
+
+let desk: FleetDesk;
+beforeEach(async () => {
+  desk = new FleetDesk(["n1"], fleetFiles(1));
+  desk.secrets = { "env:P": "first-value" };
+  expect((await desk.reconcile()).exit).toBe(0);
+});
+
+async function plan() {
+  const { text, document } = await desk.plan();
+  const items = document.units.flatMap(({ groups }) => groups.flatMap((group) => group.items));
+  return { text, causes: items.map(({ type, reasons, why }) => `${type} ${reasons}: ${why}`) };
+}
+
+const TRIGGERED = ["command run-due: because of env", "systemd_unit restart-due: because of env"];
+
+it("a plan without changes says that it cannot see the value of a secret from the environment", async () => {
+  expect((await plan()).text).toContain("Nothing to do on 1 node, unless the secret env:P has a new value\n");
+});
+
+it("an unchanged command with run_on names its trigger, and is not called new", async () => {
+  desk.merge(fleetFiles(2));
+  expect((await plan()).causes).toEqual(["env vars: declaration changed", ...TRIGGERED]);
+});
+
+it("a new value of a secret that an audit found is no manual change", async () => {
+  desk.secrets = { "env:P": "second-value" };
+  await desk.audit();
+  const { text, causes } = await plan();
+  expect(causes).toEqual(["env secret-rotated: a secret has a new value", ...TRIGGERED]);
+  expect(text).not.toContain("manual");
+});
+
+it("a rotation that was rolled back is no manual change", async () => {
+  desk.secrets = { "env:P": "second-value" };
+  const where = (node) => new TextDecoder().decode(node.files.get("/etc/app.env").content.bytes()).includes("second");
+  desk.nodes.get("n1").crashing.set("app.service", { afterMs: 0, says: "wrong password", where });
+  expect((await desk.reconcile()).text).toContain("rolled-back");
+  desk.merge(fleetFiles(2));
+  const { text, causes } = await plan();
+  expect(causes).toHaveLength(3);
+  expect(text).not.toMatch(/manual|changed on the node/);
+});
+
+it("a manual edit is overwritten, and the command that it triggers is not", async () => {
+  putFile(desk.nodes.get("n1"), "/etc/app.env", "A=9\nP=first-value\n");
+  await desk.audit();
+  desk.merge(fleetFiles(2));
+  expect((await plan()).text).toContain("Overwrites manual changes: env:/etc/app.env of role host");
+});
