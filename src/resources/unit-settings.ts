@@ -46,11 +46,12 @@ function logicalLines(text: string): string[] {
 }
 
 /**
- * Returns a unit's `EnvironmentFile=` patterns. Specifiers derived from the unit's name are resolved, and patterns with
- * other specifiers are skipped.
+ * Returns the `EnvironmentFile=` patterns of a unit or quadlet. Specifiers derived from the unit's name are resolved,
+ * and patterns with other specifiers are skipped.
  */
 export function environmentFiles(settings: UnitSettings, unit: string): readonly string[] {
-  return (settings.get("Service.EnvironmentFile") ?? [])
+  return ["Service", "Container"]
+    .flatMap((section) => settings.get(`${section}.EnvironmentFile`) ?? [])
     .map((value) => resolveSpecifiers(value.replace(/^-/, ""), unit))
     .filter((path) => path?.startsWith("/") === true)
     .map(String);

@@ -230,6 +230,8 @@ export interface UnitRuntime {
 export interface LoadedUnit {
   readonly dropIns: readonly string[];
   readonly fragmentPath: string;
+  /** The quadlet from which the unit is generated. */
+  readonly sourcePath?: string;
   /** A digest that changes whenever the unit's files do. */
   readonly digest: string;
   readonly definition: UnitDefinition;

@@ -41,7 +41,7 @@ export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts
     // A node without dpkg reports no package facts, rather than reporting that nothing is installed.
     packages: new Map(node.has.has("dpkg") ? queries.packages.map((name) => [name, packageFact(node, name)]) : []),
     paths: new Map(queries.paths.map((query) => [query.path, pathFact(node, query)])),
-    units: new Map(queries.units.map((name) => [unitKey(name), unitFact(node, name)])),
+    units: new Map(queries.units.flatMap((name) => unitFacts(node, name))),
     texts: new Map(queries.texts.map((path) => [path, textAt(node, path)])),
     checks: new Map(
       queries.checks.map(({ key, step, isHealth }) => [
@@ -121,6 +121,17 @@ function numbered(key: "uid" | "gid", name: string): { readonly uid?: number; re
   return /^\d+$/.test(name) ? { [key]: Number(name) } : {};
 }
 
+/** Like a real node, this also reports the service of a timer. */
+function unitFacts(node: MemoryNode, name: UnitName): [string, UnitFact][] {
+  const fact = unitFact(node, name);
+  if (!name.name.endsWith(".timer") || fact.loadState !== "loaded") return [[unitKey(name), fact]];
+  const service = { name: fact.id.replace(/\.timer$/, ".service"), user: name.user };
+  return [
+    [unitKey(service), unitFact(node, service)],
+    [unitKey(name), { ...fact, triggers: [service.name] }],
+  ];
+}
+
 function unitFact(node: MemoryNode, name: UnitName): UnitFact {
   const found = findUnit(node, name);
   if (found === undefined) return { ...UNKNOWN_UNIT, id: name.name };
@@ -144,10 +155,11 @@ function unitFact(node: MemoryNode, name: UnitName): UnitFact {
 
 const INACTIVE = { activeState: "inactive", subState: "dead", result: "success" };
 
-function definedFacts({ definition, fragmentPath, dropIns }: LoadedUnit): Partial<UnitFact> {
+function definedFacts({ definition, fragmentPath, sourcePath, dropIns }: LoadedUnit): Partial<UnitFact> {
   return {
     loadState: definition.incomplete ? "bad-setting" : "loaded",
     fragmentPath,
+    ...(sourcePath !== undefined && { sourcePath }),
     type: definition.type,
     remainAfterExit: definition.remainAfterExit,
     environmentFiles: definition.environmentFiles.map((path) => path.replace(/^-/, "")),

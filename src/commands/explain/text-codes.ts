@@ -16,6 +16,7 @@ export const TEXT_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "not-a-file": "The secret's path is a directory or a device.",
   "not-encrypted": "The file is not encrypted with age, so its secret is in git for everybody. Rotate it.",
   "not-text": "It must be text without NUL.",
+  "line-break": "An env file with format: raw cannot hold a value of several lines.",
   nul: "A variable cannot hold a NUL.",
   "outside-folder": "The secret's file is outside of the directory that fleet.yaml allows.",
   "outside-repository": "The encrypted file must be in the repository.",

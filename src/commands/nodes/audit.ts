@@ -22,7 +22,7 @@ import type { Selection } from "./selectors.ts";
 export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 
 /**
- * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, 3 for drift
+ * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift or a failed job, 3 for drift
  * that could not be recorded, and 4 if a node was not checked or the state is damaged.
  */
 export async function runAudit(
@@ -120,7 +120,9 @@ function auditStatus(works: readonly NodeWork[], result: AuditResult): AuditStat
 function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): number {
   const { corrective, intentional, hadObservedState, recorded, damaged } = result;
   // Without earlier observed state, drift cannot be distinguished from a pending change, so both count.
-  const drift = corrective.length > 0 || result.drained.length > 0 || (!hadObservedState && intentional.length > 0);
+  const drift =
+    [corrective, result.drained, result.failedJobs].some(({ length }) => length > 0) ||
+    (!hadObservedState && intentional.length > 0);
   if (drift && recorded.ok === false) return EXIT.unreported;
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));

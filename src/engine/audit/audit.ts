@@ -28,6 +28,7 @@ import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
 import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import type { DrainCause } from "../../plan/status/drain-cause.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
+import { type FailedJob, findFailedJobs } from "../../plan/status/failed-jobs.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
 import { auditDeployedVersions } from "../deployed/audit-deployed.ts";
@@ -59,6 +60,7 @@ export interface AuditResult extends AuditFindings {
   readonly updates: readonly (PendingUpdates & { readonly node: string })[];
   /** The audited nodes that a run has taken out of service and not put back. */
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
+  readonly failedJobs: readonly FailedJob[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -142,6 +144,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
         )
         .flatMap((cause) => (only?.has(ownerOf(unit.id)) === false ? [] : { ...cause, unit: unit.id })),
     ),
+    failedJobs: findFailedJobs(reports, scope.state, run.clock.now()),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,
     recorded:

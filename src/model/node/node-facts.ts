@@ -122,6 +122,8 @@ export interface UnitFact {
   /** systemd's UnitFileState, such as `enabled`, `disabled` or `static`. Empty if there is no unit file. */
   readonly unitFileState: string;
   readonly fragmentPath: string;
+  /** The file from which a generator made the unit, such as a quadlet or /etc/fstab. Absent if there is none. */
+  readonly sourcePath?: string;
   readonly type: string;
   readonly remainAfterExit: boolean;
   /** systemd's Result, such as `success`, `exit-code` or `start-limit-hit`. */

@@ -5,7 +5,6 @@ import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-it
 import type { KeepOffer } from "../../plan/keep/keep-refusals.ts";
 import { describeManualChange, type ManualChange } from "../../plan/keep/manual-change.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
-import { nodeWarnings } from "../../plan/status/node-warnings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
@@ -13,7 +12,7 @@ import { markdownAdvice } from "../github/comment-advice.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { truncateText } from "../text/truncate-text.ts";
-import { type AuditView, nextCommands } from "./audit.ts";
+import { type AuditView, nextCommands, otherWarnings } from "./audit.ts";
 
 /** The hidden marker on the first line of the audit's GitHub issue. */
 export const AUDIT_ISSUE_MARKER = "<!-- rollcall:audit -->";
@@ -47,7 +46,7 @@ const STAGES: readonly Detail[] = [
 ];
 
 /**
- * Returns true if the audit found something to report: drift, drained or unreachable nodes, outdated down marks, damage or an
+ * Returns true if the audit found something to report: drift, failed jobs, drained or unreachable nodes, outdated down marks, damage or an
  * empty result.
  */
 export function needsAuditIssue(view: AuditView): boolean {
@@ -55,6 +54,7 @@ export function needsAuditIssue(view: AuditView): boolean {
   return (
     corrective.length > 0 ||
     view.drained.length > 0 ||
+    view.failedJobs.length > 0 ||
     (!hadObservedState && intentional.length > 0) ||
     unreachable.length > 0 ||
     unread.length > 0 ||
@@ -69,6 +69,7 @@ export function auditTitle(view: AuditView): string {
   const drained = new Set(view.drained.map(({ node }) => node)).size;
   const parts = [
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
+    ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
     ...(drifted === 0 ? [] : [`${plural(drifted, "node")} changed`]),
     ...(view.hadObservedState || view.intentional.length === 0 ? [] : ["nodes differ, no earlier run to compare with"]),
     ...(view.unreachable.length === 0 ? [] : [`${countUnreachable(view.unreachable)} not responding`]),
@@ -128,6 +129,12 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
       detail,
       (one) => `${markdownCode(one.node)} ${markdownCode(one.unit)}: ${text(one.detail)}`,
     ),
+    ...section(
+      "Failed jobs",
+      view.failedJobs,
+      detail,
+      (one) => `${markdownCode(one.node)} ${markdownCode(one.unit)}: ${text(one.detail)}`,
+    ),
     ...section("Changed on the node. Undo: comment `/rollcall apply NODE` here", corrective, detail, (one) => {
       const offer = keepOffers.get(one);
       if (offer === undefined) return finding(one);
@@ -156,7 +163,7 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
     ),
     ...section(
       "Warnings",
-      nodeWarnings(view.reports),
+      otherWarnings(view),
       detail,
       (one) => `${markdownCode(one.resource)} on ${markdownCode(one.node)}: ${text(one.detail)}`,
     ),

@@ -8,7 +8,8 @@ import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
 import type { BusyNode } from "../../plan/rollout/busy-nodes.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
-import { nodeWarnings } from "../../plan/status/node-warnings.ts";
+import type { FailedJob } from "../../plan/status/failed-jobs.ts";
+import { type NodeWarning, nodeWarnings } from "../../plan/status/node-warnings.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
@@ -30,6 +31,7 @@ export interface AuditView extends AuditFindings {
   readonly verdicts: readonly VerdictView[];
   readonly units: readonly { readonly unit: string; readonly hint: string }[];
   readonly drained: readonly { readonly node: string; readonly unit: string; readonly detail: string }[];
+  readonly failedJobs: readonly FailedJob[];
   readonly repairHints: readonly string[];
   readonly updates: readonly NodePendingUpdates[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
@@ -59,6 +61,12 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
   const { corrective, intentional } = view;
   const sections = [
     section(paint.red("out of service"), view.drained, ({ node, unit, detail }) => [node, unit, detail], paint),
+    section(
+      paint.red("failed jobs"),
+      view.failedJobs,
+      ({ node, unit, detail }) => [node, unit, escapeUnprintable(detail)],
+      paint,
+    ),
     section(paint.red("changed on the node"), corrective, findingCells, paint),
     section(
       paint.yellow(
@@ -85,7 +93,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     ),
     section(
       paint.yellow("warnings"),
-      nodeWarnings(view.reports),
+      otherWarnings(view),
       ({ node, resource, detail }) => [node, escapeUnprintable(resource), escapeUnprintable(detail)],
       paint,
     ),
@@ -107,6 +115,13 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     ),
   ];
   return [...sections.flat(), ...endLines(view, leftOut.nodes.length, paint), ""].join("\n");
+}
+
+/** Returns the warnings that are not listed as failed jobs. */
+export function otherWarnings({ reports, failedJobs }: AuditView): readonly NodeWarning[] {
+  return nodeWarnings(reports).filter(
+    ({ node, detail }) => !failedJobs.some((job) => job.node === node && job.detail === detail),
+  );
 }
 
 function section<Row>(
@@ -174,6 +189,7 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
   const parts = [
     `${outcomes.filter(({ outcome }) => outcome === "converged").length} as declared`,
     ...(view.drained.length === 0 ? [] : [`${nodesOf(view.drained)} out of service`]),
+    ...(view.failedJobs.length === 0 ? [] : [`${nodesOf(view.failedJobs)} with a failed job`]),
     ...(corrective.length === 0 ? [] : [`${nodesOf(corrective)} changed on the node`]),
     ...(intentional.length === 0 ? [] : [`${nodesOf(intentional)} waiting for rollout`]),
     ...(unread.length === 0 ? [] : [`${unread.length} not observed (${abbreviateNodes(unread)})`]),

@@ -30,6 +30,7 @@ export interface UnitSpec {
   readonly restart_on: readonly string[];
   readonly reload_on: readonly string[];
   readonly validate?: string | undefined;
+  readonly must_succeed?: boolean | undefined;
   /** The account whose user manager runs the unit. It is omitted for system units. */
   readonly user?: string | undefined;
 }
@@ -59,13 +60,18 @@ const schema = z
     restart_on: z
       .array(text)
       .default([])
-      .describe("Ids of resources above whose change restarts it; its own unit file and EnvironmentFile= are implied."),
+      .describe(
+        "Ids of resources above whose change restarts it; its own unit file or quadlet and EnvironmentFile= are implied.",
+      ),
     reload_on: z.array(text).default([]).describe("Ids of resources above whose change reloads it."),
     validate: shellCommandSchema
       .optional()
       .describe(
         "A command that must pass before each start, restart or reload, such as `nginx -t`. If it fails, the service is not touched.",
       ),
+    must_succeed: boolean
+      .optional()
+      .describe("For a timer, socket or path unit: `audit` exits 1 while the last run of its service has failed."),
     user: account.optional().describe("User whose systemd manager runs the unit. Default: the system manager."),
   })
   .transform((written): UnitSpec => ({ ...written, id: written.id ?? `systemd_unit:${written.name}` }));
@@ -106,7 +112,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
       ? "also restarts its service, if that runs"
       : "",
   service: unitService,
-  agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate"),
+  agrees: (one, other) => haveSameValuesExcept(one, other, "restart_on", "reload_on", "validate", "must_succeed"),
   interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
 };
 

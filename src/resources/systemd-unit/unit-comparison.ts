@@ -1,5 +1,6 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { quadletAt } from "../../model/node/quadlet.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
 import { warningFinding } from "../not-in-force.ts";
 import { findUndeclaredDropIns } from "../overriding-files.ts";
@@ -29,7 +30,8 @@ import {
   unmasksUnit,
 } from "./unit-triggers.ts";
 
-type ComparedUnit = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
+type ComparedUnit = ResourceSpec &
+  TriggeredUnit & { readonly enabled?: boolean | undefined; readonly must_succeed?: boolean | undefined };
 
 interface Due {
   readonly how: "restart" | "reload";
@@ -47,11 +49,16 @@ export function compareUnit(
   const fact = facts.units.get(key);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (!fact.reachable) return unreachable(spec, facts, context);
-  const due = joinDue(pendingDue(spec, key, facts), restartCausedByThisRun(spec, role, fact, context));
+  const triggered = joinDue(pendingDue(spec, key, facts), restartCausedByThisRun(spec, role, fact, context));
+  const source = triggered?.how === "restart" ? null : unloadedSource(fact, context);
+  // A reload alone would leave the old container running, and no later check could tell.
+  const isOutdated = source !== null && spec.state === "started" && quadletAt(source) !== null;
+  const due = joinDue(triggered, isOutdated ? { how: "restart", because: [`file:${source}`] } : null);
+  const stale = source !== null ? ["source-not-loaded"] : isStale(spec, fact, context) ? ["daemon-reload-needed"] : [];
   const [obstacle, ...details] = obstacles(spec, fact, facts, context, due);
   if (obstacle !== undefined) return unsatisfiableFinding(obstacle, ...details);
   return (
-    difference(spec, fact, due, facts, context) ??
+    difference(spec, fact, { due, stale }, facts, context) ??
     failedParts(spec, fact, facts) ??
     failedTrigger(spec, fact, facts) ??
     overridden(spec, fact, context)
@@ -75,10 +82,10 @@ function failedTrigger(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): Re
     .map((name) => facts.units.get(unitKey({ name, user: spec.user ?? null })))
     .find((service) => service?.activeState === "failed");
   if (failed === undefined) return null;
-  return warningFinding(
-    "service-failed",
-    `the last run of ${failed.id} failed (${failed.result}); see journalctl -u ${failed.id}`,
-  );
+  const detail = `the last run of ${failed.id} failed (${failed.result}); see journalctl -u ${failed.id}`;
+  const warning = warningFinding("service-failed", detail);
+  // As drift, it would roll back the change that fixes the job, because the service stays failed until it runs again.
+  return spec.must_succeed ? { ...warning, params: { ...warning.params, fails_audit: true } } : warning;
 }
 
 /**
@@ -145,13 +152,12 @@ function hindrances(spec: ComparedUnit, fact: UnitFact): readonly string[] {
 function difference(
   spec: ComparedUnit,
   fact: UnitFact,
-  due: Due | null,
+  { due, stale }: { readonly due: Due | null; readonly stale: readonly string[] },
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
   const state = stateReasons(spec, fact, context);
   const enablement = enablementReasons(spec, fact, context, due, facts);
-  const stale = isStale(spec, fact, context) ? ["daemon-reload-needed"] : [];
   const reasons = [...new Set([...state, ...(due === null ? [] : [`${due.how}-due`]), ...stale, ...enablement])];
   if (reasons.length === 0) return runningOneshotWarning(spec, fact);
   const params = {
@@ -235,6 +241,14 @@ function runningOneshotWarning(spec: ComparedUnit, fact: UnitFact): ResourceFind
 function isStale(spec: ComparedUnit, fact: UnitFact, context: CompareContext): boolean {
   if (!needsDaemonReload(fact)) return false;
   return spec.unit_file !== undefined || ownUnitFiles(spec, fact, context.siblings).length > 0;
+}
+
+/** Returns the source of a generated unit if it has changed since the last daemon-reload, and this run leaves it as it is. */
+function unloadedSource(fact: UnitFact, context: CompareContext): string | null {
+  const { sourcePath } = fact;
+  return sourcePath !== undefined && needsDaemonReload(fact) && !changingPaths(context).includes(sourcePath)
+    ? sourcePath
+    : null;
 }
 
 function isUnitFileMissing(spec: ComparedUnit, facts: NodeFacts, context: CompareContext): boolean {

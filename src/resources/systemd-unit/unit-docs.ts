@@ -68,6 +68,12 @@ const DUE_REASONS: readonly ReasonDoc[] = [
     means: "a file it reads changes in this run, or changed in an earlier run that was interrupted",
   },
   { codes: ["daemon-reload-needed"], severity: "drift", means: "its unit files changed and need a daemon-reload" },
+  {
+    codes: ["source-not-loaded"],
+    severity: "drift",
+    means:
+      "the file that it is generated from is newer than the last daemon-reload; a quadlet's service is also restarted",
+  },
 ];
 
 const OBSTACLES: readonly ReasonDoc[] = [
@@ -76,7 +82,7 @@ const OBSTACLES: readonly ReasonDoc[] = [
   {
     codes: ["crash-loop"],
     severity: "error",
-    means: "its process exits soon after each start (restart loop); followed by how it fails",
+    means: "its process exits soon after each start",
   },
   {
     codes: ["unit-not-found"],
@@ -92,7 +98,7 @@ const OBSTACLES: readonly ReasonDoc[] = [
   {
     codes: ["service-failed"],
     severity: "warn",
-    means: "the service that this timer, socket or path starts has failed",
+    means: "the service that this timer, socket or path starts has failed; with must_succeed, audits fail",
   },
   { codes: ["unit-file-missing"], severity: "error", means: "its unit_file does not exist" },
   {
@@ -104,7 +110,7 @@ const OBSTACLES: readonly ReasonDoc[] = [
   {
     codes: ["cannot-be-enabled", "generated", "transient", "bad"],
     severity: "error",
-    means: "it cannot be enabled: no [Install] section, or not from a file; followed by what systemd reports",
+    means: "it cannot be enabled: it has no [Install] section, or is generated, like a quadlet",
   },
   {
     codes: ["oneshot-leaves-no-trace"],

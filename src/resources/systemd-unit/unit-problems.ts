@@ -1,10 +1,12 @@
+import { quadletAt } from "../../model/node/quadlet.ts";
 import type { DeclaredResource, ResourceProblem, ResourceSpec } from "../contract.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "../paths/declared-path.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import { readUnitSettings } from "../unit-settings.ts";
 import { isOwnUnitFile, type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
 
-type UnitDeclaration = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
+type UnitDeclaration = ResourceSpec &
+  TriggeredUnit & { readonly enabled?: boolean | undefined; readonly must_succeed?: boolean | undefined };
 
 /** The [Install] settings of which a unit needs at least one to be enabled. */
 const INSTALL = ["WantedBy", "RequiredBy", "UpheldBy", "Alias", "Also"].map((key) => `Install.${key}`);
@@ -36,6 +38,12 @@ function nameProblems(spec: UnitDeclaration): readonly ResourceProblem[] {
     const hint = "write state: started or stopped, enabled: true or false, or both";
     problems.push(resourceError("nothing-declared", "", `${spec.name} declares neither state nor enabled`, hint));
   }
+  if (spec.must_succeed && (spec.state !== "started" || !/\.(timer|socket|path)$/.test(spec.name))) {
+    const message = "must_succeed needs a timer, socket or path unit with state: started";
+    problems.push(
+      resourceError("invalid-value", "must_succeed", message, "move it to the unit that starts the service"),
+    );
+  }
   return problems;
 }
 
@@ -65,9 +73,13 @@ function orderProblems(
   const { spec, role } = resource;
   return later
     .filter((other) => triggerOf(spec, role, other, undefined, siblings) !== null)
-    .map(({ spec: { id } }) => {
+    .map((other) => {
+      const { id } = other.spec;
       const message = `${id} comes after ${spec.name}, which needs it at start`;
-      return resourceError("trigger-after-unit", "name", message, `move ${spec.id} below ${id}`);
+      const problem = resourceError("trigger-after-unit", "name", message, `move ${spec.id} below ${id}`);
+      const withoutQuadlets = siblings.filter((one) => !isQuadlet(one));
+      const isAboutQuadlet = isQuadlet(other) || triggerOf(spec, role, other, undefined, withoutQuadlets) === null;
+      return isAboutQuadlet ? asErrorIfNew(problem) : problem;
     });
 }
 
@@ -108,8 +120,22 @@ function installProblems(spec: UnitDeclaration, siblings: readonly DeclaredResou
     );
   });
   if (fragment === undefined || fragment.content === null) return [];
+  if (isQuadlet(fragment)) {
+    const message = `${spec.name} is generated from ${fragment.spec.id}, so systemd cannot enable it`;
+    const hint = "remove enabled, and give the quadlet an [Install] section with WantedBy=";
+    return [asErrorIfNew(resourceError("not-installable", "enabled", message, hint))];
+  }
   const settings = readUnitSettings(fragment.content);
   if (INSTALL.some((key) => (settings.get(key) ?? []).length > 0)) return [];
   const hint = "add an [Install] section with WantedBy=, or remove enabled";
   return [resourceError("not-installable", "enabled", `${fragment.spec.id} has no [Install] section to enable`, hint)];
+}
+
+function isQuadlet(resource: DeclaredResource): boolean {
+  return quadletAt(declaredPath(resource) ?? "") !== null;
+}
+
+/** Earlier releases did not know quadlets, and a fleet that they accepted must still load. */
+function asErrorIfNew(problem: ResourceProblem): ResourceProblem {
+  return { ...problem, severity: "warning", isErrorIfNew: true };
 }

@@ -1,5 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import type { UnitFact } from "../../model/node/node-facts.ts";
+import { quadletAt } from "../../model/node/quadlet.ts";
 import type { CompareContext, DeclaredResource, RestartTrigger } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { declaredTriggerFor, findTriggerClaims } from "../unit-notices.ts";
@@ -72,12 +73,17 @@ export function restartCausedByThisRun(
   return { how: elsewhere.length > 0 || due.some(({ how }) => how === "restart") ? "restart" : "reload", because };
 }
 
-/** Returns whether a path is the unit's own file or one of its drop-ins. */
+/** Returns whether a path is the unit's own file or quadlet, or one of their drop-ins. */
 export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact | undefined): boolean {
   if (path === unit.unit_file || (fact !== undefined && fact.fragmentPath !== "" && path === fact.fragmentPath))
     return true;
   // Every unit directory has `/systemd/` in its path, so most paths are ruled out here.
   if (!path.includes("/systemd/")) return false;
+  const quadlet = quadletAt(path);
+  if (quadlet !== null) {
+    const isNamed = fileNames(unit.name).includes(quadlet.service) && quadlet.isForUsers === (unit.user !== undefined);
+    return isNamed || path === fact?.sourcePath;
+  }
   const directory = path.slice(0, path.lastIndexOf("/"));
   const file = path.slice(path.lastIndexOf("/") + 1);
   if (isUnitDirectory(directory, unit)) return fileNames(unit.name).includes(file);

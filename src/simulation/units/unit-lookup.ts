@@ -1,5 +1,6 @@
 import { directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { quadletAt } from "../../model/node/quadlet.ts";
 import { contentText } from "../../model/text-content.ts";
 import { type FileEntry, lastPathComponent, linkTarget } from "../files/file-tree.ts";
 import type { LoadedUnit, MemoryNode } from "../memory-node.ts";
@@ -36,7 +37,22 @@ export type FoundUnit =
 /** Looks up a unit in the files on disk, ignoring what is loaded. Returns undefined if its manager is unreachable. */
 export function findUnit(node: MemoryNode, name: UnitName): FoundUnit | undefined {
   const directories = unitDirectories(node, name.user);
-  return directories === undefined ? undefined : find(node, directories, name.name, false);
+  if (directories === undefined) return undefined;
+  const found = find(node, directories, name.name, false);
+  return found.kind === "not-found" && name.user === null ? (findQuadlet(node, name.name) ?? found) : found;
+}
+
+/** Simulates Podman's generator for the quadlets of the system's manager. */
+function findQuadlet(node: MemoryNode, id: string): FoundUnit | undefined {
+  const place = node.files.place("/etc/containers/systemd/x");
+  if (place.kind === "no-folder") return undefined;
+  const paths = node.files.list(place.directory).map((name) => `${place.directory}/${name}`);
+  const sourcePath = paths.find((path) => quadletAt(path)?.service === id);
+  const file = sourcePath === undefined ? undefined : node.files.follow(sourcePath);
+  if (sourcePath === undefined || file?.type !== "file") return undefined;
+  const unit = loadedUnit(id, `/run/systemd/generator/${id}`, [file], []);
+  const definition = { ...unit.definition, type: "notify", execStart: ["/usr/bin/podman"], incomplete: false };
+  return { kind: "found", id, unit: { ...unit, sourcePath, definition } };
 }
 
 /** Returns the unit directories of the system's or a user's manager, or undefined if that manager is unreachable. */
