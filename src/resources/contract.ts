@@ -11,6 +11,8 @@ import type { TemplateScope } from "../templates/render-template.ts";
 import type {
   AccessCapability,
   EditCapability,
+  IssuedCapability,
+  OrderCapability,
   PackingCapability,
   ParcelCapability,
   ShippedFiles,
@@ -312,6 +314,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   ): RestartTrigger | null;
   readonly access?: AccessCapability<R>;
   readonly edits?: EditCapability<DeclaredResource<R>>;
+  readonly issued?: IssuedCapability<R, DeclaredResource<R>>;
+  readonly order?: OrderCapability;
   readonly packing?: PackingCapability<R>;
   readonly parcel?: ParcelCapability<R, DeclaredResource<R>>;
   readonly templating?: TemplatingCapability;

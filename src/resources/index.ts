@@ -1,6 +1,7 @@
 import { compareText } from "../kit/compare-text.ts";
 import type { ResourceTypeName } from "../model/node/drift-item.ts";
 import * as declarable from "./catalogue.ts";
+import { certificateOrder } from "./certificate/certificate-order.ts";
 import type { ResourceSpec, ResourceType } from "./contract.ts";
 import { factsType } from "./facts/facts.ts";
 import { health } from "./health/health.ts";
@@ -16,10 +17,9 @@ export const RESOURCE_CATALOGUE = (Object.values(declarable) as unknown as Resou
 );
 
 const BY_NAME = new Map<ResourceTypeName, ResourceType>(
-  [...RESOURCE_CATALOGUE, health, factsType, procedure, patch, session, upgrade, upgradeConfig].map((type) => [
-    type.type,
-    type as unknown as ResourceType,
-  ]),
+  [...RESOURCE_CATALOGUE, health, factsType, procedure, patch, session, upgrade, upgradeConfig, certificateOrder].map(
+    (type) => [type.type, type as unknown as ResourceType],
+  ),
 );
 
 /** Returns the resource type with this name. Throws for an unknown name, which validation rules out. */

@@ -71,6 +71,7 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
     "A file or directory is declared, but the path is a link. rollcall neither follows nor replaces it: remove it by hand.",
   "manager-unreachable":
     "systemd or docker did not answer. Look at the machine: systemctl is-system-running, docker info.",
+  "no-certbot": "A certificate needs certbot, its timer and openssl. Declare the package certbot above it.",
   "no-downloader":
     "The node has neither curl nor wget, and the controller could not fetch the program for it either. Install one of them with a role.",
   "no-health-data":
@@ -80,6 +81,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "not-removable": "The file or directory could not be removed, often because something is in it or uses it.",
   "not-replaceable":
     "The container cannot be replaced without a loss, so it was not touched. The message says why and what to do.",
+  "order-failed":
+    "The authority issued no certificate. The message quotes it. Fix the cause, then retry the rollout; rollcall does not order again by itself.",
   "package-failed":
     "The package manager failed. The message names the package and quotes its error. Fix that cause, then retry; an unfinished package is repaired first.",
   "package-held": "The package is on hold. Release it (apt-mark unhold NAME), or declare the installed version.",
@@ -88,6 +91,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "package-unknown":
     "No source of the node has this package or version. Check the name, the release and apt-get update.",
   "parent-missing": "The parent directory does not exist. Declare it above the file.",
+  "rate-limited":
+    "The authority refuses further orders for now. Retry the rollout after the time that the message names.",
   "read-only": "The file system is mounted read-only. Look at the machine: it may have a disk fault.",
   "reboot-inhibited":
     "A program holds a systemd lock that blocks a shutdown. Retry when it has finished; systemd-inhibit --list shows it.",

@@ -27,11 +27,14 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "reserved-variable": "rollcall sets this variable itself. Choose another name.",
   "round-blocked": "The current targets of a recurring parcel fail a registration check, so no round starts.",
   "same-version": "The upgrade ends with the version that it starts from.",
+  "shared-certificate":
+    "Several nodes order a certificate for one name. Use dns instead of webroot, and above five nodes, add each node's own name.",
   "shared-secret": "Agents that share a user can read each other's secrets. Give each its own user.",
   "start-of-recurring": "A recurring parcel has no `start`. Use `repeat: manual` to start each round by hand.",
   "template-unit": "A template such as getty@.service cannot run. Name an instance of it.",
   "trigger-after-unit": "The service is declared above a file that it depends on. Move the file up.",
   "trigger-without-start": "Only a service that must run is restarted. Write state: started.",
+  "purges-certificates": "Purging certbot deletes /etc/letsencrypt with every certificate and key. Leave purge out.",
   "purge-incomplete":
     "`purge` does not empty a subdirectory that it keeps. Declare that directory, with or without `purge`.",
   "two-owners": "A role and an upgrade want the same file. Leave it to the upgrade.",

@@ -43,6 +43,9 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     updates: result.updates.map((one) =>
       pickJsonFields(one, "node", "updates", "security", "security_names", "reboot", "lists_at"),
     ),
+    certificates: result.certificates.map((one) =>
+      pickJsonFields(one, "node", "unit", "name", "expires_at", "overdue"),
+    ),
     rechecks: result.verdicts.map(recheckJson),
     expired_ignores: result.expiredIgnores.map((entry) => pickJsonFields(entry, "host", "resource", "reason", "until")),
     damaged: result.damaged.map(damagedLogJson),

@@ -22,8 +22,8 @@ import type { Selection } from "./selectors.ts";
 export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 
 /**
- * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift or a failed job, 3 for drift
- * that could not be recorded, and 4 if a node was not checked or the state is damaged.
+ * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, a failed job or an
+ * overdue certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
  */
 export async function runAudit(
   ports: AuditPorts,
@@ -127,5 +127,6 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
   if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;
+  if (result.certificates.some(({ overdue }) => overdue)) return EXIT.failed;
   return drift ? EXIT.failed : EXIT.ok;
 }

@@ -6,6 +6,7 @@ import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import { bindResource } from "../../resources/marked-secrets.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
@@ -62,7 +63,7 @@ function described({ name, resources, rendering }: Role, node: Node): object {
     role: name,
     health: resources.flatMap(({ spec }) => (isHealthCheck(spec) ? [spec.check] : [])),
     resources: resources
-      .filter(({ spec }) => !isHealthCheck(spec))
+      .filter(({ spec }) => !isHealthCheck(spec) && resourceType(spec.type).order === undefined)
       .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeTemplateScope(node) }))
       .map(({ spec, content }) => ({
         ...spec,

@@ -3,6 +3,7 @@ import { SECRETS_DIRECTORY } from "../../model/secret/managed-secret.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { healthSpec } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import { versionOf } from "../counters/version-of.ts";
 import type { Role } from "../desired-state.ts";
 import type { RoleVariant } from "../expansion/expand-roles.ts";
@@ -63,7 +64,15 @@ function resourcesOf({ role, resources, health }: RoleFile): readonly DeclaredRe
   const checks = cached(healthCache, health, () =>
     health.map((check) => ({ role, spec: healthSpec(check), content: null })),
   );
-  return [...resources.map(({ declared }) => declared), ...checks];
+  const declared = resources.map((one) => one.declared);
+  return [...declared, ...declared.flatMap(ordersOf), ...checks];
+}
+
+const orderCache = new WeakMap<DeclaredResource, readonly DeclaredResource[]>();
+
+function ordersOf(resource: DeclaredResource): readonly DeclaredResource[] {
+  const spec = resourceType(resource.spec.type).issued?.order(resource.spec) ?? null;
+  return spec === null ? [] : cached(orderCache, resource, () => [{ ...resource, spec }]);
 }
 
 function withVariants(

@@ -35,6 +35,7 @@ import {
 } from "./resource-references.ts";
 import type { ValidationRule } from "./rule.ts";
 import { checkSchedules } from "./schedules.ts";
+import { checkSharedCertificates } from "./shared-certificates.ts";
 import { checkDrainSelectors, checkStageMembers } from "./stages.ts";
 import { checkTemplateVariables } from "./templates.ts";
 import { checkNetworkReload } from "./unloaded-network.ts";
@@ -90,9 +91,8 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
 ];
 
 export function checkRules(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
-  const [plain = [], ...expanded] = draftsForResourceRules(draft, expansion).map((view) =>
-    RESOURCE_RULES.flatMap((rule) => rule(view)),
-  );
+  const views = draftsForResourceRules(draft, expansion);
+  const [plain = [], ...expanded] = views.map((view) => RESOURCE_RULES.flatMap((rule) => rule(view)));
   const placeOf = ({ file, key, code, hint }: Diagnostic): string => `${file} ${key} ${code} ${hint}`;
   const further = new Map(expanded.flat().map((diagnostic) => [placeOf(diagnostic), diagnostic]));
   for (const diagnostic of plain) further.delete(placeOf(diagnostic));
@@ -101,6 +101,7 @@ export function checkRules(draft: FleetDraft, expansion: RoleExpansion): readonl
     ...expansion.diagnostics,
     ...plain,
     ...further.values(),
+    ...checkSharedCertificates(views),
     ...checkUnusedFiles(draft, expansion),
   ];
 }

@@ -24,6 +24,7 @@ import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-
 import { type UnreachableNode, unreachableNodes } from "../../plan/fleet/unreachable-nodes.ts";
 import { activeRun, type BusyNode, findBusyNodes } from "../../plan/rollout/busy-nodes.ts";
 import { type AuditFindings, auditFindings } from "../../plan/status/audit-findings.ts";
+import { type CertificateStatus, certificateStatuses } from "../../plan/status/certificate-status.ts";
 import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
 import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import type { DrainCause } from "../../plan/status/drain-cause.ts";
@@ -56,6 +57,8 @@ export interface AuditResult extends AuditFindings {
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
   /** The commands that restore the deployed versions of waiting nodes. */
   readonly repairHints: readonly string[];
+  /** The certificates of the nodes that answered. */
+  readonly certificates: readonly CertificateStatus[];
   /** The pending updates and reboots of the nodes that answered. They are not drift. */
   readonly updates: readonly (PendingUpdates & { readonly node: string })[];
   /** The audited nodes that a run has taken out of service and not put back. */
@@ -136,6 +139,9 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     verdicts,
     unreachable: unreachableNodes(nodes, heartbeats, scope.state, units, run.clock.now()),
     units: units.map((plan) => ({ unit: plan.unit.id, ...unitStatus(plan) })),
+    certificates: certificateStatuses(newest.values(), run.clock.now()).filter(
+      ({ unit }) => only?.has(ownerOf(unit)) !== false,
+    ),
     updates: [...updates].map(([node, pending]) => ({ node, ...pending })),
     drained: units.flatMap(({ unit, drained }) =>
       drained

@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import { markerId } from "../../model/observed/marker.ts";
 import type { NodeReport, NodeState } from "../../model/observed/node-record.ts";
 import { nodeReportPath } from "../../model/observed/observed-layout.ts";
@@ -50,7 +51,9 @@ export function driftWrites(
     const found = findDriftChanges(before, report, nodeState?.markers ?? [], at);
     const late = new Set(found.filter(isKnown).map(({ unit }) => unit));
     const own = found.filter(({ unit }) => !late.has(unit));
-    if (own.length === 0 && wasKnown(before, report, nodeState, state)) continue;
+    // A renewal is recorded too, or the committed board and metrics would keep the old date.
+    const isRenewed = stableJson(before?.certificates ?? []) !== stableJson(report.certificates ?? []);
+    if (own.length === 0 && !isRenewed && wasKnown(before, report, nodeState, state)) continue;
     newDrift.push(...own);
     const currentMarkers = new Map(nodeState?.markers.map((marker) => [marker.unit as string, markerId(marker)]));
     const isCompared = (unit: string) => !late.has(unit) && report.against[unit] === currentMarkers.get(unit);

@@ -1,4 +1,6 @@
 import { addressOf } from "../../desired/node-address.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { CertificateExpiry } from "../../model/observed/certificate-expiry.ts";
 import { markerId } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { ownerOf, type UnitId } from "../../model/unit.ts";
@@ -14,6 +16,7 @@ import {
 } from "../../observed/recorded-items.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { readReportedVersion } from "../../resources/upgrade/running-version.ts";
 import { extractVersion } from "../../resources/upgrade/version-text.ts";
@@ -59,6 +62,7 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     const version = extractVersion(readReportedVersion({ profile }, facts)?.output ?? "");
     return version === null ? [] : [[profile, secrets.redact(version)] as const];
   });
+  const certificates = everyRole.flatMap((role) => certificatesOf(role, facts));
   const report: NodeReport = {
     v: 1,
     node: node.name,
@@ -67,9 +71,17 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     digests: Object.fromEntries(compared.map(({ unit, digest }) => [unit, digest])),
     against: {},
     ...(versions.length === 0 ? {} : { versions: Object.fromEntries(versions) }),
+    ...(certificates.length === 0 ? {} : { certificates }),
     items: recordedItems(entries.map(({ item }) => redactItemSecrets(item, secrets))),
   };
   return { report, isCompared };
+}
+
+function certificatesOf({ unit, resources }: Assignment, facts: NodeFacts): readonly CertificateExpiry[] {
+  return resources.flatMap((resource) => {
+    const expiry = resourceType(resource.spec.type).issued?.expiry(resource, facts) ?? null;
+    return expiry === null ? [] : { unit, ...expiry };
+  });
 }
 
 function lacksSecret({ resources }: Assignment): boolean {

@@ -96,6 +96,10 @@ const unitSchema = z.strictObject({
   warnings: z.array(storedMessage),
   /** For a patch with `only_tested`: what earlier stages installed, while an approval is awaited, and what later ones skipped. */
   packages: z.array(z.strictObject({ title: storedMessage, entries: z.array(storedMessage) })).optional(),
+  /** The certificates that its nodes served when they were last read, the first to expire first. */
+  certificates: z
+    .array(z.strictObject({ node: name, name: label, expires_at: moment, overdue: z.boolean() }))
+    .optional(),
   escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: moment })),
   /** The signals that the rollout ignored, with the reasons. */
   ignored: z.array(z.strictObject({ event: label, why: storedMessage })),

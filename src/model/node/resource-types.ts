@@ -2,6 +2,7 @@
 export const RESOURCE_TYPES = [
   "ansible_role",
   "block",
+  "certificate",
   "command",
   "cron",
   "directory",
@@ -24,4 +25,5 @@ export const RESOURCE_TYPES = [
   "session",
   "upgrade",
   "upgrade_config",
+  "certificate_order",
 ] as const;

@@ -3,6 +3,7 @@ import { driftItemSchema } from "../node/drift-item.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
+import { certificateExpirySchema } from "./certificate-expiry.ts";
 import { markerSchema, nodeAddress } from "./marker.ts";
 import { mergedPullRequest } from "./rollout-event.ts";
 import { formatVersion } from "./stored-format.ts";
@@ -39,6 +40,8 @@ export const nodeReportSchema = z.strictObject({
   against: z.record(unitIdSchema, label),
   /** The version that each running service reported, keyed by profile. Absent if none reported one. */
   versions: z.record(name, label).optional(),
+  /** The issued certificates that the node serves. Absent if there are none. */
+  certificates: z.array(certificateExpirySchema).optional(),
   items: z.array(driftItemSchema),
 });
 export type NodeReport = z.output<typeof nodeReportSchema>;

@@ -7,6 +7,7 @@ import { resourceName } from "../../model/node/resource-name.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { unitId } from "../../model/unit.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../templates/jinja/value.ts";
 import { declarationOf, declarationsOf } from "../../units/index.ts";
@@ -102,7 +103,21 @@ function secretUses(state: DesiredState): readonly { name: string; revision: str
 }
 
 /** The keys of resources whose old value no diff shows. */
-const FIELDS = ["version", "url", "repo", "commit", "target", "value", "schedule", "mode", "owner", "group", "shell"];
+const FIELDS = [
+  "version",
+  "url",
+  "repo",
+  "commit",
+  "target",
+  "value",
+  "schedule",
+  "mode",
+  "owner",
+  "group",
+  "shell",
+  "domains",
+  "server",
+];
 
 function changedFields(base: DesiredState, head: DesiredState): readonly PlanCause[] {
   const before = resourcesByName(base);
@@ -135,10 +150,13 @@ function resourcesOf(state: DesiredState): readonly DeclaredResource[] {
 }
 
 function resourcesByName(state: DesiredState): ReadonlyMap<string, readonly DeclaredResource[]> {
-  return groupBy(resourcesOf(state), ({ role, spec }) => `${role} ${resourceName(spec, spec)}`);
+  // An order repeats the keys of the resource that generates it.
+  const declared = resourcesOf(state).filter(({ spec }) => resourceType(spec.type).order === undefined);
+  return groupBy(declared, ({ role, spec }) => `${role} ${resourceName(spec, spec)}`);
 }
 
 function valuesOf(resources: readonly DeclaredResource[], key: string): readonly (string | null)[] {
   const values = resources.map(({ spec }) => (spec as unknown as Readonly<Record<string, unknown>>)[key]);
-  return [...new Set(values.map((value) => (typeof value === "string" ? value : null)))];
+  const texts = values.map((value) => (Array.isArray(value) ? value.toSorted().join(" ") : value));
+  return [...new Set(texts.map((value) => (typeof value === "string" ? value : null)))];
 }

@@ -7,6 +7,7 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { preservedAttributes } from "../../resources/paths/preserved-attributes.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
+import { withOrdersLast } from "./orders-last.ts";
 import { actionableEntries } from "./steps.ts";
 
 /**
@@ -18,9 +19,10 @@ export function resourcesAfterCheckpoint(
   roles: readonly ApplicableUnit[],
 ): readonly DeclaredResource[] {
   const acted = new Set(actionableEntries(entries, roles).map(({ resource }) => resource));
-  const resources = roles
+  const declared = roles
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ spec }) => !isHealthCheck(spec)));
+  const resources = withOrdersLast(declared, (resource) => resource);
   const checkpoints = [
     afterSideEffects(resources, acted),
     afterPathChange(resources, acted),

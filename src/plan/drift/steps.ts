@@ -10,6 +10,7 @@ import type { ApplicableUnit } from "../../units/contract.ts";
 import { withDaemonReloads } from "./daemon-reload.ts";
 import type { DriftEntry } from "./drift.ts";
 import { configCheckOperations, withAccessConfigReloads } from "./lockout.ts";
+import { withOrdersLast } from "./orders-last.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
 import { blockedRoles, findInapplicableEdits, isBlockingError, requirementsOf } from "./requirements.ts";
 import { historyOperations } from "./secret-history.ts";
@@ -37,7 +38,8 @@ export function planSteps(
   const lastOf = new Map<DriftEntry, number>();
   const steps: Step[] = [];
   let current = facts;
-  for (const entry of interleaveIndependent(actionableEntries(entries, roles))) {
+  const interleaved = interleaveIndependent(actionableEntries(entries, roles));
+  for (const entry of withOrdersLast(interleaved, ({ resource }) => resource)) {
     const notes = pending.before(entry);
     const own = stepsOf(entry, roles, current, notes);
     steps.push(...own);

@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
+import { groupBy } from "../../kit/group-by.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -7,6 +8,7 @@ import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import { currentWarnings } from "../rollout/summarize-rollout.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell } from "../status/cell.ts";
+import { type CertificateStatus, certificateStatuses } from "../status/certificate-status.ts";
 import { describeStoppedRollout } from "../status/rollout-cause.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, rolloutStatus, unitStatus } from "./unit-status.ts";
@@ -21,13 +23,19 @@ export function boardOf(
 ): Board {
   const plan = currentPlan(state, observedState, now);
   const freeze = activeFreeze(observedState, now);
+  const reports = state.nodes.flatMap(
+    ({ name, inactive }) => (inactive === undefined && observedState.reports.get(name)) || [],
+  );
+  const certificates = groupBy(certificateStatuses(reports, now), ({ unit }) => unit);
   return {
     generation: plan.generation,
     desired,
     at: null,
     observed: { commit: observedState.commit, read_at: lastAnswer(observedState), unsigned: false },
     ...(freeze !== null && { freeze }),
-    units: plan.units.filter(({ unit }) => unit.targets.length > 0 || unit.recurrence !== undefined).map(unitOf),
+    units: plan.units
+      .filter(({ unit }) => unit.targets.length > 0 || unit.recurrence !== undefined)
+      .map((one) => unitOf(one, certificates.get(one.unit.id) ?? [])),
     silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((one) => ({
       ...one,
       behind: [...one.behind],
@@ -53,7 +61,7 @@ export function countsOnBoard({ standing, targets, behind }: BoardUnit): boolean
   return standing !== "observed" && standing !== "no-targets";
 }
 
-function unitOf(plan: UnitPlan): BoardUnit {
+function unitOf(plan: UnitPlan, certificates: readonly CertificateStatus[]): BoardUnit {
   const { unit, cells, rollout, next, packageLists = [] } = plan;
   const applied = only(cells, "applied");
   const claimed = only(cells, "claimed");
@@ -89,6 +97,9 @@ function unitOf(plan: UnitPlan): BoardUnit {
     warnings: warningsOf(next, rollout),
     ...(packageLists.length > 0 && {
       packages: packageLists.map(({ title, entries }) => ({ title, entries: [...entries] })),
+    }),
+    ...(certificates.length > 0 && {
+      certificates: certificates.map(({ node, name, expires_at, overdue }) => ({ node, name, expires_at, overdue })),
     }),
     escapes: overridesOf(plan),
     ignored: (rollout?.ignored ?? []).map(({ event, why }) => ({ event, why })),

@@ -3,6 +3,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { Machine, NetworkRules } from "../../model/rehearsal/machine.ts";
 import { DEFAULT_REHEARSAL, type RehearsalSettings } from "../../model/rehearsal/settings.ts";
 import { unitId } from "../../model/unit.ts";
+import { resourceType } from "../../resources/index.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf, unitsOf } from "../../units/index.ts";
 import { imageForFacts, layOutMachines } from "./machine-layout.ts";
@@ -66,6 +67,7 @@ export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
       ...notes,
       ...describeObserving(request),
       ...describeSkipped(real, booted),
+      ...new Set(units.flatMap(notesOfTypes)),
       ...[...containerRoles].map((unit) => `${unit} runs containers, which usually cannot start inside a container.`),
     ],
   };
@@ -82,6 +84,10 @@ function changesOf(head: DesiredState, booted: readonly NodeVersions[]): Rehears
     const isAltered = (node: NodeVersions): boolean => changedUnits(node).some(({ unit }) => unit === id);
     return booted.some(isAltered) ? [{ unit: id, nodes: existing.filter(isAltered).map(({ name }) => name) }] : [];
   });
+}
+
+function notesOfTypes({ resources }: Assignment): readonly string[] {
+  return resources.flatMap(({ spec }) => resourceType(spec.type).order?.rehearsalNote ?? []);
 }
 
 const CONTAINER_ENGINE = /^(package|systemd_unit):(docker|containerd|podman|moby-engine|k3s)([.-]|$)/;

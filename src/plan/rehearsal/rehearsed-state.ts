@@ -2,6 +2,7 @@ import type { DesiredState, Fleet, Node, Role } from "../../desired/desired-stat
 import { readDraft } from "../../desired/draft.ts";
 import { type LoadedDesired, validateDraft } from "../../desired/load-desired.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { resourceType } from "../../resources/index.ts";
 
 const MAX_HEALTH_WAIT_MS = 1000;
 const MAX_CONFIRM_WAIT_MS = 40_000;
@@ -79,5 +80,6 @@ function rehearsedNode(node: Node, booted: ReadonlySet<string>): Node {
 function rehearsedRole(role: Role): Role {
   const { canary: _canary, hours: _hours, ...rollout } = role.rollout;
   const healthWaitMs = Math.min(rollout.healthWaitMs ?? MAX_HEALTH_WAIT_MS, MAX_HEALTH_WAIT_MS);
-  return { ...role, risk: "safe", rollout: { ...rollout, healthWaitMs } };
+  const resources = role.resources.filter(({ spec }) => resourceType(spec.type).order === undefined);
+  return { ...role, resources, risk: "safe", rollout: { ...rollout, healthWaitMs } };
 }

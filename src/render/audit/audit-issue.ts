@@ -12,7 +12,7 @@ import { markdownAdvice } from "../github/comment-advice.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { truncateText } from "../text/truncate-text.ts";
-import { type AuditView, nextCommands, otherWarnings } from "./audit.ts";
+import { type AuditView, nextCommands, otherWarnings, overdueCertificates } from "./audit.ts";
 
 /** The hidden marker on the first line of the audit's GitHub issue. */
 export const AUDIT_ISSUE_MARKER = "<!-- rollcall:audit -->";
@@ -46,8 +46,8 @@ const STAGES: readonly Detail[] = [
 ];
 
 /**
- * Returns true if the audit found something to report: drift, failed jobs, drained or unreachable nodes, outdated down marks, damage or an
- * empty result.
+ * Returns true if the audit found something to report: drift, failed jobs, drained or unreachable nodes, overdue certificates,
+ * outdated down marks, damage or an empty result.
  */
 export function needsAuditIssue(view: AuditView): boolean {
   const { corrective, intentional, hadObservedState, unreachable, verdicts, damaged, unread, nothing } = view;
@@ -55,6 +55,7 @@ export function needsAuditIssue(view: AuditView): boolean {
     corrective.length > 0 ||
     view.drained.length > 0 ||
     view.failedJobs.length > 0 ||
+    overdueCertificates(view).length > 0 ||
     (!hadObservedState && intentional.length > 0) ||
     unreachable.length > 0 ||
     unread.length > 0 ||
@@ -67,9 +68,11 @@ export function needsAuditIssue(view: AuditView): boolean {
 export function auditTitle(view: AuditView): string {
   const drifted = new Set(view.corrective.map(({ node }) => node)).size;
   const drained = new Set(view.drained.map(({ node }) => node)).size;
+  const overdue = overdueCertificates(view).length;
   const parts = [
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
+    ...(overdue === 0 ? [] : [`${plural(overdue, "certificate")} not renewed`]),
     ...(drifted === 0 ? [] : [`${plural(drifted, "node")} changed`]),
     ...(view.hadObservedState || view.intentional.length === 0 ? [] : ["nodes differ, no earlier run to compare with"]),
     ...(view.unreachable.length === 0 ? [] : [`${countUnreachable(view.unreachable)} not responding`]),
@@ -135,6 +138,7 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
       detail,
       (one) => `${markdownCode(one.node)} ${markdownCode(one.unit)}: ${text(one.detail)}`,
     ),
+    ...section("Certificates not renewed", overdueCertificates(view), detail, (one) => text(one.text)),
     ...section("Changed on the node. Undo: comment `/rollcall apply NODE` here", corrective, detail, (one) => {
       const offer = keepOffers.get(one);
       if (offer === undefined) return finding(one);

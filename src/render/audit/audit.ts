@@ -7,6 +7,7 @@ import { unitOfOwner } from "../../model/unit.ts";
 import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
 import type { BusyNode } from "../../plan/rollout/busy-nodes.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
+import type { CertificateStatus } from "../../plan/status/certificate-status.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import type { FailedJob } from "../../plan/status/failed-jobs.ts";
 import { type NodeWarning, nodeWarnings } from "../../plan/status/node-warnings.ts";
@@ -16,6 +17,7 @@ import { describeUnreachable } from "../board/board-view.ts";
 import type { FleetView } from "../run/fleet-result.ts";
 import { abbreviateNodes } from "../run/fleet-result.ts";
 import { excludedFindingLines, findingCells } from "../run/set-aside.ts";
+import { type CertificateLine, certificateLines } from "../text/certificate-expiry.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { groupPendingUpdates, type NodePendingUpdates } from "../text/pending-updates.ts";
@@ -33,6 +35,7 @@ export interface AuditView extends AuditFindings {
   readonly drained: readonly { readonly node: string; readonly unit: string; readonly detail: string }[];
   readonly failedJobs: readonly FailedJob[];
   readonly repairHints: readonly string[];
+  readonly certificates: readonly CertificateStatus[];
   readonly updates: readonly NodePendingUpdates[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
   readonly hadObservedState: boolean;
@@ -65,6 +68,12 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       paint.red("failed jobs"),
       view.failedJobs,
       ({ node, unit, detail }) => [node, unit, escapeUnprintable(detail)],
+      paint,
+    ),
+    section(
+      paint.red("certificates not renewed"),
+      overdueCertificates(view),
+      ({ text }) => [escapeUnprintable(text)],
       paint,
     ),
     section(paint.red("changed on the node"), corrective, findingCells, paint),
@@ -122,6 +131,10 @@ export function otherWarnings({ reports, failedJobs }: AuditView): readonly Node
   return nodeWarnings(reports).filter(
     ({ node, detail }) => !failedJobs.some((job) => job.node === node && job.detail === detail),
   );
+}
+
+export function overdueCertificates({ certificates }: AuditView): readonly CertificateLine[] {
+  return certificateLines(certificates).filter(({ overdue }) => overdue);
 }
 
 function section<Row>(
@@ -186,11 +199,13 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
             `${paint.red("error")} ${recorded.code}: nothing was recorded: ${escapeUnprintable(recorded.message)}`,
             `  ${paint.dim(escapeUnprintable(recorded.hint))}`,
           ];
+  const overdue = view.certificates.filter((one) => one.overdue);
   const parts = [
     `${outcomes.filter(({ outcome }) => outcome === "converged").length} as declared`,
     ...(view.drained.length === 0 ? [] : [`${nodesOf(view.drained)} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [`${nodesOf(view.failedJobs)} with a failed job`]),
     ...(corrective.length === 0 ? [] : [`${nodesOf(corrective)} changed on the node`]),
+    ...(overdue.length === 0 ? [] : [`${nodesOf(overdue)} with a certificate not renewed`]),
     ...(intentional.length === 0 ? [] : [`${nodesOf(intentional)} waiting for rollout`]),
     ...(unread.length === 0 ? [] : [`${unread.length} not observed (${abbreviateNodes(unread)})`]),
   ];

@@ -6,6 +6,7 @@ import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { buildNodeListCommand } from "../../plan/fleet/unit-status.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";
+import { certificateLines } from "../text/certificate-expiry.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
 import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../text/node-groups.ts";
 import { formatNodeNames } from "../text/node-names.ts";
@@ -38,7 +39,10 @@ export interface BoardBlock {
   readonly standing: string;
   readonly rows: readonly BoardRow[];
   /** Overrides, warnings and ignored signals, which are always shown in full. */
-  readonly loud: readonly { readonly label: "OVERRIDE" | "warning" | "packages" | "ignored"; readonly text: string }[];
+  readonly loud: readonly {
+    readonly label: "OVERRIDE" | "warning" | "packages" | "expiry" | "ignored";
+    readonly text: string;
+  }[];
   /** The suggested next command for the whole unit. It is empty if there is none or a row already shows it. */
   readonly next: string;
 }
@@ -228,6 +232,10 @@ function loudOf(unit: BoardUnit): BoardBlock["loud"] {
     })),
     ...unit.warnings.map((text) => ({ label: "warning" as const, text })),
     ...(unit.packages ?? []).map((list) => ({ label: "packages" as const, text: describePackageList(list) })),
+    ...certificateLines(unit.certificates ?? []).map(({ overdue, text }) => ({
+      label: overdue ? ("warning" as const) : ("expiry" as const),
+      text,
+    })),
     ...unit.ignored.map(({ event, why }) => ({ label: "ignored" as const, text: `${event}: ${why}` })),
   ];
 }

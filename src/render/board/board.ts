@@ -118,7 +118,7 @@ function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
   const lines = alignColumns(rows.flatMap(cells), "  ");
   const colours = rows.flatMap((row) => cells(row).map((_, index) => (index === 0 ? colourOf(row, paint) : same)));
   const loud = block.loud.map(({ label, text }) => {
-    const colour = label === "OVERRIDE" ? paint.red : paint.yellow;
+    const colour = label === "OVERRIDE" ? paint.red : label === "expiry" ? paint.dim : paint.yellow;
     return `  ${colour(label.padEnd(LABEL))}  ${escapeUnprintable(text)}`;
   });
   const next = block.next === "" ? [] : [`  ${paint.cyan(`next: ${escapeUnprintable(block.next)}`)}`];

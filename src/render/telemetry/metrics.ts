@@ -109,6 +109,7 @@ export function metricsText(
       ),
     ),
     ...freezeGauges(freeze),
+    ...certificateGauges(units),
     ...(updates.length === 0 ? [] : updateGauges(updates)),
     "# EOF\n",
   ].join("");
@@ -122,6 +123,19 @@ function freezeGauges(freeze: Board["freeze"]): readonly string[] {
   return [
     frozen,
     gauge("rollcall_freeze_end_timestamp_seconds", "When the freeze ends, or 0 if it has no end.", [{ labels, value }]),
+  ];
+}
+
+function certificateGauges(units: Board["units"]): readonly string[] {
+  const samples = units.flatMap(({ unit, certificates = [] }) =>
+    certificates.map(({ node, name, expires_at }) => ({
+      labels: { unit, node, name },
+      value: Date.parse(expires_at) / 1000,
+    })),
+  );
+  if (samples.length === 0) return [];
+  return [
+    gauge("rollcall_certificate_expiry_timestamp_seconds", "When a certificate that a node serves expires.", samples),
   ];
 }
 

@@ -2,9 +2,6 @@ import * as z from "zod";
 import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { absolutePath, boolean } from "../../model/scalar.ts";
-import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
-import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
-import { quoteWords } from "../../shell/text.ts";
 import { putDirectories, putLink } from "../../simulation/files/file-operations.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import { replayPath } from "../../simulation/from-report.ts";
@@ -25,10 +22,10 @@ import {
 import { pathOwnerHooks } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
+import { setLink } from "../paths/set-link.ts";
 import { rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
-import script from "./link.sh";
 
 const schema = z
   .strictObject({
@@ -46,18 +43,6 @@ const schema = z
   .transform(withDefaultId);
 
 type LinkSpec = z.output<typeof schema>;
-
-const setLink = defineOperation<{ readonly path: string; readonly target: string }>("set-link", {
-  shell: ({ path, target }) => `rc_my_at 1 rc_my_set_link ${quoteWords(path, target)}`,
-  functions: [FILE_FUNCTIONS, script],
-  simulate: (node, { path, target }) => {
-    putLink(node, path, target);
-    return null;
-  },
-  inverse: ({ path }) => [restoreFile(path)],
-  writes: ({ path }) => [path],
-  overwrites: ({ path }) => ({ path, sums: [], saves: "foreign" }),
-});
 
 export const link: ResourceType<LinkSpec> = {
   type: "link",

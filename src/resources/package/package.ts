@@ -119,12 +119,21 @@ export const packageType: ResourceType<PackageSpec> = {
   interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),
 };
 
+const PURGES_CERTIFICATES: ResourceProblem = {
+  code: "purges-certificates",
+  severity: "warning",
+  key: "purge",
+  message: "purging certbot deletes /etc/letsencrypt, with every certificate, key and account",
+  hint: "remove purge to keep them",
+};
+
 function problems({ spec }: DeclaredResource<PackageSpec>): readonly ResourceProblem[] {
   if (spec.name === "") return [resourceError("missing-key", "name", "name is missing", "add name: or names:")];
   if (spec.names !== undefined) return exclusiveKeyProblems({ name: spec.name, names: spec.names });
   if (spec.purge && spec.state === "present")
     return [resourceError("invalid-value", "purge", "only a removal purges", "add state: absent, or remove purge")];
-  if (spec.state === "present" || spec.version === "present") return [];
+  if (spec.state === "present" || spec.version === "present")
+    return spec.purge && spec.name === "certbot" ? [PURGES_CERTIFICATES] : [];
   return [
     {
       code: "version-of-absent",

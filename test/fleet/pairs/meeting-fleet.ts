@@ -1,3 +1,4 @@
+import { startAuthority } from "../authority.ts";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { CONTRACT_PACKAGES } from "../resources/catalogue-contract.ts";
 
@@ -26,6 +27,7 @@ secrets: { env: [SECRET_first, SECRET_second], folder: ${repository.directory}/s
     });
     await canary.exec(`git config --system user.name t; git config --system user.email t@example.org
 git config --system safe.directory '*'; mkdir /srv/sources`);
+    await startAuthority(canary, { validates: false });
     return new MeetingFleet(fleet);
   }
 

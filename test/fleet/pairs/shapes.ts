@@ -18,8 +18,8 @@ export interface Shape {
   /** It removes the undeclared entries of its directory. */
   readonly purges?: "true";
   readonly removalTakesContent?: "true";
-  /** Paths that start with this may differ after a rollback, as docs/reference/rollback.md says. */
-  readonly keptByRollback?: string;
+  /** Paths that start with one of these may differ after a rollback, as docs/reference/rollback.md says. */
+  readonly keptByRollback?: string | readonly string[];
   /** Shell that prepares the node, and prints one line for each version. */
   readonly setup?: string;
   /** Files below the role's `files/`. */

@@ -13,6 +13,8 @@ type Resources = readonly Readonly<Record<string, unknown>>[];
 interface ContractCase {
   /** Restricts the case to nodes with this package manager. */
   readonly manager?: "apt" | "dnf";
+  /** Restricts the case to nodes on which `startAuthority` has run. */
+  readonly needsAuthority?: "true";
   /** Shell that prepares the node. Line N of its output replaces `SETUPN` in the case. */
   readonly setup?: string;
   /** Files below the role's `files/`. */
@@ -57,7 +59,7 @@ function contractCases(manager: string): Case[] {
 }
 
 /** Tests the whole lifecycle of every resource type on one node, all in one role. The tests depend on their order. */
-export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" = "apt"): void {
+export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" = "apt", hasAuthority = false): void {
   const cases: Case[] = [];
   let initial: readonly string[] = [];
   const all = (key: "create" | "change"): Resources => cases.flatMap((one) => one[key]);
@@ -71,7 +73,8 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
   const step = (name: string, test: () => Promise<void>): void => it(name, test, 300_000);
 
   step("a failed first apply leaves nothing behind for any resource type", async () => {
-    for (const one of contractCases(manager)) if (!one.isFinal) cases.push(await prepared(host(), one));
+    for (const one of contractCases(manager))
+      if (!one.isFinal && (hasAuthority || !one.needsAuthority)) cases.push(await prepared(host(), one));
     const { repository } = host().fleet;
     repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true }\n` });
     initial = await look();

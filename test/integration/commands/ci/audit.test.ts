@@ -167,6 +167,7 @@ describe("the GitHub issue of ci audit", () => {
       verdicts: [],
       units: [],
       repairHints: [],
+      certificates: [],
       unchecked: [],
       drained: [],
       damaged: [],

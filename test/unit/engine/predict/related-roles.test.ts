@@ -24,6 +24,15 @@ const THEMES = [
     [file("/etc/systemd/system/web-.service.d/all.conf", "# _N_\n")],
     [file("/etc/systemd/system/service.d/all.conf", "# _N_\n")],
     [file("/etc/web.conf", "_N_", { restarts: ["web-app.service"] })],
+    [
+      {
+        type: "certificate",
+        name: "web",
+        domains: ["v_N_.example.org"],
+        webroot: "/srv/site",
+        reloads: ["web-app.service"],
+      },
+    ],
     [file("/usr/local/bin/app", "_N_", { mode: "0755" })],
   ],
   [

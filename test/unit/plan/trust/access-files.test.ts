@@ -46,6 +46,8 @@ describe("every resource type", () => {
   };
   /** The declarations of these types cannot name a path to write. */
   const others = [
+    "certificate",
+    "certificate_order",
     "cron",
     "facts",
     "group",

@@ -1,0 +1,64 @@
+import { textContent } from "../../model/text-content.ts";
+import { quote } from "../../shell/text.ts";
+import type { DeclaredResource, ResourceSpec } from "../contract.ts";
+import type { RegularFile } from "../paths/regular-file.ts";
+import { hookPath, isCertificate, type OrderSpec, servedDirectory } from "./certificate-spec.ts";
+import COPIES from "./copies.sh";
+import DEPLOY_HOOK from "./deploy-hook.sh";
+
+/** A service that must read the certificate again after a renewal. `user` has the systemd manager that runs it. */
+export interface NotifiedService {
+  readonly name: string;
+  readonly user: string | null;
+  readonly how: "reload" | "restart";
+}
+
+/** Collects the services from every declaration of the certificate, since several roles of a node may share it. */
+export function notifiedServices(name: string, resources: readonly DeclaredResource[]): readonly NotifiedService[] {
+  const declarations = resources.flatMap(({ spec }) => (isCertificate(spec) && spec.name === name ? spec : []));
+  const restarted = new Set(declarations.flatMap(({ restarts = [] }) => restarts));
+  const names = new Set([...restarted, ...declarations.flatMap(({ reloads = [] }) => reloads)]);
+  return [...names].sort().flatMap((service) => {
+    const users = resources.flatMap(({ spec }) => managersOf(service, spec));
+    const how = restarted.has(service) ? "restart" : "reload";
+    return [...new Set(users.length === 0 ? [null] : users)].map((user) => ({ name: service, user, how }) as const);
+  });
+}
+
+/** Returns the account whose systemd manager runs the unit, or null for the system's, if the resource declares that unit. */
+function managersOf(unit: string, spec: ResourceSpec): readonly (string | null)[] {
+  if (spec.type !== "systemd_unit" || !("name" in spec) || spec.name !== unit) return [];
+  return ["user" in spec && typeof spec.user === "string" ? spec.user : null];
+}
+
+/** Defines `notify_services`, which tries every service, and fails if one did. A stopped service stays stopped. */
+export function notifyFunction(services: readonly NotifiedService[]): string {
+  const lines = services.map((service) => `  { ${notifyCommand(service)}; } || failed=1\n`);
+  return `notify_services() {\n  failed=0\n${lines.join("")}  return "$failed"\n}`;
+}
+
+function notifyCommand({ name, user, how }: NotifiedService): string {
+  const systemctl = user === null ? "systemctl" : `systemctl --user -M ${quote(`${user}@`)}`;
+  const verb = how === "restart" ? "restart" : "reload-or-restart";
+  return `! ${systemctl} is-active -q -- ${quote(name)} || ${systemctl} ${verb} -- ${quote(name)}`;
+}
+
+/**
+ * Returns the script that certbot runs after a renewal. Nodes compare it by checksum, so after a release, a change to
+ * its text is drift on every node with a certificate.
+ */
+export function deployHook({ name, domains, group }: OrderSpec, services: readonly NotifiedService[]): RegularFile {
+  const text = `#!/bin/sh
+# Written by rollcall. It copies the renewed certificate to where services read it, and reloads them.
+live=${quote(`/etc/letsencrypt/live/${name}`)}
+served=${quote(servedDirectory(name))}
+domains=${quote(domains.toSorted().join(" "))}
+group=${quote(group)}
+
+${notifyFunction(services)}
+
+${COPIES}
+${DEPLOY_HOOK}
+`;
+  return { path: hookPath(name), content: textContent(text), mode: "0755", owner: "root", group: "root" };
+}

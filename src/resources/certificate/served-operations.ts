@@ -1,0 +1,55 @@
+import type { NodeOperation } from "../../model/node/node-operation.ts";
+import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
+import { quote, quoteWords } from "../../shell/text.ts";
+import { currentLink, servedDirectory } from "./certificate-spec.ts";
+import { certificateState } from "./certificate-state.ts";
+import COPIES from "./copies.sh";
+import LINEAGE from "./lineage.sh";
+import PLACE from "./place.sh";
+import { placeSimulated, updateSimulated } from "./simulated-certbot.ts";
+
+const functions = [COPIES, LINEAGE, PLACE];
+
+interface Readers {
+  readonly name: string;
+  readonly group: string;
+}
+
+/** Gives services an existing certificate, or else a placeholder, unless they already have one. */
+export const placeCertificate = defineOperation<Readers & { readonly domains: readonly string[] }>(
+  "place-certificate",
+  {
+    shell: ({
+      name,
+      group,
+      domains,
+    }) => `mkdir -p -- ${quote(servedDirectory(name))} || { rc_fail write-failed; return 1; }
+rc_my_cert_place ${quoteWords(name, group, ...domains)}`,
+    functions,
+    simulate: (node, { name }) => placeSimulated(node, name),
+    inverse: ({ name }, facts) =>
+      facts.paths.get(servedDirectory(name))?.found === null
+        ? [{ phase: "gone", operation: discardCopies({ name }) }]
+        : [restoreFile(currentLink(name))],
+  },
+);
+
+const discardCopies = defineOperation<{ readonly name: string }>("discard-certificate-copies", {
+  shell: ({ name }) =>
+    `rm -rf -- ${quote(servedDirectory(name))} || return 1\nrmdir /etc/ssl/rollcall 2>/dev/null || :`,
+  simulate: (node, { name }) => {
+    for (const [path] of node.files.subtree(servedDirectory(name))) node.files.remove(path);
+    return null;
+  },
+  inverse: () => [],
+});
+
+export const setKeyReaders: (input: Readers) => NodeOperation = defineOperation<Readers>("set-key-readers", {
+  shell: ({ name, group }) => `rc_my_cert_set_readers ${quoteWords(name, group)}`,
+  functions,
+  simulate: (node, { name, group }) => updateSimulated(node, name, { group }),
+  inverse: ({ name }, facts) => {
+    const gid = certificateState(name, facts)?.keys[0]?.gid;
+    return gid === undefined ? [] : [{ phase: "path", operation: setKeyReaders({ name, group: gid }) }];
+  },
+});

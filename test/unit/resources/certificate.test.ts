@@ -1,0 +1,299 @@
+import { describe, expect, it } from "vitest";
+import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
+import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
+import { renderBoardAndMetricsFiles } from "../../../src/commands/rollout/observed-pages.ts";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { audit } from "../../../src/engine/audit/audit.ts";
+import { nodeWork } from "../../../src/engine/node/node-work.ts";
+import { BOARD_FILE, METRICS_FILE } from "../../../src/model/observed/observed-layout.ts";
+import { planRehearsal } from "../../../src/plan/rehearsal/plan-rehearsal.ts";
+import { auditTitle, needsAuditIssue } from "../../../src/render/audit/audit-issue.ts";
+import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
+import { deployHook } from "../../../src/resources/certificate/deploy-hook.ts";
+import { reviewed, SETTLED } from "../../invariants/promises/planned.ts";
+import { textFiles } from "../../support/desired/text-files.ts";
+import { declare } from "../../support/resources/resource-case.ts";
+import { desiredFleet, file, killed, World } from "../engine/run/reconcile-world.ts";
+import { runContext } from "../engine/run-in-memory.ts";
+
+const UNIT = "/etc/systemd/system/web.service";
+const DAY = 86_400;
+const ONE = ["a.example.org"];
+const TWO = ["a.example.org", "b.example.org"];
+
+const certificate = (domains: readonly string[], more: object = {}) => ({
+  type: "certificate",
+  name: "shop",
+  domains,
+  webroot: "/var/www/acme",
+  reloads: ["web.service"],
+  ...more,
+});
+
+const SERVER = [
+  file(UNIT, "[Service]\nExecStart=/bin/web\nExecReload=/bin/web -r\n[Install]\nWantedBy=multi-user.target\n"),
+  { type: "systemd_unit", name: "web.service", state: "started", enabled: "true", unit_file: UNIT },
+];
+
+function site(domains: readonly string[], version = 1, more: object = {}, fleet: Record<string, unknown> = {}) {
+  const resources = [
+    { type: "package", name: "tool" },
+    certificate(domains),
+    file("/etc/site", `${version}`),
+    ...SERVER,
+  ];
+  return desiredFleet({
+    fleet,
+    nodes: { n1: { roles: ["web"] } },
+    roles: { web: { version: `${version}`, resources, ...more } },
+  });
+}
+
+/** A node whose authority issues for 90 days from the world's time, and records each order. */
+function authorityWorld() {
+  const world = new World(["n1"]);
+  const node = world.node("n1");
+  const authority = { orders: [] as string[], refuses: false };
+  node.program = (_node, run) => {
+    if (run === "test -e /srv/never") return { exitCode: 1, output: "" };
+    if (!run.startsWith("certbot ")) return undefined;
+    authority.orders.push(run.split(" ").at(-1) ?? "");
+    const now = world.nowMs / 1000;
+    return authority.refuses
+      ? { exitCode: 1, output: "no DNS" }
+      : { exitCode: 0, output: `valid ${now} ${now + 90 * DAY}` };
+  };
+  const current = () => (node.files.get("/etc/ssl/rollcall/shop/current") as { target?: string } | undefined)?.target;
+  const outcome = async (...args: Parameters<World["reconcile"]>) =>
+    (await world.reconcile(...args)).result.outcomes.map((one) => one.outcome).join();
+  return { world, node, authority, current, outcome };
+}
+
+const UNHEALTHY = { health: ["test -e /srv/never"] };
+
+describe("a certificate on a node", () => {
+  it("never counts as applied with its placeholder, and a failed order is repeated neither by runs nor by healing", async () => {
+    const { world, authority, current, outcome } = authorityWorld();
+    authority.refuses = true;
+    const state = site(ONE, 1, { rollout: { on_failure: "print" } }, { drift: { heal: "true" } });
+    expect(await outcome(state)).toBe("failed");
+    expect(current()).toBe("placeholder");
+    await world.reconcile(state);
+    expect(world.observedState.states.get("n1")?.markers.map(({ result }) => result)).toEqual(["differs"]);
+    expect(authority.orders).toHaveLength(1);
+  });
+
+  it("is ordered once, although its first apply is rolled back and then corrected", async () => {
+    const { node, authority, current, outcome } = authorityWorld();
+    expect(await outcome(site(ONE, 1, UNHEALTHY))).toBe("rolled-back");
+    expect(node.files.get("/etc/ssl/rollcall/shop")).toBeUndefined();
+    expect(await outcome(site(ONE, 2))).toBe("converged");
+    expect(current()).toMatch(/^issued-/);
+    expect(authority.orders).toEqual(ONE);
+  });
+
+  it("is ordered after the service of another role has read the site's new file", async () => {
+    const { world, node } = authorityWorld();
+    const fleet = (resources: readonly object[]) =>
+      desiredFleet({
+        nodes: { n1: { roles: ["server", "site"] } },
+        roles: {
+          server: { resources: SERVER },
+          site: { version: `${resources.length}`, requires: ["server"], resources },
+        },
+      });
+    await world.reconcile(fleet([file("/etc/other", "")]));
+    node.journal = [];
+    await world.reconcile(fleet([certificate(ONE), file("/etc/site", "", { reloads: ["web.service"] })]));
+    const done = node.journal.map(({ operation }) => (operation.do === "own" ? operation.name : operation.do));
+    expect(done.filter((name) => /reload-unit|-certificate|hook/.test(name))).toEqual([
+      "place-certificate",
+      "reload-unit",
+      "obtain-certificate",
+      "run-deploy-hook",
+    ]);
+  });
+
+  // Step 0 writes the site's file. The others prepare, order and deploy.
+  it.each([1, 2, 3].flatMap((step) => [0, 1, 2].map((operation) => ({ step, operation }))))(
+    "gets an added name with one order, if the run is killed at %j",
+    async (at) => {
+      const { world, authority, current, outcome } = authorityWorld();
+      await world.reconcile(site(ONE));
+      const before = current();
+      const fault = { node: "n1", fault: "controller-killed", at, orphan: "dies" } as const;
+      await killed(world.reconcile(site(TWO, 2), { faults: [fault] }));
+      expect(await outcome(site(TWO, 2))).toBe("converged");
+      expect(current()).not.toBe(before);
+      expect(authority.orders).toEqual([ONE.join(), TWO.join()]);
+    },
+  );
+});
+
+describe("a certificate that is not renewed", () => {
+  async function auditAfter(world: World, days: number) {
+    world.nowMs += days * DAY * 1000;
+    const state = site(ONE);
+    const works = state.nodes.map((one) => nodeWork(state, one, null, world.secrets));
+    const run = { ...runContext(new MemoryTransport(world.nodes)), clock: world.clock };
+    const scope = { state, secrets: world.secrets, store: new MemoryStore(world.refs, world.clock), commits: null };
+    const result = await audit(works, run, { ...scope, main: { is: false, why: "a test" } });
+    return { ...result, unread: [], nothing: null };
+  }
+
+  it("is reported by the audit once a quarter of its life is left, and is no drift", async () => {
+    const { world } = authorityWorld();
+    await world.reconcile(site(ONE));
+    expect(needsAuditIssue(await auditAfter(world, 67))).toBe(false);
+    const late = await auditAfter(world, 1);
+    expect([needsAuditIssue(late), auditTitle(late), late.corrective]).toEqual([
+      true,
+      "Audit: 1 certificate not renewed",
+      [],
+    ]);
+  });
+
+  it("has its date on the board and in the metrics", async () => {
+    const { world } = authorityWorld();
+    await world.reconcile(site(ONE));
+    const pages = (at: string) =>
+      renderBoardAndMetricsFiles(
+        { state: site(ONE), branch: "main", commit: "c".repeat(40) },
+        world.observedState,
+        new Date(at),
+      );
+    expect(pages("2026-12-02").get(BOARD_FILE)).toContain(
+      "**expiry** certificate shop on n1 is valid until 2027-03-01 10:00 UTC\n",
+    );
+    expect(pages("2027-02-20").get(BOARD_FILE)).toMatch(/\*\*warning\*\* certificate shop .* was not renewed in time/);
+    expect(pages("2026-12-02").get(METRICS_FILE)).toContain(
+      `rollcall_certificate_expiry_timestamp_seconds{unit="role:web",node="n1",name="shop"} ${Date.parse("2027-03-01T10:00Z") / 1000}\n`,
+    );
+  });
+
+  it("neither fails another change of its role, nor is ordered by it", async () => {
+    const { world, authority, outcome } = authorityWorld();
+    await world.reconcile(site(ONE));
+    authority.refuses = true;
+    await auditAfter(world, 100);
+    expect(await outcome(site(ONE, 2))).toBe("converged");
+    expect(authority.orders).toEqual(ONE);
+  });
+});
+
+const roleText = (resources: readonly object[], version = "2", more: object = {}) =>
+  JSON.stringify({ role: "web", version, description: "The web.", resources, ...more }, null, 1);
+
+describe("the plan", () => {
+  const only = { only: ["web-01"] };
+  const settled = { ...SETTLED, "host-roles/web.yaml": roleText([certificate(TWO, only), ...SERVER], "1") };
+
+  it("shows added and removed names, the authority, the reload and a new reader of the key", async () => {
+    const changed = certificate(["a.example.org", "c.example.org"], { ...only, group: "mail" });
+    const { comment, terminal, document } = await reviewed(
+      { "host-roles/web.yaml": roleText([changed, ...SERVER]) },
+      settled,
+    );
+    for (const text of [comment, terminal].map((one) => one.replace(/\\|\u200b/g, "").replace(/\s+/g, " "))) {
+      expect(text).toContain(
+        "+c.example.org -b.example.org; orders from acme-v02.api.letsencrypt.org, and accepts its terms",
+      );
+      expect(text).toMatch(
+        /certificate:shop`? domains: `?a.example.org b.example.org`? → `?a.example.org c.example.org/,
+      );
+      expect(text).toContain("group mail reads its private key");
+    }
+    expect(document.units[0]?.rollback).toMatchObject({ automatic: true });
+  });
+
+  it("orders nothing for an unrelated change, or for the same names in another order", async () => {
+    const resources = [certificate(TWO.toReversed(), only), file("/etc/new", ""), ...SERVER];
+    const { document } = await reviewed({ "host-roles/web.yaml": roleText(resources) }, settled);
+    const items = document.units.flatMap(({ groups }) => groups.flatMap((group) => group.items));
+    expect(new Set(items.map(({ resource }) => resource))).toEqual(new Set(["file:/etc/new"]));
+  });
+});
+
+describe("validation", () => {
+  function diagnosticsOf(resources: readonly object[], nodes = 1, more: object = {}) {
+    const roster = Array.from({ length: nodes }, (_, at) => [
+      `roster/nodes/n${at}.yaml`,
+      `{ name: n${at}, class: server, address: 192.0.2.${at + 1}, roles: [web] }`,
+    ]);
+    const files = {
+      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "host-roles/web.yaml": roleText([...resources, ...SERVER], "1", more),
+      ...Object.fromEntries(roster),
+    };
+    return loadDesired(textFiles(files))
+      .diagnostics.filter((one) => one.file === "host-roles/web.yaml")
+      .map(({ severity, key, message }) => `${severity} ${key}: ${message}`);
+  }
+  const DNS = { webroot: undefined, dns: { plugin: "rfc2136" } };
+
+  it.each([
+    "shop",
+    "a.example.org.",
+    "a.example.org b.example.org",
+    "https://a.example.org",
+    "a_b.example.org",
+    "-a.example.org",
+    "bücher.example.org",
+    "192.0.2.1",
+    "a.*.example.org",
+    "*.org",
+  ])("refuses the name %s at its place", (name) => {
+    expect(diagnosticsOf([certificate(["ok.example.org", name], DNS)])).toEqual([
+      expect.stringMatching(/^error resources\.0\.domains\.1: .*must be one DNS name/),
+    ]);
+  });
+
+  it.each([
+    [[certificate(["*.example.org"])], 1, /^error resources.0.domains.0: .* only a DNS record can prove/],
+    [[certificate(["A.example.org", "a.example.org"])], 1, /^error resources.0.domains.1: .* listed twice/],
+    [[certificate(["*.example.org", "a.example.org"], DNS)], 1, /^error resources.0.domains.1: .* already covers/],
+    [[certificate(ONE, { dns: DNS.dns })], 1, /^error resources.0.dns: webroot and dns exclude/],
+    [[certificate(ONE, { webroot: undefined })], 1, /^error resources.0: .* needs webroot or dns/],
+    [[certificate(ONE, { name: "../shop" })], 1, /^error resources.0.name: /],
+    [[certificate(ONE, { reloads: undefined })], 1, /^warning resources.0: no service is reloaded/],
+    [
+      [certificate(ONE), { type: "command", run: "x", run_on: ["certificate:shop"] }],
+      1,
+      /^error .* a renewal does not trigger/,
+    ],
+    [[certificate(ONE), file("/etc/ssl/rollcall/shop/privkey.pem", "")], 1, /^error resources.1: .* already declared/],
+    [[certificate(ONE)], 2, /^warning resources.0.webroot: n0, n1 each order a.example.org/],
+    [[certificate(ONE, DNS)], 6, /^warning resources.0.domains: 6 nodes order the same names/],
+    [
+      [{ type: "package", name: "certbot", state: "absent", purge: "true" }],
+      1,
+      /^warning resources.0.purge: .* every certificate/,
+    ],
+  ])("reports %j on %i nodes", (resources, nodes, expected) => {
+    expect(diagnosticsOf(resources, nodes)).toEqual([expect.stringMatching(expected)]);
+  });
+
+  it("warns of a shared name only if the rendered names of two nodes overlap", () => {
+    const own = "{{ node.name }}.example.org";
+    expect(diagnosticsOf([certificate([own])], 2, { syntax: "jinja" })).toEqual([]);
+    expect(diagnosticsOf([certificate([own, ...ONE])], 2, { syntax: "jinja" })).toEqual([
+      expect.stringContaining("each order a.example.org"),
+    ]);
+  });
+});
+
+it("a rehearsal converges with the placeholder, contacts no authority, and says so", async () => {
+  const head = site(ONE);
+  const plan = planRehearsal({ base: null, head, real: head, main: null, named: new Set(), now: new Date(0) });
+  const { authority, current, outcome } = authorityWorld();
+  expect(await outcome(plan.head)).toBe("converged");
+  expect([current(), authority.orders, plan.network.allowed]).toEqual(["placeholder", [], []]);
+  expect(plan.notes).toEqual(["No certificate was ordered. Services had a self-signed placeholder."]);
+});
+
+it("the text of the hook is unchanged, because upgrading rollcall must not be drift", () => {
+  const order = orderOf(declare(certificate(TWO)).spec);
+  expect(deployHook(order, [{ name: "web.service", user: null, how: "reload" }]).content?.sha256).toMatchInlineSnapshot(
+    `"1d392d5894f35dd8f7ac82f8b14ad7899a77d5d937ae3e34d78a9a47a6c8a6c5"`,
+  );
+});
