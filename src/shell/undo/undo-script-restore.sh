@@ -1,6 +1,8 @@
 rc_is_there() { [ -e "$1" ] || [ -L "$1" ]; }
 rc_my_like() { stat -c '%f %u %g %s %y' -- "$1"; }
 rc_my_untouched() {
+  # A saved link may be the very link that is still in place, and mv refuses to replace a file with itself.
+  if [ -L "$1" ] && [ -L "$2" ] && [ "$(stat -c '%d %i' -- "$1")" = "$(stat -c '%d %i' -- "$2")" ]; then return 0; fi
   [ ! -L "$1" ] && [ ! -L "$2" ] || return 1
   [ ! "$1" -ef "$2" ] || return 0
   [ "$(rc_my_like "$1")" = "$(rc_my_like "$2")" ] && cmp -s -- "$1" "$2"
