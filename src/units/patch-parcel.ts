@@ -32,12 +32,15 @@ export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollou
 
 export function patchResource(
   { id, digest, reboot }: Parcel,
-  { updates, exclude, timeoutMs, onlyTested, restart }: Patch,
+  { updates, exclude, timeoutMs, onlyTested, restart, autoremove }: Patch,
   node: Node | null,
   state: DesiredState,
 ): Pick<DeclaredResource, "spec" | "marked"> {
   const roles = node === null ? [] : ROLE_KIND.assignments(node, state);
   const services = restart === "never" ? null : startedUnits(roles);
+  const packages = declaredPackages(roles);
+  // Updating a package whose version a role pins would only create drift.
+  const pinned = packages.filter(({ isPinned }) => isPinned).map(({ name }) => name);
   const { stages } = state.fleet;
   const stage = node === null ? 0 : stageOf(node, stages, state.roles);
   const spec: PatchSpec = {
@@ -45,10 +48,11 @@ export function patchResource(
     id: `patch:${id}`,
     receipt: `patches/${id}-${digest.slice(0, 12)}`,
     updates,
-    exclude: [...new Set([...exclude, ...pinnedPackages(roles)])],
+    exclude: [...new Set([...exclude, ...pinned])],
     timeoutMs,
     services: services?.map(({ unit, validate, role }) => ({ unit, validate, role })) ?? null,
     mayReboot: reboot === "if-needed",
+    ...(autoremove !== "never" && { autoremove: { scope: autoremove, declared: packages.map(({ name }) => name) } }),
     ...(onlyTested && { onlyTested: { hasEarlierStage: stage > 0, hasLaterStage: stage < stages.length - 1 } }),
   };
   const marked = services?.flatMap((service) => service.marked) ?? [];
@@ -69,12 +73,11 @@ function startedUnits(
     });
 }
 
-/** Returns the packages whose version a role pins, since updating them would only create drift. */
-function pinnedPackages(roles: readonly Assignment[]): readonly string[] {
+function declaredPackages(roles: readonly Assignment[]): readonly { name: string; isPinned: boolean }[] {
   const specs = roles.flatMap(({ resources }) => resources.map(({ spec }) => spec));
   return specs.flatMap((spec) =>
-    resourceProvides(spec, "package") && "name" in spec && "version" in spec && spec.version !== "present"
-      ? [String(spec.name).replace(/:.*/, "")]
+    resourceProvides(spec, "package") && "name" in spec
+      ? { name: String(spec.name).replace(/:.*/, ""), isPinned: "version" in spec && spec.version !== "present" }
       : [],
   );
 }

@@ -56,6 +56,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "backup-damaged":
     "An upgrade's backup is corrupt, so nothing was restored. Inspect /var/lib/rollcall/upgrade-backup.",
   "backup-missing": "The node has no backup of that upgrade to restore.",
+  "boot-unsafe":
+    "The node was not rebooted, because it would probably not come back. Fix what the message names, then retry.",
   "command-failed": "A command failed. The message has its last output.",
   "config-refused": "A validator rejected the file, so nothing was restarted. The message has its output.",
   "content-mismatch":

@@ -3,6 +3,7 @@ import type { RunStopReason } from "../../engine/run/stop-check.ts";
 import { restartCommand } from "../../plan/restart/restart-command.ts";
 import { isNodeDone, type RestartSummary } from "../../plan/restart/restart-summary.ts";
 import { correctDrainStep, readDrainFailure } from "../../plan/waves/drain-failure.ts";
+import { isRebootPostponed } from "../../plan/waves/reboot-refusal.ts";
 import { renderRestart } from "../../render/restart/render-restart.ts";
 import { restartJson } from "../json/restarts.ts";
 import { type CommandResult, EXIT } from "../result.ts";
@@ -39,6 +40,8 @@ function nextCommands(
   const broken = nodes.find(({ state }) => state === "failed") ?? nodes.find(({ state }) => state === "unreachable");
   const drain = readDrainFailure(broken?.message ?? "");
   if (drain !== null) return [`${correctDrainStep(drain)}, then ${again}`];
+  if (broken !== undefined && isRebootPostponed(broken.message))
+    return [`wait until ${broken.node} has finished, then ${again}`];
   const node = broken?.node ?? awaitedNode;
   return [node === null ? again : `repair ${node}, then ${again}`];
 }

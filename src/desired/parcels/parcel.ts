@@ -77,6 +77,7 @@ export interface Patch {
   readonly exclude: readonly string[];
   readonly onlyTested: boolean;
   readonly restart: "never" | "if-needed";
+  readonly autoremove: "never" | "kernels" | "all";
   readonly timeoutMs: number;
 }
 

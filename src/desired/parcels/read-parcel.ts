@@ -143,6 +143,7 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
           exclude: keys.exclude,
           onlyTested: keys.only_tested,
           restart: keys.restart,
+          autoremove: keys.autoremove,
           timeoutMs: keys.timeout,
         }
       : stepsOf(keys);

@@ -69,5 +69,6 @@ updates: all # or security
 exclude: [] # such as "postgresql-*"
 reboot: if-needed # or never
 restart: if-needed # services that have replaced files loaded; or never
+autoremove: kernels # or all, or never
 `;
 }

@@ -149,6 +149,10 @@ export const patchSchema = z.strictObject({
     .describe(
       "if-needed: restart the services of the node's roles that have replaced files loaded. never: only report them.",
     ),
+  autoremove: z
+    .enum(["never", "kernels", "all"])
+    .default("never")
+    .describe("kernels: remove old kernels. all: also remove other dependencies that nothing needs or uses any more."),
   timeout: duration.prefault("30m").describe("How long the installation may take on one node."),
   risk: z.enum(["risky", "safe"]).default("risky").describe("safe: all targets in one wave."),
   waves: commandSchema.shape.waves,

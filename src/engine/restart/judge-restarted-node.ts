@@ -1,4 +1,3 @@
-import { sha256Hex } from "../../kit/digest.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { StepResult } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
@@ -11,6 +10,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { determineNodeOutcome, outputFilter } from "../visit/determine-node-outcome.ts";
+import { type ResourceNotes, resourceNoteKey, wasLost } from "../visit/lost-resources.ts";
 import { errorSummary } from "../visit/service-failures.ts";
 
 interface SentSteps {
@@ -49,18 +49,19 @@ export function judgeRestartedNode(
 const NOTED = "differences";
 
 /** Returns a note for each resource that differs, in the form of a marker's `instances`. */
-export function noteDifferences(observed: ObservedNode): Readonly<Record<string, string>> {
-  return Object.fromEntries([NOTED, ...differences(observed).map(noteOf)].map((note) => [note, ""]));
+export function noteDifferences(observed: ObservedNode): ResourceNotes {
+  return Object.fromEntries([NOTED, ...differences(observed).map(resourceNoteKey)].map((note) => [note, ""]));
 }
 
-/** Fails a reboot after which a resource differs that matched before. `notes` come from {@link noteDifferences}. */
-export function withLostResources(
-  outcome: NodeOutcome,
-  after: ObservedNode,
-  notes: Readonly<Record<string, string>>,
-): NodeOutcome {
-  const lost = differences(after).filter((entry) => !(noteOf(entry) in notes));
-  if (outcome.outcome !== "converged" || !(NOTED in notes) || lost.length === 0) return outcome;
+/** Returns the resources that matched before a reboot and differ now. `notes` come from {@link noteDifferences}. */
+export function findLostResources(after: ObservedNode, notes: ResourceNotes = {}): readonly DriftEntry[] {
+  if (!(NOTED in notes)) return [];
+  return differences(after).filter((entry) => !(resourceNoteKey(entry) in notes) || wasLost(entry, notes));
+}
+
+/** Fails a reboot that has lost resources. */
+export function withLostResources(outcome: NodeOutcome, lost: readonly DriftEntry[]): NodeOutcome {
+  if (outcome.outcome !== "converged" || lost.length === 0) return outcome;
   const names = lost.map(({ item, role }) => `${item.resource.id} of ${unitOfOwner(role.name)}`);
   const advice = `repair it with rollcall apply ${outcome.node}, and make the role last through a boot`;
   return { ...outcome, outcome: "not-converged", message: `the reboot undid ${abbreviateList(names)}; ${advice}` };
@@ -72,11 +73,6 @@ function differences({ entries, facts }: ObservedNode): readonly DriftEntry[] {
     if (declaredService(spec)?.state(facts)?.isJob) return false;
     return finding.severity !== "warn" && release === undefined && !isHealthCheck(spec);
   });
-}
-
-/** A resource's id can be longer than a marker allows. */
-function noteOf({ role, resource }: DriftEntry): string {
-  return `differs ${sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12)}`;
 }
 
 function describeStoppedService(

@@ -6,9 +6,10 @@ import { healthCheckIds } from "../node/health-expectation.ts";
 import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "../visit/converge-node.ts";
+import { withLostUnits } from "../visit/lost-units.ts";
 import { rebootNode, withBootedKernel } from "../visit/needed-reboot.ts";
 import { runningInvocations, waitForHealth } from "../visit/waits.ts";
-import { judgeRestartedNode, noteDifferences, withLostResources } from "./judge-restarted-node.ts";
+import { findLostResources, judgeRestartedNode, noteDifferences, withLostResources } from "./judge-restarted-node.ts";
 
 export type RestartAction = "restart" | "reboot";
 
@@ -16,6 +17,7 @@ type Instances = Readonly<Record<string, string>>;
 
 interface Attempt {
   readonly action: RestartAction;
+  readonly digest: string;
   /** What ran before the first attempt. Whatever has another id now has been restarted since. */
   readonly instances: Instances;
   /** Whether an earlier run began this attempt, so that its steps may still be running. */
@@ -43,7 +45,7 @@ export function instancesOf(action: RestartAction, observed: ObservedNode): Inst
 
 /** Restarts the services of the observed roles, or reboots the node, unless that has happened. Then it judges the node. */
 export async function restartNode(before: ObservedNode, run: RunContext, attempt: Attempt): Promise<RestartedNode> {
-  const { action, instances } = attempt;
+  const { action, digest, instances } = attempt;
   const node = before.work.node.name;
   const unanswered = (message: string): RestartedNode => ({
     outcome: { node, outcome: "unknown", message },
@@ -61,7 +63,7 @@ export async function restartNode(before: ObservedNode, run: RunContext, attempt
   let booted: ObservedNode | null = null;
   if (action === "reboot" && isDue(BOOT)) {
     const { bootId } = current.facts.identity;
-    const result = bootId === null ? withoutBootId(node) : await rebootNode(current, bootId, run);
+    const result = bootId === null ? withoutBootId(node) : await rebootNode(current, { bootId, digest }, run);
     if ("outcome" in result) return { outcome: result, after: current };
     current = booted = result;
   }
@@ -70,7 +72,9 @@ export async function restartNode(before: ObservedNode, run: RunContext, attempt
   if (done.kind === "failure") return unanswered(done.message);
   const after = compareWithFacts(before.work, done.after.facts, done.after.startedAt, done.after.finishedAt);
   const judged = judgeRestartedNode(after, action, run, { before, steps, results: done.results });
-  const outcome = action === "reboot" ? withLostResources(judged, after, instances) : judged;
+  if (action === "restart") return { outcome: judged, after };
+  const declared = withLostResources(judged, findLostResources(after, instances));
+  const outcome = await withLostUnits(declared, after, { digest, wasReported: false }, run);
   return { outcome: booted === null ? outcome : withBootedKernel(outcome, booted), after };
 }
 

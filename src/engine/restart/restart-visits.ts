@@ -8,9 +8,10 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { CheckedFleet } from "../visit/check-cache.ts";
 import { type Recheck, withRestartsSince } from "../visit/late-failures.ts";
+import { noteLostResources } from "../visit/lost-resources.ts";
 import { type ApplyAttemptContext, differingMarker, type VisitResult } from "../visit/markers.ts";
 import { notVisited, Visits } from "../visit/visits.ts";
-import { judgeRestartedNode } from "./judge-restarted-node.ts";
+import { findLostResources, judgeRestartedNode } from "./judge-restarted-node.ts";
 import { instancesOf, type RestartAction, restartNode } from "./restart-node.ts";
 
 /** What a restart does, and the roles that must work afterwards on each node. */
@@ -40,9 +41,11 @@ export class RestartVisits extends Visits {
 
   /** An interrupted attempt keeps its notes, because they tell whether it has restarted the node. */
   override noteBeforeVisit({ node, digest }: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
-    if (earlier?.digest === digest && earlier.instances !== undefined) return { instances: earlier.instances };
+    if (isInterrupted(earlier, digest)) return { instances: earlier.instances };
     const observed = this.#observed(node);
-    return observed === null ? {} : { instances: instancesOf(this.#scope.action, observed) };
+    if (observed === null) return {};
+    const lost = noteLostResources([], earlier, digest).instances;
+    return { instances: { ...instancesOf(this.#scope.action, observed), ...lost } };
   }
 
   override async apply(
@@ -57,8 +60,9 @@ export class RestartVisits extends Visits {
     if (before === null || check?.outcome !== null) return notVisited(node, check);
     const { outcome, after } = await restartNode(withHealthExpectation(before), run, {
       action: this.#scope.action,
+      digest: target.digest,
       instances: attempt.marker?.instances ?? instancesOf(this.#scope.action, before),
-      wasInterrupted: attempt.earlier?.digest === target.digest && attempt.earlier.instances !== undefined,
+      wasInterrupted: isInterrupted(attempt.earlier, target.digest),
     });
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     this.checks.forget([node]);
@@ -91,16 +95,24 @@ export class RestartVisits extends Visits {
     unit: Unit,
     { target, marker: begun }: { readonly target: RolloutTarget; readonly marker: Marker | undefined },
     outcome: NodeOutcome,
-    { work, facts, finishedAt }: ObservedNode,
+    after: ObservedNode,
     run: RunContext,
   ): VisitResult {
+    const { work, facts, finishedAt } = after;
     const visited = { unit, target, node: work.node, machineId: facts.identity.machineId, at: finishedAt, run };
     const failed = differingMarker(begun, visited);
-    const marker: Marker = outcome.outcome === "converged" ? { ...failed, result: "converged", failures: 0 } : failed;
+    const marker: Marker =
+      outcome.outcome === "converged"
+        ? { ...failed, result: "converged", failures: 0 }
+        : { ...failed, ...noteLostResources(findLostResources(after, begun?.instances), begun, target.digest) };
     return { outcome, marker, newReport: this.checks.latest(target.node, run).newReport, drift: [] };
   }
 
   #observed(node: string): ObservedNode | null {
     return this.checks.observed(node, new Set(this.#scope.rolesByNode.get(node)));
   }
+}
+
+function isInterrupted(earlier: Marker | undefined, digest: string): earlier is Marker & Required<Pick<Marker, "instances">> {
+  return earlier?.result === "begun" && earlier.digest === digest && earlier.instances !== undefined;
 }

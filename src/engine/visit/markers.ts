@@ -10,6 +10,7 @@ import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Marker, Proof, VerificationGrade } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -17,6 +18,7 @@ import type { Unit } from "../../units/contract.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ApplyCompanion } from "./companion-visit.ts";
+import { noteLostResources } from "./lost-resources.ts";
 import { describeUnverifiedResources } from "./unverified-resources.ts";
 
 /** The context of one attempt to apply a unit to a node. */
@@ -213,10 +215,12 @@ interface EndedVisit {
   readonly grade: VerificationGrade;
   readonly after: ObservedNode;
   readonly outcome: NodeOutcome;
+  /** The resources of other units that the visit broke, and that a retry must find repaired. */
+  readonly lost?: readonly DriftEntry[];
   readonly run: RunContext;
 }
 
-export function finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }: EndedVisit): Marker {
+export function finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost = [], run }: EndedVisit): Marker {
   const { marker: before, commit } = attempt;
   const visited: MarkerContext = {
     unit,
@@ -226,7 +230,8 @@ export function finishedVisitMarker({ unit, target, attempt, grade, after, outco
     machineId: after.facts.identity.machineId,
     at: after.finishedAt,
   };
-  if (outcome.outcome !== "converged") return differingMarker(before, visited);
+  if (outcome.outcome !== "converged")
+    return { ...differingMarker(before, visited), ...noteLostResources(lost, before, target.digest) };
   if (target.action === "release") return releasedMarker(before, visited);
   return provedMarker(before, visited, after, { grade, commit });
 }

@@ -2,6 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { describeUnbootedKernel } from "../../model/node/running-code.ts";
+import { describeRebootRefusal } from "../../plan/waves/reboot-refusal.ts";
 import { RUNNING_CODE_QUERY, readRunningCode } from "../../shell/queries/running-code.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
@@ -15,12 +16,13 @@ import { waitForHealth } from "./waits.ts";
 
 /**
  * Implements `reboot: if-needed`: reboots the node if its OS requests that after the change, and judges the node
- * afterwards. `isLeft` means that an earlier visit made the change but did not reboot. A node that needed no change is
+ * afterwards. `wasChangedEarlier` means that an earlier visit made the change but did not reboot. A node that needed no change is
  * never rebooted.
  */
 export async function rebootIfNeeded(
   ended: ConvergeResult,
   { reboot }: Pick<Unit, "reboot">,
+  digest: string,
   wasChangedEarlier: boolean,
   run: RunContext,
 ): Promise<ConvergeResult> {
@@ -29,7 +31,7 @@ export async function rebootIfNeeded(
   const bootId = after?.facts.identity.bootId ?? null;
   if (after === null || bootId === null || reboot === "never" || outcome.outcome !== "converged") return ended;
   if (!after.facts.identity.rebootRequired) return ended;
-  const booted = await rebootNode(after, bootId, run);
+  const booted = await rebootNode(after, { bootId, digest }, run);
   if ("outcome" in booted) return { ...ended, outcome: booted, after: booted.outcome === "unknown" ? null : after };
   const again = await onceHealthy(booted, after.facts, run);
   return { ...ended, outcome: withBootedKernel(outcomeWithoutSteps(again, run), booted), after: again };
@@ -49,12 +51,12 @@ export function withBootedKernel(outcome: NodeOutcome, booted: ObservedNode): No
 /** Reboots a node, and reads it once it has booted. Returns the outcome if either fails. */
 export async function rebootNode(
   current: ObservedNode,
-  bootId: string,
+  { bootId, digest }: { readonly bootId: string; readonly digest: string },
   run: RunContext,
 ): Promise<ObservedNode | NodeOutcome> {
   const { work, facts } = current;
   const node = work.node.name;
-  const step = { role: "reboot", resource: "reboot", needs: [], operations: [{ do: "reboot" }] } as const;
+  const step = { role: "reboot", resource: "reboot", needs: [], operations: [{ do: "reboot", digest }] } as const;
   // The node goes down a second after the step, which would cut off a reading of its roles.
   const begun = await applySteps(current, [step], run, { queries: NO_QUERIES });
   if (begun.kind === "failure")
@@ -62,7 +64,7 @@ export async function rebootNode(
   const failed = begun.results.find(({ state }) => state !== "done");
   if (failed !== undefined) {
     const cause = errorSummary([failed.detail], outputFilter(current, run.secrets.redact));
-    return { node, outcome: "failed", message: `the reboot failed: ${failed.code}${cause === "" ? "" : `: ${cause}`}` };
+    return { node, outcome: "failed", message: describeRebootRefusal(failed.code, cause) };
   }
   const startedAt = run.clock.now();
   const queries = [roleAndReleasedResourceQueries(work, facts), { ...NO_QUERIES, probes: [RUNNING_CODE_QUERY] }];

@@ -38,7 +38,10 @@ import { confirmOrRollBack, forgetRollbacks, unattendedRollbackOutcome, withFail
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
 import { SkippedCommands } from "./skipped-commands.ts";
 import { failAfterUnfinishedVisits } from "./unfinished-visits.ts";
-import { withUnitConflicts } from "./unit-conflicts.ts";
+import { noteLostResources } from "./lost-resources.ts";
+import { withLostUnits } from "./lost-units.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { findBrokenResources, withUnitConflicts } from "./unit-conflicts.ts";
 
 /** A visit whose node has answered the first check. */
 interface StartedVisit {
@@ -50,7 +53,9 @@ interface StartedVisit {
   readonly run: RunContext;
 }
 
-type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">> & Pick<VisitResult, "isHealthFailure">;
+type ChangedNode = ConvergeResult &
+  Required<Pick<ConvergeResult, "saved">> &
+  Pick<VisitResult, "isHealthFailure"> & { readonly lost: readonly DriftEntry[] };
 
 /** Performs a run's changes on nodes. A visit applies one unit, and its final observation counts as the next check. */
 export class Visits {
@@ -87,9 +92,9 @@ export class Visits {
     return observed.entries.length > 0 || observed.release.settled.length > 0 || isTakeover(observed);
   }
 
-  /** Returns what a `begun` marker must hold, so that a later run can judge the visit. An apply needs nothing. */
-  noteBeforeVisit(_target: RolloutTarget, _earlier: Marker | undefined): Pick<Marker, "instances"> {
-    return {};
+  /** Returns what a `begun` marker must hold, so that a later run can judge the visit. */
+  noteBeforeVisit({ digest }: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
+    return noteLostResources([], earlier, digest);
   }
 
   /**
@@ -132,11 +137,16 @@ export class Visits {
     });
     const wasUnfinished = earlier?.digest === target.digest && earlier.result !== "converged";
     const resumed = await resumeInterruptedChange(before, applied, policy, run);
-    const rebooted = await rebootIfNeeded(resumed, unit, wasUnfinished, run);
+    const rebooted = await rebootIfNeeded(resumed, unit, target.digest, wasUnfinished, run);
     const redact = (text: string): string => run.secrets.redact(text);
-    const judged = unit.repeats
-      ? rebooted
-      : withUnitConflicts(rebooted, wholeBefore, (after) => this.checks.forAllUnits(after), redact);
+    const whole = (after: ObservedNode) => this.checks.forAllUnits(after);
+    const broken = unit.repeats ? [] : findBrokenResources(rebooted, wholeBefore, whole, attempt.marker?.instances);
+    let judged = withUnitConflicts(rebooted, broken, redact);
+    const hasRebooted = judged.after?.facts.identity.bootId !== before.facts.identity.bootId;
+    if (judged.after !== null && unit.yieldsToRoles && unit.reboot !== "never" && (hasRebooted || wasUnfinished)) {
+      const reboot = { digest: target.digest, wasReported: !hasRebooted && earlier?.result === "differs" };
+      judged = { ...judged, outcome: await withLostUnits(judged.outcome, judged.after, reboot, run) };
+    }
     const decided = await this.#withCompanion(decideRollback({ ...judged, withheld }, policy), attempt, run);
     const isHealthFailure = companionRequest(decided, run) !== null;
     const ended = await confirmOrRollBack(before, decided, unit, othersFollow, run);
@@ -147,6 +157,8 @@ export class Visits {
     return {
       ...settled,
       isHealthFailure,
+      // Health checks have their own rules for a retry.
+      lost: unit.yieldsToRoles ? broken.filter(({ resource }) => !isHealthCheck(resource.spec)) : [],
       saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)],
     };
   }
@@ -198,7 +210,7 @@ export class Visits {
     const grade = verificationGradeOfVisit(before, target, attempt);
     return {
       outcome,
-      marker: isOpen ? null : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }),
+      marker: isOpen ? null : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost: changed.lost, run }),
       newReport: buildNodeReport(last.observed, run.secrets),
       rollback,
       withheld,

@@ -247,6 +247,7 @@ export const OPERATION_FAILURES = [
   "backup-damaged",
   "edited-since",
   "backup-missing",
+  "boot-unsafe",
   "command-failed",
   "config-refused",
   "content-mismatch",

@@ -7,6 +7,13 @@ import type { OwnedChange } from "./owned-resource.ts";
 import type { Overwrite } from "./saved-copy.ts";
 import type { StepText } from "./step.ts";
 
+/** Which of the packages that are no longer needed a patch removes. */
+export interface PatchRemoval {
+  readonly scope: "kernels" | "all";
+  /** The packages that the node's roles declare, which stay. */
+  readonly declared: readonly string[];
+}
+
 export interface PatchRestart {
   readonly unit: UnitName;
   /** The command that must pass before a restart, or null if there is none. */
@@ -30,6 +37,7 @@ export type NodeOperation =
       readonly restarts?: readonly PatchRestart[];
       /** If true, a reboot follows when one is needed, and takes the place of the restarts. */
       readonly mayReboot?: boolean;
+      readonly autoremove?: PatchRemoval;
     }
   | UpgradeOperation
   | ContainerOperation
@@ -118,7 +126,8 @@ export type NodeOperation =
   | { readonly do: "load-config"; readonly service: string; readonly reverts: boolean }
   /** Runs a command that validates a service's configuration without changing anything. */
   | { readonly do: "validate-unit"; readonly run: string }
-  | { readonly do: "reboot" }
+  /** `digest` names the rollout, for which the node records what ran before. */
+  | { readonly do: "reboot"; readonly digest: string }
   | {
       readonly do: "run-step";
       readonly step: StepText;

@@ -20,11 +20,12 @@ interface Surroundings {
  * A retry helps if the node was at fault, which is likelier if it had this version before.
  */
 export function suggestRemedies(
-  { id, digest, repeats, reversible, rollback, recurrence, yieldsToRoles }: Unit,
+  unit: Unit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,
   { observedState, units, isSomewhere }: Surroundings,
 ): readonly string[] {
+  const { id, digest, repeats, rollback, yieldsToRoles } = unit;
   if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueCommand(id)];
   const retry = `rollcall rollout retry ${id}`;
   if (rollout?.rolledBack) return [retry, `rollcall rollout force ${id} --reason "…"`];
@@ -36,7 +37,7 @@ export function suggestRemedies(
   if (failed.length > 0 && failed.every(isUntried)) return [retry];
   if (!repeats) {
     const undone = rollout === null ? [] : conflictingUnits(rollout);
-    if (undone.length === 0) return parcelRemedies({ id, reversible, recurrence }, isSomewhere, retry);
+    if (undone.length === 0) return parcelRemedies(unit, isSomewhere, retry);
     if (yieldsToRoles) return [`rollcall apply ${failed.map(({ candidate }) => candidate.node).join(" ")}`];
     // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
     return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map(withdrawCommand);
@@ -54,12 +55,14 @@ export function suggestRemedies(
 }
 
 function parcelRemedies(
-  { id, reversible, recurrence }: Pick<Unit, "id" | "reversible"> & { readonly recurrence: Unit["recurrence"] },
+  { id, reversible, recurrence, yieldsToRoles }: Unit,
   isSomewhere: boolean,
   retry: string,
 ): readonly string[] {
   // Withdrawing a recurring parcel would end its schedule, although only one round has failed.
   if (recurrence !== undefined) return [retry, `rollcall rollout cancel ${id} --reason "…"`];
+  // A patch has no content that could be wrong, and withdrawing it would leave the other nodes without their updates.
+  if (yieldsToRoles) return [retry, withdrawCommand(id)];
   // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
   return [reversible && isSomewhere ? `rollcall rollout rollback ${id}` : withdrawCommand(id), retry];
 }

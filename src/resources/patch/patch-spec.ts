@@ -1,4 +1,4 @@
-import type { PatchRestart } from "../../model/node/node-operation.ts";
+import type { PatchRemoval, PatchRestart } from "../../model/node/node-operation.ts";
 import type { PatchResult } from "../../model/observed/patch-result.ts";
 
 export interface PatchSpec {
@@ -13,6 +13,7 @@ export interface PatchSpec {
   /** The started units of the node's roles, or null if the parcel restarts nothing. */
   readonly services: readonly (PatchRestart & { readonly role: string })[] | null;
   readonly mayReboot: boolean;
+  readonly autoremove?: PatchRemoval;
   /** Set for a parcel with `only_tested`. It says where the node's stage is among the others. */
   readonly onlyTested?: { readonly hasEarlierStage: boolean; readonly hasLaterStage: boolean };
   /** What the patch did in earlier stages. A visit sets it, because it comes from observed state. */

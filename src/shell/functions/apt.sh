@@ -101,8 +101,8 @@ rc_my_unfinished() {
 }
 
 # Prints one line with the package that failed first in the step's last failed call of apt or dpkg, what its script printed, and dpkg's
-# reason, or the first download that failed. apt's last line names neither. Long lines are left out, because a part of a secret would not
-# be redacted.
+# reason, or the first download or hook that failed. apt's last line names none of them. Long lines are left out, because a part of a
+# secret would not be redacted.
 rc_my_dpkg_error() {
   awk 'function quote(   at, text, shown) {
       for (at = 1; at <= count && shown < 3; at++)
@@ -125,6 +125,7 @@ rc_my_dpkg_error() {
     }
     /^dpkg: (error: |unrecoverable fatal error)/ && !has_failed { cause = $0; has_failed = 1; needs_reason = /:$/ }
     /^E: Failed to fetch [^ ]*\.deb / && !has_failed { cause = $0; has_failed = 1 }
+    /^E: Problem executing scripts / && !has_failed { cause = quote() $0; has_failed = 1 }
     NF > 0 { $1 = $1; lines[++count] = $0 }
     END { print cause }' "${rc_log:-/dev/null}"
 }
@@ -159,8 +160,16 @@ rc_my_update() {
   printf '%s\n' "$rc_my_said"
   # apt also says "is not signed" when the key is wrong, and names the right one only in a warning.
   rc_my_missing_key=$(printf '%s\n' "$rc_my_said" | grep -oE '(NO_PUBKEY|EXPKEYSIG|Missing key) [0-9A-F]+' | tail -n 1)
-  rc_my_said=$(printf '%s\n' "$rc_my_said" | grep '^E: ' | head -n 1)
-  case $rc_my_said in *'is not signed.') rc_my_said="$rc_my_said${rc_my_missing_key:+ ($rc_my_missing_key)}" ;; esac
+  # Accepting another codename would let the next patch upgrade the whole distribution.
+  rc_my_new_release=$(printf '%s\n' "$rc_my_said" |
+    sed -n "s/^E: .* changed its 'Codename' value from '\([^']*\)' to '\([^']*\)'.*/the source now offers the release \2, so name \1 in it to stay on yours; only to move to \2,/p" | head -n 1)
+  # The line before a failed hook is its own last word.
+  rc_my_said=$(printf '%s\n' "$rc_my_said" | awk '/^E: / { print (/^E: Problem executing scripts / ? last " | " : "") $0; exit }
+    NF && length($0) <= 400 && !/^(Reading package lists|Fetched |W: )/ { last = $0 }')
+  case $rc_my_said in
+    *'is not signed.') rc_my_said="$rc_my_said${rc_my_missing_key:+ ($rc_my_missing_key)}" ;;
+    *" changed its '"*) rc_my_said="$rc_my_said; ${rc_my_new_release:-if you expect that,} run apt-get update --allow-releaseinfo-change on the node" ;;
+  esac
   rc_my_update_error="apt-get update failed: ${rc_my_said:-it timed out}"
   return 1
 }

@@ -11,6 +11,7 @@ rc_pa_patch() {
     rc_pa_with=rc_pa_dnf
   elif command -v apt-get >/dev/null; then
     rc_pa_with=rc_pa_apt
+    rc_pa_said=$(dpkg-query -W 2>&1 >/dev/null) || rc_fail package-failed "dpkg cannot read its database: $(echo $rc_pa_said)" || return 1
   else
     rc_fail package-failed "patch parcels need apt or dnf, which this node does not have"
     return 1
@@ -22,17 +23,30 @@ rc_pa_patch() {
   [ "$rc_pa_tested" = '*' ] || rc_store "$rc_pa_name/tested" "$rc_pa_tested" || { rc_fail write-failed; return 1; }
   "${rc_pa_with}_update" "$@"
   rc_pa_status=$?
+  [ "$rc_code" != step-timeout ] || rc_pa_note_timeout
   "${rc_pa_with}_inventory" >"$rc_pa_home/after" && rc_pa_compare >"$rc_pa_home/changes" || { rc_fail write-failed; return 1; }
   [ "$rc_pa_status" = 0 ] || return 1
   if rc_pa_is_limited; then rc_pa_list_exceptions || { rc_fail write-failed; return 1; }; fi
   rc_pa_remove_old_receipts
   # Debian writes this file only if unattended-upgrades is installed, and rpm systems never do.
   if rc_pa_needs_reboot; then : >>/run/reboot-required; fi
-  if ! { "$rc_pa_may_reboot" && [ -e /run/reboot-required ]; }; then
+  if "$rc_pa_may_reboot" && [ -e /run/reboot-required ]; then
+    rc_store before-patch "$(cat "$rc_pa_home/running")" || { rc_fail write-failed; return 1; }
+  else
     if "$rc_pa_restarts"; then rc_pa_restart_stale || return 1; fi
     rc_pa_check_services || return 1
   fi
   rc_store "$rc_pa_name/done" "$(rc_pa_summary)" || rc_fail write-failed
+}
+
+# Says which package hung. The next attempt then gives apt the chance to replace it, before dpkg runs the same script again.
+rc_pa_note_timeout() {
+  rc_pa_said=$(awk 'length($0) > 400 || NF == 0 { next }
+    /^ *(Setting up|Preparing to unpack|Unpacking|Removing|Processing triggers|Running scriptlet:|Upgrading|Get:[0-9]+) / { step = $0; last = ""; next }
+    { last = " | " $0 }
+    END { if (step != "") print step last }' "${rc_log:-/dev/null}")
+  rc_detail="$rc_detail${rc_pa_said:+; it stopped at: $rc_pa_said}"
+  rc_store patch-timed-out ''
 }
 
 # Each round of a recurring parcel has its own directory, which ends in a digest. The ten newest stay.
@@ -51,20 +65,26 @@ rc_pa_summary() {
   echo "$(grep -c . "$rc_pa_home/changes") changed, listed in $rc_pa_home/changes"
   [ ! -s "$rc_pa_home/restarted" ] || { echo restarted: && sort -u "$rc_pa_home/restarted"; } | paste -sd " " - | cut -c 1-500
   [ -z "$rc_pa_stopped" ] || echo "no longer running:" $rc_pa_stopped | cut -c 1-500
-  [ -z "$rc_pa_insecure" ] || echo "security updates kept back by a hold or an exclusion:" $rc_pa_insecure | cut -c 1-500
+  [ -z "$rc_pa_insecure" ] || echo "security updates kept back:" $rc_pa_insecure | cut -c 1-500
   [ -z "$rc_pa_downgrades" ] || echo "not downgraded to the version that apt pins:" $rc_pa_downgrades | cut -c 1-500
-  [ -z "$rc_pa_old_kernels" ] || echo "old kernels in /boot, which no patch removes:" $rc_pa_old_kernels | cut -c 1-500
+  [ "$rc_pa_with" = rc_pa_dnf ] || rc_pa_apt_has_security_source || echo "no source of security updates was found"
+  if "$rc_pa_may_restart" || ! rc_pa_has_new_microcode; then :; else echo "new microcode is loaded at the next boot"; fi
+  [ -z "$rc_pa_old_kernels" ] || echo "old kernels in /boot:" $rc_pa_old_kernels | cut -c 1-500
+  awk -F= 'NR == FNR { has[$1]; next } NF && !($1 in has) { printf "%s %s", count++ ? "" : "removed:", $1 } END { if (count) print "" }' \
+    "$rc_pa_home/after" "$rc_pa_home/before" | cut -c 1-500
   [ -z "$rc_pa_kept" ] || echo "not updated:" $rc_pa_kept | cut -c 1-500
   head -n 100 "$rc_pa_home/changes"
 }
+
+rc_pa_has_new_microcode() { grep -qE '^(intel|amd64)-microcode[ :]' "$rc_pa_home/changes"; }
 
 rc_pa_needs_reboot() {
   rc_pa_kernel=$(rc_newer_kernel)
   if [ -n "$rc_pa_kernel" ] && ! rc_kernel_did_not_boot "$rc_pa_kernel"; then return 0; fi
   if rc_my_uses_dnf; then
     [ -n "$(rc_print_rpm_reboot)" ]
-  elif grep -qE '^(intel|amd64)-microcode[ :]' "$rc_pa_home/changes"; then
-    # Processors load their microcode at boot.
+  elif "$rc_pa_may_restart" && rc_pa_has_new_microcode; then
+    # Processors load their microcode at boot. Parcels from before the key `restart` never rebooted for it, and still do not.
     return 0
   elif rc_pa_kernel=$(rc_kernel_package "$(uname -r)"); then
     # An update can replace the running kernel without changing its release.
@@ -81,39 +101,58 @@ rc_pa_apt() { rc_my_apt -o "Dir::Etc::Preferences=$rc_pa_home/preferences" "$@";
 rc_pa_apt_update() {
   rc_pa_scope=$1
   shift
-  rc_my_finish && rc_my_refresh || return 1
+  rc_pa_apt_finish && rc_my_refresh || return 1
   rc_pa_excluded=$(rc_pa_apt_pins "$@") rc_pa_lower='' rc_pa_hidden=''
   if rc_pa_is_limited; then rc_pa_apt_tested_pins || rc_fail package-failed "apt could not list its packages" || return 1; fi
   rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" "$rc_pa_hidden" || return 1
-  if [ "$rc_pa_scope" = security ] && ! apt-cache policy | grep -E '^ +release | Packages$' | grep -qi security; then
+  if [ "$rc_pa_scope" = security ] && ! rc_pa_apt_has_security_source; then
     rc_fail package-failed "the node has no source of security updates; add one, or use updates: all"
     return 1
   fi
   rc_pa_apt_repair || return 1
+  # The new kernel may need the room of old ones. If this fails, the updates may still repair the cause.
+  rc_pa_apt_autoremove "$@" || [ -z "$rc_code" ] || return 1
   rc_pa_apt_due && rc_pa_apt_skip_downgrades || { rc_pa_apt_is_clean; return 1; }
-  if [ -n "$rc_pa_due" ]; then
-    if [ "$rc_pa_scope" = security ]; then set -- install --only-upgrade $rc_pa_due; else set -- upgrade --with-new-pkgs; fi
-    # Naming a dependency makes apt mark it as manually installed.
-    rc_pa_automatic=$(apt-mark showauto $rc_pa_due)
-    rc_pa_apt --no-remove "$@" || [ -n "$rc_code" ] || rc_fail package-failed "$(rc_pa_apt_error)"
-    [ -z "$rc_pa_automatic" ] || apt-mark auto $rc_pa_automatic >/dev/null
-    [ -z "$rc_code" ] && rc_pa_apt_due || return 1
-  fi
+  [ -z "$rc_pa_due" ] || { rc_pa_apt_install && rc_pa_apt_due; } || return 1
   rc_pa_apt_is_clean || return 1
   if [ -n "$rc_pa_due" ]; then
-    rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due); update them by hand, or exclude them"
+    rc_pa_said=$(rc_pa_apt -s --allow-downgrades dist-upgrade | awk '$1 == "Remv" { printf " %s", $2 }')
+    rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due)${rc_pa_said:+ (removes$rc_pa_said)}; update them by hand, or exclude them"
     return 1
   fi
-  rc_pa_said=$(apt list --upgradable 2>/dev/null | grep /)
-  rc_pa_kept=$(printf '%s\n' "$rc_pa_said" | sed 's|/.*||') rc_pa_old_kernels=$(rc_old_kernel_packages)
-  if ! rc_pa_is_limited; then
-    rc_pa_insecure=$(rc_pa_apt_list_insecure)
-    return 0
-  fi
+  rc_pa_apt_autoremove "$@" || { [ -n "$rc_code" ] || rc_fail package-failed "autoremove failed: $(rc_pa_apt_error)"; return 1; }
+  rc_pa_said=$(rc_list_apt_updates) || rc_fail package-failed "apt could not list its packages" || return 1
+  rc_pa_kept=$(printf '%s\n' "$rc_pa_said" | cut -d ' ' -f 2) rc_pa_old_kernels=$(rc_old_kernel_packages)
+  rc_pa_insecure=$(printf '%s\n' "$rc_pa_said" | awk -v held=" $(apt-mark showhold | paste -sd ' ' -) " '
+    $4 == "security" { print $2, (index(held, " " $2 " ") ? "held" : $5) }' | rc_pa_explain_insecure "$@")
+  rc_pa_is_limited || return 0
   rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" && rc_pa_apt_due || return 1
   for rc_pa_package in $rc_pa_due; do
     printf '%s\n' "$rc_pa_said" | awk -v name="$rc_pa_package" '$1 == "Inst" && $2 == name { print name, substr($4, 2) }'
   done >"$rc_pa_home/offers"
+}
+
+rc_pa_apt_has_security_source() { apt-cache policy | grep -E '^ +release | Packages$' | grep -qi security; }
+
+# After a timeout, dpkg only closes its journal, which is enough for apt to work again.
+rc_pa_apt_finish() {
+  [ -e "$rc_state/patch-timed-out" ] || { rc_my_finish; return; }
+  rm -f "$rc_state/patch-timed-out"
+  rc_my_await_locks && { dpkg --set-selections </dev/null || rc_my_finish; }
+}
+
+# Installs those of rc_pa_due that need no removal, so that one such update does not block the others.
+rc_pa_apt_install() {
+  set -- upgrade --with-new-pkgs
+  if [ "$rc_pa_scope" = security ]; then
+    rc_pa_said=$(rc_pa_apt -s "$@" | awk '$1 == "Inst" { print $2 }' | grep -xF -- "$rc_pa_due") || return 0
+    set -- install --only-upgrade $rc_pa_said
+  fi
+  # Naming a dependency makes apt mark it as manually installed.
+  rc_pa_automatic=$(apt-mark showauto $rc_pa_due)
+  rc_pa_apt --no-remove "$@" || [ -n "$rc_code" ] || rc_fail package-failed "$(rc_pa_apt_error)"
+  [ -z "$rc_pa_automatic" ] || apt-mark auto $rc_pa_automatic >/dev/null
+  [ -z "$rc_code" ]
 }
 
 # A pin can select an older version than the installed one, and apt then refuses every update. This excludes such packages, which
@@ -125,14 +164,16 @@ rc_pa_apt_skip_downgrades() {
   rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" "$rc_pa_hidden" && rc_pa_apt_due
 }
 
-# Prints the packages in rc_pa_kept that have a newer version in a security source. rc_pa_said has their lines from `apt list`.
-rc_pa_apt_list_insecure() {
-  [ -n "$rc_pa_kept" ] || return 0
-  { printf '%s\n' "$rc_pa_said" && apt-cache madison $rc_pa_kept; } | awk '
-    /\]$/ { split($1, part, "/"); has[part[1]] = substr($NF, 1, length($NF) - 1); if (part[2] ~ /security/) print part[1], has[part[1]], $2; next }
-    $1 in has && $0 ~ /\|.*\|.*security/ { print $1, has[$1], $3 }' | while read -r rc_pa_package rc_pa_version rc_pa_fixed; do
-    if dpkg --compare-versions "$rc_pa_fixed" gt "$rc_pa_version"; then echo "$rc_pa_package"; fi
-  done | sort -u
+# EXCLUSION...: reads lines "NAME [REASON]", and prints "NAME (REASON)" for each.
+rc_pa_explain_insecure() {
+  while read -r rc_pa_package rc_pa_cause; do
+    for rc_pa_pattern in "$@"; do
+      # shellcheck disable=SC2254
+      case ${rc_pa_package%%:*} in $rc_pa_pattern) rc_pa_cause=excluded ;; esac
+    done
+    if rc_pa_is_limited; then : "${rc_pa_cause:=only_tested}"; fi
+    echo "$rc_pa_package (${rc_pa_cause:-dependencies})"
+  done
 }
 
 # Prints why apt failed. Kernels accumulate until /boot is full, and then `apt-get autoremove` refuses to work, but dpkg does not.
@@ -160,7 +201,10 @@ rc_pa_apt_repair() {
   rc_pa_apt -s check >/dev/null 2>&1 || rc_pa_apt --no-remove --fix-broken install
   if [ -n "$rc_pa_broken" ] && [ -z "$rc_code" ]; then
     rc_pa_automatic=$(apt-mark showauto $rc_pa_broken)
-    rc_pa_apt --no-remove install --only-upgrade $rc_pa_broken
+    # A package whose unpacking was interrupted can only be installed again.
+    rc_pa_said=$(rc_my_unfinished | sed -n 's/^half-installed //p')
+    [ -z "$rc_pa_said" ] || rc_pa_apt --no-remove install --reinstall $rc_pa_said
+    [ -n "$rc_code" ] || rc_pa_apt --no-remove install --only-upgrade $rc_pa_broken
     [ -z "$rc_pa_automatic" ] || apt-mark auto $rc_pa_automatic >/dev/null
   fi
   [ -z "$rc_code" ]
@@ -209,6 +253,16 @@ rc_pa_dnf_inventory() { rc_my_rpm_inventory; }
 rc_pa_dnf_update() {
   rc_pa_scope=$1
   shift
+  rc_pa_dnf_install "$@" && rc_pa_dnf_autoremove "$@" || return 1
+  rc_pa_kept=$(rc_pa_dnf_upgrades)
+  rc_pa_insecure=$(rc_pa_dnf_upgrades --security --disableexcludes=all --disableplugin=versionlock |
+    awk -v offered=" $(echo $rc_pa_kept) " 'NF { print $1, (index(offered, " " $1 " ") ? "" : "locked") }' | rc_pa_explain_insecure "$@")
+}
+
+rc_pa_dnf_upgrades() { dnf -q repoquery --upgrades --qf '%{name}\n' "$@" 2>/dev/null; }
+
+# EXCLUSION...
+rc_pa_dnf_install() {
   ! rc_is_release_locked ||
     rc_fail package-failed "Amazon Linux is locked to one release, which gets no updates; let a role write latest to /etc/dnf/vars/releasever" ||
     return 1
@@ -243,5 +297,4 @@ rc_pa_dnf_update() {
     rc_pa_said=$(dnf -q check-update "$@" 2>&1) ||
       rc_fail package-failed "updates are left: $(echo "$rc_pa_said" | xargs); install them by hand, or exclude them" || return 1
   fi
-  rc_pa_kept=$(dnf -q repoquery --upgrades --qf '%{name}\n' 2>/dev/null)
 }

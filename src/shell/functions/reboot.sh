@@ -1,5 +1,5 @@
-# Schedules a reboot in one second, so that the script can finish and report its result first. A node with half of a kernel or a boot
-# loader may not come back.
+# ROLLOUT: schedules a reboot in one second, so that the script can finish and report its result first. A node with half of a kernel or a
+# boot loader may not come back.
 rc_reboot() {
   rc_my_await_locks || return 1
   rc_my_said=$(rc_my_unfinished)
@@ -8,8 +8,31 @@ rc_reboot() {
     return 1
   rc_my_said=$(rc_reboot_inhibitors)
   [ -z "$rc_my_said" ] || rc_fail reboot-inhibited "a shutdown is blocked by $rc_my_said; retry when it has finished" || return 1
+  rc_my_said=$(rc_boot_obstacles | head -n 1)
+  [ -z "$rc_my_said" ] || rc_fail boot-unsafe "$rc_my_said" || return 1
   rc_expect_kernel
+  rc_expect_units "$1"
   systemd-run --quiet --collect --on-active=1s --timer-property=AccuracySec=100ms systemctl --no-block reboot || rc_fail manager-unreachable
+}
+
+# Prints what would keep the node from booting, or from accepting logins afterwards.
+rc_boot_obstacles() {
+  awk '$1 ~ /^((PART)?(UUID|LABEL)=|\/dev\/)/ && $1 !~ /\\/ && $2 ~ /^\/./ && $4 !~ /(^|,)(nofail|noauto|_netdev|x-systemd\.automount)(,|$)/ {
+    gsub(/"/, "", $1)
+    print $1, $2
+  }' /etc/fstab 2>/dev/null | while read -r rc_my_device rc_my_path; do
+    # findfs exits with 1 only if it has looked and found nothing.
+    case $rc_my_device in /*) [ -e "$rc_my_device" ] ;; *) findfs "$rc_my_device" >/dev/null 2>&1 ;; esac
+    [ $? != 1 ] || echo "/etc/fstab needs $rc_my_device for $rc_my_path, which does not exist; correct the line, or add nofail"
+  done
+  rc_my_kernel=$(rc_newer_kernel)
+  for rc_my_path in /boot/initrd.img-@ /boot/initramfs-@.img; do
+    [ -z "$rc_my_kernel" ] || [ ! -s "${rc_my_path%@*}$(uname -r)${rc_my_path#*@}" ] || [ -s "${rc_my_path%@*}$rc_my_kernel${rc_my_path#*@}" ] ||
+      echo "kernel $rc_my_kernel has no initramfs in /boot; create it, or reinstall $(rc_kernel_package "$rc_my_kernel")"
+  done
+  if [ -x /usr/sbin/sshd ] && systemctl -q is-active ssh.service sshd.service 2>/dev/null && ! rc_my_said=$(/usr/sbin/sshd -t 2>&1); then
+    echo "sshd would not start again: $(printf '%s\n' "$rc_my_said" | tr -d '\r' | tail -n 2 | paste -sd ' ' -)"
+  fi
 }
 
 # Prints who has asked systemd to block a shutdown, and why. systemctl ignores such locks when root calls it from a script.

@@ -5,6 +5,7 @@ import { DIRECTORY_FUNCTIONS } from "../functions/directories.ts";
 import kernelFunctions from "../functions/kernels.sh";
 import { PACKAGE_FUNCTIONS } from "../functions/packages.ts";
 import rebootFunction from "../functions/reboot.sh";
+import runningUnits from "../functions/running-units.sh";
 import { hereDocumentOnFd5, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { renderRunStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
@@ -41,8 +42,8 @@ export const COMMAND_OPERATIONS = {
     mayStartServices: true,
   },
   reboot: {
-    shell: () => "rc_reboot",
-    functions: [PACKAGE_FUNCTIONS, kernelFunctions, rebootFunction],
+    shell: ({ digest }) => `rc_reboot ${quote(digest)}`,
+    functions: [PACKAGE_FUNCTIONS, kernelFunctions, runningUnits, rebootFunction],
     simulate: (node) => {
       node.boots += 1;
       node.lastEndMs = node.nowMs;

@@ -1,11 +1,14 @@
 import type { PatchRestart } from "../../model/node/node-operation.ts";
 import type { OperationBlock } from "../block.ts";
+import aptUpdates from "../functions/apt-updates.sh";
 import kernels from "../functions/kernels.sh";
 import patch from "../functions/patch.sh";
+import autoremoveFunctions from "../functions/patch-autoremove.sh";
 import restartFunctions from "../functions/patch-restarts.sh";
 import serviceChecks from "../functions/patch-services.sh";
 import testedVersions from "../functions/patch-tested.sh";
 import releaseLock from "../functions/release-lock.sh";
+import runningUnits from "../functions/running-units.sh";
 import staleProcesses from "../functions/stale-processes.sh";
 import { runValidation } from "../functions/validation.ts";
 import rpmReboot from "../queries/rpm-reboot.sh";
@@ -16,6 +19,9 @@ export const PATCH_FUNCTIONS: string = [
   testedVersions,
   restartFunctions,
   serviceChecks,
+  autoremoveFunctions,
+  aptUpdates,
+  runningUnits,
   staleProcesses,
   kernels,
   releaseLock,
@@ -23,9 +29,10 @@ export const PATCH_FUNCTIONS: string = [
 ].join("\n");
 
 export const patchPackages: OperationBlock<"patch-packages"> = (operation) => {
-  const { receipt, tested = "*", updates, exclude, restarts = [], mayReboot = false } = operation;
+  const { receipt, tested = "*", updates, exclude, restarts = [], mayReboot = false, autoremove } = operation;
   return `${defineServices(restarts)}
-rc_pa_restarts=${restarts.length > 0} rc_pa_may_reboot=${mayReboot} rc_pa_guards_services=${operation.restarts !== undefined}
+rc_pa_restarts=${restarts.length > 0} rc_pa_may_reboot=${mayReboot} rc_pa_may_restart=${operation.restarts !== undefined}
+rc_pa_autoremove=${autoremove?.scope ?? "never"} rc_pa_declared_packages=${quoteWords(autoremove?.declared.join(" ") ?? "")}
 rc_pa_patch ${quoteWords(receipt, tested, updates, ...exclude)}`;
 };
 

@@ -14,16 +14,8 @@ rc_updates_apt() {
   if [ "$rc_updates_stamp" = "$rc_updates_key" ]; then
     echo unchanged
   else
-    rc_updates_text=$(dpkg-query -W -f='${db:Status-Status} ${binary:Package}\n' | sed -n 's/^installed //p' |
-      timeout 60 xargs apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy) || return 0
-    # apt lists the versions of a package newest first, and marks the installed one with stars.
-    printf '%s\n' "$rc_updates_text" | awk '
-      /^[^ ]/ { name = substr($1, 1, length($1) - 1); kind = "other"; is_newer = 0; is_open = 1 }
-      $1 == "Candidate:" { candidate = $2; is_understood = 1 }
-      is_open && /^     [^ ]/ && $1 == candidate { is_newer = 1; if (/\(phased /) kind = "phased" }
-      is_open && is_newer && /^       / && /[Ss]ecurity/ { kind = "security" }
-      /^ \*\*\* / { if (is_newer) print "update", name, candidate, kind; is_open = 0 }
-      END { exit !is_understood }' || return 0
+    rc_updates_text=$(rc_list_apt_updates) || return 0
+    printf '%s\n' "$rc_updates_text" | cut -s -d ' ' -f 1-4
   fi
   echo "stamp $rc_updates_stamp"
   echo "lists $rc_updates_lists"

@@ -4,6 +4,7 @@ import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import type { RunningCode } from "../../model/node/running-code.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
+import aptUpdates from "../functions/apt-updates.sh";
 import releaseLock from "../functions/release-lock.sh";
 import { RUNNING_CODE_QUERY, readRunningCode } from "./running-code.ts";
 import script from "./updates.sh";
@@ -29,7 +30,7 @@ export interface NodeUpdates {
 
 const UPDATES = defineProbe({
   name: "updates",
-  script: `${releaseLock}${script}`,
+  script: `${releaseLock}${aptUpdates}${script}`,
   simulate: (node) => node.values.get("updates")?.split("\n") ?? [],
 });
 

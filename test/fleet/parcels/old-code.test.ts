@@ -164,6 +164,7 @@ it("an update that stops a declared service fails, and `apply` repairs the node 
   expect(run).toMatchObject({ code: 1, text: expect.stringContaining("systemd_unit:app.service (inactive)") });
   expect(run.text).toContain(`next: rollcall apply ${fleet.canary.name}`);
   expect((await fleet.run("board", "--json")).text).toContain(`"hint": "rollcall apply ${fleet.canary.name}"`);
+  expect((await retry("stopping")).text).toContain("systemd_unit:app.service (inactive)");
   await fleet.run("apply", fleet.canary.name);
   expect([(await fleet.run("board")).code, await ask("systemctl is-active app")]).toEqual([0, "active"]);
 });

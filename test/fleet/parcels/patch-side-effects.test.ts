@@ -23,11 +23,11 @@ release main kernel ${number} 'Depends: kernel-${number}'`;
 
 beforeAll(async () => {
   fleet = await ParcelFleet.start("patch-side-effects", 1);
-  await ask(`all='agent held needy pinned intel-microcode'
+  await ask(`all='agent held needy pinned frozen old other intel-microcode'
 for name in $all; do release main $name 1; done
-release main pinned 2; release security other 1; use_suites main security; apt-get -q update; apt-get -qy install $all
+release main pinned 2; release security unused 1; use_suites main security; apt-get -q update; apt-get -qy install $all
 cd /etc/systemd/system
-unit='[Service]\\nExecStartPre=ls /etc/agent.conf\\nExecStart=sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n'
+unit='[Service]\\nExecStart=sh -c "ls /etc/agent.conf && exec sleep infinity; sleep 1; exit 1"\\n[Install]\\nWantedBy=multi-user.target\\n'
 printf "$unit" >agent.service; printf "$unit[Unit]\\nRequires=agent.service\\n" >client.service
 systemctl enable --now agent`);
 });
@@ -61,15 +61,17 @@ it("a service that stops with its dependency fails the patch, and a patch withou
 it("a patch names what a hold keeps back and what a pin would downgrade, and installs the rest", async () => {
   await ask(`apt-mark hold held; release security held 2; release security needy 2 'Depends: held (>= 2)'
 release main needy 3 'Depends: held (>= 2)'; release main agent 5
-printf 'Package: pinned\\nPin: version 1\\nPin-Priority: 1001\\n' >/etc/apt/preferences.d/pinned`);
+printf 'Package: pinned\\nPin: version 1\\nPin-Priority: 1001\\n' >/etc/apt/preferences.d/pinned
+release security frozen 2; sed s/pinned/frozen/ /etc/apt/preferences.d/pinned >/etc/apt/preferences.d/frozen`);
   const { code, text } = await patch("kept");
   expect([code, await installedVersions(fleet.canary, "agent needy pinned")], text).toEqual([
     0,
     "agent=5 needy=1 pinned=2",
   ]);
   expect(text).toContain(
-    "kept back by a hold or an exclusion: held needy; not downgraded to the version that apt pins: pinned",
+    "kept back: frozen (pinned) held (held) needy (dependencies); not downgraded to the version that apt pins: pinned",
   );
+  expect((await fleet.run("ask", "updates")).text).toContain("security: frozen=2,");
 });
 
 it("a failed download is named with its cause", async () => {
@@ -77,24 +79,106 @@ it("a failed download is named with its cause", async () => {
 printf XXXX | dd of=/srv/main/agent_6.deb bs=1 seek=900 conv=notrunc`);
   expect((await patch("download")).text).toMatch(/Failed to fetch \S*agent_6.deb Hash Sum mismatch/);
   await ask("cp /root/agent_6.deb /srv/main");
+  await retry("download");
 });
 
-it("a microcode update needs a reboot, which a shutdown inhibitor blocks", async () => {
+it("a failing hook of apt is quoted, and a package whose unpacking was interrupted is installed again", async () => {
+  await ask(`sed -i '/^Package: old$/,/^$/s/^Status:.*/Status: install reinstreq half-installed/' /var/lib/dpkg/status
+echo 'DPkg::Pre-Invoke { "ls /etc/hook"; }; APT::Update::Post-Invoke-Success { "ls /etc/lists"; };' >/etc/apt/apt.conf.d/hooks`);
+  expect((await patch("hooks")).text).toContain("cannot access '/etc/lists'");
+  await ask("touch /etc/lists");
+  expect((await retry("hooks")).text).toContain("cannot access '/etc/hook'");
+  await ask("rm /etc/apt/apt.conf.d/hooks");
+  expect([(await retry("hooks")).code, await installedVersions(fleet.canary, "old")]).toEqual([0, "old=1"]);
+});
+
+it("a changed Release file gets advice, which differs for a new release", async () => {
+  await ask("sed -i '1i Origin: a\\nCodename: one' /srv/main/Release; apt-get -q update --allow-releaseinfo-change");
+  await ask("sed -i 's/^Origin: a/Origin: b/' /srv/main/Release");
+  expect((await patch("origin")).text).toMatch(/changed its 'Origin' .* run apt-get update --allow-releaseinfo-change/);
+  await ask("sed -i 's/^Codename: one/Codename: two/' /srv/main/Release");
+  expect((await retry("origin")).text).toContain("now offers the release two, so name one in it to stay on yours");
+  await ask("sign_suite main; apt-get -q update --allow-releaseinfo-change");
+  expect(await retry("origin")).toMatchObject({ code: 0 });
+});
+
+it("a security update that needs a removal is named with it, and does not block the others", async () => {
+  await ask("release security old 2 'Conflicts: other'; release security agent 7");
+  const { text } = await patch("removal", { updates: "security" });
+  expect(text).toContain("would have to remove other packages: old (removes other)");
+  expect(await installedVersions(fleet.canary, "agent old other")).toBe("agent=7 old=1 other=1");
+  await ask("withdraw security old 2");
+  await retry("removal");
+});
+
+it("a package script that hangs is named, and a retry installs the fixed version", async () => {
+  await ask(releaseScript(8, "echo waiting for a lock; sleep 999"));
+  expect((await patch("hung", { timeout: "8s" })).text).toContain("Setting up agent (8) ... | waiting for a lock");
+  await ask("release main agent 9");
+  expect([(await retry("hung")).code, await installedVersions(fleet.canary, "agent")]).toEqual([0, "agent=9"]);
+});
+
+it("a microcode update reboots only with `restart`, and a shutdown inhibitor blocks that", async () => {
   const { bootId } = fleet.canary;
-  await ask(`release main intel-microcode 2
+  await ask("release main intel-microcode 2");
+  const earlier = await patch("earlier", { reboot: "if-needed", restart: undefined });
+  expect(earlier).toMatchObject({ code: 0, text: expect.stringContaining("new microcode is loaded at the next boot") });
+  await ask(`release main intel-microcode 3
 systemd-run -u backup systemd-inhibit --what=shutdown --who=backup --why='Writing a tape' sleep infinity
 until systemd-inhibit --list | grep -q backup; do sleep 0.1; done`);
   const { code, text } = await patch("microcode", { reboot: "if-needed" });
   expect(text).toContain("a shutdown is blocked by backup (Writing a tape)");
+  expect(text).toContain("next: rollcall rollout retry parcel:microcode, or rollcall parcel withdraw");
+  expect((await fleet.run("reboot", "n1")).text).toContain("wait until n1 has finished, then rollcall reboot n1");
   expect([code, fleet.canary.bootId]).toEqual([1, bootId]);
 });
 
 it("old kernels are named, and removing them as advised finishes a patch that filled /boot", async () => {
   await ask(`mount -t tmpfs -o size=2500k none /boot
 ${releaseKernel(1)}; apt-get -q update; apt-get -qy install kernel; ${releaseKernel(2)}`);
-  expect((await patch("second")).text).toMatch(/which no patch removes: kernel-1(?! kernel)/);
+  expect((await patch("second")).text).toMatch(/old kernels in \/boot: kernel-1(?! kernel)/);
   await ask(releaseKernel(3));
   expect((await patch("third")).text).toContain("remove old kernels with dpkg --purge kernel-1;");
   await ask("dpkg --purge kernel-1");
   expect([(await retry("third")).code, await installedVersions(fleet.canary, "kernel")]).toEqual([0, "kernel=3"]);
+});
+
+it("`autoremove` makes room in /boot first, and keeps what is in use, excluded or declared", async () => {
+  await ask(`${releaseKernel(4)}; all='spare excluded declared loaded base'; for name in spare excluded declared base; do release main $name 1; done
+release main loaded 1 'Depends: base' 'mkdir -p usr/bin; cp /bin/sleep usr/bin/loaded'
+apt-get -q update; apt-get -qy install $all; apt-mark auto $all; systemd-run loaded infinity`);
+  const kernels = await patch("kernels", { autoremove: "kernels" });
+  expect(kernels.text).toContain("removed: kernel-2 kernel-3;");
+  const resources = [{ type: "package", name: "declared" }];
+  fleet.change({
+    "host-roles/host.yaml": JSON.stringify({ role: "host", version: 1, description: "Base.", resources }),
+  });
+  const { text } = await patch("unneeded", { autoremove: "all", exclude: ["exclu*"] });
+  const left = await installedVersions(fleet.canary, "base declared excluded kernel loaded spare");
+  expect([left, await ask("cat /etc/spare.conf")], text).toEqual([
+    "base=1 declared=1 excluded=1 kernel=4 loaded=1",
+    "1",
+  ]);
+});
+
+it("a node that would not come back is not rebooted", async () => {
+  const { bootId } = fleet.canary;
+  await ask("systemctl stop backup; echo '/dev/gone /data ext4 defaults' >>/etc/fstab");
+  expect((await retry("microcode")).text).toContain("boot-unsafe: /etc/fstab needs /dev/gone for /data");
+  await ask("sed -i /gone/d /etc/fstab; echo 'Typo yes' >/etc/ssh/sshd_config.d/typo.conf");
+  expect((await retry("microcode")).text).toMatch(/sshd would not start again: .*Typo/);
+  await ask(`rm /etc/ssh/sshd_config.d/typo.conf; echo image >/boot/initrd.img-$(uname -r)
+release main next 1 '' 'mkdir boot; touch boot/vmlinuz-99.$(uname -r | cut -d . -f 2-)'; dpkg -i /srv/main/next_1.deb`);
+  expect((await retry("microcode")).text).toContain("has no initramfs in /boot; create it, or reinstall next");
+  expect([await ask("dpkg -P next >/dev/null; umount /boot"), fleet.canary.bootId]).toEqual(["", bootId]);
+});
+
+it("undeclared services and mounts that the reboot loses fail the patch, those started by hand only once", async () => {
+  await ask(`printf '[Service]\\nExecStart=sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/manual.service
+systemctl start manual; mount --bind /srv /mnt; rm /etc/agent.conf; systemctl stop agent`);
+  const [first] = await Promise.all([retry("microcode"), fleet.canary.awaitReboot(fleet.canary.bootId, 90_000)]);
+  expect(first.text).toMatch(/ agent.service, manual.service, mnt.mount did not come back after the reboot: .*cannot access/);
+  expect((await retry("microcode")).text).toMatch(/: agent.service did not come back/);
+  await ask("touch /etc/agent.conf; systemctl start agent");
+  expect(await retry("microcode")).toMatchObject({ code: 0 });
 });

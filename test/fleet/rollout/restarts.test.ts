@@ -76,4 +76,5 @@ it("a reboot that loses a mount fails and names it, but tolerates earlier drift"
     expect.stringContaining("the reboot undid data of role:web;"),
   ]);
   expect(await onNode("mountpoint /mnt")).toBe("/mnt is not a mountpoint");
+  expect((await repository.rollcall("reboot", "n1")).stdout.replace(/\s+/g, " ")).toContain("the reboot undid data");
 });

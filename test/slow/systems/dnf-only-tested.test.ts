@@ -55,3 +55,19 @@ build_rpm own 3; createrepo_c -q /srv/rpm`,
     `3 updates (1 security); lists under an hour old ${production.name} security: lib=2-1 other: app=`,
   );
 });
+
+it("with dnf, a patch names the security updates that it keeps back, and removes unneeded packages", async () => {
+  const [, production] = fleet.nodes;
+  await sh(
+    production,
+    `build_rpm spare 1; build_rpm base 1; build_rpm keeper 1 'Requires: base'; createrepo_c -q /srv/rpm
+modifyrepo_c /srv/updateinfo.xml /srv/rpm/repodata; dnf -qy --refresh install spare keeper; dnf -q mark remove spare keeper`,
+  );
+  const keys = { exclude: ["lib", "needy", "keeper"], autoremove: "all", reboot: "never" };
+  fleet.merge("kept", { kind: "patch", nodes: [production.name], ...keys });
+  await fleet.run("reconcile");
+  await fleet.run("rollout", "promote", "parcel:kept");
+  const { text } = await fleet.run("reconcile");
+  expect(text).toContain("security updates kept back: lib (excluded); removed: spare:noarch");
+  expect(await sh(production, "rpm -qa --qf '%{NAME}\\n' spare base keeper | sort | xargs")).toBe("base keeper");
+});

@@ -51,3 +51,10 @@ it("the plan says that the rounds of a patch may restart services", async () => 
   const desk = new RecurringDesk({ manifest: { ...steps, kind: "patch", restart: "if-needed" } });
   expect((await desk.plan()).text.replace(/\s+/g, " ")).toContain("installs all updates; may restart services");
 });
+
+it("the plan says that a patch removes old kernels", async () => {
+  const all = withPatch(files(1, "app -t"));
+  const manifest = JSON.stringify({ id: "fix", kind: "patch", targets: ["all"], autoremove: "kernels" });
+  const { text } = await new FleetDesk(NAMES, { ...all, "parcels/fix/parcel.yaml": manifest }).plan();
+  expect(text.replace(/\s+/g, " ")).toContain("install all updates, and remove old kernels");
+});

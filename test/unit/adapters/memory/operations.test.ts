@@ -114,7 +114,7 @@ const EVERY_OPERATION: readonly NodeOperation[] = [
     needsHome: false,
   },
   { do: "remove-account", name: "shop" },
-  { do: "reboot" },
+  { do: "reboot", digest: "abc" },
   ...upgrade("forward"),
   { do: "undo-start", unit: prober, backup: "v2/forward" },
   { do: "undo-files", backup: "v2/forward", paths: ["/etc/gyrum/prober.yaml"] },

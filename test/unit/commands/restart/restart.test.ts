@@ -400,4 +400,20 @@ it("the run after a killed reboot stops at a node that has lost a file", async (
   const result = await reboot();
   expect([result.exit, shop.node("w1").boots - shop.node("w2").boots], result.text).toEqual([1, 1]);
   expect(result.text).toContain("the reboot undid file:/etc/app of role:web");
+  // Repeating the command must not take the lost file for earlier drift.
+  expect(states(await reboot())).toEqual(["w1 failed", "w2 not-started", "w3 not-started"]);
+  expect(shop.node("w1").boots - shop.node("w2").boots).toBe(2);
+  await shop.desk.apply({ nodes: ["w1"] });
+  expect((await reboot()).exit).toBe(0);
+});
+
+it.each([
+  ["failed db.service fatal: no disk", "db.service did not come back after the reboot: fatal: no disk; start or disable"],
+  ["manual data.mount ", "data.mount did not come back after the reboot: nothing starts it at boot"],
+])("a reboot stops at a node that reports the undeclared unit %j", async (answer, message) => {
+  const shop = await Shop.applied();
+  shop.node("w1").values.set("lost-units", answer);
+  const result = await shop.desk.restart(null, WEB);
+  expect(states(result)).toEqual(["w1 failed", "w2 not-started", "w3 not-started"]);
+  expect(result.document.nodes[0].message).toContain(message);
 });

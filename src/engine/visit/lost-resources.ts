@@ -1,0 +1,30 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+
+// A patch or a reboot tolerates earlier drift. So the marker of a failed attempt notes the resources that it broke, or the next
+// attempt would take them for earlier drift and go on to the other nodes.
+
+export type ResourceNotes = NonNullable<Marker["instances"]>;
+
+const LOST = "lost";
+
+/** Returns the key of a resource in a marker's notes. Its id can be longer than a marker allows. */
+export function resourceNoteKey({ role, resource }: DriftEntry): string {
+  return `differs ${sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12)}`;
+}
+
+export function wasLost(entry: DriftEntry, notes: ResourceNotes = {}): boolean {
+  return notes[resourceNoteKey(entry)] === LOST;
+}
+
+/** Returns the marker's field that notes these resources, and those that earlier attempts at the same digest lost. */
+export function noteLostResources(
+  lost: readonly DriftEntry[],
+  earlier: Marker | undefined,
+  digest: string,
+): Pick<Marker, "instances"> {
+  const known = Object.entries(earlier?.digest === digest ? (earlier.instances ?? {}) : {});
+  const notes = [...known.filter(([, note]) => note === LOST), ...lost.map((entry) => [resourceNoteKey(entry), LOST])];
+  return notes.length === 0 ? {} : { instances: Object.fromEntries(notes) };
+}

@@ -1,0 +1,39 @@
+import { abbreviateList } from "../../kit/text.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { lostUnitsQuery, readLostUnits } from "../../shell/queries/lost-units.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { outputFilter } from "./determine-node-outcome.ts";
+import { errorSummary } from "./service-failures.ts";
+
+interface Reboot {
+  /** The digest of the rollout. The node answers only if that rollout made its last reboot. */
+  readonly digest: string;
+  /** Whether an earlier attempt has already failed after this reboot. Units that no boot starts fail only once. */
+  readonly wasReported: boolean;
+}
+
+/** Fails an otherwise good reboot if a service or mount that ran before it is down, even if no role declares it. */
+export async function withLostUnits(
+  outcome: NodeOutcome,
+  after: ObservedNode,
+  { digest, wasReported }: Reboot,
+  run: RunContext,
+): Promise<NodeOutcome> {
+  if (outcome.outcome !== "converged") return outcome;
+  const answer = await run.transport.observe(after.work.target, { ...NO_QUERIES, probes: [lostUnitsQuery(digest)] });
+  if (answer.kind === "failure")
+    return { node: outcome.node, outcome: "unknown", message: `no answer after the reboot: ${answer.message}` };
+  const lost = readLostUnits(digest, answer.facts).filter(({ isManual }) => !(isManual && wasReported));
+  if (lost.length === 0) return outcome;
+  const broken = lost.find(({ isManual }) => !isManual);
+  const filter = outputFilter(after, (text) => run.secrets.redact(text));
+  const log = errorSummary(broken?.log ?? [], filter);
+  const advice =
+    broken === undefined
+      ? "nothing starts it at boot, so declare it in a role, or retry to go on without it"
+      : `${log === "" ? "" : `${log}; `}start or disable ${broken.name}, then retry`;
+  const names = abbreviateList(lost.map(({ name }) => name));
+  return { ...outcome, outcome: "not-converged", message: `${names} did not come back after the reboot: ${advice}` };
+}

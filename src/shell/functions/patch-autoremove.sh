@@ -1,0 +1,57 @@
+# Removes the packages that were installed as dependencies and are no longer needed. rc_pa_autoremove is "never", "kernels" or "all", and
+# rc_pa_declared_packages lists those of the node's roles. Nothing is purged, because purging can delete data.
+
+# NAME EXCLUSION...: succeeds if a package must stay although the package manager no longer needs it.
+rc_pa_is_wanted() {
+  rc_pa_package=$1
+  shift
+  case " $rc_pa_declared_packages $(rc_kernel_package "$(uname -r)") " in *" ${rc_pa_package%%:*} "*) return 0 ;; esac
+  for rc_pa_pattern in "$@"; do
+    # shellcheck disable=SC2254
+    case ${rc_pa_package%%:*} in $rc_pa_pattern) return 0 ;; esac
+  done
+  rc_pa_files=$("${rc_pa_with}_files" "$rc_pa_package") || return 0
+  if [ "$rc_pa_autoremove" = kernels ]; then
+    case $rc_pa_package in linux-*[0-9].[0-9]*) return 1 ;; esac
+    ! printf '%s\n' "$rc_pa_files" | grep -q '^/boot/vmlinu[xz]-'
+  else
+    printf '%s\n' "$rc_pa_files" | sed 's,^/usr/,/,' | grep -qxFf "$rc_pa_home/in-use"
+  fi
+}
+
+# EXCLUSION...: prints the unneeded packages that must stay. Those whose files a process has loaded are among them.
+rc_pa_list_wanted() {
+  cat /proc/[0-9]*/maps 2>/dev/null | awk '$6 ~ /^\// && !seen[$6]++ { sub(/^\/usr\//, "/", $6); print $6 }' >"$rc_pa_home/in-use"
+  for rc_pa_unneeded in $("${rc_pa_with}_unneeded"); do
+    if rc_pa_is_wanted "$rc_pa_unneeded" "$@"; then echo "${rc_pa_unneeded%%:*}"; fi
+  done
+  rm -f "$rc_pa_home/in-use"
+}
+
+rc_pa_apt_files() { dpkg-query -L "$1"; }
+rc_pa_apt_unneeded() { rc_my_apt -s autoremove 2>/dev/null | awk '$1 == "Remv" { print $2 }'; }
+
+# EXCLUSION...: apt also keeps whatever the protected packages need.
+rc_pa_apt_autoremove() {
+  [ "$rc_pa_autoremove" != never ] || return 0
+  rc_pa_said=$(rc_pa_list_wanted "$@" | sed 's/[.+]/[&]/g')
+  set --
+  for rc_pa_package in $rc_pa_said; do set -- "$@" -o "APT::NeverAutoRemove::=^$rc_pa_package\$"; done
+  rc_my_apt -o APT::Get::Purge=false "$@" autoremove
+}
+
+rc_pa_dnf_files() { rpm -ql "$1"; }
+rc_pa_dnf_unneeded() { dnf -q repoquery --unneeded --qf '%{name}\n' 2>/dev/null; }
+
+# EXCLUSION...: dnf removes old kernels by itself. rpm says which of the packages the remaining ones still need.
+rc_pa_dnf_autoremove() {
+  [ "$rc_pa_autoremove" = all ] || return 0
+  rc_pa_said=$(rc_pa_list_wanted "$@")
+  rc_my_going=$(rc_pa_dnf_unneeded | grep -vxF -- "$rc_pa_said")
+  while [ -n "$rc_my_going" ] && ! rc_pa_said=$(rpm -e --test --allmatches $rc_my_going 2>&1); do
+    rc_pa_said=$(printf '%s\n' "$rc_pa_said" | sed -n 's/^[[:space:]]*\([^ ]*\) .*is needed by .*/\1/p' |
+      xargs -r -d '\n' rpm -q --qf '%{NAME}\n' --whatprovides | grep -xF -- "$rc_my_going") || return 0
+    rc_my_going=$(printf '%s\n' "$rc_my_going" | grep -vxF -- "$rc_pa_said")
+  done
+  rc_my_dnf_remove
+}

@@ -1,0 +1,70 @@
+# Finds the services and mounts that a patch or a reboot has taken down, whether or not a role declares them.
+
+# PROGRAM: runs an awk program for each unit that the input names, with its properties in unit[NAME].
+rc_describe_units() {
+  grep . | xargs -r -d '\n' timeout 20 systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,TriggeredBy,Type,FragmentPath \
+    -p DropInPaths,Requires,BindsTo,WantedBy,RequiredBy,Where,NRestarts,ActiveEnterTimestampMonotonic -- |
+    awk -v RS= -F '\n' -v uptime="$(cut -d ' ' -f 1 /proc/uptime)" -v stable=5 '{
+      split("", unit)
+      for (at = 1; at <= NF; at++) unit[substr($at, 1, index($at, "=") - 1)] = substr($at, index($at, "=") + 1)
+      is_mount = unit["Id"] ~ /\.mount$/
+      age = uptime - unit["ActiveEnterTimestampMonotonic"] / 1000000
+      is_young = unit["SubState"] == "running" && age > -1 && age < stable
+      is_looping = unit["SubState"] ~ /^auto-restart/ || (is_young && unit["NRestarts"] > 0)
+      '"$1"'
+    }'
+}
+
+# Prints the services and mounts that are meant to stay. Logins, containers, Pacemaker and automounts manage their own.
+rc_list_running_units() {
+  [ -d /run/systemd/system ] || return 0
+  timeout 20 systemctl list-units --plain --no-legend --type=service,mount --state=running,mounted | cut -d ' ' -f 1 | rc_describe_units '
+    if (is_looping || unit["DropInPaths"] ~ /pacemaker/) next
+    if (!is_mount) {
+      if (unit["UnitFileState"] ~ /^(enabled|generated|disabled|linked)/ && unit["Id"] !~ /getty/) print unit["Id"]
+    } else if (unit["TriggeredBy"] == "" && unit["Type"] !~ /^(squashfs|nsfs|fuse\.(portal|gvfsd-fuse))$/ && unit["Where"] !~ /\/(merged|rootfs|shm)$/ &&
+      unit["Where"] !~ /^\/($|(dev|proc|run|sys|snap|tmp|var\/snap|var\/lib\/(docker|containerd|containers|kubelet|lx[cd]|lxcfs|incus|nfs))(\/|$))/)
+      print unit["Id"]'
+}
+
+# SINCE: waits until the services of its input that started after this uptime have run for a few seconds, in which they may still crash.
+rc_await_young_units() {
+  sleep "$(rc_describe_units 'if (is_young && uptime - age > '"$1"') print int(stable - age) + 1' | sort -n | tail -n 1 | grep . || echo 0)"
+}
+
+# Prints "STATE UNIT FILE" for each unit of its input that is down, except those that start on demand and may exit when they are idle.
+# STATE is "manual" if no boot starts the unit. Otherwise it is "failed", "stopped", or "dependent" for a stopped service that requires
+# another.
+rc_list_down_units() {
+  rc_describe_units '
+    has_failed = unit["ActiveState"] == "failed" || is_looping
+    if (!has_failed && (unit["ActiveState"] != "inactive" || unit["TriggeredBy"] != "" || unit["Type"] == "dbus")) next
+    if (unit["LoadState"] != "loaded") state = "manual"
+    else if (is_mount ? unit["WantedBy"] unit["RequiredBy"] == "" : unit["UnitFileState"] !~ /^(enabled|generated)$/) state = "manual"
+    else if (has_failed) state = "failed"
+    else state = unit["Requires"] unit["BindsTo"] ~ /\.service/ ? "dependent" : "stopped"
+    print state, unit["Id"], unit["FragmentPath"]'
+}
+
+# UNIT: prints the end of a unit's log. Long lines are left out, because a part of a secret would not be redacted.
+rc_print_unit_log() {
+  timeout 20 journalctl -q -b --no-pager -o cat -n 6 -u "$1" 2>/dev/null | awk 'length($0) <= 400'
+}
+
+# ROLLOUT: succeeds if this rollout has rebooted the node, and prints the units that ran before.
+rc_list_units_before_reboot() {
+  { read -r rc_units_rollout rc_units_boot && [ "$rc_units_rollout" = "$1" ] &&
+    [ "$rc_units_boot" != "$(cat /proc/sys/kernel/random/boot_id)" ] && cat; } 2>/dev/null <"$rc_state/before-reboot"
+}
+
+# ROLLOUT: records the units that must be back after a reboot. They include those that ran before a patch which left its check to the
+# reboot, and those that an earlier reboot of the same rollout lost.
+rc_expect_units() {
+  rc_store before-reboot "$(
+    echo "$1 $(cat /proc/sys/kernel/random/boot_id)"
+    {
+      rc_list_running_units
+      { cat "$rc_state/before-patch" 2>/dev/null; rc_list_units_before_reboot "$1"; } | rc_list_down_units | awk '$1 != "manual" { print $2 }'
+    } | sort -u
+  )" && rm -f "$rc_state/before-patch"
+}

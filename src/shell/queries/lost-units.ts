@@ -1,0 +1,32 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import { defineProbe } from "../../simulation/assumptions.ts";
+import runningUnits from "../functions/running-units.sh";
+import script from "./lost-units.sh";
+
+/** A service or mount that ran before a reboot and is down now. */
+export interface LostUnit {
+  readonly name: string;
+  /** True if it had been started by hand, so that no boot starts it. */
+  readonly isManual: boolean;
+  /** The end of its log, which is not yet redacted. */
+  readonly log: readonly string[];
+}
+
+const probe = defineProbe({
+  name: "lost-units",
+  script: [runningUnits, script].join("\n"),
+  simulate: (node) => node.values.get("lost-units")?.split("\n") ?? [],
+});
+
+/** Asks what the last reboot lost, if the rollout with this digest made it. */
+export function lostUnitsQuery(digest: string): ProbeQuery {
+  return { probe, key: digest };
+}
+
+export function readLostUnits(digest: string, facts: NodeFacts): readonly LostUnit[] {
+  return probeAnswerLines(lostUnitsQuery(digest), facts).flatMap((line) => {
+    const [, state, name, log = ""] = /^(\w+) (\S{1,256}) ?(.*)$/.exec(line) ?? [];
+    return name === undefined ? [] : { name, isManual: state === "manual", log: log.split("\t") };
+  });
+}
