@@ -10,6 +10,12 @@ import type { ParcelKindSettings } from "./command-parcel.ts";
 import type { Assignment } from "./contract.ts";
 import { ROLE_KIND } from "./role.ts";
 
+const REMOVAL_NOTES = {
+  never: [],
+  kernels: ["removes old kernels"],
+  all: ["removes packages that are no longer needed"],
+} as const satisfies Record<Patch["autoremove"], readonly string[]>;
+
 export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollout }: Fleet): ParcelKindSettings {
   const onlyTested = change.kind === "patch" && change.onlyTested;
   const restarts = change.kind === "patch" && change.restart === "if-needed";
@@ -23,7 +29,10 @@ export function patchUnit({ risk, canary, concurrent, change }: Parcel, { rollou
     policy: { canary, concurrent, failureThreshold: rollout.failureThreshold },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
     rollback: "none: updates are not undone; each node records the versions that changed",
-    notes: restarts ? ["may restart the declared services that use replaced files"] : [],
+    notes: [
+      ...(restarts ? ["may restart the declared services that use replaced files"] : []),
+      ...(change.kind === "patch" ? REMOVAL_NOTES[change.autoremove] : []),
+    ],
     recovery: null,
     reversible: false,
     onFailure: "print",

@@ -113,6 +113,9 @@ export class RestartVisits extends Visits {
   }
 }
 
-function isInterrupted(earlier: Marker | undefined, digest: string): earlier is Marker & Required<Pick<Marker, "instances">> {
+function isInterrupted(
+  earlier: Marker | undefined,
+  digest: string,
+): earlier is Marker & Required<Pick<Marker, "instances">> {
   return earlier?.result === "begun" && earlier.digest === digest && earlier.instances !== undefined;
 }

@@ -220,7 +220,16 @@ interface EndedVisit {
   readonly run: RunContext;
 }
 
-export function finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost = [], run }: EndedVisit): Marker {
+export function finishedVisitMarker({
+  unit,
+  target,
+  attempt,
+  grade,
+  after,
+  outcome,
+  lost = [],
+  run,
+}: EndedVisit): Marker {
   const { marker: before, commit } = attempt;
   const visited: MarkerContext = {
     unit,

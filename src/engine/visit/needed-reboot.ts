@@ -64,7 +64,7 @@ export async function rebootNode(
   const failed = begun.results.find(({ state }) => state !== "done");
   if (failed !== undefined) {
     const cause = errorSummary([failed.detail], outputFilter(current, run.secrets.redact));
-    return { node, outcome: "failed", message: describeRebootRefusal(failed.code, cause) };
+    return { node, outcome: "failed", message: describeRebootRefusal(failed.code ?? "unknown", cause) };
   }
   const startedAt = run.clock.now();
   const queries = [roleAndReleasedResourceQueries(work, facts), { ...NO_QUERIES, probes: [RUNNING_CODE_QUERY] }];

@@ -4,6 +4,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
@@ -22,6 +23,8 @@ import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interru
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
 import type { Recheck } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
+import { noteLostResources } from "./lost-resources.ts";
+import { withLostUnits } from "./lost-units.ts";
 import {
   type ApplyAttemptContext,
   finishedVisitMarker,
@@ -38,9 +41,6 @@ import { confirmOrRollBack, forgetRollbacks, unattendedRollbackOutcome, withFail
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
 import { SkippedCommands } from "./skipped-commands.ts";
 import { failAfterUnfinishedVisits } from "./unfinished-visits.ts";
-import { noteLostResources } from "./lost-resources.ts";
-import { withLostUnits } from "./lost-units.ts";
-import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { findBrokenResources, withUnitConflicts } from "./unit-conflicts.ts";
 
 /** A visit whose node has answered the first check. */
@@ -210,7 +210,9 @@ export class Visits {
     const grade = verificationGradeOfVisit(before, target, attempt);
     return {
       outcome,
-      marker: isOpen ? null : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost: changed.lost, run }),
+      marker: isOpen
+        ? null
+        : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost: changed.lost, run }),
       newReport: buildNodeReport(last.observed, run.secrets),
       rollback,
       withheld,

@@ -18,10 +18,9 @@ import type { PatchSpec } from "./patch-spec.ts";
  */
 const EVIDENCE_LENGTH = 3500;
 
-const REMOVED = { kernels: "old kernels", all: "packages that are no longer needed" } as const;
-
 /** These lines of a receipt also appear in the output of the run. */
-const REMARK = /^(restarted: |removed: |no longer running: |security updates kept back|no source |not downgraded |new microcode |old kernels )/;
+const REMARK =
+  /^(restarted: |removed: |no longer running: |security updates kept back|no source |not downgraded |new microcode |old kernels )/;
 
 /**
  * The `patch` resource type. The node writes a receipt once no eligible update is left and dpkg is clean. Later checks
@@ -74,8 +73,7 @@ export const patch: ResourceType<PatchSpec> = {
     if (fact.found !== null) return hasOversizedResult(spec, facts) ? unsatisfiableFinding("too-many-packages") : null;
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
     const limit = spec.onlyTested?.hasEarlierStage ? ", in the versions that earlier stages have" : "";
-    const removal = spec.autoremove === undefined ? "" : `, and remove ${REMOVED[spec.autoremove.scope]}`;
-    const run = `install ${spec.updates} updates${except}${limit}${removal}`;
+    const run = `install ${spec.updates} updates${except}${limit}`;
     // A validator from a version that has not reached the node is not approved for it, and may need that version's files.
     const waiting = (spec.services ?? []).flatMap(({ role, validate }) =>
       validate !== null && appliedRoles?.has(role) === false ? role : [],
@@ -84,7 +82,17 @@ export const patch: ResourceType<PatchSpec> = {
     return refuseDnf5(driftFinding("run", ["not-patched"], { run, unvalidated }), facts);
   },
   actions: ({ spec }, { params }, facts) => {
-    const { receipt, updates, exclude, timeoutMs, onlyTested, services, mayReboot, autoremove, earlierResults = [] } = spec;
+    const {
+      receipt,
+      updates,
+      exclude,
+      timeoutMs,
+      onlyTested,
+      services,
+      mayReboot,
+      autoremove,
+      earlierResults = [],
+    } = spec;
     const limit = onlyTested?.hasEarlierStage ? { tested: testedVersions(earlierResults, facts) } : {};
     const unvalidated = (params.unvalidated as readonly string[] | undefined) ?? [];
     const units = services?.map(({ unit, role, validate }) => ({
@@ -92,7 +100,15 @@ export const patch: ResourceType<PatchSpec> = {
       validate: unvalidated.includes(role) ? null : validate,
     }));
     const restarts = units === undefined ? {} : { restarts: units, mayReboot };
-    const operation = { do: "patch-packages", receipt, updates, exclude, ...limit, ...restarts, ...(autoremove && { autoremove }) } as const;
+    const operation = {
+      do: "patch-packages",
+      receipt,
+      updates,
+      exclude,
+      ...limit,
+      ...restarts,
+      ...(autoremove && { autoremove }),
+    } as const;
     return [{ name: "patch", operations: [operation], timeoutMs, undo: null }];
   },
   describe: ({ services }) => {

@@ -109,7 +109,9 @@ describe("replaced libraries", () => {
       0,
       ["active excluded other", "active excluded other"],
     ]);
-    expect(again.text).toContain("restarted: app.service db@main.service; replaced files in use by excluded.service");
+    expect(again.text).toContain(
+      "restarted: app.service db@main.service; no source of security updates was found; replaced files in use by excluded.service",
+    );
   });
 });
 

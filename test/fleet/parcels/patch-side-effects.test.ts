@@ -177,7 +177,9 @@ it("undeclared services and mounts that the reboot loses fail the patch, those s
   await ask(`printf '[Service]\\nExecStart=sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/manual.service
 systemctl start manual; mount --bind /srv /mnt; rm /etc/agent.conf; systemctl stop agent`);
   const [first] = await Promise.all([retry("microcode"), fleet.canary.awaitReboot(fleet.canary.bootId, 90_000)]);
-  expect(first.text).toMatch(/ agent.service, manual.service, mnt.mount did not come back after the reboot: .*cannot access/);
+  expect(first.text).toMatch(
+    / agent.service, manual.service, mnt.mount did not come back after the reboot: .*cannot access/,
+  );
   expect((await retry("microcode")).text).toMatch(/: agent.service did not come back/);
   await ask("touch /etc/agent.conf; systemctl start agent");
   expect(await retry("microcode")).toMatchObject({ code: 0 });

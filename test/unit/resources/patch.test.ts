@@ -56,5 +56,5 @@ it("the plan says that a patch removes old kernels", async () => {
   const all = withPatch(files(1, "app -t"));
   const manifest = JSON.stringify({ id: "fix", kind: "patch", targets: ["all"], autoremove: "kernels" });
   const { text } = await new FleetDesk(NAMES, { ...all, "parcels/fix/parcel.yaml": manifest }).plan();
-  expect(text.replace(/\s+/g, " ")).toContain("install all updates, and remove old kernels");
+  expect(text.replace(/\s+/g, " ")).toContain("removes old kernels");
 });

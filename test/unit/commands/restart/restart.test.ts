@@ -408,7 +408,10 @@ it("the run after a killed reboot stops at a node that has lost a file", async (
 });
 
 it.each([
-  ["failed db.service fatal: no disk", "db.service did not come back after the reboot: fatal: no disk; start or disable"],
+  [
+    "failed db.service fatal: no disk",
+    "db.service did not come back after the reboot: fatal: no disk; start or disable",
+  ],
   ["manual data.mount ", "data.mount did not come back after the reboot: nothing starts it at boot"],
 ])("a reboot stops at a node that reports the undeclared unit %j", async (answer, message) => {
   const shop = await Shop.applied();
