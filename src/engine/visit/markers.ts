@@ -239,8 +239,8 @@ export function finishedVisitMarker({
     machineId: after.facts.identity.machineId,
     at: after.finishedAt,
   };
-  if (outcome.outcome !== "converged")
-    return { ...differingMarker(before, visited), ...noteLostResources(lost, before, target.digest) };
+  const notes = noteLostResources(lost, before, target.digest);
+  if (outcome.outcome !== "converged") return { ...differingMarker(before, visited), ...notes };
   if (target.action === "release") return releasedMarker(before, visited);
   return provedMarker(before, visited, after, { grade, commit });
 }

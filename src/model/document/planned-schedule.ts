@@ -23,6 +23,8 @@ export const plannedSchedule = z.strictObject({
   reboots: z.boolean(),
   /** Set if a patch restarts the declared services that use replaced files. */
   restarts: z.literal(true).optional(),
+  /** Set if a patch removes old kernels, or all packages that are no longer needed. */
+  autoremove: z.enum(["kernels", "all"]).optional(),
   /** The commands of each round, in full. */
   runs: z.array(z.strictObject({ step: label, text: z.string(), as: label })),
   /** The files that the commands find under `$PAYLOAD`. */

@@ -43,6 +43,7 @@ export function plannedSchedules({ state, baseState, now }: ScheduleSource): Pla
         updates: change.kind === "patch" ? change.updates : null,
         reboots: unit.reboot !== "never",
         ...(change.kind === "patch" && change.restart === "if-needed" && { restarts: true }),
+        ...(change.kind === "patch" && change.autoremove !== "never" && { autoremove: change.autoremove }),
         runs: specs
           .flatMap((spec) => resourceType(spec.type).runs?.(spec) ?? [])
           .map(({ step, text, as }) => ({ step, text, as })),

@@ -46,10 +46,10 @@ it("the plan says that a patch may restart a service", async () => {
   expect(text).toContain("may restart app.service");
 });
 
-it("the plan says that the rounds of a patch may restart services", async () => {
+it("the plan says that the rounds of a patch remove packages and may restart services", async () => {
   const steps = { apply: undefined, verify: undefined, rollback: undefined };
-  const desk = new RecurringDesk({ manifest: { ...steps, kind: "patch", restart: "if-needed" } });
-  expect((await desk.plan()).text.replace(/\s+/g, " ")).toContain("installs all updates; may restart services");
+  const desk = new RecurringDesk({ manifest: { ...steps, kind: "patch", restart: "if-needed", autoremove: "all" } });
+  expect((await desk.plan()).text.replace(/\s+/g, " ")).toContain("installs all updates; removes unneeded packages; may restart services");
 });
 
 it("the plan says that a patch removes old kernels", async () => {

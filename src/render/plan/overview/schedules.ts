@@ -6,13 +6,14 @@ import { code, joinPhrases, list, nodeNames, phrase } from "./phrase.ts";
 
 /** A recurring parcel is a danger, because this plan is the only review that its rounds get. */
 export function scheduleDanger(schedule: PlannedSchedule): Danger {
-  const { unit, title, repeat, next, is_new, nodes, updates, reboots, restarts, payload } = schedule;
+  const { unit, title, repeat, next, is_new, nodes, updates, reboots, restarts, autoremove, payload } = schedule;
   const [first] = next;
   const facts = [
     first === undefined
       ? phrase`whenever someone starts a round`
       : phrase`at ${code(repeat)}, next on ${formatTimestamp(first)}`,
     ...(updates === null ? [] : [phrase`installs ${updates} updates`]),
+    ...(autoremove ? [phrase`removes ${autoremove === "all" ? "unneeded packages" : "old kernels"}`] : []),
     ...(restarts ? [phrase`may restart services`] : []),
     ...(reboots ? [phrase`may reboot`] : []),
     ...(payload.length === 0 ? [] : [phrase`ships ${list(payload.map(code))}`]),
