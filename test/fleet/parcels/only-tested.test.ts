@@ -138,6 +138,7 @@ touch /run/slow`,
     const run = await fleet.run("reconcile");
     expect([run.code, await installedVersions(production, "app crypto")], run.text).toEqual([0, "app=2 crypto=3"]);
     expect(run.text).toContain("skipped: crypto 4 (not tested; has 3)");
+    expect(run.text).toContain("security updates kept back: crypto (only_tested)");
     const { updates } = await json("audit");
     expect(updates).toMatchObject([{ security: 0 }, { security_names: ["crypto"] }]);
   });

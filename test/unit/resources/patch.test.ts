@@ -49,7 +49,9 @@ it("the plan says that a patch may restart a service", async () => {
 it("the plan says that the rounds of a patch remove packages and may restart services", async () => {
   const steps = { apply: undefined, verify: undefined, rollback: undefined };
   const desk = new RecurringDesk({ manifest: { ...steps, kind: "patch", restart: "if-needed", autoremove: "all" } });
-  expect((await desk.plan()).text.replace(/\s+/g, " ")).toContain("installs all updates; removes unneeded packages; may restart services");
+  expect((await desk.plan()).text.replace(/\s+/g, " ")).toContain(
+    "installs all updates; removes unneeded packages; may restart services",
+  );
 });
 
 it("the plan says that a patch removes old kernels", async () => {
