@@ -98,7 +98,7 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
   });
 
   it("a patch parcel updates with dnf and reboots despite a ufw rate limit on SSH", async () => {
-    await host.sh(`set -e; dnf -qy install glibc-1.0-1; touch /run/old-boot
+    await host.sh(`set -e; dnf -qy install glibc-1.0-1; touch /run/old-boot; echo '/var /var none bind' >>/etc/fstab
 sed -i 's/^IPV6=.*/IPV6=no/; s/^IPT_SYSCTL=/#&/' /etc/default/ufw; ufw logging off; ufw limit 22/tcp; ufw --force enable
 mkdir /etc/systemd/system/sshd.service.d; printf '[Service]\\nExecStartPre=/bin/sleep 5\\n' >/etc/systemd/system/sshd.service.d/late.conf`);
     // By default a timer may fire a minute late, so the node records the accuracy of the one that reboots it.
