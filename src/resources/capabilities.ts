@@ -22,6 +22,14 @@ export interface AccessCapability<Spec> {
   admitsLogin(spec: Spec, facts: NodeFacts): boolean;
 }
 
+export interface ContainerSettings {
+  readonly name: string;
+  /** What the container may do to the node, apart from its mounts. */
+  readonly privileges: readonly string[];
+  /** A source is a path on the node, or the name of a volume. */
+  readonly mounts: readonly { readonly source: string; readonly isWritable: boolean }[];
+}
+
 /** Files of the repository, by their relative names. */
 export type ShippedFiles = readonly { readonly name: string; readonly content: FileContent }[];
 

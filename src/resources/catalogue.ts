@@ -4,6 +4,7 @@ export { ansibleRole } from "./ansible-role/ansible-role.ts";
 export { block } from "./block/block.ts";
 export { certificate } from "./certificate/certificate.ts";
 export { command } from "./command/command.ts";
+export { compose } from "./compose/compose.ts";
 export { cron } from "./cron/cron.ts";
 export { directory } from "./directory/directory.ts";
 export { download } from "./download/download.ts";

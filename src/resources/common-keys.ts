@@ -32,7 +32,7 @@ const confirm = boolean
   );
 
 const unitNames = z
-  .array(z.string().regex(/^[\w:.\\@-]+\.[a-z]+$/, "must be a full unit name such as nginx.service"))
+  .array(z.string().regex(/^([\w:.\\@-]+\.[a-z]+|compose:[\w-]+(\/[\w.-]+)?)$/, "must be a full unit name such as nginx.service, or a stack such as compose:shop"))
   .optional();
 
 /** The keys common to all resource types. */
@@ -41,9 +41,9 @@ export const commonKeys = {
   confirm,
   only: onlySelectorsSchema,
   restarts: unitNames.describe(
-    "Units to restart when it changes. Each must be declared started, below or in another role of the node.",
+    "Services to restart when it changes: units, `compose:STACK` or `compose:STACK/SERVICE`. Each must be declared started, below or in another role of the node.",
   ),
-  reloads: unitNames.describe("Units to reload when it changes, under the same rule."),
+  reloads: unitNames.describe("Units to reload when it changes, under the same rule. A stack is restarted."),
 };
 
 /**

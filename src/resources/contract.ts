@@ -10,6 +10,7 @@ import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 import type {
   AccessCapability,
+  ContainerSettings,
   EditCapability,
   IssuedCapability,
   OrderCapability,
@@ -31,12 +32,14 @@ export interface ResourceSpec {
   readonly confirm?: boolean | undefined;
   readonly restarts?: readonly string[] | undefined;
   readonly reloads?: readonly string[] | undefined;
+  /** What {@link ResourceType.complete} has read from other resources. It is in no digest and no report. */
+  readonly derived?: unknown;
 }
 
-/** A resource in its unparsed manifest form, with strings and lists of them as values. */
+/** A resource in its unparsed manifest form, in which every scalar is a string. */
 export interface WrittenResource {
   readonly type: ResourceTypeName;
-  readonly [key: string]: string | readonly string[] | undefined;
+  readonly [key: string]: unknown;
 }
 
 /** A resource declaration together with its role and its file content. */
@@ -137,7 +140,7 @@ export interface ResourceDependency {
 /** How a change interrupts a running service: briefly for a restart or reload, or indefinitely for a stop. */
 export type Interruption = "restart" | "reload" | "stop";
 
-/** A validation problem that a resource's schema cannot express. `key` is relative to the resource. */
+/** A validation problem that a resource's schema cannot express. `key` is relative to the resource, or to `place`. */
 export interface ResourceProblem {
   readonly code: string;
   readonly severity: "error" | "warning";
@@ -146,6 +149,8 @@ export interface ResourceProblem {
   readonly hint: string;
   /** Set on a warning that is an error in a change that introduces it. */
   readonly isErrorIfNew?: true;
+  /** Set if the problem is in one of the role's files, and not in its manifest. */
+  readonly place?: { readonly file: string; readonly line: number; readonly column: number };
 }
 
 /** A restart or reload of a service that is caused by a change to another resource. */
@@ -173,6 +178,8 @@ export interface Action {
   readonly timeoutMs: number | null;
   /** Idempotent operations that undo the action, or null to derive the rollback from the node's previous state. */
   readonly undo: readonly NodeOperation[] | null;
+  /** Set if it needs no earlier step and interrupts nothing, so that it also runs before the node is drained or changed. */
+  readonly isPreparation?: true;
 }
 
 /** The definition of a resource type: its schema, node queries, comparison and actions. All functions are pure. */
@@ -258,6 +265,15 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * source directory.
    */
   expand?(spec: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
+  /**
+   * Returns the parts of an expanded composite, after `resource`, which is one of them, has read their rendered content.
+   * `filesDirectory` is where the role's files are in the repository.
+   */
+  complete?(
+    resource: DeclaredResource<R>,
+    parts: readonly DeclaredResource[],
+    filesDirectory: string,
+  ): readonly DeclaredResource[];
   /** Returns whether the resource fills its directory with files that the repository does not list. */
   fillsPath?(spec: R): boolean;
   /**
@@ -298,6 +314,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   actions(resource: DeclaredResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
   /** Returns the service that the resource manages. */
   service?(spec: R): Service;
+  /** Returns the containers that the resource runs. Plans show what they may do to the node as trust changes. */
+  containers?(spec: R): readonly ContainerSettings[];
   /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */
   interrupts?(change: Pick<ResourceFinding, "verb" | "reasons" | "params">): Interruption | null;
   /** Returns what the result of a successful apply must tell the operator. */

@@ -9,6 +9,8 @@ import type { UnitName } from "../model/node/node-query.ts";
 export interface Service {
   /** The name that `restarts` uses, and under which a pending restart is recorded. */
   readonly name: UnitName;
+  /** The names under which `restarts` can also reach a single part of it. */
+  readonly parts?: readonly string[];
   /** Whether the declaration keeps it running. */
   readonly isStarted: boolean;
   /** False for something like a mount or a timer, which a restart of its role leaves alone. */

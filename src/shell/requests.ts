@@ -2,13 +2,14 @@ import { MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../model/node/node-facts
 import type { ChangeRequest } from "../model/node/node-operation.ts";
 import { MAX_TEXT_BYTES, type NodeQueries } from "../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../model/node/rollback-state.ts";
+import { withProcessesStartedSince } from "../model/node/watched-processes.ts";
 import { renderChange } from "./change-script.ts";
 import { MAX_LOG_BYTES } from "./library.ts";
 import { operationFunctions } from "./operations/index.ts";
 import { parseIdentity, renderIdentity } from "./queries/identity.ts";
 import { parseQueries, renderQueries } from "./queries/index.ts";
 import { type NodeScriptOptions, wrapNodeScript } from "./script.ts";
-import { parseRunningInvocations, withRestartedServices } from "./services/health-wait.ts";
+import { parseRunningInvocations } from "./services/health-wait.ts";
 import { renderConfirm } from "./undo/guard-script.ts";
 
 /** Returns the read-only script that runs all queries of a node in one round trip. */
@@ -32,8 +33,10 @@ export function confirmScript(visit: ConfirmedVisit, setting: NodeScriptOptions)
 export function parseNodeFacts(sections: ReadonlyMap<string, string>, queries: NodeQueries): NodeFacts {
   const answered = parseQueries(sections, queries);
   const running = parseRunningInvocations(sections);
-  const units = running === null ? answered.units : withRestartedServices(answered.units, running);
-  return { ...parseIdentity(sections), ...answered, units };
+  return {
+    ...parseIdentity(sections),
+    ...(running === null ? answered : withProcessesStartedSince(answered, running)),
+  };
 }
 
 function observation(queries: NodeQueries): string {
@@ -49,13 +52,14 @@ const BYTES_PER_UNIT = 32 * 1024;
 const BYTES_PER_NAME_CHARACTER = 4 * 4 * 4;
 
 /** Returns the largest legitimate output in bytes for these queries and this number of steps. */
-export function maxReplyBytes({ packages, paths, units, texts, checks, probes = [] }: NodeQueries, steps = 0): number {
+export function maxReplyBytes(queries: NodeQueries, steps = 0): number {
+  const { packages, paths, units, texts, checks, probes = [], stacks = [] } = queries;
   const names = [...packages, ...paths.map(({ path }) => path), ...units.map(({ name }) => name), ...texts];
   return (
     BASE_BYTES +
     names.reduce((sum, name) => sum + name.length * BYTES_PER_NAME_CHARACTER + BYTES_PER_ENTRY, 0) +
     units.length * BYTES_PER_UNIT +
-    (texts.length + probes.length) * MAX_TEXT_BYTES +
+    (texts.length + probes.length + stacks.length) * MAX_TEXT_BYTES +
     checks.length * (2 * MAX_CHECK_OUTPUT_BYTES + BYTES_PER_ENTRY) +
     steps * (MAX_LOG_BYTES * 2 + BYTES_PER_ENTRY)
   );

@@ -14,6 +14,7 @@ import type { UndoRecord } from "../model/node/rollback-state.ts";
 import type { TerminalSession } from "../model/node/terminals.ts";
 import { type FileEntry, FileTree } from "./files/file-tree.ts";
 import type { RepositoryPackage } from "./packages/package-repository.ts";
+import { MemoryEngine } from "./stacks/memory-engine.ts";
 import type { UnitDefinition } from "./units/unit-file.ts";
 
 /**
@@ -84,6 +85,7 @@ export class MemoryNode {
    * other image.
    */
   readonly containers = new Map<string, MemoryContainer>();
+  readonly engine = new MemoryEngine();
   /** The staged replacement for each path, or null if the path is to be removed. */
   readonly staged = new Map<string, FileEntry | null>();
   /** The digests of the payloads that are on the node. */

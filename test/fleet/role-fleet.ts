@@ -21,7 +21,7 @@ export class RoleFleet {
   readonly node: FleetNode;
   #version = 0;
 
-  private constructor(fleet: ParcelFleet) {
+  constructor(fleet: ParcelFleet) {
     this.fleet = fleet;
     this.node = fleet.canary;
     fleet.repository.write({ "roster/fleet.yaml": FLEET_FILE });

@@ -21,6 +21,7 @@ import type { SimulatedProbe } from "../../simulation/assumptions.ts";
 import { passedCheckKey } from "../../simulation/commands.ts";
 import type { LoadedUnit, MemoryNode, UnitRuntime } from "../../simulation/memory-node.ts";
 import { packageFact } from "../../simulation/packages/packages.ts";
+import { readStacks } from "../../simulation/stacks/read-stacks.ts";
 import { findUnit, isReferenced, needsReload, unitFileState } from "../../simulation/units/unit-lookup.ts";
 import { containerReportOf } from "../../simulation/upgrades/containers.ts";
 import { listTerminalSessions } from "./terminals.ts";
@@ -51,6 +52,7 @@ export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts
     ),
     terminals: queries.terminals ? listTerminalSessions(node) : null,
     ...(queries.probes === undefined ? {} : { probes: probeAnswers(node, queries.probes) }),
+    ...(queries.stacks === undefined ? {} : { stacks: readStacks(node) }),
     pending: new Map(node.pending),
     fence: node.fence,
     authority: node.authority,

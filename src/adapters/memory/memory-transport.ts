@@ -1,8 +1,9 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
+import { runningInvocations, withProcessesStartedSince } from "../../model/node/watched-processes.ts";
 import type {
   ChangeResult,
   ConfirmChangeResult,
@@ -14,7 +15,7 @@ import type {
 } from "../../ports/transport.ts";
 import { runsProgram } from "../../shell/operations/index.ts";
 import { runProgress } from "../../shell/outcome-file.ts";
-import { isRunning, servicesToWatch, withRestartedServices } from "../../shell/services/health-wait.ts";
+import { servicesToWatch } from "../../shell/services/health-wait.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 import { advanceTime } from "../../simulation/passing-time.ts";
 import { answerQueries } from "./answers.ts";
@@ -166,16 +167,10 @@ export class MemoryTransport implements Transport {
 function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
   const { healthWait } = request;
   const services = servicesToWatch(request);
-  if (healthWait === undefined || services.length === 0) return answerQueries(node, request.queries);
-  const { units } = answerQueries(node, { ...NO_QUERIES, units: services });
-  const running = new Set(
-    [...units.values()]
-      .filter((unit) => unit.id.endsWith(".service") && isRunning(unit))
-      .map(({ invocation }) => invocation),
-  );
-  if ([...running].some((invocation) => !healthWait.known.includes(invocation))) advanceTime(node, healthWait.ms);
-  const facts = answerQueries(node, request.queries);
-  return { ...facts, units: withRestartedServices(facts.units, running) };
+  if (healthWait === undefined || services === null) return answerQueries(node, request.queries);
+  const running = runningInvocations(answerQueries(node, services));
+  if (running.some((invocation) => !healthWait.known.includes(invocation))) advanceTime(node, healthWait.ms);
+  return withProcessesStartedSince(answerQueries(node, request.queries), new Set(running));
 }
 
 /**

@@ -60,12 +60,15 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
     "The node was not rebooted, because it would probably not come back. Fix what the message names, then retry.",
   "command-failed": "A command failed. The message has its last output.",
   "config-refused": "A validator rejected the file, so nothing was restarted. The message has its output.",
+  "container-failed":
+    "A container of a stack could not be created, or did not stay up. The message has the end of its log.",
   "content-mismatch":
     "The file arrived damaged and was not put in place. Run again; if it repeats, check the node's disk and memory.",
   "directory-in-the-way": "A file is declared, but the path is a directory. Move it away by hand.",
   "disk-full": "The file system has no room or no inodes left. Free some, then run again.",
   "dpkg-busy": "Another apt, dpkg, dnf or rpm holds its lock and did not end in time. Run again later.",
-  "fetch-failed": "An upgrade's download failed, and the service was not touched. The message has the status.",
+  "fetch-failed":
+    "A download or the pull of an image failed, and the service was not touched. The message has the cause.",
   "fetch-later":
     "An upgrade's download server was overloaded or unreachable. Nothing was touched; the next run tries again.",
   immutable: "The file is protected with chattr. Remove the attribute (chattr -i), or the declaration.",
@@ -74,6 +77,7 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "manager-unreachable":
     "systemd or docker did not answer. Look at the machine: systemctl is-system-running, docker info.",
   "no-certbot": "A certificate needs certbot, its timer and openssl. Declare the package certbot above it.",
+  "no-compose": "The node lacks Docker or Compose 2, or its container engine does not answer. The message says which.",
   "no-downloader":
     "The node has neither curl nor wget, and the controller could not fetch the program for it either. Install one of them with a role.",
   "no-health-data":

@@ -12,6 +12,7 @@ import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.
 import { startCpuTimer } from "../../templates/time-limit.ts";
 import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
+import { completeComposites, needsCompletion } from "../roles/complete-composites.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { readResource, readShippedResource } from "../roles/read-role.ts";
 import { withSecretMarks } from "../secret-marks.ts";
@@ -50,6 +51,7 @@ export class ResourceTemplate {
   readonly #identities = new ObjectIdRegistry();
   readonly #checked = new Map<string, readonly IndexedResource[]>();
   readonly #rendered = new Map<string, IndexedResource>();
+  readonly #completed = new Map<string, readonly IndexedResource[]>();
   /** Set once the loop has taken too long, so that it is not run again for other nodes. */
   #runaway: ExpansionError | null = null;
 
@@ -211,14 +213,20 @@ export class ResourceTemplate {
     const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>
       this.#check({ ...fields, content }),
     );
-    return resources.map((resource) => {
-      const text = this.#isTemplate && content === null ? this.#renderedFile(resource.declared, scope, item) : null;
+    const parts = resources.map((resource) => {
+      // A composite resource marks those of its files that are templates.
+      const isMarked = Reflect.get(resource.declared.spec, "template") === true;
+      const text =
+        (this.#isTemplate || isMarked) && content === null ? this.#renderedFile(resource.declared, scope, item) : null;
       return cached(this.#rendered, this.#identities.keyOf([resource, text]), () => {
-        const declared = text === null ? resource.declared : { ...resource.declared, content: textContent(text) };
+        const spec = isMarked ? { ...resource.declared.spec, template: false } : resource.declared.spec;
+        const declared = text === null ? resource.declared : { ...resource.declared, spec, content: textContent(text) };
         const packed = declared.files && declared.content ? new TextDecoder().decode(declared.content.bytes()) : "";
         return { ...resource, declared: withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null) };
       });
     });
+    if (!parts.some(needsCompletion)) return parts;
+    return cached(this.#completed, this.#identities.keyOf(parts), () => completeComposites(parts));
   }
 
   /** Adds to `vars` those variables of `inherit_vars` that the node has. */

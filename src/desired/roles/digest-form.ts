@@ -4,7 +4,7 @@ import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 
 /** Returns a resource's declaration in the form that is hashed into digests. */
-export function specForDigest(spec: ResourceSpec): Readonly<Record<string, unknown>> {
+export function specForDigest({ derived: _derived, ...spec }: ResourceSpec): Readonly<Record<string, unknown>> {
   const { alwaysHashed = [], schema } = resourceType(spec.type);
   return omitDefaultsForDigest(alwaysHashed, schema, spec);
 }

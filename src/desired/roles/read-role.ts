@@ -14,6 +14,7 @@ import { readResourceContent } from "../shipped-content.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
+import { completeComposites } from "./complete-composites.ts";
 import { expandComposites } from "./expand-composites.ts";
 import { packResource } from "./pack-resource.ts";
 import { typedKeysOf, untypedKeyProblems } from "./typed-keys.ts";
@@ -141,7 +142,11 @@ export function withShippedFiles(
   const known = rolesWithoutFiles.get(manifest);
   if (known !== undefined) return { value: known, diagnostics: [] };
   const { resources, diagnostics } = shippedResources(manifest.resources, source, role, files);
-  const value = { ...manifest, resources, complete: manifest.complete && diagnostics.length === 0 };
+  const value = {
+    ...manifest,
+    resources: completeComposites(resources),
+    complete: manifest.complete && diagnostics.length === 0,
+  };
   if (manifest.unexpanded !== undefined) {
     const directory = roleFilesDirectory(role);
     const own = files.paths

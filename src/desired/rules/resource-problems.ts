@@ -23,8 +23,10 @@ export const checkResourcesByType: ValidationRule = ({ roles }) =>
       resourceType(declared.spec.type)
         .problems(declared, siblings)
         .filter(({ code }) => complete || !ABOUT_MISSING_SIBLINGS.has(code))
-        .map(({ key, ...problem }) =>
-          diagnosticAtEntry(entry, ["resources", index, ...(key === "" ? [] : key.split(".").map(step))], problem),
+        .map(({ key, place, ...problem }) =>
+          place === undefined
+            ? diagnosticAtEntry(entry, ["resources", index, ...(key === "" ? [] : key.split(".").map(step))], problem)
+            : { ...problem, ...place, key },
         ),
     );
     if (problems.length === 0) validRoles.add(entry.value);
@@ -81,7 +83,7 @@ function referencesOf(role: RoleFile): readonly Referred[] {
   const references =
     referred.get(role) ??
     role.resources.flatMap(({ index, declared }) => [
-      ...findSecretReferences(declared.spec, ["resources", index]),
+      ...findSecretReferences({ ...declared.spec, derived: null }, ["resources", index]),
       ...(declared.marked ?? []).map((reference) => ({ reference, place: ["resources", index] })),
     ]);
   referred.set(role, references);

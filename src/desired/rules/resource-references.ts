@@ -28,7 +28,7 @@ export const checkRestartTargets: ValidationRule = (draft) => {
           return diagnosticAtEntry(entry, ["resources", index, key, place], {
             code: "unknown-resource",
             message: `no role of ${abbreviateList(lacking)} declares ${name} as started`,
-            hint: `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node.`,
+            hint: name.startsWith("compose:") ? "Name a stack of the node, or one of its services that is no job." : `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node.`,
           });
         }),
       ),
@@ -186,7 +186,7 @@ function shareNode(one: DeclaredResource, other: DeclaredResource, nodesOf: Retu
 
 function startsService({ spec }: DeclaredResource, name: string): boolean {
   const service = declaredService(spec);
-  return service?.name.name === name && service.isStarted;
+  return service?.isStarted === true && [service.name.name, ...(service.parts ?? [])].includes(name);
 }
 
 function ownsContent({ spec, content }: DeclaredResource): boolean {

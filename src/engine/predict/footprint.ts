@@ -54,11 +54,14 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
       ...needs.flatMap(({ kind, name }) => (kind === "path" ? name : [])),
       ...type.writes(resource).map(({ path }) => path),
       ...queriedPaths(queries),
+      ...(type.containers?.(spec) ?? []).flatMap(({ mounts }) => mounts.flatMap(({ source }) => (source.startsWith("/") ? source : []))),
       ...(isAccount ? ACCOUNT_FILES : []),
     ];
     const units = [
       ...queries.units.map(({ name }) => name),
       ...(type.parcel?.presupposes?.(spec).units ?? []).map(({ name }) => name),
+      ...(queries.stacks ?? []).map((name) => `compose:${name}`),
+      ...(type.service?.(spec).parts ?? []),
       ...(spec.restarts ?? []),
       ...(spec.reloads ?? []),
     ];

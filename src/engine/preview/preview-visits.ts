@@ -55,6 +55,10 @@ export class PreviewVisits extends Visits {
 
   override async uploadPayloads(): Promise<void> {}
 
+  override async prepare(): Promise<null> {
+    return null;
+  }
+
   override async recheckAndRollBack(): Promise<readonly VisitResult[]> {
     return [];
   }

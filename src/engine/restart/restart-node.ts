@@ -1,6 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { runningInvocations } from "../../model/node/watched-processes.ts";
 import { restartedServices } from "../../resources/declared-services.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
@@ -8,7 +9,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "../visit/converge-node.ts";
 import { withLostUnits } from "../visit/lost-units.ts";
 import { rebootNode, withBootedKernel } from "../visit/needed-reboot.ts";
-import { runningInvocations, waitForHealth } from "../visit/waits.ts";
+import { waitForHealth } from "../visit/waits.ts";
 import { findLostResources, judgeRestartedNode, noteDifferences, withLostResources } from "./judge-restarted-node.ts";
 
 export type RestartAction = "restart" | "reboot";

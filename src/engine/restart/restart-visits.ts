@@ -39,6 +39,10 @@ export class RestartVisits extends Visits {
 
   override async uploadPayloads(): Promise<void> {}
 
+  override async prepare(): Promise<null> {
+    return null;
+  }
+
   /** An interrupted attempt keeps its notes, because they tell whether it has restarted the node. */
   override noteBeforeVisit({ node, digest }: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
     if (isInterrupted(earlier, digest)) return { instances: earlier.instances };

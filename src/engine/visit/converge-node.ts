@@ -5,6 +5,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
+import { watchedProcesses, withReplacedProcesses } from "../../model/node/watched-processes.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedChange } from "../../plan/drift/owned-change.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
@@ -316,10 +317,8 @@ function sendSteps(
  * directories does not watch them.
  */
 function keepRestartFlags(before: NodeFacts, after: NodeFacts): NodeFacts {
-  const dying = [...before.units].flatMap(([key, { replaced }]) => (replaced ? [key] : []));
-  if (dying.length === 0) return after;
-  const units = [...after.units].map(
-    ([key, fact]) => [key, dying.includes(key) ? { ...fact, replaced: true } : fact] as const,
-  );
-  return { ...after, units: new Map(units) };
+  const dying = watchedProcesses(before).flatMap(({ key, replaced }) => (replaced ? key : []));
+  return dying.length === 0
+    ? after
+    : withReplacedProcesses(after, ({ key, replaced }) => replaced || dying.includes(key));
 }

@@ -207,14 +207,20 @@ function failedStep(done: AppliedStepResults, failed: StepResult): string {
     ({ resource, role: own }) => own.name === role && resource.spec.id === step?.resource,
   );
   const logged = failed.code === "unit-failed" && entry !== undefined ? serviceLogSummary(entry, done) : "";
-  const isLog = failed.code === "unit-failed" || failed.code === "config-refused";
-  const printed = isLog
-    ? errorSummary([failed.detail], done.redact)
-    : (done.redact(failed.detail).trim().split("\n").at(-1) ?? "");
+  const printed = describeOutput(failed, done.redact);
   const detail = logged === "" ? printed : logged;
   const rest = skipped === 0 ? "" : `; ${skipped} later ${skipped === 1 ? "step" : "steps"} not run`;
   const code = failed.state === "cut-off" ? "interrupted" : (failed.code ?? "failed");
   return `${step === undefined ? "?" : stepName(step)}: ${code}${detail === "" ? "" : `: ${detail}`}${rest}`;
+}
+
+function describeOutput({ code, detail }: StepResult, redact: AppliedStepResults["redact"]): string {
+  if (code === "unit-failed" || code === "config-refused") return errorSummary([detail], redact);
+  const lines = redact(detail).trim().split("\n");
+  if (code !== "container-failed") return lines.at(-1) ?? "";
+  // The first line says what happened to which container, and its log follows.
+  const [what = "", ...log] = lines;
+  return log.length === 0 ? what : `${what}; its log ends with: ${errorSummary(log, (text) => text)}`;
 }
 
 function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {

@@ -1,5 +1,6 @@
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
+import { watchedProcesses, withReplacedProcesses } from "../../model/node/watched-processes.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { Unit } from "../../units/contract.ts";
 import { buildNodeReport } from "../node/node-report.ts";
@@ -25,7 +26,7 @@ export interface AppliedVisit {
   readonly rollback: UnitRollback | null;
   readonly withheld?: string | undefined;
   readonly verifiedAt: Date;
-  /** How often systemd had restarted each service by then. Services that it never restarted are left out. */
+  /** How often each unit or container had been restarted after a crash by then. Those that never were are left out. */
   readonly restarts: ReadonlyMap<string, number>;
 }
 
@@ -46,18 +47,16 @@ export function verificationOf(
   run: RunContext,
 ): Pick<AppliedVisit, "verifiedAt" | "restarts"> {
   const observation = cache.observation(node);
-  const services = observation?.kind === "observed" ? [...observation.observed.facts.units] : [];
-  const restarts = services.flatMap(([key, { restarts }]) => (restarts === 0 ? [] : [[key, restarts] as const]));
+  const processes = observation?.kind === "observed" ? watchedProcesses(observation.observed.facts) : [];
+  const restarts = processes.flatMap(({ key, restarts }) => (restarts === 0 ? [] : [[key, restarts] as const]));
   return { verifiedAt: run.clock.now(), restarts: new Map(restarts) };
 }
 
-/** Marks the services that systemd has restarted since a visit, which fail it as they would during its health wait. */
+/** Marks the units and containers that have crashed since a visit, which fail it as they would during its health wait. */
 export function withRestartsSince(observed: ObservedNode, { restarts }: AppliedVisit): ObservedNode {
   const { work, facts, startedAt, finishedAt } = observed;
-  const units = [...facts.units].map(
-    ([key, fact]) => [key, { ...fact, replaced: fact.restarts > (restarts.get(key) ?? 0) }] as const,
-  );
-  return compareWithFacts(work, { ...facts, units: new Map(units) }, startedAt, finishedAt);
+  const marked = withReplacedProcesses(facts, (process) => process.restarts > (restarts.get(process.key) ?? 0));
+  return compareWithFacts(work, marked, startedAt, finishedAt);
 }
 
 /**

@@ -36,6 +36,7 @@ import { rebootIfNeeded } from "./needed-reboot.ts";
 import { type NodeCheck, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runCommand } from "./node-commands.ts";
+import { prepareVisit } from "./prepare-visit.ts";
 import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { confirmOrRollBack, forgetRollbacks, unattendedRollbackOutcome, withFailedReversal } from "./rollback.ts";
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
@@ -62,6 +63,8 @@ export class Visits {
   readonly skippedCommands = new SkippedCommands();
   readonly checks: CheckCache;
   readonly #commands = new Map<string, Promise<unknown>>();
+  /** The visits that have been prepared and not yet applied, as `UNIT NODE`. */
+  readonly #prepared = new Set<string>();
   /** For each node, the units that were applied there and whose rollback scripts are still on it. */
   readonly #rollbacks = new Map<string, ReadonlySet<string>>();
 
@@ -98,11 +101,33 @@ export class Visits {
   }
 
   /**
+   * Does what can fail before the node is drained or changed. Returns the failed result, or null if the visit can go on.
+   * `apply` does this itself unless it has just been done.
+   */
+  async prepare(unit: Unit, { node }: RolloutTarget, run: RunContext): Promise<VisitResult | null> {
+    const observed = unit.repeats ? this.checks.observedFor(unit, node) : null;
+    if (observed === null) return null;
+    const { failure, after } = await prepareVisit(observed, run);
+    if (after !== null) this.checks.keep(after, run);
+    if (failure === null) {
+      this.#prepared.add(`${unit.id} ${node}`);
+      return null;
+    }
+    if (after === null) this.checks.forget([node]);
+    run.progress.event({ kind: "finished", node, outcome: failure.outcome });
+    return { outcome: failure, marker: null, newReport: null, drift: [] };
+  }
+
+  /**
    * Applies a unit to one node, or releases it there, and verifies the result. A failure of the node is returned as an
    * outcome and never thrown.
    */
   async apply(unit: Unit, target: RolloutTarget, attempt: ApplyAttemptContext, run: RunContext): Promise<VisitResult> {
     const [check] = await this.checks.check([target.node], run, rolesToCheck(unit));
+    const isReady = this.#prepared.delete(`${unit.id} ${target.node}`) || check?.outcome !== null;
+    const unprepared = isReady ? null : await this.prepare(unit, target, run);
+    this.#prepared.delete(`${unit.id} ${target.node}`);
+    if (unprepared !== null) return unprepared;
     const { isCanary, earlierResults = [] } = attempt;
     const found = this.checks.observedFor(unit, target.node, { ...visitKind(unit, target, isCanary), earlierResults });
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);

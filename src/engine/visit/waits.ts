@@ -1,6 +1,5 @@
-import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import { isRunning } from "../../shell/services/health-wait.ts";
+import { runningInvocations } from "../../model/node/watched-processes.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
@@ -45,10 +44,6 @@ export function waitAfterRollback({ work, facts }: ObservedNode): Wait {
 export function waitFor(ms: number): Wait {
   const checks = { onSuccess: [], onFailure: [], timeoutMs: 0, alwaysWaits: true };
   return { healthWait: { ms, known: [], continues: true, checks } };
-}
-
-export function runningInvocations({ units }: NodeFacts): string[] {
-  return [...units.values()].filter(isRunning).map(({ invocation }) => invocation);
 }
 
 /** Builds a wait that gives these health checks time to pass again after a rollback or a reboot. */

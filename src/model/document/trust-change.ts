@@ -35,6 +35,8 @@ export const TRUST_CODES = [
   /** The SSH keys or groups of an account change, which affects access to nodes. */
   "account",
   ...FILE_TRUST_CODES,
+  /** A container gets or loses a privilege on its node, such as a mount of the engine's socket or a published port. */
+  "container",
   /** The branch that stores observed state changes. */
   "observed-branch",
   /** A secret is written to a new location. */

@@ -3,6 +3,7 @@ import type { OwnedFact } from "./owned-resource.ts";
 import type { ProbeAnswers } from "./probe.ts";
 import type { UndoRecord } from "./rollback-state.ts";
 import type { SavedCopy } from "./saved-copy.ts";
+import type { StackFacts } from "./stack-facts.ts";
 import type { Terminals } from "./terminals.ts";
 
 /** The raw facts that a node returned, before resource types interpret them. */
@@ -23,6 +24,8 @@ export interface NodeFacts {
   /** The machine survey, present only if it was queried. */
   readonly survey?: MachineSurvey;
   readonly probes?: ProbeAnswers;
+  /** The Compose projects, present only if a stack was queried. */
+  readonly stacks?: StackFacts;
   /** The restarts and reloads that are recorded as pending on the node, keyed by `unitKey`. */
   readonly pending: ReadonlyMap<string, PendingRecord>;
   readonly fence: NodeFence | null;
@@ -250,6 +253,7 @@ export const OPERATION_FAILURES = [
   "boot-unsafe",
   "command-failed",
   "config-refused",
+  "container-failed",
   "content-mismatch",
   "directory-in-the-way",
   "disk-full",
@@ -260,6 +264,7 @@ export const OPERATION_FAILURES = [
   "link-in-the-way",
   "manager-unreachable",
   "no-certbot",
+  "no-compose",
   "no-downloader",
   "no-health-data",
   "no-such-owner",

@@ -168,6 +168,8 @@ export interface Step {
   readonly operations: readonly NodeOperation[];
   /** Set for a role that is independent of the others, so that similar steps may be batched. */
   readonly independent?: true;
+  /** Set if the step interrupts nothing, and is also run on its own before the node is drained or changed. */
+  readonly isPreparation?: true;
   /** Whether the step could lock the controller out, so that a new connection must confirm it. */
   readonly confirm?: boolean;
   /** The timeout for each program of this step, in milliseconds. Defaults to the request's timeout. */

@@ -23,6 +23,8 @@ export interface NodeQueries {
   /** Requests a survey of the machine's customizations, which is used for an import. */
   readonly survey?: true;
   readonly probes?: readonly ProbeQuery[];
+  /** The names of Compose stacks. */
+  readonly stacks?: readonly string[];
   /** The entries of `texts` that contain secrets, at most one for each path. */
   readonly secretTexts?: readonly SecretTextQuery[];
 }
@@ -102,6 +104,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   }
   const units = new Map(parts.flatMap((part) => part.units).map((unit) => [unitKey(unit), unit]));
   const probes = new Map(parts.flatMap((part) => part.probes ?? []).map((one) => [probeKey(one), one]));
+  const stacks = [...new Set(parts.flatMap((part) => part.stacks ?? []))];
   const secretTexts = [
     ...groupBy(
       parts.flatMap((part) => part.secretTexts ?? []),
@@ -116,6 +119,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   return {
     ...(secretTexts.length === 0 ? {} : { secretTexts }),
     ...(probes.size === 0 ? {} : { probes: [...probes.values()] }),
+    ...(stacks.length === 0 ? {} : { stacks }),
     packages: [...new Set(parts.flatMap((part) => part.packages))],
     paths: [...paths.values()],
     units: [...units.values()],

@@ -4,6 +4,7 @@ export const RESOURCE_TYPES = [
   "block",
   "certificate",
   "command",
+  "compose",
   "cron",
   "directory",
   "download",

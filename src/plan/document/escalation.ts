@@ -1,6 +1,7 @@
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
+import { removedServices } from "../../model/node/planned-container.ts";
 import { findUnreviewedTrust } from "../trust/unreviewed-trust.ts";
 import { restartKindOf } from "./blast-radius.ts";
 import { isPurging } from "./planned-item.ts";
@@ -127,6 +128,7 @@ function riskyEffects({ unit, node, item }: PlannedVisit): RiskyEffect[] {
   return [
     ...(unavailable ? [one("destructive", "would be removed")] : []),
     ...(isPurging(item) ? [one("destructive", "would be purged")] : []),
+    ...removedServices(item).map((service) => one("destructive", `would lose its service ${service}`)),
     ...(restarts ? [one("restart", "would be restarted")] : []),
   ];
 }

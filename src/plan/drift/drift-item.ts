@@ -12,12 +12,13 @@ export function driftItem(of: {
   readonly at: string;
 }): DriftItem {
   const { spec, codeOf } = of.resource.shown ?? of.resource;
+  const { derived: _derived, ...declared } = spec;
   const { verb, params, reasons, severity } = of.finding;
   return {
     host: of.host,
     role: of.role,
     resource: { type: spec.type, id: spec.id },
-    declared: { ...spec },
+    declared,
     observed: omitSecretRevealingFields(of.resource, of.observed),
     action_to_apply: { verb, params: { ...omitSecretRevealingFields(of.resource, params), reasons } },
     severity,

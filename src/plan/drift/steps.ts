@@ -108,12 +108,13 @@ function stepsOf(
   const leaving = `${RELEASED_ROLE_PREFIX}${role.name}`;
   const name = release?.isFinal ? leaving : role.name;
   const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
+  const firstChange = actions.findIndex(({ isPreparation }) => !isPreparation);
   return actions.map((action, index) => ({
     role: name,
     resource: resource.spec.id,
     needs,
     operations: [
-      ...(index === 0 ? before : []),
+      ...(index === firstChange ? before : []),
       ...action.operations,
       ...configCheckOperations(action.operations),
       ...(index === actions.length - 1 && action.operations.length > 0
@@ -126,6 +127,7 @@ function stepsOf(
     ...(action.phase === undefined ? {} : { phase: action.phase }),
     ...(action.timeoutMs === null ? {} : { timeoutMs: action.timeoutMs }),
     ...(action.undo === null ? {} : { undo: action.undo }),
+    ...(action.isPreparation ? { isPreparation: true } : {}),
   }));
 }
 

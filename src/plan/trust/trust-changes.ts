@@ -7,6 +7,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { accessFileChanges } from "./access-file-changes.ts";
+import { containerFacts } from "./container-facts.ts";
 import { hostKeyFacts, type NodesByHost, nodesByHost } from "./host-keys.ts";
 import { signerFacts } from "./signers.ts";
 import {
@@ -97,6 +98,7 @@ function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same) 
     ),
     ...fleetFacts(state.fleet),
     ...grantFacts(state),
+    ...containerFacts(state),
     ...secretFacts(state),
   ];
 }

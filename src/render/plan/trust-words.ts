@@ -27,6 +27,7 @@ const LABELS: Readonly<Record<TrustCode, string>> = {
   setuid: "Setuid or setgid",
   "package-source": "Package source",
   "system-trust": "System trust",
+  container: "Container",
   secret: "Secret",
   claim: "Claimed as applied",
   decline: "Declined",

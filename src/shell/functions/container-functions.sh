@@ -1,5 +1,3 @@
-rc_ct() { timeout -k 5 60 docker "$@"; }
-rc_ct_ask() { rc_ct container inspect -f "$2" "$1"; }
 rc_ct_look() {
   rc_ct_own='' rc_ct_new='' rc_ct_bak='' rc_ct_ids=''
   rc_ct_all=$(rc_ct ps -a --format '{{.ID}} {{.Names}}') || return 1

@@ -1,6 +1,10 @@
 import containerFunctionsScript from "./container-functions.sh";
+import dockerScript from "./docker.sh";
 import replaceFunctionsScript from "./replace-functions.sh";
 import retiredContainer from "./retired-container.sh";
+
+/** `rc_ct` runs docker with a timeout, and `rc_ct_ask CONTAINER TEMPLATE` inspects a container. */
+export const DOCKER_FUNCTIONS = dockerScript;
 
 /**
  * Shell functions shared by container operations and queries. `rc_ct_look NAME` sets `rc_ct_own`, `rc_ct_new` and
@@ -9,7 +13,8 @@ import retiredContainer from "./retired-container.sh";
  * After that, `rc_ct_obstacles NAME` prints why the container cannot be replaced safely, and `rc_ct_lost ID` prints its
  * files outside volumes, except scratch files.
  */
-export const CONTAINER_FUNCTIONS = containerFunctionsScript;
+export const CONTAINER_FUNCTIONS = `${DOCKER_FUNCTIONS}
+${containerFunctionsScript}`;
 
 /**
  * Shell functions for replacing a container. The backup's `container` directory holds its definition and the ids of the

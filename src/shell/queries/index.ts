@@ -1,5 +1,6 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeQueries } from "../../model/node/node-query.ts";
+import { parseStacks, renderStackQuery } from "../compose/stack-query.ts";
 import { parseLogs, READ_LOGS } from "../services/service-logs.ts";
 import { parseChecks, renderChecks } from "./checks.ts";
 import { parseHashedLines, renderHashedLines } from "./hashed-lines.ts";
@@ -14,7 +15,7 @@ import { unitsQueryBlock } from "./units.ts";
 /** The facts that are read from a node only when a resource queries them. */
 export type QueriedFacts = Pick<
   NodeFacts,
-  "packages" | "paths" | "units" | "texts" | "checks" | "probes" | "survey" | "terminals"
+  "packages" | "paths" | "units" | "texts" | "checks" | "probes" | "stacks" | "survey" | "terminals"
 >;
 
 /** The names of the output sections of the resource queries. */
@@ -22,6 +23,7 @@ const PACKAGES = "packages";
 const PATHS = "paths";
 const UNITS = "units";
 const LOGS = "logs";
+const STACKS = "stacks";
 const TEXTS = "texts";
 const HASHED_LINES = "hashed-lines";
 const CHECKS = "checks";
@@ -52,6 +54,7 @@ export function renderQueries(queries: NodeQueries): string {
     ask(UNITS, unitsQueryBlock.render(queries.units));
     ask(LOGS, READ_LOGS);
   }
+  if (queries.stacks !== undefined) ask(STACKS, renderStackQuery(queries.stacks));
   const { secretTexts = [] } = queries;
   const plain = queries.texts.filter((path) => !secretTexts.some((one) => one.path === path));
   if (plain.length > 0) ask(TEXTS, textsQueryBlock.render(plain));
@@ -89,6 +92,7 @@ function parseBuiltIn(sections: ReadonlyMap<string, string>, queries: NodeQuerie
     ]),
     terminals: queries.terminals ? parseTerminals(sections.get(TERMINALS)) : null,
     checks: parseChecks(sections.get(CHECKS) ?? "", queries.checks),
+    ...(queries.stacks === undefined ? {} : { stacks: parseStacks(sections.get(STACKS) ?? "") }),
     ...(queries.survey === true ? { survey: parseSurvey(sections.get(MACHINE) ?? "") } : {}),
   };
 }

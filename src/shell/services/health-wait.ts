@@ -1,6 +1,8 @@
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import type { UnitName } from "../../model/node/node-query.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { renderRunningContainers } from "../compose/stack-query.ts";
 import { mayStartServices } from "../operations/index.ts";
 import { awaitChecks } from "./await-checks.ts";
 import RUNNING_SERVICES from "./running-services.sh";
@@ -9,15 +11,15 @@ import { DEPENDENT_PROPERTIES, renderForEachManager } from "./service-managers.t
 /** The output section that lists the invocation id of each service that was running when the health wait began. */
 const RUNNING = "running";
 
-/** Returns the units to monitor during the health wait, or none if the visit cannot have started a service. */
-export function servicesToWatch({ steps, queries, healthWait }: ChangeRequest): readonly UnitName[] {
+/** Returns the queries for the services to monitor during the health wait, or null if the visit cannot have started one. */
+export function servicesToWatch({ steps, queries, healthWait }: ChangeRequest): NodeQueries | null {
   const operations = steps.flatMap((step) => step.operations);
+  const { units, stacks } = queries;
   // An upgrade monitors its service itself.
-  if (operations.some((operation) => operation.do === "watch-service")) return [];
-  if (healthWait === undefined) return [];
-  return healthWait.continues === true || operations.some((operation) => mayStartServices(operation))
-    ? queries.units
-    : [];
+  if (healthWait === undefined || operations.some((operation) => operation.do === "watch-service")) return null;
+  if (units.length === 0 && stacks === undefined) return null;
+  const mayStart = healthWait.continues === true || operations.some((operation) => mayStartServices(operation));
+  return mayStart ? { ...NO_QUERIES, units, ...(stacks && { stacks }) } : null;
 }
 
 /**
@@ -27,11 +29,16 @@ export function servicesToWatch({ steps, queries, healthWait }: ChangeRequest): 
 export function renderHealthWait(request: ChangeRequest): string {
   const { healthWait, queries } = request;
   const services = servicesToWatch(request);
-  if (healthWait === undefined || (services.length === 0 && healthWait.checks === undefined)) return "";
+  if (healthWait === undefined || (services === null && healthWait.checks === undefined)) return "";
   const { ms, known, checks } = healthWait;
   const parts = [RUNNING_SERVICES, `rc_ran_before='${known.join(" ")}' rc_relations=${DEPENDENT_PROPERTIES.join(",")}`];
-  if (services.length === 0) parts.push("unset rc_ran");
-  else parts.push(`rc_section ${RUNNING}`, renderForEachManager(services, "rc_running"), "printf '%s\\n' $rc_ran");
+  if (services === null) parts.push("unset rc_ran");
+  else {
+    parts.push(`rc_section ${RUNNING}`);
+    if (services.units.length > 0) parts.push(renderForEachManager(services.units, "rc_running"));
+    if (services.stacks !== undefined) parts.push(renderRunningContainers(services.stacks));
+    parts.push("printf '%s\\n' $rc_ran");
+  }
   if (checks !== undefined) {
     const awaited = (keys: readonly string[]): string =>
       awaitChecks(
@@ -62,20 +69,4 @@ export function parseRunningInvocations(sections: ReadonlyMap<string, string>): 
  */
 export function isRunning({ subState }: UnitFact): boolean {
   return subState === "running";
-}
-
-/**
- * Marks as `replaced` each running service whose invocation is newer than the start of the health wait, because it has
- * restarted.
- */
-export function withRestartedServices(
-  units: ReadonlyMap<string, UnitFact>,
-  running: ReadonlySet<string>,
-): ReadonlyMap<string, UnitFact> {
-  return new Map(
-    [...units].map(([key, fact]) => {
-      const runs = key.endsWith(".service") && isRunning(fact);
-      return [key, runs && !running.has(fact.invocation) ? { ...fact, replaced: true } : fact];
-    }),
-  );
 }

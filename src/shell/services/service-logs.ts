@@ -43,20 +43,24 @@ done
 done
 fi`;
 
-/**
- * Parses the log lines by invocation id, removing control characters with which a node could manipulate the user's
- * terminal.
- */
+/** Decodes a line of a log, and removes control characters with which a node could manipulate the user's terminal. */
+export function cleanLogLine(latin1: string): string {
+  return (
+    latin1ToText(latin1)
+      // biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences that colour a terminal's text
+      .replace(/\u001b\[[0-9;]*[A-Za-z]/g, "")
+      .replace(/\p{Cc}+/gu, " ")
+      .trim()
+  );
+}
+
+/** Parses the log lines by invocation id. */
 export function parseLogs(section: string): ReadonlyMap<string, readonly string[]> {
   const logs = new Map<string, string[]>();
   for (const line of section.split("\n")) {
     const [, invocation, latin1] = /^([0-9a-f]{32}) (.*)$/.exec(line) ?? [];
     if (invocation === undefined || latin1 === undefined) continue;
-    const text = latin1ToText(latin1)
-      // biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences that colour a terminal's text
-      .replace(/\u001b\[[0-9;]*[A-Za-z]/g, "")
-      .replace(/\p{Cc}+/gu, " ")
-      .trim();
+    const text = cleanLogLine(latin1);
     if (text !== "") logs.set(invocation, [...(logs.get(invocation) ?? []), text].slice(-LINES - 1));
   }
   return logs;

@@ -1,6 +1,4 @@
-import { startAuthority } from "../authority.ts";
-import { ParcelFleet } from "../parcels/parcel-fleet.ts";
-import { CONTRACT_PACKAGES } from "../resources/catalogue-contract.ts";
+import type { ParcelFleet } from "../parcels/parcel-fleet.ts";
 
 export const ROLES = ["first", "second"] as const;
 export type RoleName = (typeof ROLES)[number];
@@ -15,8 +13,7 @@ export class MeetingFleet {
     this.fleet = fleet;
   }
 
-  static async start(id: string): Promise<MeetingFleet> {
-    const fleet = await ParcelFleet.start(id, 1, CONTRACT_PACKAGES);
+  static async on(fleet: ParcelFleet): Promise<MeetingFleet> {
     const { repository, canary } = fleet;
     const nodeFile = `roster/nodes/${canary.name}.yaml`;
     repository.write({

@@ -8,6 +8,8 @@ export type Resources = readonly Readonly<Record<string, unknown>>[];
 export interface Shape {
   readonly type: string;
   readonly name: string;
+  /** It needs a container engine, so its meetings run in `test/slow/compose`. */
+  readonly needsEngine?: "true";
   /** What it puts at its path. */
   readonly occupies?: "file" | "directory";
   /** Its path, if the type decides that. Otherwise the meeting does. */

@@ -20,7 +20,7 @@ export class ParcelFleet {
   readonly environment: Record<string, string> = {};
   readonly #fleet: Fleet;
 
-  private constructor(fleet: Fleet) {
+  constructor(fleet: Fleet) {
     this.#fleet = fleet;
     this.nodes = fleet.nodes;
     this.repository = new FleetRepository(fleet, this.environment);

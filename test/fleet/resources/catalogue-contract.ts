@@ -15,6 +15,8 @@ interface ContractCase {
   readonly manager?: "apt" | "dnf";
   /** Restricts the case to nodes on which `startAuthority` has run. */
   readonly needsAuthority?: "true";
+  /** The case needs a container engine, and runs only in `test/slow/compose`. */
+  readonly needsEngine?: "true";
   /** Shell that prepares the node. Line N of its output replaces `SETUPN` in the case. */
   readonly setup?: string;
   /** Files below the role's `files/`. */
@@ -52,14 +54,14 @@ function contractCases(manager: string): Case[] {
   const types = RESOURCE_CATALOGUE.filter(({ type }) => (process.env.CONTRACT_TYPE ?? type) === type);
   return types.flatMap(({ type }) => {
     const text = readFileSync(`test/fixtures/cases/contract/${type}.yaml`, "utf8");
-    const cases = (parse(text, { schema: "failsafe" }) as Case[]).filter((one) => (one.manager ?? manager) === manager);
+    const cases = (parse(text, { schema: "failsafe" }) as Case[]).filter((one) => manager === "engine" || (one.manager ?? manager) === manager);
     expect(cases.flatMap(({ create }) => create.map((resource) => resource.type))).toContain(type);
-    return cases.map((one) => ({ ...one, type }));
+    return cases.flatMap((one) => ((one.needsEngine === "true") === (manager === "engine") ? { ...one, type } : []));
   });
 }
 
 /** Tests the whole lifecycle of every resource type on one node, all in one role. The tests depend on their order. */
-export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" = "apt", hasAuthority = false): void {
+export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" | "engine" = "apt", hasAuthority = false): void {
   const cases: Case[] = [];
   let initial: readonly string[] = [];
   const all = (key: "create" | "change"): Resources => cases.flatMap((one) => one[key]);

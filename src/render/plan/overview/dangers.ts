@@ -6,6 +6,7 @@ import type {
   PlannedItem,
   PlannedUnit,
 } from "../../../model/document/plan-document.ts";
+import { removedServices } from "../../../model/node/planned-container.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
 import { withoutDisprovedWarnings } from "../../../strategies/reachability.ts";
 import { type Effect, effectsOf, groupAlike, isNewUnit, itemLabel, nodesOf, unitNames } from "./effects.ts";
@@ -142,6 +143,8 @@ function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
   if (kind === "keep") lines.push({ ...line, label: "No longer managed", why: item.why });
   if (kind !== "remove" && (verb === "stop" || verb === "disable"))
     lines.push({ ...line, label: verb === "stop" ? "Stops" : "Disables" });
+  for (const service of removedServices(item))
+    lines.push({ ...line, label: "Removes", subject: code(`${item.resource}/${service}`), why: "its volumes stay" });
   if (verb === "upgrade" && params.downgrade === true)
     lines.push({ ...line, label: "Downgrades", why: `${String(params.from)} → ${String(params.version)}` });
   if (irreversible !== undefined && kind !== "remove" && !isPurging(item) && !lacksRollback(unit.rollback))

@@ -2,6 +2,7 @@ import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
 import { isAccessChange } from "../../../model/document/trust-change.ts";
+import { removedServices } from "../../../model/node/planned-container.ts";
 import { restartKindOf, serviceOf } from "../../../plan/document/blast-radius.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
 import { isGuardCommand } from "../../../plan/document/routine-checks.ts";
@@ -10,7 +11,9 @@ import type { PlannedCommand } from "./commands.ts";
 import { isIrreversible } from "./dangers.ts";
 import { distinct, type Effect, effectsOf, groupAlike, isNewUnit, nodesOf, unitNames } from "./effects.ts";
 import { separateNewNodes } from "./new-nodes.ts";
-import { code, joinPhrases, list, type Phrase, phrase } from "./phrase.ts";
+import { code, joinPhrases, list, type Phrase, phrase, phraseText } from "./phrase.ts";
+import type { StackLine } from "./stacks.ts";
+import { changesImage, stackLines } from "./stacks.ts";
 
 export interface Headline {
   /** What happens, and to how many nodes of all stages. */
@@ -19,6 +22,8 @@ export interface Headline {
   readonly alarms: readonly string[];
   /** The dangers that the plan rules out. */
   readonly assurances: readonly string[];
+  /** The changes of stacks that the action does not state. */
+  readonly otherStacks: readonly StackLine[];
 }
 
 export function headlineOf(
@@ -31,18 +36,22 @@ export function headlineOf(
   const active = units.filter((unit) => affectedNodes(unit).length > 0);
   const effects = active.flatMap((unit) => effectsOf(unit));
   const removed = distinct(
-    effects.flatMap(({ item }) => (item.kind === "remove" || isPurging(item) ? item.resource : [])),
+    effects.flatMap(({ item }) =>
+      item.kind === "remove" || isPurging(item) || removedServices(item).length > 0 ? item.resource : [],
+    ),
   );
   const { added, others } = separateNewNodes(trust);
   const scripts = commands.filter((one) => !isGuardCommand(one) && one.step === "apply");
   const newCommands = commands.filter(({ isRoutine }) => !isRoutine).length;
   const edits = effects.filter(({ unit }) => unit.kind === "parcel" || !isNewUnit(unit));
+  const stacks = stackLines(effects);
   const clauses = [
     ...removalClauses(effects),
     ...unitClauses(active),
+    ...imageClauses(stacks),
     ...valueClauses(causes),
     ...upgradeClauses(edits),
-    ...serviceClauses(edits.filter(({ item }) => item.kind !== "remove")),
+    ...serviceClauses(edits.filter(({ item }) => item.kind !== "remove" && !changesImage(item))),
   ];
   const alarms = [
     blocks.length > 0 && removed.length > 0 && `removes ${plural(removed.length, "resource")}`,
@@ -63,20 +72,27 @@ export function headlineOf(
     isKnown && removed.length === 0 && "nothing removed",
     isKnown && trust.length === 0 && "no access changed",
   ].filter((assurance) => assurance !== false);
+  const flags = { alarms, assurances, otherStacks: stacks };
   if (blocks.length > 0)
-    return { action: phrase`Blocked by ${plural(blocks.length, "problem")}`, alarms, assurances: [] };
-  if (nodes.length > 0) return { action: actionOf(clauses, active, nodes.length), alarms, assurances };
+    return { ...flags, action: phrase`Blocked by ${plural(blocks.length, "problem")}`, assurances: [] };
+  const [stack] = stacks;
+  // A new value of a variable is only the cause of the stack's change, but a rotated secret is news of its own.
+  const isOnlyStack = stacks.length === 1 && clauses.filter(({ verb }) => verb !== "sets").length === 1;
+  if (stack !== undefined && isOnlyStack && isChangeOf(stack, clauses) && stack.nodes.length === nodes.length) {
+    const action = phrase`${stack.stack}: ${stack.changes} on ${plural(nodes.length, "node")}${stack.untouched}`;
+    return { ...flags, action, otherStacks: [] };
+  }
+  if (nodes.length > 0) return { ...flags, action: actionOf(clauses, active, nodes.length) };
   if (schedules.length > 0) {
     const names = unitNames(schedules.map(({ unit }) => unit));
-    return { action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}`, alarms, assurances };
+    return { ...flags, action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}` };
   }
   const isIdle = units.length === 0 && trust.length === 0;
   const secret = unseen.length === 1 ? phrase`the secret ${list(unseen.map(code))}` : "a secret";
   const caveat = unseen.length === 0 ? "" : phrase`, unless ${secret} has a new value`;
   return {
     action: isIdle ? phrase`Nothing to do on ${plural(counts.of_nodes, "node")}${caveat}` : phrase`Changes no node now`,
-    alarms,
-    assurances,
+    ...flags,
   };
 }
 
@@ -145,6 +161,19 @@ function unitVerb(unit: PlannedUnit): string | null {
     unit.groups.length > 0 &&
     unit.groups.every(({ items }) => items.some(({ basis, kind }) => basis === "unknown" && kind === "unknown"));
   return isNewUnit(unit) || unit.next.because === "joined" || (isUnchanged && isArriving) ? "installs" : null;
+}
+
+function imageClauses(stacks: readonly StackLine[]): readonly Clause[] {
+  return stacks.flatMap(({ hasNewImage, stack, changes, nodes }) =>
+    hasNewImage ? { verb: "updates", object: phrase`${stack} (${changes})`, nodes } : [],
+  );
+}
+
+/** Returns whether the clauses only say that this stack is updated or restarted. */
+function isChangeOf({ stack, hasNewImage }: StackLine, clauses: readonly Clause[]): boolean {
+  return clauses.some(({ verb, object }) =>
+    hasNewImage ? verb === "updates" : verb === "restarts" && phraseText(object) === stack,
+  );
 }
 
 function upgradeClauses(effects: readonly Effect[]): readonly Clause[] {

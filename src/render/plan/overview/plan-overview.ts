@@ -9,6 +9,7 @@ import { type Notice, noticesOf } from "./notices.ts";
 import { carriedWarning, type EarlierChanges, unrelatedLines } from "./other-changes.ts";
 import type { Phrase } from "./phrase.ts";
 import { scheduleDanger } from "./schedules.ts";
+import { stackNotice } from "./stacks.ts";
 
 /** What a reader needs to know about a plan, in reading order. The comment, the job summary and the terminal print it. */
 export interface PlanOverview {
@@ -38,8 +39,9 @@ export function planOverview(
   const unrelated = hasOwnChange(document) ? units.filter((unit) => unit.unrelated) : [];
   const causes = causesOf(document.causes ?? [], units);
   const trust = withoutRotations(document.trust, document.causes ?? []);
+  const headline = headlineOf({ ...document, trust: [...trust] }, units, commands, causes);
   return {
-    headline: headlineOf({ ...document, trust: [...trust] }, units, commands, causes),
+    headline,
     carried: carriedWarning(units, earlier),
     trust: trustOverview(trust),
     dangers: [...(document.schedules ?? []).map(scheduleDanger), ...dangersOf(document, units)],
@@ -48,6 +50,7 @@ export function planOverview(
     stages: document.blocks.length > 0 ? [] : stageLines(units, triggers),
     failure: document.blocks.length > 0 ? [] : failureSentences(units, commands),
     notices: [
+      ...headline.otherStacks.map(stackNotice),
       ...unrelatedLines(unrelated, earlier).map((text) => ({ label: "Not from this change", text })),
       ...noticesOf(units),
     ],

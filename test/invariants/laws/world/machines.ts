@@ -24,12 +24,15 @@ export function machinesOf({ nodes }: Declared): ReadonlyMap<string, MemoryNode>
 
 export function copyOf(node: MemoryNode): MemoryNode {
   const copy = new MemoryNode(node.files);
-  for (const [key, value] of Object.entries(node))
-    if (key !== "files")
-      Object.assign(copy, {
-        [key]: value instanceof Map ? new Map(value) : value instanceof Set ? new Set(value) : value,
-      });
+  const { files: _files, engine, ...rest } = node;
+  Object.assign(copy, copied(rest));
+  Object.assign(copy.engine, copied(engine), { jobRuns: [...engine.jobRuns] });
   return copy;
+}
+
+function copied(fields: object): object {
+  const copyOfValue = (value: unknown) => (value instanceof Map ? new Map(value) : value instanceof Set ? new Set(value) : value);
+  return Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, copyOfValue(value)]));
 }
 
 export function writeText(machine: MemoryNode, path: string, text: string): void {

@@ -1,0 +1,81 @@
+import { groupBy } from "../../kit/group-by.ts";
+
+/** What happens to the containers of one service of a stack. Reports and plans have these as `params.containers`. */
+export interface PlannedContainer {
+  readonly service: string;
+  /** `run` is for a job, and `adopt` for containers that rollcall did not create. */
+  readonly action: "create" | "recreate" | "adopt" | "run" | "restart" | "start" | "remove";
+  readonly reason: string;
+  /** The image before and after. They are equal if only a pull may bring a new one. */
+  readonly from?: string;
+  readonly to?: string;
+}
+
+interface Change {
+  readonly verb: string;
+  readonly params: Readonly<Record<string, unknown>>;
+}
+
+/** Returns the containers that a finding or a planned item changes. */
+export function plannedContainers({ params: { containers } }: Pick<Change, "params">): readonly PlannedContainer[] {
+  return Array.isArray(containers) ? containers.filter((one) => typeof one?.service === "string") : [];
+}
+
+/** Returns the services whose containers a change removes from a stack that stays. */
+export function removedServices(change: Change): readonly string[] {
+  const removed = plannedContainers(change).filter(({ action }) => action === "remove");
+  return change.verb === "remove" ? [] : removed.map(({ service }) => service);
+}
+
+export function untouchedServices({ params: { untouched } }: Pick<Change, "params">): readonly string[] {
+  return Array.isArray(untouched) ? untouched.map(String) : [];
+}
+
+export const ADOPTION_NOTE = "a project of this name that already runs is taken over, without a rollback";
+
+const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
+  create: "created",
+  recreate: "recreated",
+  adopt: "taken over",
+  run: "runs",
+  restart: "restarted",
+  start: "started",
+  remove: "removed",
+};
+
+/** Says what happens to a container without naming it, as in `1.4 → 1.5` or `restarted`. */
+export function describeContainerChange({ action, from, to }: PlannedContainer): string {
+  if (to === undefined) return PAST_TENSE[action];
+  if (from === undefined) return `${PAST_TENSE[action]} from ${to}`;
+  if (from === to) return `${PAST_TENSE[action]} with the newest ${to}`;
+  const [[oldName, oldVersion], [name, version]] = [splitImage(from), splitImage(to)];
+  const versions = oldName === name ? `${oldVersion} → ${version}` : `${from} → ${to}`;
+  return action === "run" ? `${versions} runs` : versions;
+}
+
+/** Splits an image into its repository and a short form of its tag and digest. */
+function splitImage(image: string): readonly [name: string, version: string] {
+  const [, name = image, tag, digest] = /^(.*?)(?::([\w.-]+))?(?:@sha256:(\w{12})\w*)?$/.exec(image) ?? [];
+  return [name, digest === undefined ? (tag ?? "latest") : `${tag ?? ""}@${digest}`];
+}
+
+/** Groups the containers to which the same happens. */
+export function groupContainers(
+  containers: readonly PlannedContainer[],
+): readonly (readonly [names: string[], what: string])[] {
+  return Array.from(groupBy(containers, describeContainerChange), ([what, those]) => [
+    those.map(({ service }) => service),
+    what,
+  ]);
+}
+
+/** Describes the change of a stack in one line. */
+export function describeContainers(change: Change): string {
+  const untouched = untouchedServices(change);
+  return [
+    ...groupContainers(plannedContainers(change)).map(([names, what]) => `${names.join(", ")} ${what}`),
+    ...(untouched.length === 0 ? [] : [`${untouched.join(", ")} untouched`]),
+    ...(change.verb === "install" ? [ADOPTION_NOTE] : []),
+    ...(change.verb === "remove" ? ["its volumes stay"] : []),
+  ].join("; ");
+}

@@ -1,0 +1,82 @@
+/** A stack's name, and where its Compose files are on the node. */
+export interface StackPlace {
+  readonly name: string;
+  readonly directory: string;
+  readonly files: readonly string[];
+}
+
+/** The input of the operation that lets the node's Compose read a stack's files before they are in place. */
+export interface StackValidation {
+  readonly stack: StackPlace;
+  /** The files that Compose reads, with a dummy for each secret. */
+  readonly texts: readonly { readonly name: string; readonly text: string }[];
+  readonly objects: readonly EngineObject[];
+}
+
+/** A volume or network of a stack. An engine cannot change their settings once they exist. */
+export interface EngineObject {
+  readonly kind: "volume" | "network";
+  readonly name: string;
+  readonly digest: string;
+}
+
+export interface ImagePull {
+  readonly stack: string;
+  readonly images: readonly {
+    readonly image: string;
+    readonly policy: "missing" | "always" | "never";
+    readonly platform: string | null;
+    /** The content of a `config.json` with the registry's login, or null to use root's own logins. */
+    readonly login: string | null;
+  }[];
+}
+
+/** The input of the operation that creates, starts and removes a stack's containers. */
+export interface StackChange {
+  readonly stack: StackPlace;
+  readonly role: string;
+  /** Whether the stack takes over containers that rollcall did not create. */
+  readonly adopts: boolean;
+  /** The groups of services to change, in order. Jobs come before the services that do not need to wait for them. */
+  readonly groups: readonly (readonly ServiceChange[])[];
+  /** The services that the stack no longer has, and the containers that it does not declare. */
+  readonly removals: readonly { readonly service: string; readonly containers: readonly string[] }[];
+  /** Why the change cannot be rolled back, or null if it can. */
+  readonly irreversible: string | null;
+  /** The stack as it was before the change, or null if this is its first install. */
+  readonly previous: StackPlace | null;
+  readonly before: readonly ServiceBefore[];
+}
+
+export interface ServiceChange {
+  readonly name: string;
+  /** `adopt` lets Compose decide whether the containers have to be created again. */
+  readonly action: "create" | "adopt" | "restart" | "start";
+  readonly isJob: boolean;
+  readonly image: string;
+  /** Whether it gets the recorded image again, wherever its tag points by now. */
+  readonly keepsImage: boolean;
+  readonly digest: string;
+  readonly secrets: string;
+  readonly replicas: number;
+  readonly writableMounts: readonly { readonly source: string; readonly target: string }[];
+}
+
+/** The state of a changed service before the change. */
+export interface ServiceBefore {
+  readonly name: string;
+  readonly isJob: boolean;
+  /** The invocation of one of its containers, or null if it had none. */
+  readonly invocation: string | null;
+  readonly wasRunning: boolean;
+}
+
+export interface StackRollback {
+  readonly stack: StackPlace;
+  readonly services: readonly ServiceBefore[];
+}
+
+export interface StackRestart {
+  readonly stack: StackPlace;
+  readonly services: readonly { readonly name: string; readonly image: string }[];
+}

@@ -1,0 +1,96 @@
+import { STATE_DIRECTORY } from "./state-directory.ts";
+
+/** The Compose projects of a node. It lists all of them, because a renamed stack must find its former containers. */
+export interface StackFacts {
+  /** Whether the container engine answered. If it did not, `containers` is empty although there may be some. */
+  readonly engine: "running" | "missing" | "stopped" | "unreachable";
+  readonly containers: readonly ContainerFact[];
+  /** What rollcall has deployed, by the stack's name. */
+  readonly records: ReadonlyMap<string, StackRecord>;
+}
+
+export interface ContainerFact {
+  /** The first twelve digits of its id. */
+  readonly id: string;
+  readonly stack: string;
+  readonly service: string;
+  /** The directory in which Compose created it. */
+  readonly directory: string;
+  /** The engine's word, such as `running`, `restarting` or `exited`. */
+  readonly status: string;
+  /** `starting`, `healthy` or `unhealthy`, or null without a health check. */
+  readonly health: string | null;
+  /** How often the engine has restarted it after a crash. Starting it by hand resets the count. */
+  readonly restarts: number;
+  readonly exitCode: number;
+  /** The milliseconds since it last started. */
+  readonly ageMs: number;
+  /** An id that changes with every start. */
+  readonly invocation: string;
+  readonly imageId: string;
+  /** Whether it has the recorded configuration. The node compares that, because Compose's hash covers secrets. */
+  readonly hasRecordedConfiguration: boolean;
+  readonly writableMounts: readonly MountFact[];
+  /** Whether it was restarted while it was watched. */
+  readonly replaced: boolean;
+  /** The last lines that it logged, if something is wrong with it. Secrets in them are not masked yet. */
+  readonly said: readonly string[];
+}
+
+export interface MountFact {
+  /** A path on the node, or the name of a volume. */
+  readonly source: string;
+  readonly target: string;
+}
+
+export interface StackRecord {
+  /** The version of the record's format. */
+  readonly version: number;
+  readonly role: string;
+  readonly directory: string;
+  /** The Compose files, relative to `directory`. */
+  readonly files: readonly string[];
+  readonly services: ReadonlyMap<string, DeployedService>;
+}
+
+/** What the containers of one service were created from. A job is recorded once it has succeeded. */
+export interface DeployedService {
+  /** The digest of its definition and its mounted files, without secret values. */
+  readonly digest: string;
+  /** A salted hash of its secret values, which must stay out of reports. */
+  readonly secrets: string;
+  readonly image: string;
+  readonly imageId: string;
+  /** The digest under which the registry served the image, or `-` for a local image. */
+  readonly imageDigest: string;
+}
+
+export const STACK_RECORD_VERSION = 1;
+
+/** The seconds for which a container may crash because another one, such as its database, has just started. */
+export const START_GRACE_SECONDS = 30;
+
+export function stackRecordPath(stack: string): string {
+  return `${STATE_DIRECTORY}/stack-${stack}`;
+}
+
+/** Returns the lines that open a record. One line for each service follows them. */
+export function stackRecordHeader({ role, directory, files }: Omit<StackRecord, "version" | "services">): string {
+  return [`stack ${STACK_RECORD_VERSION} ${role}`, `path ${directory}`, ...files.map((file) => `file ${file}`)].join(
+    "\n",
+  );
+}
+
+/** Parses the lines of a record, or returns null if they are not one. Other words of a service's line stay on the node. */
+export function parseStackRecord(lines: readonly string[]): StackRecord | null {
+  const valuesOf = (kind: string): string[] =>
+    lines.flatMap((line) => (line.startsWith(`${kind} `) ? line.slice(kind.length + 1) : []));
+  const [, version, role] = /^(\d+) (\S+)/.exec(valuesOf("stack")[0] ?? "") ?? [];
+  if (version === undefined || role === undefined) return null;
+  const services = valuesOf("service").map((line) => {
+    const [name = "", digest = "", secrets = "", image = "", imageId = "", imageDigest = "-"] = line.split(" ");
+    return [name, { digest, secrets, image, imageId, imageDigest }] as const;
+  });
+  const [directory = ""] = valuesOf("path");
+  return { version: Number(version), role, directory, files: valuesOf("file"), services: new Map(services) };
+}

@@ -1,0 +1,56 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { resourceName } from "../../model/node/resource-name.ts";
+import type { ContainerSettings } from "../../resources/capabilities.ts";
+import { resourceType } from "../../resources/index.ts";
+import { declarationsOf } from "../../units/index.ts";
+import type { TrustFact } from "./trust-facts.ts";
+import { containsTrustPaths, conventionalHomeOwner, isCronPath, realPathOf, trustCodeOf } from "./trust-paths.ts";
+
+/** Whoever can even read these can take over the node: sockets, the kernel's files, and the data of engines and of rollcall. */
+const CONTROL_PATH =
+  /\.sock(et)?$|^\/(var\/)?run(\/(docker|containerd|podman|systemd|dbus|user)(\/|$)|$)|^\/(proc|sys|dev)(\/|$)|^\/var(\/lib)?$|^\/var\/lib\/(docker|containerd|containers|rollcall)(\/|$)/;
+
+/** Whoever can write these decides what root runs. */
+const PROGRAM_PATH = /^\/(etc|usr|s?bin|lib\w*|boot|var\/spool)(\/|$)|^\/root\/\./;
+
+/** Many images mount these to match the node, and they hold nothing private. */
+const PUBLIC_PATH =
+  /^\/etc\/(localtime|timezone|passwd|group|ssl\/certs|ca-certificates|pki\/ca-trust)(\/|$)|^\/dev\/(null|u?random|log)$/;
+
+/** Returns what the containers of stacks may do to their nodes. */
+export function containerFacts(state: DesiredState): readonly TrustFact[] {
+  return [...declarationsOf(state).values()].flatMap(({ name: role, resources }) =>
+    resources.flatMap(({ spec }) =>
+      (resourceType(spec.type).containers?.(spec) ?? []).flatMap(({ name, privileges, mounts }) =>
+        [...privileges, ...mounts.filter(grantsAccess).map(describeMount)].map(
+          (value): TrustFact => ({
+            code: "container",
+            node: null,
+            subject: `${resourceName(spec, spec)}/${name} (${role})`,
+            value,
+          }),
+        ),
+      ),
+    ),
+  );
+}
+
+type Mount = ContainerSettings["mounts"][number];
+
+function grantsAccess({ source, isWritable }: Mount): boolean {
+  if (!source.startsWith("/")) return false;
+  const path = realPathOf(source);
+  if (PUBLIC_PATH.test(path) && (!isWritable || path.startsWith("/dev/"))) return false;
+  if (isWritable && (PROGRAM_PATH.test(path) || isCronPath(path))) return true;
+  return (
+    CONTROL_PATH.test(path) ||
+    trustCodeOf(path) !== null ||
+    containsTrustPaths(path) ||
+    conventionalHomeOwner(path) !== null
+  );
+}
+
+function describeMount({ source, isWritable }: Mount): string {
+  // A read-only mount does not limit what can be sent to a socket.
+  return `mounts ${source}${isWritable || source.endsWith(".sock") ? "" : " read-only"}`;
+}

@@ -1,0 +1,57 @@
+import {
+  ADOPTION_NOTE,
+  groupContainers,
+  plannedContainers,
+  untouchedServices,
+} from "../../../model/node/planned-container.ts";
+import { serviceOf } from "../../../plan/document/blast-radius.ts";
+import { type Effect, groupAlike, nodesOf } from "./effects.ts";
+import type { Notice } from "./notices.ts";
+import { code, joinPhrases, list, nodeNames, type Phrase, phrase } from "./phrase.ts";
+
+/** What happens to one stack on some nodes. */
+export interface StackLine {
+  readonly stack: string;
+  /** Such as `app 1.4 → 1.5, proxy recreated`. */
+  readonly changes: Phrase;
+  /** Such as ` · db untouched`, or nothing. */
+  readonly untouched: Phrase;
+  readonly hasNewImage: boolean;
+  readonly isInstall: boolean;
+  readonly nodes: readonly string[];
+}
+
+/** Describes the stacks whose containers change, with new images first. */
+export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
+  const changing = effects.filter(({ item }) => item.verb !== "remove" && plannedContainers(item).length > 0);
+  const alike = groupAlike(changing, ({ item }) => [
+    item.resource,
+    item.verb,
+    groupContainers(plannedContainers(item)),
+  ]);
+  return alike.map((those) => {
+    const { item } = those[0];
+    const containers = plannedContainers(item).toSorted(
+      (a, b) => Number(b.to !== undefined) - Number(a.to !== undefined),
+    );
+    const changes = groupContainers(containers).map(([names, what]) => phrase`${list(names.map(code))} ${what}`);
+    const untouched = untouchedServices(item).map(code);
+    return {
+      stack: serviceOf(item),
+      changes: joinPhrases(changes, ", "),
+      untouched: untouched.length === 0 ? [] : phrase` · ${list(untouched)} untouched`,
+      hasNewImage: changesImage(item),
+      isInstall: item.verb === "install",
+      nodes: nodesOf(those),
+    };
+  });
+}
+
+export function changesImage(item: Effect["item"]): boolean {
+  return plannedContainers(item).some(({ from, to }) => from !== undefined && to !== undefined);
+}
+
+export function stackNotice({ stack, changes, untouched, nodes, isInstall }: StackLine): Notice {
+  const note = isInstall ? phrase`; ${ADOPTION_NOTE}` : [];
+  return { label: "Containers", text: phrase`${stack} on ${nodeNames(nodes)}: ${changes}${untouched}${note}` };
+}

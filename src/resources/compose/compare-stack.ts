@@ -1,0 +1,121 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { PlannedContainer } from "../../model/node/planned-container.ts";
+import { STACK_RECORD_VERSION } from "../../model/node/stack-facts.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
+import { driftFinding } from "../drift-finding.ts";
+import { warningFinding } from "../not-in-force.ts";
+import { isDeclaredPresent } from "../paths/declared-path.ts";
+import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { type ComposeSpec, modelOf, stackServiceName } from "./compose-spec.ts";
+import { describeMovedData } from "./moved-data.ts";
+import { planContainers } from "./service-changes.ts";
+import {
+  existsOnNode,
+  hasRestartedAfterCrash,
+  isContainerCrashLooping,
+  isStopped,
+  type StackOnNode,
+  stackOnNode,
+} from "./stack-state.ts";
+import { dueRestarts } from "./stack-triggers.ts";
+
+/** The parameters of a finding that changes containers. */
+export interface StackParams {
+  readonly containers: readonly PlannedContainer[];
+  readonly untouched: readonly string[];
+  /** Set if an earlier resource may install or configure the engine, so that nothing can be pulled before it. */
+  readonly awaits_engine?: true;
+  /** The secrets that the change needs and that this run does not have. */
+  readonly secrets?: readonly string[];
+}
+
+/** The claims of resources that may install, start or configure the engine, or make a registry reachable. */
+const ENGINE_CLAIM =
+  /^(package|unit|created|unpacked|ansible-role|compose):|^path:\/(etc\/(docker|containers|hosts|resolv|ssl|pki|systemd)|root\/\.docker|usr\/(local\/)?(s?bin|lib|libexec|share\/ca-certificates)\/)/;
+
+export function compareStack(
+  resource: DeclaredResource<ComposeSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const { spec } = resource;
+  const { stacks } = facts;
+  if (stacks === undefined) return unsatisfiableFinding("not-observed");
+  const stack = stackOnNode(spec.name, facts);
+  if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
+  const awaitsEngine = mayChangeEngine(context);
+  const isGone = spec.state === "absent" && stacks.engine === "missing";
+  if (stacks.engine !== "running" && !awaitsEngine && !isGone) return unsatisfiableFinding(`engine-${stacks.engine}`);
+  if (spec.state === "absent") return isGone ? null : removalFinding(stack);
+  const { everyResource = context.siblings } = context;
+  const isKept = (name: string): boolean =>
+    everyResource.some(
+      (one) => one.spec.type === "compose" && isDeclaredPresent(one) && (one.spec as ComposeSpec).name === name,
+    );
+  const moved = describeMovedData(resource, stacks, isKept);
+  if (moved !== null) return unsatisfiableFinding("data-would-move", moved);
+  const restarts = dueRestarts(spec, facts, context);
+  const planned = planContainers(resource, stack, facts, new Set(restarts.keys()));
+  // A stopped engine lists no containers, and starts them again by itself.
+  const containers = planned.map((one) =>
+    stacks.engine !== "running" && one.reason === "container-missing"
+      ? ({ ...one, action: "start", reason: "stopped" } as const)
+      : one,
+  );
+  if (containers.length === 0 && !facts.pending.has(stackServiceName(spec.name))) return troubleFinding(spec, stack);
+  const runs = (name: string): boolean => stack.containers.some((one) => one.service === name && !isStopped(one));
+  const reasons = containers.length === 0 ? ["restart-due"] : containers.map(({ reason }) => reason);
+  const because = [...new Set([...restarts.values()].flat())];
+  const absent = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
+  return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(reasons)], {
+    service: spec.name,
+    containers,
+    untouched: modelOf(spec).services.flatMap(({ name, isJob }) =>
+      isJob || containers.some((one) => one.service === name) ? [] : name,
+    ),
+    restart: containers.some(({ service, action }) => action !== "start" && runs(service)) || undefined,
+    because: because.length === 0 ? undefined : because,
+    awaits_engine: awaitsEngine || undefined,
+    secrets: absent.length === 0 ? undefined : absent,
+  });
+}
+
+export function secretRefsOfStack(spec: ComposeSpec): readonly string[] {
+  const used = modelOf(spec).services.flatMap(({ secrets }) => secrets);
+  const passwords = Object.values(spec.registries ?? {}).map(({ password }) => password);
+  return [...new Set([...used, ...passwords].map(({ secret_ref }) => secret_ref))];
+}
+
+function mayChangeEngine({ changing, changingIds, siblings }: CompareContext): boolean {
+  return (
+    [...changing].some((claim) => ENGINE_CLAIM.test(claim)) ||
+    siblings.some(({ spec }) => changingIds.has(spec.id) && ("run" in spec || "url" in spec))
+  );
+}
+
+function removalFinding(stack: StackOnNode): ResourceFinding | null {
+  const names = [...new Set(stack.containers.map(({ service }) => service))].sort();
+  const containers = names.map((service): PlannedContainer => ({ service, action: "remove", reason: "exists" }));
+  return existsOnNode(stack) ? driftFinding("remove", ["exists"], { containers }) : null;
+}
+
+/** Reports containers that are as declared and still have a problem, which no step can repair. */
+function troubleFinding(spec: ComposeSpec, { record, containers: all }: StackOnNode): ResourceFinding | null {
+  const jobs = modelOf(spec).services.flatMap(({ name, isJob }) => (isJob ? name : []));
+  const containers = all.filter(({ service }) => !jobs.includes(service));
+  const looping = containers.find((one) => isContainerCrashLooping(one, all));
+  if (looping !== undefined) return driftFinding("noop", ["crash-loop", `${looping.service} keeps crashing`]);
+  const moved = containers.find(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
+  if (moved !== undefined)
+    return warningFinding(
+      "image-replaced",
+      `${moved.service} was given another image on the node, and keeps it because it holds data; declare that image`,
+    );
+  const crashed = containers.find((one) => hasRestartedAfterCrash(one, all));
+  return crashed === undefined
+    ? null
+    : warningFinding(
+        "has-crashed",
+        `${crashed.service} has crashed and was restarted; see docker compose -p ${spec.name} logs ${crashed.service}`,
+      );
+}

@@ -1,0 +1,44 @@
+import type { ResourceDocs } from "../resource-docs.ts";
+
+const PARAMS = {
+  service: "the stack's name",
+  containers: "for each service that changes: `service`, `action`, `reason`, and the images `from` and `to`",
+  untouched: "the services whose containers stay as they are",
+  restart: "true if a running container stops",
+  because: "the resources whose change restarts a service",
+  awaits_engine: "true if an earlier resource may change the engine, so that images are pulled only after the drain",
+  secrets: "the secrets that this run lacks; nothing is changed without them",
+};
+
+export const COMPOSE_DOCS: ResourceDocs = {
+  requiredUnlessAbsent: ["source"],
+  example: `- type: compose
+  name: shop
+  source: shop
+  env: { TAG: "1.4", DB_PASSWORD: { secret_ref: "age:shop_db" } }
+`,
+  verbs: [
+    { verb: "install", does: "validates the files, pulls the images, and starts every service", params: PARAMS },
+    { verb: "start", does: "does the same for the services that differ, and removes those that are gone", params: PARAMS },
+    { verb: "remove", does: "removes its containers and networks, and the images that it pulled", params: { containers: PARAMS.containers } },
+  ],
+  reasons: [
+    { codes: ["new-service", "service-removed"], severity: "drift", means: "a service was added to the stack, or removed from it" },
+    { codes: ["image", "definition", "secret-rotated"], severity: "drift", means: "a service has another image, definition, variable, mounted file or secret" },
+    { codes: ["same-tag"], severity: "drift", means: "another service pulls the same tag again, with `pull_policy: always`" },
+    { codes: ["dependency"], severity: "drift", means: "it shares a namespace with a service that changes, or depends on it with `restart: true`" },
+    { codes: ["restart-due"], severity: "drift", means: "a file that it mounts has changed, or a resource that lists it under `restarts`" },
+    { codes: ["adopted"], severity: "drift", means: "the project already runs, and rollcall did not create it" },
+    { codes: ["container-missing", "stopped", "unhealthy"], severity: "drift", means: "a container is gone, does not run, or fails its own health check" },
+    { codes: ["replaced", "extra"], severity: "drift", means: "someone has changed a container's image or configuration, or added a container to the project" },
+    { codes: ["crash-loop"], severity: "drift", means: "a container has crashed within the last minute; no step repairs that" },
+    { codes: ["exists"], severity: "drift", means: "the stack is declared absent" },
+    { codes: ["has-crashed"], severity: "warn", means: "a container crashed earlier, and has run since" },
+    { codes: ["image-replaced"], severity: "warn", means: "someone has given a service that holds data another image" },
+    { codes: ["data-would-move"], severity: "error", means: "a service would start without its data, so nothing of the role is changed" },
+    { codes: ["engine-missing"], severity: "error", means: "the node has no `docker` command; declare its package above the stack, or require a role that does" },
+    { codes: ["engine-stopped", "engine-unreachable"], severity: "error", means: "the container engine does not answer; start it, or declare `docker.service` as started" },
+    { codes: ["newer-record"], severity: "error", means: "a newer rollcall has deployed this stack; update rollcall" },
+    { codes: ["not-observed"], severity: "error", means: "the node was not asked about the stack" },
+  ],
+};

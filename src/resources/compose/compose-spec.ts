@@ -1,0 +1,109 @@
+import * as z from "zod";
+import type { StackPlace } from "../../model/node/stack-change.ts";
+import { absolutePath, boolean, duration, mode } from "../../model/scalar.ts";
+import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
+import { commonKeys, presenceSchema, relativePaths, sourcePath } from "../common-keys.ts";
+import type { ResourceSpec } from "../contract.ts";
+import { EMPTY_STACK, type StackModel } from "./stack-model.ts";
+
+interface SecretReference {
+  readonly secret_ref: string;
+}
+
+export type StackVariables = Readonly<Record<string, string | SecretReference>>;
+
+export interface ComposeSpec extends ResourceSpec {
+  readonly type: "compose";
+  readonly name: string;
+  /** The key `path`. Under that name the engine would take the stack for the owner of the directory. */
+  readonly directory: string;
+  readonly state: "present" | "absent";
+  /** These two become resources of their own, so an expanded stack has neither. */
+  readonly source?: string | undefined;
+  readonly env?: StackVariables | undefined;
+  readonly files?: readonly string[] | undefined;
+  readonly profiles?: readonly string[] | undefined;
+  readonly templates?: readonly string[] | undefined;
+  readonly modes?: Readonly<Record<string, string>> | undefined;
+  readonly registries?: Readonly<Record<string, { readonly user: string; readonly password: SecretReference }>> | undefined;
+  readonly jobs?: readonly string[] | undefined;
+  readonly holds_data?: readonly string[] | undefined;
+  readonly rollback_after_jobs: boolean;
+  readonly timeout?: number | undefined;
+  readonly derived?: StackModel;
+}
+
+export const SERVICE_NAME = /^[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}$/;
+
+const names = z.array(z.string().regex(SERVICE_NAME, "must be a name from the Compose file")).optional();
+const secret = z.strictObject(
+  { secret_ref: secretRef.transform(secretRefText) },
+  { error: 'must be a secret, such as { secret_ref: "age:registry" }' },
+);
+
+export const composeSchema = z
+  .strictObject({
+    type: z.literal("compose"),
+    ...commonKeys,
+    name: z
+      .string()
+      .regex(/^[a-z0-9][a-z0-9_-]{0,62}$/, "must be a Compose project name: lowercase letters, digits, - and _")
+      .describe("The Compose project. Its volumes and networks are named after it."),
+    source: sourcePath
+      .optional()
+      .describe("A directory below `host-roles/<role>/files/`, with the Compose file and the files that it mounts."),
+    path: absolutePath.optional().describe("Where those files go. Default: `/srv/NAME`."),
+    env: z
+      .record(z.string(), z.union([z.string(), secret]))
+      .optional()
+      .describe("Name → value, or `{ secret_ref: … }`. It becomes `.env`, and is the only source of `${NAME}`."),
+    files: relativePaths.describe(
+      "The Compose files within source, in order. Default: `compose.yaml` or its older names, and an override file.",
+    ),
+    profiles: names.describe("The active profiles."),
+    templates: relativePaths.describe("Files within source to render. The role needs `syntax: jinja`."),
+    modes: z
+      .record(z.string(), mode)
+      .optional()
+      .describe('File within source → octal mode. Default: "0644", or "0600" for a template with a secret.'),
+    registries: z
+      .record(
+        z.string().regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d+)?$/, "must be a registry's host, such as ghcr.io"),
+        z.strictObject({ user: z.string().regex(/^[^:\p{Cc}]+$/u, "must be a user name"), password: secret }),
+      )
+      .optional()
+      .describe("Host → `{ user, password: { secret_ref: … } }`. Other registries get root's own logins."),
+    jobs: names.describe(
+      "Services that must exit 0. One that another awaits with `service_completed_successfully` is a job anyway.",
+    ),
+    holds_data: names.describe(
+      "Services whose new image cannot be rolled back. Default: those with a well-known database image.",
+    ),
+    rollback_after_jobs: boolean
+      .prefault("false")
+      .describe("true: the old containers still work after the jobs have run, so a failed change is rolled back."),
+    timeout: duration
+      .optional()
+      .describe("How long each pull, job or start may take. Default: the fleet's `step_timeout`."),
+    state: presenceSchema.describe("absent: removes its containers, networks and the files of source, but no volume."),
+  })
+  .transform(
+    ({ path, ...written }): ComposeSpec => ({
+      ...written,
+      id: written.id ?? stackServiceName(written.name),
+      directory: path ?? `/srv/${written.name}`,
+    }),
+  );
+
+/** Returns the name by which `restarts` refers to a stack. */
+export function stackServiceName(name: string): string {
+  return `compose:${name}`;
+}
+
+export function modelOf({ derived }: ComposeSpec): StackModel {
+  return derived ?? EMPTY_STACK;
+}
+
+export function placeOf(spec: ComposeSpec): StackPlace {
+  return { name: spec.name, directory: spec.directory, files: modelOf(spec).files };
+}

@@ -1,0 +1,82 @@
+import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { describeContainers } from "../../model/node/planned-container.ts";
+import { stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { restartStack } from "../../shell/compose/stack-operations.ts";
+import { putFile } from "../../simulation/files/file-operations.ts";
+import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
+import { pathProblems, resourceError } from "../paths/path-problems.ts";
+import type { Service } from "../service-contract.ts";
+import { compareStack, secretRefsOfStack } from "./compare-stack.ts";
+import { COMPOSE_DOCS } from "./compose-docs.ts";
+import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { stackActions } from "./stack-actions.ts";
+import { completeStack, expandStack } from "./stack-parts.ts";
+import { existsOnNode, observeStack, stackOnNode, stackState } from "./stack-state.ts";
+import { triggeredServices, triggerProblems } from "./stack-triggers.ts";
+
+/** The `compose` resource type, which runs a Compose project from the repository's files. */
+export const compose: ResourceType<ComposeSpec> = {
+  type: "compose",
+  summary: "A Compose stack: its files, its variables and its containers.",
+  query: "`docker ps` and `docker inspect`, once for all stacks; what rollcall has recorded of each stack",
+  docs: COMPOSE_DOCS,
+  schema: composeSchema,
+  guards: true,
+  expand: expandStack,
+  complete: completeStack,
+  problems,
+  bind: (resource, { secrets }) => ({ ...resource, secrets }),
+  secretRefs: secretRefsOfStack,
+  writes: () => [],
+  claims: ({ name }) => [stackServiceName(name)],
+  needs: ({ state, directory }) => ({ paths: state === "absent" ? [] : [directory] }),
+  readsEarlier: () => true,
+  stands: ({ spec }, facts) => existsOnNode(stackOnNode(spec.name, facts)),
+  removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  queries: ({ name }) => ({ ...NO_QUERIES, stacks: [name] }),
+  observe: ({ spec }, facts) => observeStack(spec, facts),
+  compare: compareStack,
+  actions: stackActions,
+  describe: (_spec, finding) => describeContainers(finding),
+  seed: (node, { name, directory }, isLeaving) => {
+    if (isLeaving) putFile(node, stackRecordPath(name), stackRecordHeader({ role: "-", directory, files: [] }));
+  },
+  service: stackService,
+  interrupts: ({ verb, params }) => (verb === "remove" ? "stop" : params.restart === true ? "restart" : null),
+  trigger: ({ spec }, other) =>
+    triggeredServices(spec, other).length === 0 ? null : { unit: stackService(spec).name, how: "restart" },
+  containers: (spec) => modelOf(spec).services,
+};
+
+function problems(
+  resource: DeclaredResource<ComposeSpec>,
+  siblings: readonly DeclaredResource[],
+): readonly ResourceProblem[] {
+  const { spec } = resource;
+  if (spec.state === "absent") return [];
+  if (spec.derived === undefined)
+    return [
+      resourceError("missing-key", "source", "source is missing", "Name the directory that has the Compose file."),
+    ];
+  const isUnrendered = siblings.some(
+    (one) =>
+      "template" in one.spec &&
+      one.spec.template === true &&
+      spec.templates?.some((name) => one.spec.id === `file:${spec.directory}/${name}`),
+  );
+  if (isUnrendered)
+    return [resourceError("invalid-value", "templates", "templates need Jinja", "Add syntax: jinja to the role.")];
+  return [...pathProblems(spec.directory), ...spec.derived.problems, ...triggerProblems(resource, siblings)];
+}
+
+function stackService(spec: ComposeSpec): Service {
+  const services = modelOf(spec).services.filter(({ isJob }) => !isJob);
+  return {
+    name: { name: stackServiceName(spec.name), user: null },
+    parts: services.map(({ name }) => `${stackServiceName(spec.name)}/${name}`),
+    isStarted: spec.state === "present",
+    runsCode: true,
+    state: (facts) => stackState(spec, facts),
+    restart: () => ({ validation: [], operations: [restartStack({ stack: placeOf(spec), services })] }),
+  };
+}

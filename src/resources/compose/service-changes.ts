@@ -1,0 +1,135 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { PlannedContainer } from "../../model/node/planned-container.ts";
+import type { ContainerFact, DeployedService } from "../../model/node/stack-facts.ts";
+import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
+import type { DeclaredResource } from "../contract.ts";
+import { type ComposeSpec, modelOf } from "./compose-spec.ts";
+import type { ServiceModel } from "./stack-model.ts";
+import { isStopped, type StackOnNode } from "./stack-state.ts";
+
+export function isCreating({ action }: PlannedContainer): boolean {
+  return action === "create" || action === "recreate" || action === "adopt" || action === "run";
+}
+
+/** The hash of a service without secrets, and of one whose secrets this run does not have. */
+const NO_SECRETS = "-";
+
+/**
+ * Returns a hash of a service's secret values, which is salted with the machine. A plan has only references, and marks
+ * its hash so that it is never compared with one of values.
+ */
+export function secretsHash(
+  { secrets, spec }: DeclaredResource<ComposeSpec>,
+  service: ServiceModel,
+  facts: NodeFacts,
+): string {
+  const references = service.secrets.map(({ secret_ref }) => secret_ref);
+  const values = references.map((reference) => secrets?.valueOf(reference) ?? null);
+  if (values.length === 0 || values.includes(null)) return NO_SECRETS;
+  const isSimulated = references.some((reference, index) => values[index] === secretPlaceholder(reference));
+  const hash = sha256Hex(JSON.stringify([facts.identity.machineId, spec.name, values])).slice(0, 12);
+  return `${isSimulated ? "r" : "v"}${hash}`;
+}
+
+/** Decides what each service needs, and which containers go. `restarts` names the services whose restart is due. */
+export function planContainers(
+  resource: DeclaredResource<ComposeSpec>,
+  { record, containers }: StackOnNode,
+  facts: NodeFacts,
+  restarts: ReadonlySet<string>,
+): readonly PlannedContainer[] {
+  const { services } = modelOf(resource.spec);
+  const planned = new Map<string, PlannedContainer>();
+  const plan = (service: ServiceModel, change: Change | null): void => {
+    if (change !== null) planned.set(service.name, withImages(change, service, record?.services.get(service.name)));
+  };
+  for (const service of services) {
+    const own = containers.filter((one) => one.service === service.name);
+    const deployed = record?.services.get(service.name);
+    const secrets = secretsHash(resource, service, facts);
+    const isAdopted = record === null && own.length > 0 && !service.isJob;
+    const change = isAdopted
+      ? ADOPT
+      : (declaredChange(service, deployed, secrets, own) ?? repair(service, deployed, own));
+    const isRestarted = restarts.has(service.name) && (change === null || change.action === "start");
+    plan(service, isRestarted ? { action: "restart", reason: change?.reason ?? "restart-due" } : change);
+  }
+  // Each round adds the services that follow those found so far.
+  for (let round = 0; round < services.length; round++)
+    for (const service of services) plan(service, followingChange(service, planned));
+  const known = new Set([...(record?.services.keys() ?? []), ...containers.map(({ service }) => service)]);
+  const removed = [...known].filter((name) => !services.some((service) => service.name === name));
+  return [
+    ...services.flatMap(({ name }) => planned.get(name) ?? []),
+    ...removed.sort().map((service): PlannedContainer => {
+      const from = record?.services.get(service)?.image;
+      return {
+        service,
+        action: "remove",
+        ...(from === undefined ? { reason: "extra" } : { reason: "service-removed", from }),
+      };
+    }),
+  ];
+}
+
+type Change = Pick<PlannedContainer, "action" | "reason">;
+
+const ADOPT: Change = { action: "adopt", reason: "adopted" };
+
+/** The reasons that come from a change in git or in a secret. Only these pull a tag again, or run a job. */
+const DECLARED_REASONS = new Set(["new-service", "image", "definition", "secret-rotated", "same-tag", "adopted"]);
+
+function withImages(change: Change, service: ServiceModel, deployed: DeployedService | undefined): PlannedContainer {
+  const { name, image, pullPolicy, isJob } = service;
+  const isPulled = pullPolicy === "always" && DECLARED_REASONS.has(change.reason);
+  const images = deployed?.image !== image || isPulled ? { ...(deployed && { from: deployed.image }), to: image } : {};
+  return { service: name, ...change, ...(isJob && { action: "run" }), ...images };
+}
+
+function declaredChange(
+  service: ServiceModel,
+  deployed: DeployedService | undefined,
+  secrets: string,
+  own: readonly ContainerFact[],
+): Change | null {
+  const action = own.length === 0 ? "create" : "recreate";
+  if (deployed === undefined) return { action, reason: "new-service" };
+  if (deployed.image !== service.image) return { action, reason: "image" };
+  if (deployed.digest !== service.digest) return { action, reason: "definition" };
+  return secrets[0] === deployed.secrets[0] && secrets !== deployed.secrets
+    ? { action, reason: "secret-rotated" }
+    : null;
+}
+
+/** A database keeps an image that someone else has given it, because it may have converted its data. */
+function repair(
+  { isJob, replicas, holdsData }: ServiceModel,
+  deployed: DeployedService | undefined,
+  own: readonly ContainerFact[],
+): Change | null {
+  if (isJob) return null;
+  if (own.length === 0) return { action: "create", reason: "container-missing" };
+  const hasOtherImage = own.some(({ imageId }) => imageId !== deployed?.imageId);
+  if ((hasOtherImage && !holdsData) || (!hasOtherImage && !own.every((one) => one.hasRecordedConfiguration)))
+    return { action: "recreate", reason: "replaced" };
+  if (own.length !== replicas)
+    return { action: "start", reason: own.length > replicas ? "extra" : "container-missing" };
+  if (own.some(({ status, health }) => status === "paused" || (status === "running" && health === "unhealthy")))
+    return { action: "restart", reason: own.some(({ status }) => status === "paused") ? "stopped" : "unhealthy" };
+  return own.some(isStopped) ? { action: "start", reason: "stopped" } : null;
+}
+
+/** Returns what a service needs because of the changes of others, if that is more than it gets already. */
+function followingChange(service: ServiceModel, planned: ReadonlyMap<string, PlannedContainer>): Change | null {
+  const own = planned.get(service.name);
+  if (own !== undefined && DECLARED_REASONS.has(own.reason)) return null;
+  const changesOf = (names: readonly string[]): PlannedContainer[] => names.flatMap((name) => planned.get(name) ?? []);
+  // A tag that is pulled again must not leave a migration on the old image and the application on the new one.
+  const isPulledAgain = [...planned.values()].some(({ from, to }) => to === service.image && from === to);
+  if (isPulledAgain && service.pullPolicy === "always") return { action: "recreate", reason: "same-tag" };
+  if (service.isJob || (own !== undefined && isCreating(own))) return null;
+  if (changesOf(service.sharesWith).some(isCreating)) return { action: "recreate", reason: "dependency" };
+  const isRestarted = changesOf([...service.sharesWith, ...service.restartsWith]).length > 0;
+  return isRestarted && own?.action !== "restart" ? { action: "restart", reason: "dependency" } : null;
+}

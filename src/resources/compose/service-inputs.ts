@@ -1,0 +1,108 @@
+import { isWithin } from "../../kit/paths.ts";
+import { asList, asMap, asText, type ComposeMap, type ComposeValue, isTrue, resolvePath } from "./compose-value.ts";
+import { networkNames } from "./container-privileges.ts";
+import type { StackFiles } from "./load-project.ts";
+import type { Mount } from "./stack-model.ts";
+
+/** A merged project with what surrounds it. Secrets are marks. */
+export interface Project {
+  readonly name: string;
+  readonly directory: string;
+  readonly value: ComposeMap;
+  readonly files: StackFiles;
+  /** The content of `.env`. */
+  readonly variables: ReadonlyMap<string, string>;
+}
+
+type ObjectKind = "volumes" | "networks" | "configs" | "secrets";
+
+function objectOf({ value }: Project, kind: ObjectKind, key: string): ComposeMap {
+  return asMap(asMap(value[kind])[key]);
+}
+
+/** Returns the name that the engine gives a volume or network. */
+export function engineName(project: Project, kind: "volumes" | "networks", key: string): string {
+  const { name, external } = objectOf(project, kind, key);
+  return asText(name ?? asMap(external).name) || (isTrue(external) ? key : `${project.name}_${key}`);
+}
+
+/** Returns the keys of the project's volumes, networks, configs and secrets that a service uses. */
+export function usedObjects(service: ComposeMap): Readonly<Record<ObjectKind, readonly string[]>> {
+  const sources = (entries: ComposeValue | undefined): string[] =>
+    asList(entries).map((one) => (typeof one === "string" ? one : asText(asMap(one).source)));
+  const volumes = Object.values(asMap(service.volumes)).map(asMap);
+  return {
+    volumes: volumes.flatMap(({ type, source }) => (type === "volume" && source !== "" ? asText(source) : [])),
+    networks: networkNames(service),
+    configs: sources(service.configs),
+    secrets: sources(service.secrets),
+  };
+}
+
+export function mountsOf(service: ComposeMap, project: Project): readonly Mount[] {
+  const ofPath = (source: string, target: string, isWritable: boolean): Mount => {
+    return { kind: project.files.has(source) ? "shipped" : "path", source, target, isWritable };
+  };
+  const volumes = Object.entries(asMap(service.volumes)).flatMap(([target, written]): Mount[] => {
+    const { type, read_only } = asMap(written);
+    const [source, isWritable] = [asText(asMap(written).source), !isTrue(read_only)];
+    if (type === "bind") return [ofPath(source, target, isWritable)];
+    if (type !== "volume") return [];
+    if (source === "") return [{ kind: "anonymous", source, target, isWritable }];
+    const volume: Mount = { kind: "volume", source: engineName(project, "volumes", source), target, isWritable };
+    // The local driver can put any directory or device of the node behind a volume.
+    const device = asText(asMap(objectOf(project, "volumes", source).driver_opts).device);
+    return /^[./~]/.test(device) ? [volume, ofPath(resolvePath(device, project.directory), "", isWritable)] : [volume];
+  });
+  const files = (["configs", "secrets"] as const).flatMap((kind) =>
+    usedObjects(service)[kind].flatMap((key) => {
+      const { file } = objectOf(project, kind, key);
+      return file === undefined ? [] : ofPath(asText(file), "", false);
+    }),
+  );
+  return [...volumes, ...files];
+}
+
+/** Returns the entries of `env_file` and `label_file`. */
+export function variableFilesOf(service: ComposeMap): readonly { key: string; path: string; isRequired: boolean }[] {
+  return ["env_file", "label_file"].flatMap((key) =>
+    asList(service[key]).map((entry) => {
+      const { path, required = "true" } = asMap(entry);
+      return { key, path: asText(path), isRequired: isTrue(required) };
+    }),
+  );
+}
+
+/** Returns everything that decides how a service's containers are created, and the shipped files that they read. */
+export function inputsOf(service: ComposeMap, project: Project): { readonly settings: object; readonly paths: readonly string[] } {
+  const { directory, files, variables } = project;
+  const { profiles: _profiles, ...definition } = service;
+  const objects = Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
+    keys.map((key) => [`${kind} ${key}`, objectOf(project, kind as ObjectKind, key)] as const),
+  );
+  const mounted = mountsOf(service, project).flatMap(({ source }) => (isWithin(source, directory) ? source : []));
+  const variableFiles = variableFilesOf(service).map(({ path }) => path);
+  const isRead = (path: string): boolean => variableFiles.includes(path) || mounted.some((one) => isWithin(path, one));
+  // A variable also reaches a container by its bare name, and through `${NAME}` in an env_file.
+  const named = new Set([
+    ...Object.entries(asMap(service.environment)).flatMap(([name, value]) => (value === null ? name : [])),
+    ...objects.map(([, object]) => asText(object.environment)),
+    ...variableFiles.flatMap((path) => {
+      const text = new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array());
+      return Array.from(text.matchAll(/\$\{?(\w+)|^\s*(\w+)\s*$/gm), ([, used, bare]) => used ?? bare ?? "");
+    }),
+  ]);
+  const used = [...variables].filter(([name]) => named.has(name) || isRead(`${directory}/.env`));
+  const paths = [...files.keys()].filter(isRead);
+  const hashes = paths.map((path) => [path, files.get(path)?.content.sha256]);
+  return {
+    settings: {
+      directory,
+      definition,
+      objects: Object.fromEntries(objects),
+      variables: Object.fromEntries(used),
+      files: Object.fromEntries(hashes),
+    },
+    paths,
+  };
+}

@@ -1,0 +1,154 @@
+import { isWithin } from "../../kit/paths.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
+import type { PlannedContainer } from "../../model/node/planned-container.ts";
+import type { ImagePull, ServiceChange, StackChange } from "../../model/node/stack-change.ts";
+import { changeStack, pullImages, removeStack, validateStack } from "../../shell/compose/stack-operations.ts";
+import { encodeBase64Lines } from "../../shell/text.ts";
+import type { Action, DeclaredResource, ResourceFinding } from "../contract.ts";
+import type { StackParams } from "./compare-stack.ts";
+import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { isCreating, secretsHash } from "./service-changes.ts";
+import type { ServiceModel } from "./stack-model.ts";
+import { isStopped, type StackOnNode, stackOnNode } from "./stack-state.ts";
+
+type Stack = DeclaredResource<ComposeSpec>;
+
+/** A planned change of a service that the stack declares. */
+interface Planned {
+  readonly service: ServiceModel;
+  readonly change: PlannedContainer;
+}
+
+export function stackActions(resource: Stack, finding: ResourceFinding, facts: NodeFacts): readonly Action[] {
+  const { spec } = resource;
+  const action = (name: string, operations: readonly NodeOperation[]): Action => {
+    return { name, operations, timeoutMs: spec.timeout ?? null, undo: null };
+  };
+  if (finding.verb === "remove") return [action("remove", [removeStack({ name: spec.name })])];
+  const { containers, awaits_engine, secrets } = finding.params as unknown as StackParams;
+  // Without a secret nothing is changed, and the role waits for a run that has it.
+  if (secrets !== undefined) return [action("start", [])];
+  const planned = modelOf(spec).services.flatMap((service) => {
+    const change = containers.find((one) => one.service === service.name);
+    return change === undefined ? [] : { service, change };
+  });
+  const created = planned.filter(({ change }) => isCreating(change));
+  const preparations = [
+    action("validate", [validation(resource)]),
+    action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, created) })]),
+  ].map((one): Action => (awaits_engine ? one : { ...one, isPreparation: true }));
+  const unit = { name: stackServiceName(spec.name), user: null };
+  const mayBePending = finding.params.because !== undefined || facts.pending.has(unit.name);
+  return [
+    ...(created.length === 0 ? [] : preparations),
+    action("start", [
+      ...(containers.length === 0 ? [] : [changeStack(changeOf(resource, finding, planned, facts))]),
+      ...(mayBePending ? [{ do: "clear-pending", unit } as const] : []),
+    ]),
+  ];
+}
+
+function validation({ spec, files = [] }: Stack): NodeOperation {
+  const texts = files.map(({ name, content }) => ({ name, text: new TextDecoder().decode(content.bytes()) }));
+  return validateStack({ stack: placeOf(spec), texts, objects: modelOf(spec).objects });
+}
+
+function imagesOf(resource: Stack, created: readonly Planned[]): ImagePull["images"] {
+  const images = created.map(({ service: { image, pullPolicy, platform }, change }) => {
+    const policy = pullPolicy === "always" && change.to === undefined ? "missing" : pullPolicy;
+    return { image, policy, platform, login: loginFor(image, resource) };
+  });
+  return [...new Map(images.map((one) => [`${one.policy} ${one.image}`, one])).values()];
+}
+
+const DOCKER_HUB = ["docker.io", "index.docker.io", "registry-1.docker.io"];
+
+/** Returns a `config.json` for the image's registry, or null if the stack has no login for it. */
+function loginFor(image: string, { spec, secrets }: Stack): string | null {
+  const [, host = "docker.io"] = /^(localhost|[^/]*[.:][^/]*)\//.exec(image) ?? [];
+  const isHub = DOCKER_HUB.includes(host);
+  const [login] = (isHub ? DOCKER_HUB : [host]).flatMap((name) => spec.registries?.[name] ?? []);
+  if (login === undefined) return null;
+  const password = secrets?.valueOf(login.password.secret_ref) ?? "";
+  const auth = encodeBase64Lines(new TextEncoder().encode(`${login.user}:${password}`)).replaceAll("\n", "");
+  return JSON.stringify({ auths: { [isHub ? "https://index.docker.io/v1/" : host]: { auth } } });
+}
+
+function changeOf(
+  resource: Stack,
+  finding: ResourceFinding,
+  planned: readonly Planned[],
+  facts: NodeFacts,
+): StackChange {
+  const { spec, role } = resource;
+  const { containers } = finding.params as unknown as StackParams;
+  const onNode = stackOnNode(spec.name, facts);
+  const { record } = onNode;
+  const containersOf = (name: string): StackOnNode["containers"] =>
+    onNode.containers.filter(({ service }) => service === name);
+  const removed = containers.filter(({ action }) => action === "remove");
+  const adopts = record === null && onNode.containers.length > 0;
+  const first = servicesOfJobs(planned, modelOf(spec).services);
+  const groups = [true, false].map((isFirst) => planned.filter(({ service }) => first.has(service.name) === isFirst));
+  return {
+    stack: placeOf(spec),
+    role,
+    adopts,
+    groups: groups
+      .filter((group) => group.length > 0)
+      .map((group) => group.map((one) => serviceChange(one, resource, facts))),
+    removals: removed.map(({ service }) => ({ service, containers: containersOf(service).map(({ id }) => id) })),
+    irreversible: adopts ? "takes over running containers" : whyIrreversible(spec, planned),
+    previous: record && { name: spec.name, directory: record.directory, files: record.files },
+    before: containers.map(({ service: name }) => ({
+      name,
+      isJob: planned.some(({ service }) => service.name === name && service.isJob),
+      invocation: containersOf(name)[0]?.invocation ?? null,
+      wasRunning: containersOf(name).some((one) => !isStopped(one)),
+    })),
+  };
+}
+
+/** Returns the jobs that run and all that they depend on. The other services keep running until those have succeeded. */
+function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceModel[]): ReadonlySet<string> {
+  const names = new Set(planned.flatMap(({ service }) => (service.isJob ? service.name : [])));
+  for (const name of names)
+    for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
+  return names;
+}
+
+function serviceChange({ service, change }: Planned, resource: Stack, facts: NodeFacts): ServiceChange {
+  const { name, isJob, image, digest, replicas, mounts } = service;
+  const { action } = change;
+  // Compose would keep an adopted container, although a file that it mounts has been replaced.
+  const isKept =
+    action === "restart" || action === "start" || (action === "adopt" && !mountsOwnFiles(service, resource.spec));
+  return {
+    name,
+    action: isKept ? action : "create",
+    isJob,
+    image,
+    keepsImage: change.to === undefined,
+    digest,
+    secrets: secretsHash(resource, service, facts),
+    replicas,
+    writableMounts: mounts.filter(({ isWritable, kind }) => isWritable && kind !== "anonymous"),
+  };
+}
+
+function mountsOwnFiles({ mounts }: ServiceModel, { directory }: ComposeSpec): boolean {
+  return mounts.some(
+    ({ kind, source, isWritable }) => kind === "shipped" || (!isWritable && isWithin(source, directory)),
+  );
+}
+
+function whyIrreversible({ rollback_after_jobs }: ComposeSpec, planned: readonly Planned[]): string | null {
+  const namesOf = (test: (one: Planned) => boolean): string[] =>
+    planned.filter(test).map(({ service }) => service.name);
+  const databases = namesOf(({ service, change }) => service.holdsData && change.from !== undefined);
+  if (databases.length > 0) return `gives ${abbreviateList(databases)} a new image, which may convert its data`;
+  const jobs = rollback_after_jobs ? [] : namesOf(({ service }) => service.isJob);
+  return jobs.length === 0 ? null : `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
+}

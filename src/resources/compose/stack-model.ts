@@ -1,0 +1,47 @@
+import type { EngineObject } from "../../model/node/stack-change.ts";
+import type { ResourceProblem } from "../contract.ts";
+
+/** What the controller reads from a stack's Compose files. */
+export interface StackModel {
+  /** The files that Compose is given, relative to the stack's directory. */
+  readonly files: readonly string[];
+  /** The services of the active profiles, in the order in which they are written. */
+  readonly services: readonly ServiceModel[];
+  readonly objects: readonly EngineObject[];
+  readonly problems: readonly ResourceProblem[];
+}
+
+export interface ServiceModel {
+  readonly name: string;
+  readonly image: string;
+  readonly pullPolicy: "missing" | "always" | "never";
+  readonly platform: string | null;
+  readonly replicas: number;
+  readonly isJob: boolean;
+  readonly holdsData: boolean;
+  /**
+   * Covers its definition, its environment and the shipped files that it mounts, with references in place of secrets.
+   * Nodes store it, so a change of its form would recreate every container.
+   */
+  readonly digest: string;
+  readonly secrets: readonly { readonly secret_ref: string }[];
+  readonly dependsOn: readonly string[];
+  /** The services whose namespaces or volumes it uses. It has to be created again whenever they are. */
+  readonly sharesWith: readonly string[];
+  /** The services after whose change it restarts, because its `depends_on` says so. */
+  readonly restartsWith: readonly string[];
+  readonly mounts: readonly Mount[];
+  /** What it may do to the node, apart from its mounts. */
+  readonly privileges: readonly string[];
+}
+
+export interface Mount {
+  /** `shipped` is a single file of the stack's source. An anonymous volume has an empty source. */
+  readonly kind: "path" | "shipped" | "volume" | "anonymous";
+  /** A path on the node, or the name that the engine gives the volume. */
+  readonly source: string;
+  readonly target: string;
+  readonly isWritable: boolean;
+}
+
+export const EMPTY_STACK: StackModel = { files: [], services: [], objects: [], problems: [] };

@@ -1,0 +1,84 @@
+import { type NodeFacts, STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
+import { type ContainerFact, START_GRACE_SECONDS, type StackRecord } from "../../model/node/stack-facts.ts";
+import type { ObservedResourceState } from "../contract.ts";
+import type { ServiceState } from "../service-contract.ts";
+import { type ComposeSpec, modelOf } from "./compose-spec.ts";
+
+/** What a node has of one stack. */
+export interface StackOnNode {
+  readonly record: StackRecord | null;
+  readonly containers: readonly ContainerFact[];
+}
+
+export function stackOnNode(name: string, { stacks }: NodeFacts): StackOnNode {
+  return {
+    record: stacks?.records.get(name) ?? null,
+    containers: stacks?.containers.filter(({ stack }) => stack === name) ?? [],
+  };
+}
+
+export function existsOnNode({ record, containers }: StackOnNode): boolean {
+  return record !== null || containers.length > 0;
+}
+
+/** A container that the engine is about to restart is not stopped. */
+export function isStopped({ status }: ContainerFact): boolean {
+  return status !== "running" && status !== "restarting";
+}
+
+/**
+ * Returns whether a container's last start followed a crash. A crash right after another image has started does not
+ * count, because the engine ignores `depends_on` at boot, and many programs exit until their database answers.
+ */
+export function hasRestartedAfterCrash(container: ContainerFact, all: readonly ContainerFact[]): boolean {
+  const wasStarting = ({ imageId, restarts, ageMs }: ContainerFact): boolean =>
+    imageId !== container.imageId && restarts === 0 && Math.abs(ageMs - container.ageMs) <= START_GRACE_SECONDS * 1000;
+  return container.restarts > 0 && !all.some(wasStarting);
+}
+
+export function isContainerCrashLooping(container: ContainerFact, all: readonly ContainerFact[]): boolean {
+  const { status, replaced, ageMs } = container;
+  if (status === "restarting" || replaced) return true;
+  return status === "running" && ageMs < STABLE_AFTER_MS && hasRestartedAfterCrash(container, all);
+}
+
+/** Returns the state of the services that are meant to keep running. */
+export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | null {
+  if (facts.stacks === undefined) return null;
+  const { record, containers: all } = stackOnNode(spec.name, facts);
+  const { services } = modelOf(spec);
+  const isJob = (name: string): boolean => services.some((one) => one.name === name && one.isJob);
+  // Before a change and after its rollback, the node has the services of another version.
+  const names = record === null ? all.map(({ service }) => service) : [...record.services.keys()];
+  const expected = names.filter((name) => !isJob(name));
+  const containers = all.filter(({ service }) => expected.includes(service));
+  const crashed = containers.find(
+    (one) => one.replaced || one.status === "restarting" || one.health === "unhealthy" || (isStopped(one) && one.exitCode !== 0),
+  );
+  const looping = containers.find((one) => isContainerCrashLooping(one, all));
+  const hasContainer = (name: string): boolean => containers.some(({ service }) => service === name);
+  return {
+    isUp: containers.length > 0 && expected.every(hasContainer) && !containers.some(isStopped),
+    isInactive: facts.stacks.engine !== "unreachable" && all.every(isStopped),
+    isCrashLooping: looping !== undefined,
+    isJob: services.length > 0 && services.every((one) => one.isJob),
+    // A container that crashes between two runs must not make an interrupted restart look finished.
+    instance: containers.map(({ invocation }) => invocation).sort()[0] ?? "",
+    crashed: crashed === undefined ? null : { name: `${crashed.service} of compose:${spec.name}`, log: crashed.said },
+    log: (crashed ?? looping)?.said ?? [],
+    bootAdvice: containers.some(isStopped) ? "give each of its services restart: unless-stopped" : null,
+  };
+}
+
+/** Returns what reports show of a stack. Restart counts and container ids are left out, because they change by themselves. */
+export function observeStack(spec: ComposeSpec, facts: NodeFacts): ObservedResourceState | null {
+  const engine = facts.stacks?.engine ?? "unreachable";
+  const stack = stackOnNode(spec.name, facts);
+  if (engine === "stopped" || engine === "unreachable") return { active: null, engine };
+  if (!existsOnNode(stack)) return null;
+  const containers = stack.containers.map(({ service, status, health, imageId }) => {
+    const state = status === "restarting" ? "running" : status;
+    return [service, { state, image_id: imageId, ...(health === "unhealthy" && { health }) }] as const;
+  });
+  return { active: stackState(spec, facts)?.isUp === true, containers: Object.fromEntries(containers) };
+}

@@ -1,0 +1,41 @@
+# shellcheck shell=sh disable=SC2016,SC2086,SC2154
+# Labels are URL-encoded, so that each field is one word. A container that only inherits Compose's labels from its
+# image has a version without a hash, and belongs to no project.
+rc_st_template='{{$l := .Config.Labels}}{{$hash := index $l "com.docker.compose.config-hash" -}}
+{{if and (ne (index $l "com.docker.compose.oneoff") "True") (or $hash (not (index $l "com.docker.compose.version"))) -}}
+container {{printf "%.12s" .ID}} {{urlquery (or (index $l "com.docker.compose.project") "-")}} {{urlquery (or (index $l "com.docker.compose.service") "-")}}
+{{- " "}}{{.State.Status}} {{with .State.Health}}{{or .Status "-"}}{{else}}-{{end}} {{.RestartCount}} {{.State.ExitCode}} {{json .State.StartedAt}} {{.Image}}
+{{- " "}}{{urlquery (or (index $l "com.docker.compose.project.working_dir") "-")}} {{urlquery $hash}}/{{.HostConfig.RestartPolicy.Name}}/{{.HostConfig.Memory}}
+{{- range .Mounts}}{{if .RW}} {{urlquery (or .Name .Source "-")}}:{{urlquery .Destination}}{{end}}{{end}}{{end}}'
+
+# [STACK]: prints one line for each container of a Compose project, or of all projects:
+# container ID STACK SERVICE STATUS HEALTH RESTARTS EXIT STARTED IMAGE DIRECTORY CONFIGURATION SOURCE:TARGET...
+rc_st_inspect() {
+  rc_st_ids=$(rc_ct ps -aq --filter "label=com.docker.compose.project${1:+=$1}") || return 1
+  [ -n "$rc_st_ids" ] || return 0
+  rc_st_lines=$(rc_ct container inspect -f "$rc_st_template" $rc_st_ids 2>/dev/null) || {
+    # A container may have been removed between the two calls.
+    rc_st_ids=$(rc_ct ps -aq --filter "label=com.docker.compose.project${1:+=$1}") || return 1
+    [ -n "$rc_st_ids" ] || return 0
+    rc_st_lines=$(rc_ct container inspect -f "$rc_st_template" $rc_st_ids) || return 1
+  }
+  printf '%s\n' "$rc_st_lines"
+}
+
+# Sets rc_st_engine. Asking a stopped Docker would start it through its socket.
+rc_st_find_engine() {
+  rc_st_engine=running
+  if ! command -v docker >/dev/null 2>&1; then
+    rc_st_engine=missing
+  elif [ ! -e /run/docker.pid ]; then
+    case $(systemctl is-active docker.socket docker.service 2>/dev/null | tr '\n' ' ') in
+      'active inactive ' | 'active failed ') rc_st_engine=stopped ;;
+    esac
+  fi
+}
+
+# CONTAINER: prints the end of its log, and the answer of a health check that fails.
+rc_st_log() {
+  rc_ct logs --tail 7 "$1" 2>&1 | cut -c1-1000
+  rc_ct_ask "$1" '{{with .State.Health}}{{if eq .Status "unhealthy"}}{{range .Log}}{{println "health check:" (printf "%.300q" .Output)}}{{end}}{{end}}{{end}}' | grep . | tail -n 1
+}

@@ -1,0 +1,30 @@
+# shellcheck shell=sh disable=SC2154,SC2034,SC2086,SC2046
+# SERVICE INVOCATION IS_JOB WAS_RUNNING: sorts a changed service by what its rollback needs. The record and the files are
+# those from before the change again.
+rc_st_review() {
+  rc_st_own=$(rc_st_containers "$1") || rc_fail no-compose "the container engine stopped answering" || return 1
+  rc_st_invocations=$(printf '%s\n' "$rc_st_own" | awk 'NF { gsub(/"/, "", $9); printf " %s@%s %s ", $2, $9, $5 }')
+  if ! grep -q "^service $1 " "$rc_st_record"; then
+    [ -n "$2" ] || rc_st_remove_containers $(printf '%s\n' "$rc_st_own" | cut -d' ' -f2)
+    return
+  fi
+  [ "$3" = no ] || return 0
+  case $rc_st_invocations in
+    *" $2 running "*) return 0 ;;
+    *" ${2%@*}@"*) rc_st_stops="$rc_st_stops $1" ;;
+    *)
+      rc_st_pin_image "$1" || rc_fail backup-missing "the image that $1 ran is no longer on the node" || return 1
+      rc_st_creates="$rc_st_creates $1"
+      ;;
+  esac
+  [ "$4" = no ] || rc_st_starts="$rc_st_starts $1"
+}
+
+# Whether the services are healthy again is judged afterwards, together with the role's health checks.
+rc_st_restore() {
+  [ -z "$rc_st_stops" ] || rc_st_compose stop $rc_st_stops || rc_st_refused || return 1
+  [ -z "$rc_st_creates" ] || rc_st_create --force-recreate $rc_st_creates || return 1
+  [ -n "$rc_st_starts" ] || return 0
+  rc_st_start $rc_st_starts || return 1
+  rc_st_settle 0 '' $rc_st_starts || rc_code='' rc_detail=''
+}

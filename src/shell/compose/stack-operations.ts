@@ -1,0 +1,186 @@
+import type {
+  ImagePull,
+  ServiceChange,
+  StackChange,
+  StackPlace,
+  StackRestart,
+  StackRollback,
+  StackValidation,
+} from "../../model/node/stack-change.ts";
+import { START_GRACE_SECONDS, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import * as simulated from "../../simulation/stacks/stack-operations.ts";
+import { defineOperation, type OperationRollback, restoreFile } from "../operations/contract.ts";
+import { quote, quoteWords } from "../text.ts";
+import changeStackScript from "./change-stack.sh";
+import prepareStackScript from "./prepare-stack.sh";
+import removeStackScript from "./remove-stack.sh";
+import restoreStackScript from "./restore-stack.sh";
+import runComposeScript from "./run-compose.sh";
+import stackImagesScript from "./stack-images.sh";
+import { STACK_INSPECTION } from "./stack-query.ts";
+
+const COMPOSE = [STACK_INSPECTION, runComposeScript];
+
+function inTurn(commands: readonly string[]): string {
+  return commands.join(" &&\n");
+}
+
+function open({ name, directory, files }: StackPlace): string {
+  return `rc_st_open ${quoteWords(name, directory, ...files)}`;
+}
+
+function yesOrNo(value: boolean): string {
+  return value ? "yes" : "no";
+}
+
+export const validateStack = defineOperation<StackValidation>("validate-stack", {
+  shell: ({ stack, texts, objects }) =>
+    inTurn([
+      open(stack),
+      'rc_st_directory=$rc_st_record.staged && rm -rf -- "$rc_st_directory" && mkdir -- "$rc_st_directory"',
+      ...texts.map(({ name, text }) => `rc_st_stage ${quoteWords(name, text)}`),
+      "rc_st_validate",
+      ...objects.map(({ kind, name, digest }) => `rc_st_keep_settings ${quoteWords(kind, name, digest)}`),
+    ]),
+  functions: [...COMPOSE, prepareStackScript],
+  simulate: simulated.validateStack,
+  inverse: () => [],
+  runsProgram: true,
+});
+
+/** Unused images are removed first, which makes room for the new ones. */
+export const pullImages = defineOperation<ImagePull>("pull-images", {
+  shell: ({ stack, images }) =>
+    inTurn([
+      `rc_st_record=$rc_state/stack-${quote(stack)}`,
+      '{ grep -qs "^$rc_run " "$rc_st_record.fresh" || rm -f -- "$rc_st_record.fresh"; }',
+      `rc_st_prune ${quoteWords(...images.map(({ image }) => image))}`,
+      ...images.map((one) => `rc_st_pull ${quoteWords(one.image, one.policy, one.platform ?? "", one.login ?? "")}`),
+    ]),
+  functions: [...COMPOSE, stackImagesScript],
+  simulate: simulated.pullImages,
+  inverse: () => [],
+  runsProgram: true,
+});
+
+/** Removed containers stop first, because a new one may need their port, and go last, when nothing has failed. */
+export const changeStack = defineOperation<StackChange>("change-stack", {
+  shell: ({ stack, role, adopts, groups, removals }) => {
+    const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
+    const changed = new Set(groups.flat().map(({ name }) => name));
+    return inTurn([
+      open(stack),
+      `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
+      ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
+      ...groups.flatMap(changeGroup),
+      ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
+      ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
+      "rc_st_commit",
+    ]);
+  },
+  functions: [...COMPOSE, changeStackScript],
+  simulate: simulated.changeStack,
+  inverse: rollbackOfChange,
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+/** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
+function changeGroup(services: readonly ServiceChange[]): readonly string[] {
+  const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
+    services.filter(({ action }) => actions.includes(action));
+  const call = (command: string, those: readonly ServiceChange[], rest = ""): readonly string[] =>
+    those.length === 0 ? [] : [`{ ${command} ${quoteWords(...those.map(({ name }) => name))}${rest}; }`];
+  const note = ({ name, digest, secrets, image }: ServiceChange): string =>
+    `rc_st_note ${quoteWords(name, digest, secrets, image)}`;
+  const created = having("create", "adopt");
+  const jobs = services.filter(({ isJob }) => isJob);
+  return [
+    ...created.flatMap(({ name, keepsImage }) => (keepsImage ? `{ rc_st_pin_image ${quote(name)} || :; }` : [])),
+    ...call("rc_st_create --force-recreate", having("create")),
+    ...call("rc_st_create", having("adopt")),
+    ...created.filter(({ isJob }) => !isJob).map(note),
+    ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
+    ...call("rc_st_start", services),
+    ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, services),
+    ...jobs.map(note),
+  ];
+}
+
+/** Services of one image rarely wait for each other, so a crash of theirs fails the change at once. */
+function graceOf(services: readonly { readonly image: string; readonly isJob?: boolean }[]): number {
+  return new Set(services.flatMap(({ image, isJob }) => (isJob ? [] : image))).size > 1 ? START_GRACE_SECONDS : 0;
+}
+
+/** The record is restored like a file, and then tells the node which images to return to. */
+function rollbackOfChange({ stack, irreversible, previous, before }: StackChange): OperationRollback {
+  if (irreversible !== null) return irreversible;
+  return [
+    restoreFile(stackRecordPath(stack.name)),
+    previous === null
+      ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
+      : { phase: "service", operation: restoreStack({ stack: previous, services: before }) },
+  ];
+}
+
+const restoreStack = defineOperation<StackRollback>("restore-stack", {
+  shell: ({ stack, services }) =>
+    inTurn([
+      open(stack),
+      "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
+      ...services.map(
+        ({ name, invocation, isJob, wasRunning }) =>
+          `rc_st_review ${quoteWords(name, invocation ?? "", yesOrNo(isJob), yesOrNo(wasRunning))}`,
+      ),
+      "rc_st_restore",
+    ]),
+  functions: [...COMPOSE, restoreStackScript],
+  simulate: simulated.restoreStack,
+  inverse: () => [],
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+interface Named {
+  readonly name: string;
+}
+
+/** Rolls back a first install. Without a record, the change has not created anything, and the containers are not its own. */
+const withdrawStack = defineOperation<Named>("withdraw-stack", {
+  shell: ({ name }) => `[ ! -e "$rc_state"/stack-${quote(name)} ] || rc_st_take_down ${quote(name)}`,
+  functions: [...COMPOSE, removeStackScript],
+  simulate: simulated.withdrawStack,
+  inverse: () => [],
+  runsProgram: true,
+});
+
+export const removeStack = defineOperation<Named>("remove-stack", {
+  shell: ({ name }) =>
+    inTurn([
+      `rc_st_take_down ${quote(name)}`,
+      'rm -f -- "$rc_st_record"',
+      "rc_st_prune",
+      'rm -rf -- "$rc_st_record".*',
+    ]),
+  functions: [...COMPOSE, removeStackScript, stackImagesScript],
+  simulate: simulated.removeStack,
+  inverse: () => "removes a stack",
+  runsProgram: true,
+});
+
+export const restartStack = defineOperation<StackRestart>("restart-stack", {
+  shell: ({ stack, services }) => {
+    const names = quoteWords(...services.map(({ name }) => name));
+    return inTurn([
+      open(stack),
+      `{ rc_st_compose stop ${names} || rc_st_refused; }`,
+      `rc_st_start ${names}`,
+      `rc_st_settle ${graceOf(services)} '' ${names}`,
+    ]);
+  },
+  functions: COMPOSE,
+  simulate: simulated.restartStack,
+  inverse: () => "restarts a stack",
+  runsProgram: true,
+  mayStartServices: true,
+});

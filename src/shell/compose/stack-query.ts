@@ -1,0 +1,89 @@
+import { addToGroup } from "../../kit/group-by.ts";
+import {
+  type ContainerFact,
+  parseStackRecord,
+  START_GRACE_SECONDS,
+  type StackFacts,
+} from "../../model/node/stack-facts.ts";
+import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
+import { cleanLogLine } from "../services/service-logs.ts";
+import { latin1ToText, quoteWords } from "../text.ts";
+import inspectStacks from "./inspect-stacks.sh";
+import readStacks from "./read-stacks.sh";
+import watchStacks from "./watch-stacks.sh";
+
+export const STACK_INSPECTION = `${DOCKER_FUNCTIONS}
+rc_st_grace=${START_GRACE_SECONDS}
+${inspectStacks}`;
+
+/** Renders the query for these stacks, which calls the engine twice however many containers there are. */
+export function renderStackQuery(stacks: readonly string[]): string {
+  return `${STACK_INSPECTION}\n${readStacks}\nrc_st_read ${quoteWords(...stacks)}`;
+}
+
+/** Renders the part of a health wait that notes which containers run. */
+export function renderRunningContainers(stacks: readonly string[]): string {
+  return `${STACK_INSPECTION}\n${watchStacks}\nrc_st_running ${quoteWords(...stacks)}`;
+}
+
+const ENGINE = /^engine (running|missing|stopped|unreachable) (\d+)$/m;
+const CONTAINER =
+  /^container ([0-9a-f]{12}) (\S+) (\S+) ([a-z]+) ([a-z]+|-) (\d+) (-?\d+) "([\dTZ:.+-]+)" ((?:sha256:)?[0-9a-f]{64}) (\S+) (same|other)(?: (.*))?$/;
+
+/** Parses the answer to {@link renderStackQuery}. A line that cannot be read makes the whole engine unreachable. */
+export function parseStacks(section: string): StackFacts {
+  const [, engine = "unreachable", now = "0"] = ENGINE.exec(section) ?? [];
+  const recorded = new Map<string, string[]>();
+  const logs = new Map<string, string[]>();
+  const lines = section.split("\n");
+  for (const line of lines) {
+    const [, kind, key = "", rest = ""] = /^(record|log) (\S+) (.*)$/s.exec(line) ?? [];
+    if (kind === "record") addToGroup(recorded, key, latin1ToText(rest).replace(/\p{Cc}/gu, " "));
+    if (kind === "log" && cleanLogLine(rest) !== "") addToGroup(logs, key, cleanLogLine(rest));
+  }
+  const records = new Map(
+    [...recorded].flatMap(([stack, own]) => {
+      const record = parseStackRecord(own);
+      return record === null ? [] : [[stack, record] as const];
+    }),
+  );
+  const listed = lines.filter((line) => line.startsWith("container "));
+  const containers = listed.flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? []);
+  if (containers.length < listed.length) return { engine: "unreachable", containers: [], records };
+  return { engine: engine as StackFacts["engine"], containers, records };
+}
+
+function parseContainer(line: string, nowMs: number, logs: ReadonlyMap<string, string[]>): ContainerFact | null {
+  const match = CONTAINER.exec(line);
+  if (match === null) return null;
+  const [, id = "", stack = "", service = "", status = "", health = "", restarts, exit, started = "", ...rest] = match;
+  const [imageId = "", directory = "", configuration, mounts] = rest;
+  return {
+    id,
+    stack: decoded(stack),
+    service: decoded(service),
+    directory: decoded(directory),
+    status,
+    health: health === "-" ? null : health,
+    restarts: Number(restarts),
+    exitCode: Number(exit),
+    ageMs: Math.max(0, nowMs - Date.parse(started)),
+    invocation: `${id}@${started}`,
+    imageId,
+    hasRecordedConfiguration: configuration === "same",
+    writableMounts: (mounts?.split(" ") ?? []).map((mount) => {
+      const [source = "", target = ""] = mount.split(":");
+      return { source: decoded(source), target: decoded(target) };
+    }),
+    replaced: false,
+    said: logs.get(id)?.slice(-8) ?? [],
+  };
+}
+
+/** Reverses Go's `urlquery`, and replaces control characters. */
+function decoded(word: string): string {
+  const latin1 = word
+    .replaceAll("+", " ")
+    .replace(/%([0-9A-F]{2})/g, (_, hex) => String.fromCharCode(Number(`0x${hex}`)));
+  return latin1ToText(latin1).replace(/\p{Cc}/gu, " ");
+}

@@ -1,0 +1,38 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import type { MountFact, StackFacts } from "../../model/node/stack-facts.ts";
+
+/** The container engine of a simulated node. */
+export class MemoryEngine {
+  state: StackFacts["engine"] = "running";
+  containers: readonly StackContainer[] = [];
+  /** The image that each reference names on the node. */
+  readonly tags = new Map<string, string>();
+  /** The image that the registry serves for a reference, or null if it has none. Any other reference can be pulled. */
+  readonly registry = new Map<string, string | null>();
+  /** The images whose containers crash, by their ids. */
+  readonly crashing = new Map<string, { readonly afterMs: number; readonly says: string }>();
+  /** The message with which Compose refuses every stack, or null if it accepts them. */
+  refusal: string | null = null;
+  /** The jobs that have run, as `STACK/SERVICE`, in order. */
+  readonly jobRuns: string[] = [];
+  /** What each configuration that a container has had consists of, so that a rollback can create it again. */
+  readonly configurations = new Map<string, { readonly replicas: number; readonly mounts: readonly MountFact[] }>();
+}
+
+export interface StackContainer {
+  readonly id: string;
+  readonly stack: string;
+  readonly service: string;
+  readonly directory: string;
+  readonly imageId: string;
+  readonly configuration: string;
+  readonly isRunning: boolean;
+  readonly startedMs: number;
+  /** A number that is unique to its last start by someone other than the engine. */
+  readonly start: number;
+}
+
+/** Returns the id of the image that a registry serves by default. */
+export function simulatedImageId(reference: string): string {
+  return `sha256:${sha256Hex(reference)}`;
+}

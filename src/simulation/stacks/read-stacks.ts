@@ -1,0 +1,64 @@
+import {
+  type ContainerFact,
+  parseStackRecord,
+  type StackFacts,
+  stackRecordPath,
+} from "../../model/node/stack-facts.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
+import type { MemoryNode } from "../memory-node.ts";
+import type { StackContainer } from "./memory-engine.ts";
+
+export function readStacks(node: MemoryNode): StackFacts {
+  const names = node.files.list(STATE_DIRECTORY).flatMap((file) => /^stack-([^.]+)$/.exec(file)?.[1] ?? []);
+  const records = names.flatMap((name) => {
+    const record = parseStackRecord(recordLines(node, name));
+    return record === null ? [] : [[name, record] as const];
+  });
+  const { state, containers } = node.engine;
+  return {
+    engine: state,
+    containers: state === "running" ? containers.map((container) => containerFact(node, container)) : [],
+    records: new Map(records),
+  };
+}
+
+export function recordLines(node: MemoryNode, stack: string): readonly string[] {
+  const file = node.files.get(stackRecordPath(stack));
+  return file?.type === "file" ? new TextDecoder().decode(file.content.bytes()).trim().split("\n") : [];
+}
+
+/** Returns the image and the configuration that the record has for a service, or null. */
+export function recordedService(
+  node: MemoryNode,
+  stack: string,
+  service: string,
+): { readonly image: string; readonly imageId: string; readonly configuration: string } | null {
+  const line = recordLines(node, stack).find((one) => one.startsWith(`service ${service} `));
+  const [, , , , image = "", imageId = "", , configuration = ""] = line?.split(" ") ?? [];
+  return line === undefined ? null : { image, imageId, configuration };
+}
+
+/** The engine restarts a crashing container for ever, as under `restart: unless-stopped`. */
+export function containerFact(node: MemoryNode, container: StackContainer): ContainerFact {
+  const { id, stack, service, directory, imageId, configuration, isRunning, startedMs, start } = container;
+  const crash = isRunning ? node.engine.crashing.get(imageId) : undefined;
+  const lifeMs = Math.max(1, crash?.afterMs ?? Number.POSITIVE_INFINITY);
+  const restarts = Math.floor((node.nowMs - startedMs) / lifeMs);
+  return {
+    id,
+    stack,
+    service,
+    directory,
+    status: !isRunning ? "exited" : crash?.afterMs === 0 ? "restarting" : "running",
+    health: null,
+    restarts,
+    exitCode: 0,
+    ageMs: (node.nowMs - startedMs) % lifeMs,
+    invocation: `${id}@${start}.${restarts}`,
+    imageId,
+    hasRecordedConfiguration: recordedService(node, stack, service)?.configuration === configuration,
+    writableMounts: node.engine.configurations.get(configuration)?.mounts ?? [],
+    replaced: false,
+    said: crash !== undefined && (restarts > 0 || crash.afterMs === 0) ? [crash.says] : [],
+  };
+}

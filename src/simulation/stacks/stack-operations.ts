@@ -1,0 +1,154 @@
+// The simulations of the operations in `shell/compose/`.
+
+import type {
+  ImagePull,
+  ServiceChange,
+  StackChange,
+  StackPlace,
+  StackRestart,
+  StackRollback,
+} from "../../model/node/stack-change.ts";
+import { stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { putFile, removeFile } from "../files/file-operations.ts";
+import type { MemoryNode, OperationResult } from "../memory-node.ts";
+import { type StackContainer, simulatedImageId } from "./memory-engine.ts";
+import { containerFact, recordedService, recordLines } from "./read-stacks.ts";
+
+export function validateStack({ engine }: MemoryNode): OperationResult {
+  if (engine.state === "missing") return { code: "no-compose", detail: "there is no docker command" };
+  return engine.refusal === null ? null : { code: "config-refused", detail: engine.refusal };
+}
+
+export function pullImages({ engine, freeBytes }: MemoryNode, { images }: ImagePull): OperationResult {
+  for (const { image, policy } of images) {
+    if (engine.tags.has(image) && policy !== "always") continue;
+    const served = engine.registry.get(image);
+    if (served === null) return { code: "fetch-failed", detail: `${image}: manifest unknown` };
+    if (freeBytes === 0) return { code: "disk-full", detail: `${image}: no space left on device` };
+    engine.tags.set(image, served ?? simulatedImageId(image));
+  }
+  return null;
+}
+
+export function changeStack(node: MemoryNode, { stack, role, adopts, groups, removals }: StackChange): OperationResult {
+  const { name } = stack;
+  const kept = adopts ? [] : recordLines(node, name).filter((line) => line.startsWith("service "));
+  const lines = new Map(kept.map((line) => [line.split(" ")[1], line]));
+  const store = (): void =>
+    putFile(node, stackRecordPath(name), `${[stackRecordHeader({ ...stack, role }), ...lines.values()].join("\n")}\n`);
+  const note = ({ name: service, digest, secrets, image }: ServiceChange): void => {
+    const [{ imageId = "", configuration = "" } = {}] = containersOf(node, name, service);
+    lines.set(service, `service ${service} ${digest} ${secrets} ${image} ${imageId} ${imageId} ${configuration}`);
+    if (!adopts) store();
+  };
+  if (!adopts) store();
+  const leaving = removals.flatMap(({ containers }) => containers);
+  update(node, ({ id }) => leaving.includes(id), { isRunning: false });
+  for (const services of groups) {
+    const created = services.filter(({ action }) => action === "create" || action === "adopt");
+    for (const service of created) createService(node, stack, service);
+    for (const service of created) if (!service.isJob) note(service);
+    for (const service of services) {
+      if (service.action === "restart") stop(node, name, service.name);
+      const failure = start(node, name, service.name, service.isJob);
+      if (failure !== null) return failure;
+      if (service.isJob) note(service);
+    }
+  }
+  remove(node, ({ id }) => leaving.includes(id));
+  for (const { service } of removals) if (!groups.flat().some((one) => one.name === service)) lines.delete(service);
+  store();
+  return null;
+}
+
+function createService(node: MemoryNode, stack: StackPlace, service: ServiceChange): void {
+  const { name, image, keepsImage, digest, secrets, replicas, writableMounts } = service;
+  const { tags, configurations } = node.engine;
+  const recorded = keepsImage ? recordedService(node, stack.name, name) : null;
+  if (recorded !== null) tags.set(image, recorded.imageId);
+  const configuration = `${digest}/${secrets}`;
+  configurations.set(configuration, { replicas, mounts: writableMounts });
+  create(node, stack, name, { imageId: tags.get(image) ?? simulatedImageId(image), configuration });
+}
+
+export function restoreStack(node: MemoryNode, { stack, services }: StackRollback): OperationResult {
+  for (const { name, invocation, isJob, wasRunning } of services) {
+    const own = containersOf(node, stack.name, name);
+    const recorded = recordedService(node, stack.name, name);
+    if (recorded === null && invocation === null) remove(node, (one) => own.includes(one));
+    if (recorded === null || isJob) continue;
+    if (own.some((one) => one.isRunning && containerFact(node, one).invocation === invocation)) continue;
+    if (own.some(({ id }) => invocation?.startsWith(`${id}@`))) stop(node, stack.name, name);
+    else {
+      node.engine.tags.set(recorded.image, recorded.imageId);
+      create(node, stack, name, recorded);
+    }
+    if (wasRunning) start(node, stack.name, name, false);
+  }
+  return null;
+}
+
+export function withdrawStack(node: MemoryNode, { name }: { readonly name: string }): OperationResult {
+  if (recordLines(node, name).length > 0) remove(node, ({ stack }) => stack === name);
+  return null;
+}
+
+export function removeStack(node: MemoryNode, { name }: { readonly name: string }): OperationResult {
+  remove(node, ({ stack }) => stack === name);
+  return removeFile(node, stackRecordPath(name));
+}
+
+export function restartStack(node: MemoryNode, { stack, services }: StackRestart): OperationResult {
+  for (const { name } of services) {
+    stop(node, stack.name, name);
+    const failure = start(node, stack.name, name, false);
+    if (failure !== null) return failure;
+  }
+  return null;
+}
+
+function containersOf({ engine }: MemoryNode, stack: string, service: string): readonly StackContainer[] {
+  return engine.containers.filter((one) => one.stack === stack && one.service === service);
+}
+
+function create(
+  node: MemoryNode,
+  { name: stack, directory }: StackPlace,
+  service: string,
+  { imageId, configuration }: Pick<StackContainer, "imageId" | "configuration">,
+): void {
+  remove(node, (one) => one.stack === stack && one.service === service);
+  const { engine } = node;
+  const created = Array.from({ length: engine.configurations.get(configuration)?.replicas ?? 1 }, () => {
+    const id = (++node.starts).toString(16).padStart(12, "0");
+    return { id, stack, service, directory, imageId, configuration, isRunning: false, startedMs: node.nowMs, start: 0 };
+  });
+  engine.containers = [...engine.containers, ...created];
+}
+
+function start(node: MemoryNode, stack: string, service: string, isJob: boolean): OperationResult {
+  const own = containersOf(node, stack, service);
+  const started = { isRunning: !isJob, startedMs: node.nowMs, start: ++node.starts };
+  update(node, (one) => own.includes(one) && !one.isRunning, started);
+  if (isJob) node.engine.jobRuns.push(`${stack}/${service}`);
+  const crash = node.engine.crashing.get(own[0]?.imageId ?? "");
+  if (crash?.afterMs !== 0) return null;
+  return {
+    code: "container-failed",
+    detail: `${service} ${isJob ? "exited with status 1" : "keeps crashing"}\n${crash.says}`,
+  };
+}
+
+function stop(node: MemoryNode, stack: string, service: string): void {
+  update(node, (one) => one.stack === stack && one.service === service, { isRunning: false });
+}
+
+type Selection = (container: StackContainer) => boolean;
+
+function update({ engine }: MemoryNode, isSelected: Selection, change: Partial<StackContainer>): void {
+  engine.containers = engine.containers.map((one) => (isSelected(one) ? { ...one, ...change } : one));
+}
+
+function remove({ engine }: MemoryNode, isSelected: Selection): void {
+  engine.containers = engine.containers.filter((one) => !isSelected(one));
+}

@@ -1,0 +1,175 @@
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
+import { listContainers, sh } from "./support/docker-node.ts";
+import { LOGIN, REGISTRY } from "./support/registry.ts";
+import { DB_PASSWORD, pageOf, Shop, touchedBy } from "./support/shop.ts";
+
+// One stack on one node lives through these events in order.
+let fleet: ComposeFleet;
+let node: FleetNode;
+let shop: Shop;
+
+beforeAll(async () => {
+  fleet = await startComposeFleet("compose-events", 1);
+  [node] = fleet.nodes;
+  shop = new Shop(fleet);
+  await fleet.registry.pushPostgres("17");
+  for (const tag of ["1.0", "1.1"]) await fleet.registry.pushApp(tag);
+  for (const mode of ["crash", "sick"] as const) await fleet.registry.pushApp(mode, { mode });
+  await fleet.registry.pushApp("late", { mode: "late", crashAfterSeconds: 8 });
+});
+afterAll(async () => {
+  shop?.repository.remove();
+  await fleet?.stop();
+});
+
+const inStack = (command: string) => sh(node, `cd /srv/shop; ${command} 2>&1`);
+const imageOf = async (name: string) =>
+  (await listContainers(node, "shop")).find(({ service }) => service === name)?.imageId;
+
+describe("a change", () => {
+  it("installs the stack, and neither a second run nor Compose by hand changes a container", async () => {
+    await shop.change(0, {});
+    await inStack(`docker compose exec -T db psql -U postgres -c 'insert into orders default values'`);
+    expect(await pageOf(node)).toBe("version=1.0 greeting=hello file=one rows=1");
+    const again = async () => [await shop.run(0, "apply", "n1"), await inStack("docker compose up -d")];
+    expect(await touchedBy(node, again)).toEqual([]);
+    await shop.run(0, "audit");
+  });
+
+  it("of the tag is planned with the image, and leaves the database alone", async () => {
+    shop.commit({ tag: "1.1" });
+    expect(await shop.run(0, "plan")).toContain("shop: app, worker 1.0 → 1.1 on 1 node · db untouched");
+    expect(await touchedBy(node, () => shop.run(0, "reconcile"))).toEqual(["app", "worker"]);
+    expect(await pageOf(node)).toMatch(/^version=1\.1 /);
+  });
+
+  it.each([
+    ["one variable", { greeting: "hi" }, "greeting=hi"],
+    ["one mounted file", { message: "two" }, "file=two"],
+  ])("of %s recreates only the service that uses it", async (_what, settings, expected) => {
+    expect(await touchedBy(node, () => shop.change(0, settings))).toEqual(["app"]);
+    expect(await pageOf(node)).toContain(expected);
+  });
+
+  it("removes the container of a service that is gone", async () => {
+    expect(await touchedBy(node, () => shop.change(0, { services: "" }))).toEqual(["worker"]);
+  });
+
+  it.each([
+    ["crashes at its start", "crash", /app keeps crashing; its log ends with: fatal: cannot load module payments/],
+    ["fails the health check", "sick", /unhealthy/],
+  ])("to an image that %s is rolled back", async (_what, tag, cause) => {
+    const touched = await touchedBy(node, async () => expect(await shop.change(1, { tag })).toMatch(cause));
+    expect(touched).toEqual(["app"]);
+    expect(await pageOf(node)).toBe("version=1.1 greeting=hi file=two rows=1");
+    expect(await inStack("cat .env")).toContain("TAG=1.1");
+  });
+
+  it("to an image that crashes after the wait is found by the next audit", async () => {
+    await shop.change(0, { tag: "late" });
+    const restarts = async () => (await listContainers(node, "shop"))[0].restarts;
+    await expect.poll(restarts, { timeout: 60_000, interval: 500 }).toBeGreaterThan(0);
+    expect(await shop.run(1, "audit")).toContain("app keeps crashing");
+  });
+
+  it("returns to the old image id after the tag has moved, also if the run was killed", async () => {
+    const good = await fleet.registry.pushApp("stable", { version: "2.0" });
+    await shop.change(0, { tag: "stable", app: "pull_policy: always" });
+    const bad = await fleet.registry.pushApp("stable", { mode: "sick" });
+    shop.commit({ greeting: "moved" });
+    const run = shop.repository.start(join(shop.repository.directory, ".git/pid"), "reconcile");
+    await expect.poll(() => imageOf("app").catch(() => ""), { timeout: 60_000, interval: 200 }).toBe(bad.id);
+    run.process.kill("SIGKILL");
+    await run.ended;
+    expect(await shop.run(1, "reconcile", "--take-over-lock", "--reason", "the run was killed")).toMatch(/rolled.back/);
+    expect(await imageOf("app")).toBe(good.id);
+    expect(await pageOf(node)).toMatch(/^version=2\.0 greeting=hi /);
+  });
+
+  it("removes the images that it pulled and no longer needs, and no other", async () => {
+    await sh(node, `docker tag ${REGISTRY}/postgres:17 own:1`);
+    await shop.change(0, { tag: "1.1", app: "" });
+    const images = await sh(node, "docker images --format '{{.Repository}}:{{.Tag}}' | sort");
+    expect(images.replaceAll(`${REGISTRY}/`, "").split("\n")).toEqual([
+      "own:1",
+      "app:1.1",
+      "app:stable",
+      "postgres:17",
+    ]);
+  });
+});
+
+describe("a change by hand", () => {
+  const replace = `TAG=stable docker compose up -d --no-deps app`;
+  const extra = `docker run -d --label com.docker.compose.project=shop ${REGISTRY}/app:1.1 app worker`;
+
+  it.each([
+    ["a stopped container", "docker compose stop app", "stopped"],
+    ["a removed container", "docker compose rm -sf app", "container-missing"],
+    ["a replaced container", replace, "replaced"],
+    ["an extra container of the project", extra, "extra"],
+  ])("such as %s is drift, which apply repairs", async (_what, command, reason) => {
+    await inStack(command);
+    expect(await shop.run(1, "audit")).toContain(reason);
+    expect(await touchedBy(node, () => shop.run(0, "apply", "n1"))).not.toContain("db");
+    expect(await pageOf(node)).toMatch(/^version=1\.1 /);
+    expect((await listContainers(node, "shop")).map(({ service }) => service)).toEqual(["app", "db"]);
+  });
+
+  it("outside the project is left alone", async () => {
+    await sh(node, `docker run -d --name foreign --restart always ${REGISTRY}/app:1.1 app worker`);
+    await shop.run(0, "audit");
+  });
+});
+
+describe("the stack", () => {
+  it("runs a job only when it changes, so that a job can give the database its new password", async () => {
+    const services = `  password:
+    image: ${REGISTRY}/postgres:17
+    environment: [DB_PASSWORD]
+    depends_on: { db: { condition: service_healthy } }
+    volumes: [socket:/var/run/postgresql]
+    command: [sh, -c, 'echo "alter user postgres password :''new''" | psql -U postgres -v new="$$DB_PASSWORD"']
+`;
+    expect(await touchedBy(node, () => shop.change(0, { services, stack: "jobs: [password]" }))).toEqual(["password"]);
+    expect(await touchedBy(node, () => shop.change(0, { greeting: "again" }))).toEqual(["app"]);
+    shop.secrets.DB_PASSWORD = "the second password";
+    expect(await touchedBy(node, () => shop.run(0, "apply", "n1"))).toEqual(["app", "db", "password"]);
+    expect(await pageOf(node)).toMatch(/rows=1$/);
+  });
+
+  it("is restarted by restart, and comes back after a reboot", async () => {
+    expect(await touchedBy(node, () => shop.run(0, "restart", "role:shop"))).toEqual(["app", "db"]);
+    await shop.run(0, "reboot", "n1");
+    await shop.run(0, "audit");
+    expect(await pageOf(node)).toMatch(/rows=1$/);
+  });
+
+  it("shows no secret in a label, in observed state or in any output", async () => {
+    const labels = await sh(node, "docker ps -aq | xargs docker inspect -f '{{json .Config.Labels}}'");
+    const hash = /config-hash":"(\w+)/.exec(labels)?.[1] ?? "";
+    const stored = shop.repository.git("log", "-p", "observed", "observed-live");
+    for (const secret of [DB_PASSWORD, "first pa", shop.secrets.DB_PASSWORD, LOGIN.password, btoa(`${LOGIN.user}:${LOGIN.password}`)])
+      expect(labels + stored + shop.output).not.toContain(secret);
+    expect(stored + shop.output).not.toContain(hash);
+    expect(
+      await sh(
+        node,
+        `grep -rlF -e ${LOGIN.password} -e ${btoa(`${LOGIN.user}:${LOGIN.password}`)} /var/lib/rollcall /root /srv || :`,
+      ),
+    ).toBe("");
+  });
+
+  it("is removed with its files, but its volume and a foreign container stay", async () => {
+    await shop.change(0, { isDeclared: false });
+    expect(
+      await sh(
+        node,
+        "docker ps -a --format '{{.Names}}'; docker volume ls -qf name=shop; ls /srv; docker network ls -qf name=shop",
+      ),
+    ).toBe("foreign\nshop_data\nshop_socket");
+  });
+});
