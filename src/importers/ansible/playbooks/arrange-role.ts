@@ -4,6 +4,7 @@ import type { ImportedResourceFields } from "./modules/module.ts";
 import { FILE_ATTRIBUTES, mergedAttributes } from "./modules/paths.ts";
 import { DAEMON_RELOAD } from "./modules/system.ts";
 import { unitCommand } from "./reactions.ts";
+import { absorbedTasks, ownResources } from "./stacks/absorbed-resources.ts";
 import { readsLoopItem } from "./task-scope.ts";
 import type { TranslatedRole } from "./translate-role.ts";
 import { addCaveat, FOR_OTHER_SYSTEMS, needsAttention, type TaskTranslation } from "./translate-step.ts";
@@ -45,22 +46,37 @@ export function arrangeRole(role: TranslatedRole, note: RoleNoteWriter): readonl
       items.push({ from: [translation], fields: null });
       continue;
     }
-    for (const fields of guardedResources(translation)) {
-      if (triggers.length === 0) add(items, fields, translation);
-      else if (fields.type !== "systemd_unit") add(items, triggeredCommand(fields, triggers, items), translation);
-      else if (role.commandRestarts.has(translation) || !addRestart(items, fields, triggers, translation, note))
-        add(items, triggeredCommand(unitCommand(fields), triggers, items), translation);
-    }
+    addResources(items, translation, triggers, role, note);
   }
   moveLateUnits(role, items);
   nameCommands(items);
   return items;
 }
 
+function addResources(
+  items: ImportedRoleEntry[],
+  translation: TaskTranslation,
+  triggers: readonly Resource[],
+  role: TranslatedRole,
+  note: RoleNoteWriter,
+): void {
+  for (const fields of guardedResources(translation, role)) {
+    if (fields.type === "compose")
+      addStack(items, fields, triggers, [...absorbedTasks(translation, role.translations), translation]);
+    else if (triggers.length === 0) add(items, fields, translation);
+    else if (fields.type !== "systemd_unit") add(items, triggeredCommand(fields, triggers, items), translation);
+    else if (role.commandRestarts.has(translation) || !addRestart(items, fields, triggers, translation, note))
+      add(items, triggeredCommand(unitCommand(fields), triggers, items), translation);
+  }
+}
+
 /** Returns a task's resources, switched off until the variables that they wait for are set. */
-function guardedResources({ resources, awaited }: TaskTranslation): readonly ImportedResourceFields[] {
-  const guards = [...awaited.keys()].map((name) => `${name} is defined`);
-  return resources.map((fields) => ({ ...fields, when: [...new Set([...guards, ...ansibleList(fields.when)])] }));
+function guardedResources(translation: TaskTranslation, role: TranslatedRole): readonly ImportedResourceFields[] {
+  const guards = [...translation.awaited.keys()].map((name) => `${name} is defined`);
+  return ownResources(translation, role.translations).map((fields) => ({
+    ...fields,
+    when: [...new Set([...guards, ...ansibleList(fields.when)])],
+  }));
 }
 
 function moveLateUnits(role: TranslatedRole, items: ImportedRoleEntry[]): void {
@@ -113,6 +129,7 @@ function reportSharedTriggers(
         from.some((one) => !reaction.triggers?.includes(one)) &&
         fields.type === trigger.fields.type &&
         fields.type !== "command" &&
+        reaction.resources[0]?.type !== "compose" &&
         identity(fields) === identity(trigger.fields) &&
         (fields === trigger.fields || isSameJson({ ...fields, when: 0, id: 0 }, { ...trigger.fields, when: 0, id: 0 })),
     );
@@ -246,13 +263,7 @@ function addRestart(
     triggers.includes(unit) || unit.fields.for_each !== undefined || isUsedLater(unit, items) || isTrigger(unit, items);
   if (units.some(isFixed)) return false;
   const own = ansibleList(fields.when).map(String);
-  const key = fields.state === "restarted" ? "restarts" : "reloads";
-  const names = [fields.name ?? ""];
-  for (const { fields: trigger } of triggers) {
-    const isCertain = own.every((condition) => ansibleList(trigger.when).includes(condition));
-    const value = isCertain ? names : `{{ ${toJinjaExpression(names)} if ${joinConditions(own)} else [] }}`;
-    trigger[key] = trigger[key] === undefined ? value : joined(trigger[key], value);
-  }
+  notifyService(fields.name ?? "", fields, triggers);
   for (const unit of units) moveToEnd(unit, items);
   const started = units.find((unit) => unit.fields.state !== undefined);
   if (started !== undefined) {
@@ -265,6 +276,32 @@ function addRestart(
     instead: "If it must stay stopped on some nodes, restart it with a command that has run_on.",
   });
   return true;
+}
+
+/** Adds a stack, or its restart if it has triggers. Its own files need none: they restart the services that read them. */
+function addStack(
+  items: ImportedRoleEntry[],
+  fields: ImportedResourceFields,
+  triggers: readonly Resource[],
+  from: TaskTranslation[],
+): void {
+  if (triggers.length === 0) items.push({ from, fields });
+  const others = triggers.filter(({ fields: one }) => one.type !== "compose" || one.name !== fields.name);
+  notifyService(`compose:${String(fields.name)}`, fields, others);
+}
+
+function notifyService(
+  name: TemplateValue,
+  { state, when }: ImportedResourceFields,
+  triggers: readonly Resource[],
+): void {
+  const own = ansibleList(when).map(String);
+  const key = state === "restarted" ? "restarts" : "reloads";
+  for (const { fields: trigger } of triggers) {
+    const isCertain = own.every((condition) => ansibleList(trigger.when).includes(condition));
+    const value = isCertain ? [name] : `{{ ${toJinjaExpression([name])} if ${joinConditions(own)} else [] }}`;
+    trigger[key] = trigger[key] === undefined ? value : joined(trigger[key], value);
+  }
 }
 
 /** Returns whether a later resource reacts to this one, and so has to stay below it. */
@@ -290,7 +327,7 @@ function anyDeclared(resources: readonly Resource[]): readonly string[] {
 }
 
 function idOf({ fields, from }: Resource, items: readonly ImportedRoleEntry[]): string {
-  const name = fields.path ?? fields.name;
+  const name = fields.type === "compose" ? fields.name : (fields.path ?? fields.name);
   if (name !== undefined && !containsJinja(name) && !/^(line|block)$/.test(String(fields.type)))
     return `${String(fields.type)}:${String(name)}`;
   if (fields.names !== undefined && fields.for_each === undefined)

@@ -18,6 +18,8 @@ export function asReaction(translation: TaskTranslation, triggers: readonly Task
   translation.changesWhenTriggered = resources.some(({ type, run, creates, unless, state }) =>
     type === "command" ? run !== DAEMON_RELOAD && (creates ?? unless) === undefined : isRestart(state),
   );
+  // Only the role as a whole shows whether this declares a stack or restarts it.
+  if (resources[0]?.type === "compose") return translation;
   if (
     resources.every(
       ({ type, idempotent }) => (type === "command" && idempotent === undefined) || type === "systemd_unit",

@@ -4,6 +4,7 @@ import { DAEMON_RELOAD } from "./modules/system.ts";
 import { changesOf, PendingHandlers } from "./notifications.ts";
 import { asReaction, isRestart } from "./reactions.ts";
 import { registeringTasks } from "./registered-results.ts";
+import { completeStacks } from "./stacks/complete-stacks.ts";
 import { withStatGuard } from "./stat-guards.ts";
 import { isFlush, type PlaySection, type PlayStep } from "./steps.ts";
 import type { AnsibleVariableLayers } from "./task-scope.ts";
@@ -23,7 +24,7 @@ export interface TranslatedRole {
 }
 
 const CHANGED = /^\(?(\w+)(?:\.changed|\['changed'\]|\s+is\s+changed|\s*\|\s*changed)\)?$/;
-const REACTS = /^(command|shell|service|systemd|systemd_service)$/;
+const REACTS = /^(command|shell|service|systemd|systemd_service|docker_compose_v2)$/;
 
 export function translateRole(
   { name, origin, steps, assignedAtFlush, isFlushedLater }: PlaySection,
@@ -57,6 +58,7 @@ export function translateRole(
       instead: "If a handler depends on a later role or must run only once, move it there.",
     });
   translations.push(...last);
+  completeStacks(translations, context);
   reportReorderedLoops(translations);
   return {
     name,
@@ -120,7 +122,7 @@ function translateTask(written: PlayStep, earlier: readonly TaskTranslation[], c
       reason: "nothing tells whether this command has to run",
       instead: "Write a command with creates, unless or run_on, or a parcel if it happens once.",
     };
-  for (const resource of translation.resources.filter(({ state }) => isRestart(state))) {
+  for (const resource of translation.resources.filter(({ type, state }) => type !== "compose" && isRestart(state))) {
     addCaveat(translation, {
       reason: `the unit is kept running, and no longer ${String(resource.state)} by every run`,
       instead: "Add restarts or reloads to the files that it reads.",

@@ -40,9 +40,13 @@ export interface TaskTranslation {
   readonly awaited: Map<string, TranslationObstacle>;
   /** The reason why the task is left out although it has an effect elsewhere, or null. */
   omission: TranslationObstacle | null;
-  readonly files: ReadonlyMap<string, ShippedSource>;
+  files: ReadonlyMap<string, ShippedSource>;
   readonly templates: ReadonlySet<string>;
   readonly reads: Set<string>;
+  /** The resources of earlier tasks that this task's stack replaces. */
+  readonly absorbed: Set<ImportedResourceFields>;
+  /** Substitutes the variables in a text that have the same value on all hosts. */
+  readonly settle: (text: string) => string;
   /** The tasks whose changes trigger this restart or command. */
   triggers?: readonly TaskTranslation[];
   /** True if Ansible reports this restart or command as changed whenever it runs. */
@@ -106,6 +110,8 @@ export function translateStep(step: PlayStep, kind: TaskTranslation["kind"], con
     files: files.files,
     templates: files.templates,
     reads,
+    absorbed: new Set<ImportedResourceFields>(),
+    settle: (text: string) => scope.settled(text),
   };
   for (const caveat of translator.caveats) addCaveat(translation, caveat);
   return translation;
@@ -176,12 +182,13 @@ class StepTranslator {
       (layer) => isMap(layer) && Object.keys(layer).every((name) => NEUTRAL_ENVIRONMENT.test(name)),
     );
     const runsPrograms = resources.some(
-      ({ type, validate }) => /^(package|download|git)$/.test(String(type)) || validate,
+      ({ type, validate }) => /^(package|download|git|compose)$/.test(String(type)) || validate,
     );
     if (isNeutral || !runsPrograms) return [];
-    return [
-      { reason: "its environment is not set", instead: "Configure the program on the node, such as a proxy for apt." },
-    ];
+    const instead = resources.some(({ type }) => type === "compose")
+      ? "Put the variables that the Compose file uses under env."
+      : "Configure the program on the node, such as a proxy for apt.";
+    return [{ reason: "its environment is not set", instead }];
   }
 
   /** States Ansible's default mode for a file with a secret, which rollcall would make private. */
@@ -221,7 +228,10 @@ class StepTranslator {
     if (!isList(loop)) return this.#instance(args, loop);
     const isPackageList = /^(apt|yum|dnf|package)$/.test(task.module);
     const whole =
-      containsJinja(args.src) || containsJinja(args.state) || isPackageList || /^(service|systemd)/.test(task.module)
+      containsJinja(args.src) ||
+      containsJinja(args.state) ||
+      isPackageList ||
+      /^(service|systemd|docker_compose)/.test(task.module)
         ? null
         : tryTranslate(() => this.#instance(args, loop));
     if (Array.isArray(whole)) return whole;

@@ -11,6 +11,7 @@ import { arrangeRole, type ImportedRoleEntry } from "./arrange-role.ts";
 import type { ImportNote } from "./findings.ts";
 import { preserveScalarTypes, renderImportedRole } from "./manifest-text.ts";
 import type { AnsibleProject } from "./project.ts";
+import { shippedFilesOf } from "./stacks/absorbed-resources.ts";
 import type { TranslatedRole } from "./translate-role.ts";
 import type { TaskTranslation } from "./translate-step.ts";
 
@@ -101,7 +102,6 @@ export function validatedRoles(
 function writeRole(project: AnsibleProject, role: TranslatedRole, requires: readonly string[]): WrittenRole {
   const notes: ImportNote[] = [];
   const items = arrangeRole(role, ({ file, line }, note) => notes.push({ file, line, ...note }));
-  const kept = role.translations.filter(({ obstacle, omission }) => (obstacle ?? omission) === null);
   const variables = [...role.variables].flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   );
@@ -114,7 +114,7 @@ function writeRole(project: AnsibleProject, role: TranslatedRole, requires: read
     requires: requires.length === 0 ? undefined : requires,
     vars: variables.length === 0 ? undefined : preserveScalarTypes(Object.fromEntries(variables)),
   };
-  const shipped = [...new Map(kept.flatMap(({ files }) => [...files]))].map(([name, content]) => ({
+  const shipped = [...shippedFilesOf(role.translations)].map(([name, content]) => ({
     path: roleFilesDirectory(role.name) + name,
     text: "text" in content ? content.text : project.source.read(content.path),
   }));

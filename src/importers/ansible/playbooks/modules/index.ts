@@ -2,6 +2,7 @@ import { untranslatable } from "../findings.ts";
 import type { AnsibleTask } from "../task.ts";
 import { ACCOUNT_MODULES } from "./accounts.ts";
 import { ASSERTION_MODULES } from "./assertions.ts";
+import { composeModule } from "./compose.ts";
 import { DOWNLOAD_MODULES } from "./downloads.ts";
 import { EDIT_MODULES } from "./edits.ts";
 import { FILE_MODULES } from "./files.ts";
@@ -18,6 +19,7 @@ const MODULES: ReadonlyMap<string, ModuleTranslator> = new Map(
     ...FILE_MODULES,
     ...PACKAGE_MODULES,
     ...SYSTEM_MODULES,
+    docker_compose_v2: composeModule,
   }),
 );
 
@@ -33,6 +35,9 @@ export function isInert({ module, args }: AnsibleTask): boolean {
 const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
   [/^(rpm_key|yum_repository|deb822_repository)$/, "Write a package_repository with its key."],
   [/^(pam_limits|known_hosts)$/, "Write a line with match, or manage the whole file."],
+  [/^docker_(compose|container)$/, "Write a compose resource."],
+  [/^docker_login$/, "Put the login under registries of the compose resource."],
+  [/^docker_compose_v2_pull$/, "Remove it: a compose resource pulls its images before it changes a container."],
   [/^synchronize$/, "Write a directory with source."],
   [/^(wait_for|uri)$/, "Add a check under health, or write a command with unless."],
   [/^meta$/, "Add the opposite condition to the resources below, and to those of the play's later roles."],
