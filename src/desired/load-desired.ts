@@ -11,6 +11,7 @@ import { assembleRole } from "./roles/assemble-role.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { checkRules } from "./rules/index.ts";
 import { checkResourceCounts, checkSizeLimits } from "./rules/limits.ts";
+import type { ValidationRule } from "./rules/rule.ts";
 import { type NodeFile, withFleetDefaults } from "./schema/node.ts";
 
 export interface LoadedDesired {
@@ -30,11 +31,11 @@ export function loadDesired(files: DesiredFiles): LoadedDesired {
   return validateDraft(readDraft(files));
 }
 
-export function validateDraft(draft: FleetDraft): LoadedDesired {
+export function validateDraft(draft: FleetDraft, omitted: readonly ValidationRule[] = []): LoadedDesired {
   const exceeded = checkSizeLimits(draft);
   const expansion = expandRoles(exceeded.length > 0 ? { ...draft, roles: [] } : draft);
   const crowded = exceeded.length > 0 ? exceeded : checkResourceCounts(draft, expansion.variants);
-  const found = crowded.length > 0 ? crowded : checkRules(draft, expansion);
+  const found = crowded.length > 0 ? crowded : checkRules(draft, expansion, omitted);
   const ambiguous = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
   const diagnostics = sortDiagnostics(
     [...draft.diagnostics, ...found, ...ambiguous.values()].map((one) => withStoredPath(one, draft.files)),

@@ -46,6 +46,8 @@ export interface MachineProvider {
    * engine's ordinary network, so that happens only where `mayUseNetwork` allows it.
    */
   prepareImages(images: readonly string[], mayUseNetwork: (image: string) => boolean): Promise<string>;
+  /** Returns whether the engine lets a machine run containers of its own. It must be kept, or its image prepared. */
+  canRunContainers(machine: Machine, isKept: boolean): Promise<boolean>;
   /** Returns the history of the base that is cached under `key`, or null if there is none. */
   findBase(key: string): Promise<MachineHistory | null>;
   /** Boots machines from the base that is cached under `key`. A machine that it lacks starts empty. */

@@ -274,6 +274,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
     parts: readonly DeclaredResource[],
     filesDirectory: string,
   ): readonly DeclaredResource[];
+  /** Returns the registry of each image that a stack pulls, with the reference of the secret that logs in there. */
+  pulls?(spec: R): readonly { readonly registry: string; readonly password: string | null }[];
   /** Returns whether the resource fills its directory with files that the repository does not list. */
   fillsPath?(spec: R): boolean;
   /**

@@ -23,7 +23,7 @@ const SHUTDOWN_SECONDS = "100";
 /** systemd needs `SYS_ADMIN` for its cgroups and sandboxes. It silently ignores `ProtectSystem=` without it. */
 const CAPABILITIES = ["SYS_ADMIN", "NET_ADMIN", "SYS_PTRACE", "SYS_NICE", "NET_RAW", "AUDIT_WRITE"];
 
-const MACHINE_OPTIONS = [
+export const MACHINE_OPTIONS = [
   ...CAPABILITIES.map((capability) => `--cap-add=${capability}`),
   "--security-opt=apparmor=unconfined",
   "--security-opt=label=disable",

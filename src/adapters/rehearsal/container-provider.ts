@@ -4,11 +4,13 @@ import type { KeptMachines, MachineHistory, MachineProvider, MachineSet } from "
 import {
   ContainerMachines,
   type KeptRecord,
+  MACHINE_OPTIONS,
   MACHINE_SCRIPTS,
   type MachineServices,
   machineContainerName,
 } from "./container-machines.ts";
 import type { BootableImage } from "./machine-images.ts";
+import PROBE_CONTAINERS from "./probe-containers.sh";
 
 /** Provides machines as containers of Docker or Podman. */
 export class ContainerProvider implements MachineProvider {
@@ -26,6 +28,27 @@ export class ContainerProvider implements MachineProvider {
     for (const name of new Set(names))
       this.#prepared.set(name, await images.prepare(name, mayUseNetwork(name), this.#announce));
     return sha256Hex(JSON.stringify([[...this.#prepared], MACHINE_SCRIPTS, login.public]));
+  }
+
+  async canRunContainers(machine: Machine, isKept: boolean): Promise<boolean> {
+    const { engine, sessions } = this.#services;
+    const probe = async (name: string) =>
+      (await engine.attempt(["exec", name, "sh", "-c", PROBE_CONTAINERS])).status === 0;
+    if (isKept) return probe(machineContainerName(sessions, machine));
+    const name = sessions.containerName("probe");
+    const options = [
+      "--network=none",
+      ...MACHINE_OPTIONS,
+      ...engine.isolationOptions,
+      "--user=0",
+      "--entrypoint=sleep",
+    ];
+    try {
+      await sessions.start(name, [...options, this.#tagOf(machine.image), "infinity"]);
+      return await probe(name);
+    } finally {
+      await sessions.removeOwn();
+    }
   }
 
   async findBase(key: string): Promise<MachineHistory | null> {

@@ -19,6 +19,19 @@ for unit in getty@.service console-getty.service systemd-udevd.service systemd-m
   ln -sf /dev/null "/etc/systemd/system/$unit"
 done
 
+# An engine on the machine finds this runc first. The outer engine forbids the system calls that the two options avoid.
+mkdir -p /usr/local/sbin
+cat >/usr/local/sbin/runc <<'RUNC'
+#!/bin/sh
+for word; do
+  shift
+  set -- "$@" "$word"
+  [ "$word" != create ] || set -- "$@" --no-new-keyring --no-pivot
+done
+PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin exec runc "$@"
+RUNC
+chmod 755 /usr/local/sbin/runc
+
 # The key is an option of sshd, because a role may own both sshd_config and the login's authorized_keys.
 service=ssh.service
 [ -f /lib/systemd/system/ssh.service ] || service=sshd.service

@@ -2,10 +2,12 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { dummyValuesOf } from "../../engine/rehearsal/dummy-values.ts";
 import { machinesOf, Rehearsal, type RehearsalContext } from "../../engine/rehearsal/rehearsal.ts";
 import { sha256Hex } from "../../kit/digest.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Machine } from "../../model/rehearsal/machine.ts";
 import { type RehearsalReport, type RehearsalResult, resultOfPhases } from "../../model/rehearsal/report.ts";
 import { isOfficialImage } from "../../plan/rehearsal/machine-layout.ts";
 import { planRehearsal, type RehearsalPlan } from "../../plan/rehearsal/plan-rehearsal.ts";
+import { rehearsedContainers, usesContainers } from "../../plan/rehearsal/rehearsed-containers.ts";
 import type { DummySecrets, KeptMachines } from "../../ports/rehearsal.ts";
 import { renderRehearsal } from "../../render/rehearsal/rehearsal-text.ts";
 import { rehearsalJson } from "../json/rehearsal.ts";
@@ -52,12 +54,23 @@ export async function runRehearse(
     return refused({ code: "unknown-node", message: `there is no node ${unknown}`, hint }, EXIT.usage);
   }
   const wanted = named.filter((name) => name !== undefined);
-  const { plan, kept } = await planWithKeptMachines(ports, sources, wanted, options);
-  if (plan.head.nodes.length === 0) {
-    const message = ["no node can be booted.", ...plan.notes].join(" ");
+  const { plan: whole, kept } = await planWithKeptMachines(ports, sources, wanted, options);
+  if (whole.head.nodes.length === 0) {
+    const message = ["no node can be booted.", ...whole.notes].join(" ");
     const hint = "add a Linux node, or set rehearsal.image in roster/fleet.yaml";
     return refused({ code: "nothing-to-rehearse", message, hint }, EXIT.notObserved);
   }
+
+  let images: Promise<string> | undefined;
+  const prepareImages = () =>
+    (images ??= ports.provider.prepareImages(
+      whole.machines.map(({ image }) => image),
+      networkPermission(sources, options),
+    ));
+  const isAllowed = !usesContainers(whole) || (await canRunContainers(ports, whole, kept, prepareImages));
+  const { skipped, ...containers } = rehearsedContainers(whole, whole.settings, isAllowed);
+  for (const sentence of skipped) ports.announce("base", sentence);
+  const plan = { ...whole, ...containers, notes: [...whole.notes, ...skipped] };
 
   const shapes = sources.real.fleet.rehearsal?.secrets ?? {};
   const dummiesOf = async (state: DesiredState | null) =>
@@ -66,7 +79,8 @@ export async function runRehearse(
   const rehearsal = new Rehearsal(plan, {
     ...ports,
     dummies: new Map([...baseDummies, ...(await dummiesOf(plan.head))]),
-    prepare: () => prepareBase(ports, sources, { plan, dummies: baseDummies }, options),
+    prepare: async () =>
+      baseKeyOf(ports, sources, plan, [options.version, await prepareImages(), baseDummies, skipped]),
   });
   await (options.keep ? rehearsal.runAndKeep(kept, options) : rehearsal.runAll(options));
 
@@ -110,23 +124,37 @@ function canStandFor(kept: Machine, wanted: Machine): boolean {
   return kept.image === wanted.image && lists.every((list) => hasAll(kept[list], wanted[list]));
 }
 
-/** Prepares the images, and returns a digest of everything that the disks of the base depend on. */
-async function prepareBase(
-  { provider, clock }: RehearsePorts,
-  { baseFiles, main, real }: RehearsalSources,
-  { plan, dummies }: { readonly plan: RehearsalPlan; readonly dummies: unknown },
-  { trust, version }: RehearseOptions,
-): Promise<string> {
-  const mayUseNetwork = (image: string): boolean =>
-    trust || isOfficialImage(image) || main?.fleet.rehearsal?.image === image;
-  const images = await provider.prepareImages(
-    plan.machines.map(({ image }) => image),
-    mayUseNetwork,
-  );
+function networkPermission({ main }: RehearsalSources, { trust }: RehearseOptions): (image: string) => boolean {
+  return (image) => trust || isOfficialImage(image) || main?.fleet.rehearsal?.image === image;
+}
+
+async function canRunContainers(
+  { provider }: RehearsePorts,
+  { machines: [machine] }: RehearsalPlan,
+  kept: KeptMachines | null,
+  prepareImages: () => Promise<string>,
+): Promise<boolean> {
+  try {
+    if (kept === null) await prepareImages();
+    return machine !== undefined && (await provider.canRunContainers(machine, kept !== null));
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+    // No machine will boot either, which the first phase reports.
+    return true;
+  }
+}
+
+/** Returns a digest of everything that the disks of the base depend on. */
+function baseKeyOf(
+  { clock }: RehearsePorts,
+  { baseFiles, real }: RehearsalSources,
+  plan: RehearsalPlan,
+  otherInputs: readonly unknown[],
+): string {
   const files = baseFiles?.paths.map((path) => [path, baseFiles.read(path)?.sha256]);
   // Kernel settings are covered at each boot, and leave no trace on a disk.
   const machines = plan.base && machinesOf(plan.base, plan.machines).map((one) => ({ ...one, sysctls: [] }));
   const period = Math.floor(clock.now().getTime() / BASE_LIFETIME_MS);
   const certificates = real.fleet.rehearsal?.certificates ?? [];
-  return sha256Hex(JSON.stringify([version, period, images, files, machines, dummies, certificates])).slice(0, 20);
+  return sha256Hex(JSON.stringify([period, files, machines, certificates, otherInputs])).slice(0, 20);
 }

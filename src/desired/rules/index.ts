@@ -90,9 +90,15 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
   checkFirstInstall,
 ];
 
-export function checkRules(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
+export function checkRules(
+  draft: FleetDraft,
+  expansion: RoleExpansion,
+  omitted: readonly ValidationRule[] = [],
+): readonly Diagnostic[] {
   const views = draftsForResourceRules(draft, expansion);
-  const [plain = [], ...expanded] = views.map((view) => RESOURCE_RULES.flatMap((rule) => rule(view)));
+  const [plain = [], ...expanded] = views.map((view) =>
+    RESOURCE_RULES.flatMap((rule) => (omitted.includes(rule) ? [] : rule(view))),
+  );
   const placeOf = ({ file, key, code, hint }: Diagnostic): string => `${file} ${key} ${code} ${hint}`;
   const further = new Map(expanded.flat().map((diagnostic) => [placeOf(diagnostic), diagnostic]));
   for (const diagnostic of plain) further.delete(placeOf(diagnostic));

@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { type Endpoint, endpointsOfUrl, type NetworkRules } from "../../model/rehearsal/machine.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
 import { isLocalHost } from "./machine-layout.ts";
 import { type FleetChange, identifiersOf, type NodeVersions, resourcesOfNode } from "./node-versions.ts";
 
@@ -14,6 +15,13 @@ const GITHUB_DOWNLOADS = [
   "raw.githubusercontent.com",
   "release-assets.githubusercontent.com",
 ];
+
+/** The other hosts from which public registries serve their tokens and layers. */
+const REGISTRY_SERVERS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["docker.io", ["registry-1.docker.io", "auth.docker.io", "production.cloudflare.docker.com"]],
+  ["ghcr.io", ["pkg-containers.githubusercontent.com"]],
+  ["quay.io", ["cdn.quay.io", "cdn01.quay.io", "cdn02.quay.io", "cdn03.quay.io"]],
+]);
 
 /**
  * Lets the machines reach the servers that their resources and the settings name. `main` is the reviewed fleet, which
@@ -48,7 +56,12 @@ function parseHost(written: string): readonly Endpoint[] {
 }
 
 function endpointsOfResource({ spec }: DeclaredResource): readonly Endpoint[] {
-  return Object.entries(spec).flatMap(([field, value]) =>
-    URL_FIELDS.includes(field) && typeof value === "string" ? endpointsOfUrl(value) : [],
+  const urls = Object.entries(spec).flatMap(([field, value]) =>
+    URL_FIELDS.includes(field) && typeof value === "string" ? value : [],
   );
+  const registries = (resourceType(spec.type).pulls?.(spec) ?? []).flatMap(({ registry }) => [
+    registry,
+    ...(REGISTRY_SERVERS.get(registry) ?? []),
+  ]);
+  return [...urls, ...registries.map((registry) => `https://${registry}`)].flatMap(endpointsOfUrl);
 }

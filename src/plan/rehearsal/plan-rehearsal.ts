@@ -9,6 +9,7 @@ import { assignmentsOf, unitsOf } from "../../units/index.ts";
 import { imageForFacts, layOutMachines } from "./machine-layout.ts";
 import { networkRulesOf } from "./network-rules.ts";
 import { changedUnits, type FleetChange, type NodeVersions, pairNodeVersions } from "./node-versions.ts";
+import type { RehearsedContainers } from "./rehearsed-containers.ts";
 import { selectRehearsedParcels } from "./rehearsed-parcels.ts";
 import { rehearsedState } from "./rehearsed-state.ts";
 import { type NodeSelection, selectBootedNodes } from "./select-nodes.ts";
@@ -30,8 +31,7 @@ export interface RehearsalPlan extends FleetChange {
   readonly settings: RehearsalSettings;
   /** The units that the change alters, in run order, each with the booted nodes of the base that it alters. */
   readonly changes: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
-  /** The roles that run containers, which usually cannot start inside a container. */
-  readonly containerRoles: ReadonlySet<string>;
+  readonly containerRoles: RehearsedContainers["containerRoles"];
   readonly alike: number;
   readonly leftOut: readonly string[];
   readonly notes: readonly string[];
@@ -50,8 +50,6 @@ export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
   const { booted, alike, leftOut } = selection;
   const bootedIn = (version: "before" | "after") => new Set(booted.flatMap((one) => one[version]?.node.name ?? []));
   const rehearsed = rehearsedState(head, bootedIn("after"));
-  const units = booted.flatMap(({ after }) => after?.units ?? []);
-  const containerRoles = new Set(units.filter(runsContainers).map(({ unit }) => unit));
   return {
     base: base === null || bootedIn("before").size === 0 ? null : rehearsedState(base, bootedIn("before")),
     head: rehearsed,
@@ -59,7 +57,7 @@ export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
     network: networkRulesOf(request, main, booted),
     settings,
     changes: changesOf(rehearsed, booted),
-    containerRoles,
+    containerRoles: new Set(),
     alike,
     leftOut: leftOut.map(({ name }) => name),
     notes: [
@@ -67,8 +65,7 @@ export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
       ...notes,
       ...describeObserving(request),
       ...describeSkipped(real, booted),
-      ...new Set(units.flatMap(notesOfTypes)),
-      ...[...containerRoles].map((unit) => `${unit} runs containers, which usually cannot start inside a container.`),
+      ...new Set(booted.flatMap(({ after }) => after?.units ?? []).flatMap(notesOfTypes)),
     ],
   };
 }
@@ -88,12 +85,6 @@ function changesOf(head: DesiredState, booted: readonly NodeVersions[]): Rehears
 
 function notesOfTypes({ resources }: Assignment): readonly string[] {
   return resources.flatMap(({ spec }) => resourceType(spec.type).order?.rehearsalNote ?? []);
-}
-
-const CONTAINER_ENGINE = /^(package|systemd_unit):(docker|containerd|podman|moby-engine|k3s)([.-]|$)/;
-
-function runsContainers({ resources }: Assignment): boolean {
-  return resources.some(({ spec }) => CONTAINER_ENGINE.test(spec.id));
 }
 
 function describeSelection(

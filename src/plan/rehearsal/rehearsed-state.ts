@@ -1,6 +1,7 @@
 import type { DesiredState, Fleet, Node, Role } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { type LoadedDesired, validateDraft } from "../../desired/load-desired.ts";
+import { checkRestartTargets } from "../../desired/rules/resource-references.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { resourceType } from "../../resources/index.ts";
 
@@ -18,7 +19,8 @@ export function loadForRehearsal(files: DesiredFiles): LoadedDesired {
   if (draft.fleet === null) return validateDraft(draft);
   const { value } = draft.fleet;
   const fleet = { ...draft.fleet, value: { ...value, vars: { ...value.vars, rehearsal: true } } };
-  return validateDraft({ ...draft, fleet });
+  // A resource may restart a service that its role skips. The fleet is also validated as real nodes get it.
+  return validateDraft({ ...draft, fleet }, [checkRestartTargets]);
 }
 
 /**
@@ -40,7 +42,7 @@ export function withoutStages(state: DesiredState): DesiredState {
 }
 
 /** Changes each role together with its renderings for single nodes. */
-function mapRoles(roles: DesiredState["roles"], change: (role: Role) => Role): DesiredState["roles"] {
+export function mapRoles(roles: DesiredState["roles"], change: (role: Role) => Role): DesiredState["roles"] {
   const changeAll = (role: Role): Role => {
     if (role.byNode === undefined) return change(role);
     const variants = new Map([...new Set(role.byNode.values())].map((variant) => [variant, change(variant)]));

@@ -15,6 +15,8 @@ interface Simulation {
   readonly onBoot?: (node: MemoryNode) => void;
   /** What the machines' network reports in every phase. */
   readonly network?: readonly NetworkProblem[];
+  /** Whether the engine lets the machines run containers. The default is true. */
+  readonly allowsContainers?: boolean;
   readonly keep?: boolean;
   readonly fromScratch?: boolean;
   readonly nodes?: readonly string[];
@@ -31,11 +33,12 @@ export async function rehearseInMemory(main: Files, edits: Files, simulation: Si
   };
   const dummyOf = async (reference: string) => `dummy${reference.replace(/\W/g, "")}`;
   let [now, runs] = [Date.UTC(2026, 0, 1), 0];
+  const announced: string[] = [];
   const ports = {
     provider: memoryProvider(simulation),
     architecture: "x86_64",
     dummyOf,
-    announce: () => {},
+    announce: (_phase: string, activity: string) => announced.push(activity),
     clock: { now: () => new Date(now) },
     sleep: async () => {
       now += 60_000;
@@ -47,7 +50,7 @@ export async function rehearseInMemory(main: Files, edits: Files, simulation: Si
   const sources = await loadRehearsalSources(repository, { base: null, keep }, dummyOf);
   const result = "exitCode" in sources ? sources : await runRehearse(ports, sources, options);
   const phases = result.report?.phases.map(({ phase, result }) => `${phase} ${result}`).join(", ");
-  return { code: result.exitCode, phases, text: result.text(PLAIN), report: result.report };
+  return { code: result.exitCode, phases, text: result.text(PLAIN), report: result.report, announced };
 }
 
 function fleetFiles(files: Files) {
@@ -55,10 +58,11 @@ function fleetFiles(files: Files) {
   return textFiles(Object.fromEntries(all.filter(([, text]) => text !== null)));
 }
 
-function memoryProvider({ onBoot = () => {}, network = [] }: Simulation): MachineProvider {
+function memoryProvider({ onBoot = () => {}, network = [], allowsContainers = true }: Simulation): MachineProvider {
   let base = null;
   return {
     prepareImages: async () => "",
+    canRunContainers: async () => allowsContainers,
     findBase: async () => base?.history ?? null,
     findKept: async () => null,
     removeKept: async () => {},

@@ -213,3 +213,21 @@ it("a base that is not valid stops a rehearsal, and the option in its hint gets 
   for (const fromScratch of [true, false])
     expect((await rehearseInMemory(main, web("one"), { keep: true, fromScratch })).code).toBe(0);
 });
+
+it("a role may skip a service in a rehearsal although one of its files restarts it", async () => {
+  const unit = "{ type: systemd_unit, name: web.service, state: started, when: rehearsal is not defined }";
+  const { phases, text } = await rehearseInMemory(
+    MAIN,
+    jinjaRole("web", [file("two").replace("template", "restarts: [web.service], template"), unit]),
+  );
+  expect(phases, text).toContain(UNTIL_REBOOT);
+});
+
+it("an engine that allows no inner container is named before any machine boots, and the rest is rehearsed", async () => {
+  const edits = jinjaRole("web", [file("two"), "{ type: systemd_unit, name: docker.service, state: started }"]);
+  const { phases, text, announced } = await rehearseInMemory(MAIN, edits, { allowsContainers: false });
+  expect(announced[0]).toContain(
+    "The machines skip systemd_unit:docker.service, because this engine lets no container",
+  );
+  expect(phases, text).toContain(UNTIL_REBOOT);
+});

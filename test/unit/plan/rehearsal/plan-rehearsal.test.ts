@@ -126,9 +126,19 @@ it("a rehearsal runs a new draft parcel, but neither an old one nor one that nee
   expect(notes).toEqual(["parcel:later did not run, because it needs parcel:old, which the machines do not get."]);
 });
 
-it("a rehearsal says that a role which runs containers may not work", () => {
-  const docker = { "host-roles/db.yaml": role("db", "", "\n  - { type: package, names: [curl, docker.io] }") };
-  expect([...plan({ ...nodes("db", 1), ...jinjaRole("db", "x") }, docker).containerRoles]).toEqual(["role:db"]);
+it("the machines may reach the registries of a stack's images", () => {
+  const stack = {
+    "host-roles/db.yaml": role("db", "", "\n  - { type: compose, name: shop, source: shop }"),
+    "host-roles/db/files/shop/compose.yaml":
+      "services: { a: { image: redis }, b: { image: images.example.org:5000/b } }",
+  };
+  const allowed = plan({ ...nodes("db", 1), ...jinjaRole("db", "x") }, stack).network.allowed.map(
+    ({ host, port }) => `${host}:${port}`,
+  );
+  expect(allowed).toEqual(
+    expect.arrayContaining(["registry-1.docker.io:443", "auth.docker.io:443", "images.example.org:5000"]),
+  );
+  expect(allowed.join()).not.toMatch(/ghcr|quay/);
 });
 
 it("only main can open a private host, and a node that the change removes stays protected", () => {
