@@ -164,7 +164,12 @@ function adjust(role: TranslatedRole, translation: TaskTranslation, error: Diagn
   return true;
 }
 
-function causesOf({ key }: Diagnostic, { role, items }: WrittenRole): readonly TaskTranslation[] {
+function causesOf({ key, file }: Diagnostic, { role, items }: WrittenRole): readonly TaskTranslation[] {
+  const stack = items.find(
+    ({ fields }) =>
+      fields?.type === "compose" && file.startsWith(`${roleFilesDirectory(role.name)}${String(fields.source)}/`),
+  );
+  if (stack !== undefined) return stack.from.slice(-1);
   const [section, name = "", field = ""] = key.split(".");
   if (section === "vars") return role.translations.filter(({ reads }) => reads.has(name));
   const from = section === "resources" ? (items.filter(({ fields }) => fields !== null)[Number(name)]?.from ?? []) : [];

@@ -231,3 +231,30 @@ it("an engine that allows no inner container is named before any machine boots, 
   );
   expect(phases, text).toContain(UNTIL_REBOOT);
 });
+
+describe("a Compose stack", () => {
+  const shop = (login = "") => ({
+    ...jinjaRole(
+      "web",
+      [
+        file("two").replace("template", 'restarts: ["compose:shop"], template'),
+        `{ type: compose, name: shop, source: shop, ${login} }`,
+      ],
+      "health: [broken]\n",
+    ),
+    "host-roles/web/files/shop/compose.yaml": "services: { app: { image: images.example.org/app:1, restart: always } }",
+  });
+  const LOGIN = 'registries: { images.example.org: { user: ci, password: { secret_ref: "env:SITE_KEY" } } }';
+
+  it.each([
+    ["the engine allows no inner container", "", false, "this engine lets no container start inside a machine"],
+    ["its registry needs a real password", LOGIN, true, "images.example.org would refuse a dummy password"],
+  ])("is skipped with its role's health checks if %s", async (_why, login, allowsContainers, reason) => {
+    const { phases, text, announced } = await rehearseInMemory(MAIN, shop(login), {
+      allowsContainers,
+      onBoot: failing,
+    });
+    expect(announced[0]).toMatch(new RegExp(`skip compose:shop.* the health checks of role:web, because ${reason}`));
+    expect(phases, text).toContain(UNTIL_REBOOT);
+  });
+});

@@ -121,8 +121,8 @@ it("a handler restarts the stack after other files, and a command can follow the
     [
       DIRECTORY,
       `{ ${COPY}, notify: restart }`,
-      `{ ${up()}, notify: warm }`,
       "{ copy: dest=/etc/shop content=x, notify: restart }",
+      `{ ${up()}, notify: warm }`,
     ],
     {
       "roles/app/handlers/main.yml": `- { name: restart, ${up("state: restarted")} }\n- { name: warm, command: /bin/warm }`,
