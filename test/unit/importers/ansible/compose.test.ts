@@ -171,7 +171,7 @@ it.each([
   [
     "a build",
     ['copy: { content: "services: { app: { build: . } }", dest: "{{ directory }}/docker-compose.override.yml" }', up()],
-    "build",
+    "not built on nodes",
   ],
 ])("a stack with %s is reported, and its files are still written", (_what, tasks, reason) => {
   const { tasks: reports, stacks, content } = importStack([DIRECTORY, COPY, ...tasks]);
