@@ -235,6 +235,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   bind?(resource: DeclaredResource<R>, binding: ResourceBinding): DeclaredResource<R>;
   /** Returns the secret references in the declaration. */
   secretRefs?(spec: R): readonly string[];
+  /** Returns those of them whose values stay on the node, if some are only used in passing. */
+  heldSecretRefs?(spec: R): readonly string[];
   /** Returns a query that reads the resource's file without transferring its secrets, or null if it has no secrets. */
   secretText?(resource: DeclaredResource<R>): SecretTextQuery | null;
   /**

@@ -18,6 +18,11 @@ export function secretRefsOf({ spec, marked = [] }: DeclaredResource): readonly 
   return [...(resourceType(spec.type).secretRefs?.(spec) ?? []), ...marked];
 }
 
+/** Returns the references of the secrets whose values a resource leaves on its node. */
+export function heldSecretRefsOf(resource: DeclaredResource): readonly string[] {
+  return resourceType(resource.spec.type).heldSecretRefs?.(resource.spec) ?? secretRefsOf(resource);
+}
+
 /** Fills in a resource's secrets and other run-time values before it is compared. */
 export function bindResource(resource: DeclaredResource, binding: ResourceBinding): DeclaredResource {
   const filled = resource.marked === undefined ? resource : withSecretValues(resource, binding.secrets);

@@ -30,6 +30,8 @@ import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import type { DrainCause } from "../../plan/status/drain-cause.ts";
 import { withoutExcludedFindings } from "../../plan/status/excluded-findings.ts";
 import { type FailedJob, findFailedJobs } from "../../plan/status/failed-jobs.ts";
+import { differingImages } from "../../plan/status/image-versions.ts";
+import type { NodeWarning } from "../../plan/status/node-warnings.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
 import { auditDeployedVersions } from "../deployed/audit-deployed.ts";
@@ -64,6 +66,8 @@ export interface AuditResult extends AuditFindings {
   /** The audited nodes that a run has taken out of service and not put back. */
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
   readonly failedJobs: readonly FailedJob[];
+  /** The nodes that run another image under a tag than others do. */
+  readonly differingImages: readonly NodeWarning[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -151,6 +155,11 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
         .flatMap((cause) => (only?.has(ownerOf(unit.id)) === false ? [] : { ...cause, unit: unit.id })),
     ),
     failedJobs: findFailedJobs(reports, scope.state, run.clock.now()),
+    differingImages: differingImages(
+      observations.flatMap((one) =>
+        one.kind === "observed" ? { node: one.observed.work.node.name, stacks: one.observed.facts.stacks } : [],
+      ),
+    ),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,
     recorded:

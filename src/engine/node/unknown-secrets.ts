@@ -6,7 +6,7 @@ import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { historyHash, historySalt, historySubjectOf } from "../../plan/drift/secret-history.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { heldSecretRefsOf } from "../../resources/marked-secrets.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { ownsFile } from "../../resources/paths/filled-directory.ts";
 import type { NodeWork } from "./node-work.ts";
@@ -63,7 +63,7 @@ async function whyStillHeld(
   const { resource, reference, subject, file } = history;
   const { everyRole, markers } = observed.work;
   const isUser = (one: DeclaredResource): boolean =>
-    one.spec.id === resource && secretRefsOf(one).map(withoutRevision).includes(reference);
+    one.spec.id === resource && heldSecretRefsOf(one).map(withoutRevision).includes(reference);
   const role = everyRole.find(({ resources }) => resources.some(isUser));
   if (role === undefined) {
     if (!isLastUnknown || (await isRemoved(history, observed, run))) return null;
@@ -105,7 +105,7 @@ function isCreateOnly({ spec }: DeclaredResource): boolean {
 function unrecordedChange({ work, facts, entries }: ComparedNode, histories: readonly SecretHistory[]): string | null {
   for (const { role, resource, finding } of entries) {
     const { id, type } = resource.spec;
-    const [reference] = secretRefsOf(resource);
+    const [reference] = heldSecretRefsOf(resource);
     if (reference === undefined || finding.verb === "noop" || histories.some((one) => one.resource === id)) continue;
     const assignment = work.roles.find(({ name }) => name === role.name);
     const proved = work.markers?.find(({ unit }) => unit === assignment?.unit)?.proved;

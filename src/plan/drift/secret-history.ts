@@ -11,7 +11,7 @@ import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { heldSecretRefsOf } from "../../resources/marked-secrets.ts";
 
 // Observed state must not contain hashes of secrets, so each node keeps them in one root-only file per path or command,
 // written and rolled back together with it. This history distinguishes a rotation from a manual edit, and a new value
@@ -36,7 +36,7 @@ export function historySubjectOf({ spec }: DeclaredResource): string {
 }
 
 export function historyQueries(resource: DeclaredResource): NodeQueries {
-  return secretRefsOf(resource).length === 0
+  return heldSecretRefsOf(resource).length === 0
     ? NO_QUERIES
     : { ...NO_QUERIES, texts: [secretHistoryPath(historySubjectOf(resource))] };
 }
@@ -65,7 +65,7 @@ function currentValues(
   resource: DeclaredResource,
   facts: NodeFacts,
 ): { reference: string; key: string; hash: string }[] {
-  return secretRefsOf(resource).flatMap((reference) => {
+  return heldSecretRefsOf(resource).flatMap((reference) => {
     const value = resource.secrets?.valueOf(reference) ?? null;
     if (value === null || value === secretPlaceholder(reference)) return [];
     return {

@@ -34,6 +34,7 @@ export interface AuditView extends AuditFindings {
   readonly units: readonly { readonly unit: string; readonly hint: string }[];
   readonly drained: readonly { readonly node: string; readonly unit: string; readonly detail: string }[];
   readonly failedJobs: readonly FailedJob[];
+  readonly differingImages?: readonly NodeWarning[];
   readonly repairHints: readonly string[];
   readonly certificates: readonly CertificateStatus[];
   readonly updates: readonly NodePendingUpdates[];
@@ -127,8 +128,8 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
 }
 
 /** Returns the warnings that are not listed as failed jobs. */
-export function otherWarnings({ reports, failedJobs }: AuditView): readonly NodeWarning[] {
-  return nodeWarnings(reports).filter(
+export function otherWarnings({ reports, failedJobs, differingImages = [] }: AuditView): readonly NodeWarning[] {
+  return [...nodeWarnings(reports), ...differingImages].filter(
     ({ node, detail }) => !failedJobs.some((job) => job.node === node && job.detail === detail),
   );
 }

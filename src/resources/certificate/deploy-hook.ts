@@ -1,4 +1,5 @@
 import { textContent } from "../../model/text-content.ts";
+import { restartStackCommand } from "../../shell/compose/restart-stack.ts";
 import { quote } from "../../shell/text.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
@@ -38,6 +39,7 @@ export function notifyFunction(services: readonly NotifiedService[]): string {
 }
 
 function notifyCommand({ name, user, how }: NotifiedService): string {
+  if (name.startsWith("compose:")) return restartStackCommand(name.slice("compose:".length));
   const systemctl = user === null ? "systemctl" : `systemctl --user -M ${quote(`${user}@`)}`;
   const verb = how === "restart" ? "restart" : "reload-or-restart";
   return `! ${systemctl} is-active -q -- ${quote(name)} || ${systemctl} ${verb} -- ${quote(name)}`;

@@ -80,10 +80,13 @@ export function compareStack(
   });
 }
 
+export function secretRefsOfServices(spec: ComposeSpec): readonly string[] {
+  return [...new Set(modelOf(spec).services.flatMap(({ secrets }) => secrets.map(({ secret_ref }) => secret_ref)))];
+}
+
 export function secretRefsOfStack(spec: ComposeSpec): readonly string[] {
-  const used = modelOf(spec).services.flatMap(({ secrets }) => secrets);
-  const passwords = Object.values(spec.registries ?? {}).map(({ password }) => password);
-  return [...new Set([...used, ...passwords].map(({ secret_ref }) => secret_ref))];
+  const passwords = Object.values(spec.registries ?? {}).map(({ password }) => password.secret_ref);
+  return [...new Set([...secretRefsOfServices(spec), ...passwords])];
 }
 
 function mayChangeEngine({ changing, changingIds, siblings }: CompareContext): boolean {

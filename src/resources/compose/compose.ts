@@ -6,9 +6,10 @@ import { putFile } from "../../simulation/files/file-operations.ts";
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import type { Service } from "../service-contract.ts";
-import { compareStack, secretRefsOfStack } from "./compare-stack.ts";
+import { compareStack, secretRefsOfServices, secretRefsOfStack } from "./compare-stack.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { registryOf } from "./image-registry.ts";
 import { stackActions } from "./stack-actions.ts";
 import { completeStack, expandStack } from "./stack-parts.ts";
 import { existsOnNode, observeStack, stackOnNode, stackState } from "./stack-state.ts";
@@ -27,6 +28,7 @@ export const compose: ResourceType<ComposeSpec> = {
   problems,
   bind: (resource, { secrets }) => ({ ...resource, secrets }),
   secretRefs: secretRefsOfStack,
+  heldSecretRefs: secretRefsOfServices,
   writes: () => [],
   claims: ({ name }) => [stackServiceName(name)],
   needs: ({ state, directory }) => ({ paths: state === "absent" ? [] : [directory] }),
@@ -46,6 +48,11 @@ export const compose: ResourceType<ComposeSpec> = {
   trigger: ({ spec }, other) =>
     triggeredServices(spec, other).length === 0 ? null : { unit: stackService(spec).name, how: "restart" },
   containers: (spec) => modelOf(spec).services,
+  pulls: (spec) =>
+    modelOf(spec).services.map(({ image }) => {
+      const { host, login } = registryOf(image, spec);
+      return { registry: host, password: login?.password.secret_ref ?? null };
+    }),
 };
 
 function problems(

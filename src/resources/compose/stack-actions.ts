@@ -9,6 +9,7 @@ import { encodeBase64Lines } from "../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../contract.ts";
 import type { StackParams } from "./compare-stack.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { DOCKER_HUB, registryOf } from "./image-registry.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
 import type { ServiceModel } from "./stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "./stack-state.ts";
@@ -63,17 +64,13 @@ function imagesOf(resource: Stack, created: readonly Planned[]): ImagePull["imag
   return [...new Map(images.map((one) => [`${one.policy} ${one.image}`, one])).values()];
 }
 
-const DOCKER_HUB = ["docker.io", "index.docker.io", "registry-1.docker.io"];
-
 /** Returns a `config.json` for the image's registry, or null if the stack has no login for it. */
 function loginFor(image: string, { spec, secrets }: Stack): string | null {
-  const [, host = "docker.io"] = /^(localhost|[^/]*[.:][^/]*)\//.exec(image) ?? [];
-  const isHub = DOCKER_HUB.includes(host);
-  const [login] = (isHub ? DOCKER_HUB : [host]).flatMap((name) => spec.registries?.[name] ?? []);
+  const { host, login } = registryOf(image, spec);
   if (login === undefined) return null;
   const password = secrets?.valueOf(login.password.secret_ref) ?? "";
   const auth = encodeBase64Lines(new TextEncoder().encode(`${login.user}:${password}`)).replaceAll("\n", "");
-  return JSON.stringify({ auths: { [isHub ? "https://index.docker.io/v1/" : host]: { auth } } });
+  return JSON.stringify({ auths: { [host === DOCKER_HUB ? "https://index.docker.io/v1/" : host]: { auth } } });
 }
 
 function changeOf(

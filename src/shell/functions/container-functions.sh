@@ -20,6 +20,8 @@ was started with --rm, so that docker removes it when it stops: make it again wi
   [ -n "$rc_ct_unit" ] || rc_ct_unit=$(systemctl show -p ExecStart -p Id '*.service' 2>/dev/null |
     awk -v RS= -v wanted="--name[= ]$1 " '$0 ~ wanted' | sed -n 's/^Id=//p' | head -n 1)
   [ -z "$rc_ct_unit" ] || echo "$rc_ct_unit recreates it at each start: write the new image there instead"
+  rc_ct_stack=$(rc_ct_ask "$1" '{{index .Config.Labels "com.docker.compose.project"}}')
+  [ ! -f "/var/lib/rollcall/stack-$rc_ct_stack" ] || echo "belongs to compose:$rc_ct_stack, which would restore its image: write the new one in its Compose file instead"
   [ -z "$rc_ct_bound" ] || echo "bound to this very container, and would lose its network or processes: ${rc_ct_bound% }"
 }
 

@@ -24,7 +24,6 @@ secrets: { env: [SECRET_first, SECRET_second], folder: ${repository.directory}/s
     });
     await canary.exec(`git config --system user.name t; git config --system user.email t@example.org
 git config --system safe.directory '*'; mkdir /srv/sources`);
-    await startAuthority(canary, { validates: false });
     return new MeetingFleet(fleet);
   }
 

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { startAuthority } from "../authority.ts";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { CONTRACT_PACKAGES } from "../resources/catalogue-contract.ts";
 import { count, describeMeetings, needsEngine, seed } from "./describe-meetings.ts";
@@ -20,4 +21,8 @@ it("every resource type that needs no engine is in the sample", () => {
   expect(new Set(types)).toEqual(new Set(shapes.flatMap((shape) => (shape.needsEngine ? [] : shape.type))));
 });
 
-describeMeetings(chosen, () => ParcelFleet.start(`pairs-${seed}`, 1, CONTRACT_PACKAGES));
+describeMeetings(chosen, async () => {
+  const fleet = await ParcelFleet.start(`pairs-${seed}`, 1, CONTRACT_PACKAGES);
+  await startAuthority(fleet.canary, { validates: false });
+  return fleet;
+});

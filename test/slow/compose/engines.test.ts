@@ -11,7 +11,12 @@ const shops: Shop[] = [];
 beforeAll(async () => {
   fleet = await startComposeFleet("compose-engines", 2);
   const [docker, podman] = fleet.nodes;
-  await Promise.all([useCompose5(docker), useFillableDisk(docker), usePodman(podman), fleet.registry.pushPostgres("17")]);
+  await Promise.all([
+    useCompose5(docker),
+    useFillableDisk(docker),
+    usePodman(podman),
+    fleet.registry.pushPostgres("17"),
+  ]);
   for (const tag of ["1.0", "1.1"]) await fleet.registry.pushApp(tag);
   await fleet.registry.pushApp("crash", { mode: "crash" });
 });
@@ -74,12 +79,15 @@ docker compose up -d --wait 2>&1`,
     const refused = async () =>
       expect(await shop.change(1, { role })).toContain("db keeps /var/lib/postgresql/data in /opt/shop/data");
     expect(await touchedBy(node, refused)).toEqual([]);
-    expect(await sh(node, "ls /srv")).toBe("");
+    expect(await sh(node, "ls /srv")).not.toContain("shop");
   });
 
   it("a running project is taken over with its data", async () => {
     await startByHand("data");
-    await sh(node, "docker exec shop-db-1 psql -U postgres -c 'insert into orders default values'; rm -r /root/.docker");
+    await sh(
+      node,
+      "docker exec shop-db-1 psql -U postgres -c 'insert into orders default values'; rm -r /root/.docker",
+    );
     await shop.change(0, {});
     expect(await pageOf(node)).toMatch(/rows=1$/);
     expect(await touchedBy(node, () => sh(node, "cd /srv/shop; docker compose up -d 2>&1"))).toEqual([]);

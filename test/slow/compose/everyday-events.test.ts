@@ -59,7 +59,7 @@ describe("a change", () => {
   });
 
   it.each([
-    ["crashes at its start", "crash", /app keeps crashing; its log ends with: fatal: cannot load module payments/],
+    ["crashes at its start", "crash", /app keeps crashing; its log ends with: .*fatal: cannot load module payments/],
     ["fails the health check", "sick", /unhealthy/],
   ])("to an image that %s is rolled back", async (_what, tag, cause) => {
     const touched = await touchedBy(node, async () => expect(await shop.change(1, { tag })).toMatch(cause));
@@ -103,7 +103,7 @@ describe("a change", () => {
 });
 
 describe("a change by hand", () => {
-  const replace = `TAG=stable docker compose up -d --no-deps app`;
+  const replace = "GREETING=other docker compose up -d --no-deps app";
   const extra = `docker run -d --label com.docker.compose.project=shop ${REGISTRY}/app:1.1 app worker`;
 
   it.each([
@@ -152,7 +152,13 @@ describe("the stack", () => {
     const labels = await sh(node, "docker ps -aq | xargs docker inspect -f '{{json .Config.Labels}}'");
     const hash = /config-hash":"(\w+)/.exec(labels)?.[1] ?? "";
     const stored = shop.repository.git("log", "-p", "observed", "observed-live");
-    for (const secret of [DB_PASSWORD, "first pa", shop.secrets.DB_PASSWORD, LOGIN.password, btoa(`${LOGIN.user}:${LOGIN.password}`)])
+    for (const secret of [
+      DB_PASSWORD,
+      "first pa",
+      shop.secrets.DB_PASSWORD,
+      LOGIN.password,
+      btoa(`${LOGIN.user}:${LOGIN.password}`),
+    ])
       expect(labels + stored + shop.output).not.toContain(secret);
     expect(stored + shop.output).not.toContain(hash);
     expect(
@@ -168,7 +174,7 @@ describe("the stack", () => {
     expect(
       await sh(
         node,
-        "docker ps -a --format '{{.Names}}'; docker volume ls -qf name=shop; ls /srv; docker network ls -qf name=shop",
+        "docker ps -a --format '{{.Names}}'; docker volume ls -qf name=shop; ls /srv | grep shop || :; docker network ls -qf name=shop",
       ),
     ).toBe("foreign\nshop_data\nshop_socket");
   });

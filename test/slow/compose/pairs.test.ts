@@ -1,3 +1,4 @@
+import { startAuthority } from "../../fleet/authority.ts";
 import { count, describeMeetings, needsEngine, seed } from "../../fleet/pairs/describe-meetings.ts";
 import { allMeetings, draw } from "../../fleet/pairs/meetings.ts";
 import { loadShapes } from "../../fleet/pairs/shapes.ts";
@@ -18,5 +19,6 @@ describeMeetings(chosen, async () => {
   const { reference } = await fleet.registry.pushApp("1.0");
   await logIn(fleet.nodes[0]);
   await sh(fleet.nodes[0], `docker pull -q ${reference}`);
+  if (count !== undefined) await startAuthority(fleet.nodes[0], { validates: false });
   return new ParcelFleet(fleet);
 });
