@@ -32,6 +32,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
       pickJsonFields(node, "node", "reason", "since", "hint", "behind", "detail"),
     ),
     drained: result.drained.map((one) => pickJsonFields(one, "node", "unit", "since", "detail", "hint")),
+    differing_images: result.differingImages.map((one) => pickJsonFields(one, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((one) => pickJsonFields(one, "node", "unit", "detail")),
     at_work: result.atWork.map((node) => pickJsonFields(node, "node", "unit", "run_id")),
     units: result.units.map((unit) => ({

@@ -44,7 +44,7 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
 };
 
 /** Says what happens to a container without naming it, as in `1.4 → 1.5` or `restarted`. */
-export function describeContainerChange({ action, from, to }: PlannedContainer): string {
+function describeContainerChange({ action, from, to }: PlannedContainer): string {
   if (to === undefined) return PAST_TENSE[action];
   if (from === undefined) return `${PAST_TENSE[action]} from ${to}`;
   if (from === to) return `${PAST_TENSE[action]} with the newest ${to}`;

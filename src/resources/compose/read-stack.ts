@@ -33,7 +33,12 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
   const names = spec.files ?? [MAIN_FILES, OVERRIDE_FILES].flatMap((candidates) => candidates.find(isShipped) ?? []);
   if (!names.every(isShipped) || !(spec.files ?? MAIN_FILES).some(isShipped)) {
     const missing = names.find((file) => !isShipped(file)) ?? "compose.yaml";
-    const problem = resourceError("source-missing", "source", `source has no ${missing}`, "Add it, or name the Compose files under files.");
+    const problem = resourceError(
+      "source-missing",
+      "source",
+      `source has no ${missing}`,
+      "Add it, or name the Compose files under files.",
+    );
     return { model: { ...EMPTY_STACK, problems: [problem] }, paths: [] };
   }
   const loader = new ProjectLoader(files, (key) => (key === "COMPOSE_PROJECT_NAME" ? name : variables.get(key)));
@@ -51,8 +56,13 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
     for (const [keys, problem] of serviceProblems(model, asMap(asMap(value.services)[model.name]), project))
       loader.report(["services", model.name, ...keys], problem);
   const isReadable = loader.problems.every(({ severity }) => severity !== "error");
-  const problems = [...distinctProblems(loader.problems), ...(isReadable ? selectionProblems(spec, value, services) : [])];
-  const read = Object.values(asMap(value.services)).flatMap((one) => variableFilesOf(asMap(one)).map(({ path }) => path));
+  const problems = [
+    ...distinctProblems(loader.problems),
+    ...(isReadable ? selectionProblems(spec, value, services) : []),
+  ];
+  const read = Object.values(asMap(value.services)).flatMap((one) =>
+    variableFilesOf(asMap(one)).map(({ path }) => path),
+  );
   return {
     model: { files: names, services, objects: objectsOf(active, project), problems },
     paths: [...new Set([...loader.paths, ...read])].filter((path) => files.has(path)),
@@ -79,7 +89,9 @@ function modelOfService(name: string, service: ComposeMap, project: Project, spe
   const { settings, paths } = inputsOf(service, project);
   const inputs = stableJson(settings);
   const templates = paths.filter((path) => spec.templates?.includes(path.slice(spec.directory.length + 1)));
-  const texts = templates.map((path) => new TextDecoder().decode(project.files.get(path)?.content.bytes()));
+  const texts = templates.map((path) =>
+    new TextDecoder().decode(project.files.get(path)?.content.bytes() ?? new Uint8Array()),
+  );
   const awaited = Object.entries(asMap(service.depends_on)).map(([other, how]) => [other, asMap(how)] as const);
   const sharesWith = [
     ...["network_mode", "pid", "ipc"].flatMap((key) => /^service:(.*)/.exec(asText(service[key]))?.[1] ?? []),
@@ -130,15 +142,30 @@ function distinctProblems(problems: readonly ResourceProblem[]): readonly Resour
 }
 
 /** Checks the keys of the resource that name services or profiles. */
-function selectionProblems(spec: ComposeSpec, project: ComposeMap, active: readonly ServiceModel[]): readonly ResourceProblem[] {
+function selectionProblems(
+  spec: ComposeSpec,
+  project: ComposeMap,
+  active: readonly ServiceModel[],
+): readonly ResourceProblem[] {
   const services = asMap(project.services);
   const profiles = Object.values(services).flatMap((one) => asList(asMap(one).profiles).map(asText));
-  const unknown = (key: "jobs" | "holds_data" | "profiles", what: string, known: readonly string[]): ResourceProblem[] =>
+  const unknown = (
+    key: "jobs" | "holds_data" | "profiles",
+    what: string,
+    known: readonly string[],
+  ): ResourceProblem[] =>
     (spec[key] ?? []).flatMap((name, index) => {
       const hint = known.length === 0 ? "Remove it." : `It has ${[...new Set(known)].join(", ")}.`;
-      return known.includes(name) ? [] : resourceError("invalid-value", `${key}.${index}`, `the stack has no ${what} ${name}`, hint);
+      return known.includes(name)
+        ? []
+        : resourceError("invalid-value", `${key}.${index}`, `the stack has no ${what} ${name}`, hint);
     });
-  const empty = resourceError("invalid-value", "source", "the stack has no service to run", "Add one, or name its profile under profiles.");
+  const empty = resourceError(
+    "invalid-value",
+    "source",
+    "the stack has no service to run",
+    "Add one, or name its profile under profiles.",
+  );
   return [
     ...unknown("jobs", "service", Object.keys(services)),
     ...unknown("holds_data", "service", Object.keys(services)),

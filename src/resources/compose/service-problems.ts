@@ -1,5 +1,5 @@
 import { isWithin } from "../../kit/paths.ts";
-import { containsSecret } from "../../templates/jinja/secret-marks.ts";
+import { hasSecretTraces } from "../../templates/jinja/secret-marks.ts";
 import type { FileProblem } from "./compose-file.ts";
 import { asMap, asText, type ComposeMap, type KeyPath } from "./compose-value.ts";
 import { TRUST_KEYS } from "./container-privileges.ts";
@@ -28,7 +28,7 @@ function invalid(key: string | null, message: string, hint: string): ServiceProb
 function secretProblems(service: ComposeMap, { value }: Project): readonly ServiceProblem[] {
   const volumes = usedObjects(service).volumes.map((key) => asMap(asMap(asMap(value.volumes)[key]).driver_opts).device);
   const isHidden = (key: string): boolean =>
-    containsSecret(JSON.stringify([service[key], key === "volumes" ? volumes : null]));
+    hasSecretTraces(JSON.stringify([service[key], key === "volumes" ? volumes : null]));
   return TRUST_KEYS.filter(isHidden).map((key) => [
     [key],
     { code: "secret-misuse", message: `a secret cannot be used in ${key}`, hint: "A plan shows this key, so write a plain value." },

@@ -83,7 +83,9 @@ export function completeStack(
   // Without its `.env`, every variable of the stack would be reported as well.
   const problems = files.has(`${spec.directory}/.env`) ? own : [...own, ...model.problems];
   const texts: ShippedFiles = [
-    ...paths.map((path) => [nameOf(path), new TextDecoder().decode(files.get(path)?.content.bytes())] as const),
+    ...paths.map(
+      (path) => [nameOf(path), new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array())] as const,
+    ),
     [".env", composeEnvText(variables)] as const,
   ].map(([name, text]) => ({
     name,

@@ -51,8 +51,13 @@ export function displaySecretMarks(text: string): string {
   );
 }
 
+/** Returns whether a text has a mark or a piece of one, as after it was split. */
+export function hasSecretTraces(text: string): boolean {
+  return text.includes(OPEN) || text.includes(CLOSE);
+}
+
 export function assertIntactSecrets(text: string): void {
-  if (/[\uE000\uE001]/.test(displaySecretMarks(text))) throw secretMisuseError("changed by this template");
+  if (hasSecretTraces(displaySecretMarks(text))) throw secretMisuseError("changed by this template");
 }
 
 export function secretMisuseError(what: string): TemplateError {

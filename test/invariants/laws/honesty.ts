@@ -1,9 +1,10 @@
+import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { effectOf, namedPathOf, secretPathOf } from "./world/declared.ts";
 import { nameOf } from "./world/kind.ts";
 import type { World } from "./world/world.ts";
 
 /** The parts of the simulated fleet that the honesty checks read. */
-type Judged = Pick<World, "declared" | "text" | "board" | "changed" | "secret">;
+type Judged = Pick<World, "declared" | "text" | "board" | "changed" | "secret"> & Partial<Pick<World, "nodes">>;
 
 /** The content of a file that was edited outside rollcall. */
 export const BY_HAND = "hand-0";
@@ -25,6 +26,11 @@ function lieOf(world: Judged, node: string, role: string): string | null {
   const is = world.text(node, role);
   const of = `${role} on ${node}`;
   if (is !== wish.text) return `applied, and the file is ${is === null ? "missing" : wordOf(is)}: ${of}`;
+  const app = world.nodes
+    ?.get(node)
+    ?.engine.containers.find(({ stack, service }) => stack === role && service === "app");
+  if (app !== undefined && (app.imageId !== simulatedImageId(`app:${is}`) || !app.isRunning))
+    return `applied, and its container does not run that version: ${of}`;
   if (effectOf(wish.text) === "dies") return `applied, and its service died: ${of}`;
   if (!isDone(world, node, role, wish.text)) return `applied, and its command never succeeded: ${of}`;
   if (world.declared.options.includes("named") && world.text(node, role, namedPathOf(role)) !== node)

@@ -1,6 +1,6 @@
 import type { Search } from "./search.ts";
 import { fleetOf } from "./world/declared.ts";
-import { AGENT, type Kind, VARIABLES } from "./world/kind.ts";
+import { AGENT, COMPOSE, type Kind, VARIABLES } from "./world/kind.ts";
 
 interface NamedSearch extends Search {
   readonly name: string;
@@ -22,6 +22,7 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("killed runs", "n1 n2 | a", "runs versions killed", 3, 50),
   search("what leaves and returns", "n1 n2 | a | remove", "runs roles roster addresses hands", 3, 300),
   search("changed variables", "n1 n2 d1 | a", "runs versions power", 3, 50, VARIABLES),
+  search("stacks that die in killed runs", "n1 n2 | a | healthy drained", "runs services killed", 3, 20, COMPOSE),
   search("stages", "n1 n2 d1 | a | staged", "runs versions power", 3, 50),
   search("drains and killed runs", "n1 n2 d1 | a | staged drained", "runs versions killed", 3, 50),
   search("killed restarts and reboots", "n1 n2 lb | a | served restarted balanced", "restarts killed-restarts", 1, 10),
@@ -110,6 +111,7 @@ export const DAYS: readonly Days[] = [
     length: 10,
     seeds: 20,
   },
+  { fleet: "n1 n2 d1 | a | remove healthy", kind: COMPOSE, length: 10, seeds: 10 },
   { fleet: "n1 n2 d1 | a b", kind: AGENT, length: 12, seeds: 10 },
   {
     fleet: "n1 d1 lb | a | healthy secret age staged gated heal balanced",

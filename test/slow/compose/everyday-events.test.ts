@@ -1,3 +1,4 @@
+import { restartStackCommand } from "../../../src/shell/compose/restart-stack.ts";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
@@ -139,6 +140,10 @@ describe("the stack", () => {
     shop.secrets.DB_PASSWORD = "the second password";
     expect(await touchedBy(node, () => shop.run(0, "apply", "n1"))).toEqual(["app", "db", "password"]);
     expect(await pageOf(node)).toMatch(/rows=1$/);
+  });
+
+  it("has one service restarted by the hook of a certificate", async () => {
+    expect(await touchedBy(node, () => sh(node, restartStackCommand("shop/app")))).toEqual(["app"]);
   });
 
   it("is restarted by restart, and comes back after a reboot", async () => {

@@ -35,6 +35,8 @@ export const AGENT = kindIn("test/invariants/laws/agent.yaml");
 
 export const VARIABLES = kindIn("test/invariants/laws/variables.yaml");
 
+export const COMPOSE = kindIn("test/invariants/laws/compose.yaml");
+
 export function kindNamed(name: string): Kind {
   const kind = KINDS.get(name);
   if (kind === undefined) throw new Error(`there is no test/fixtures/kinds/${name}.yaml`);

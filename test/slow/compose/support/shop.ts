@@ -92,7 +92,6 @@ resources:
     const ran: Ran = await this.repository.rollcall(...words);
     const printed = ran.stdout + ran.stderr;
     this.output += printed;
-    if (process.env.SHOW) console.log(`$ ${words.join(" ")}\n${ran.stdout}`);
     expect(ran.code, printed).toBe(code);
     return printed.replace(/\s+/g, " ");
   }
@@ -109,7 +108,7 @@ export async function pageOf(node: FleetNode): Promise<string> {
 }
 
 /** Returns each service's container id and start time, which change if it is created or started again. */
-export async function instancesOf(node: FleetNode): Promise<Record<string, string>> {
+async function instancesOf(node: FleetNode): Promise<Record<string, string>> {
   const containers = await listContainers(node, "shop");
   return Object.fromEntries(containers.map(({ service, id, startedAt }) => [service, `${id} ${startedAt}`]));
 }

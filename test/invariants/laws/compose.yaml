@@ -1,0 +1,20 @@
+# A role with a stack whose image has the version as its tag, and whose database never changes.
+unit: role:NAME
+always:
+  roster/nodes/NODE.yaml: { roles: [NAME] }
+  host-roles/NAME/files/stack/compose.yaml:
+    services:
+      app: { image: "app:TEXT", restart: always, env_file: .env }
+      db: { image: "postgres:17", restart: always }
+  host-roles/NAME.yaml:
+    role: NAME
+    version: VERSION
+    description: A stack.
+    resources:
+      - { type: file, path: /srv/NAME, content: TEXT }
+      - { type: compose, name: NAME, path: /opt/NAME, source: stack }
+remove: { host-roles/NAME.yaml: { on_release: remove } }
+dies: {}
+runs: { host-roles/NAME.yaml: { resources: [{ type: command, run: RUN, creates: /srv/NAME-TEXT }] } }
+drained: { host-roles/NAME.yaml: { rollout: { max_unavailable: "1" }, drain: { out: take out, in: PUTBACK } } }
+healthy: { host-roles/NAME.yaml: { health: [pg_isready -d NAME] } }

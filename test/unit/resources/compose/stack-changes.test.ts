@@ -1,0 +1,201 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
+import { describe, expect, it } from "vitest";
+import { differingImages } from "../../../../src/plan/status/image-versions.ts";
+import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
+import { readStacks } from "../../../../src/simulation/stacks/read-stacks.ts";
+import { World } from "../../engine/run/reconcile-world.ts";
+import { PASSWORD, type StackText, service, stackFleet } from "./stack-fleet.ts";
+
+interface Settings extends Partial<Omit<StackText, "files">> {
+  readonly env?: object;
+  readonly services?: object;
+  readonly conf?: string;
+}
+
+/** A fleet in memory on which each call of `change` merges a new version of one stack. */
+class Shop {
+  readonly world: World;
+  #version = 0;
+  #settings: Settings;
+
+  constructor(settings: Settings = {}) {
+    this.world = new World(settings.nodes ?? ["n1"], { "env:PASSWORD": "a-long-password" });
+    this.#settings = settings;
+  }
+
+  get engine() {
+    return this.world.node("n1").engine;
+  }
+
+  /** Returns the outcomes, and the services whose containers were created, started or removed on n1. */
+  async change(settings: Settings = {}) {
+    this.#settings = { ...this.#settings, ...settings };
+    const { env, services, conf = "one", stack, role, ...rest } = this.#settings;
+    const compose = {
+      services: {
+        db: service("postgres:${POSTGRES:-17}", { volumes: ["data:/data"] }),
+        app: service("app:${TAG:-1}", { environment: ["KEY"], depends_on: ["db"] }),
+        proxy: service("proxy:1", { volumes: ["./conf:/conf:ro", "/etc/proxy.key:/key:ro"] }),
+        ...services,
+      },
+      volumes: { data: null },
+    };
+    const before = this.engine.containers;
+    const { result } = await this.world.reconcile(
+      stackFleet({
+        ...rest,
+        files: { "compose.yaml": compose, "conf/site": conf },
+        stack: { env: { KEY: PASSWORD, ...env }, ...stack },
+        role: { version: ++this.#version, ...role },
+      }),
+    );
+    const after = this.engine.containers;
+    const touched = [...before, ...after].filter((one) => before.includes(one) !== after.includes(one));
+    return {
+      ...result.outcomes[0],
+      outcomes: result.outcomes,
+      touched: [...new Set(touched.map((one) => one.service))].sort(),
+    };
+  }
+
+  crashes(image: string, afterMs = 0): void {
+    this.engine.crashing.set(simulatedImageId(image), { afterMs, says: "fatal: no a-long-password" });
+  }
+
+  imageOf(name: string): string | undefined {
+    return this.engine.containers.find((one) => one.service === name)?.imageId;
+  }
+}
+
+async function installed(settings?: Settings): Promise<Shop> {
+  const shop = new Shop(settings);
+  expect(await shop.change()).toMatchObject({ outcome: "converged" });
+  return shop;
+}
+
+const file = (path: string, content: string, more: object = {}) => ({ type: "file", path, content, ...more });
+const MIGRATE = { services: { migrate: { image: "app:${TAG:-1}", depends_on: ["db"] } }, stack: { jobs: ["migrate"] } };
+
+it.each<[string, Settings, string[]]>([
+  ["an unused variable", { env: { OTHER: "1" } }, []],
+  ["a tag", { env: { TAG: "2" } }, ["app"]],
+  ["a file in a mounted directory", { conf: "two" }, ["proxy"]],
+  ["a mounted file elsewhere", { above: [file("/etc/proxy.key", "k")] }, ["proxy"]],
+  ["a file that names one service", { above: [file("/etc/x", "x", { restarts: ["compose:shop/app"] })] }, ["app"]],
+  [
+    "a file that names the stack",
+    { above: [file("/etc/x", "x", { restarts: ["compose:shop"] })] },
+    ["app", "db", "proxy"],
+  ],
+  ["a service", { services: { proxy: undefined, cache: service("cache:1") } }, ["cache", "proxy"]],
+])("a change of %s touches only the services that it concerns", async (_what, settings, touched) => {
+  const shop = await installed();
+  expect(await shop.change(settings)).toMatchObject({ outcome: "converged", touched });
+  expect(shop.world.node("n1").pending.size).toBe(0);
+});
+
+it("a service is created again with the one whose network it shares", async () => {
+  const shop = await installed({ services: { vpn: service("vpn:1", { network_mode: "service:app" }) } });
+  expect((await shop.change({ env: { TAG: "2" } })).touched).toEqual(["app", "vpn"]);
+});
+
+it("a service keeps its image if only its tag has moved on the node", async () => {
+  const shop = await installed();
+  shop.engine.tags.set("proxy:1", simulatedImageId("other"));
+  await shop.change({ conf: "two" });
+  expect(shop.imageOf("proxy")).toBe(simulatedImageId("proxy:1"));
+});
+
+describe("a failed change", () => {
+  it.each([0, 1000])("to an image that crashes after %i ms is rolled back, and quotes the log", async (afterMs) => {
+    const shop = await installed();
+    shop.crashes("app:2", afterMs);
+    const { outcome, message, touched } = await shop.change({ env: { TAG: "2" } });
+    expect([outcome, touched, shop.imageOf("app")]).toEqual(["rolled-back", ["app"], simulatedImageId("app:1")]);
+    expect(message).toMatch(/app keeps crashing.*fatal: no /);
+    expect(message).not.toContain("a-long-password");
+  });
+
+  it("of a first install leaves no container", async () => {
+    const shop = new Shop();
+    shop.crashes("app:1");
+    expect([(await shop.change()).outcome, shop.engine.containers]).toEqual(["rolled-back", []]);
+  });
+
+  it("stays if a database has got a new image", async () => {
+    const shop = await installed();
+    shop.crashes("postgres:18");
+    expect((await shop.change({ env: { POSTGRES: "18" } })).message).toContain("gives db a new image");
+    expect(shop.imageOf("db")).toBe(simulatedImageId("postgres:18"));
+  });
+
+  it("drains no node and writes no file if an image cannot be pulled", async () => {
+    const shop = await installed({ nodes: ["n1", "n2"], role: { drain: { out: "out", in: "in" } } });
+    const node = shop.world.node("n1");
+    node.engine.registry.set("app:2", null);
+    node.journal = [];
+    const { outcomes, touched } = await shop.change({ env: { TAG: "2" } });
+    expect([outcomes[0].message, touched]).toEqual([expect.stringMatching(/app:2.*nothing was changed/), []]);
+    expect(node.journal.map(({ operation }) => operation.do === "own" && operation.name)).toEqual(["validate-stack"]);
+  });
+});
+
+describe("a job", () => {
+  it("runs when its own image changes, and not for other changes or repairs", async () => {
+    const shop = await installed(MIGRATE);
+    await shop.change({ conf: "two" });
+    shop.engine.containers = [];
+    expect((await shop.change({ env: { OTHER: "1" } })).touched).toEqual(["app", "db", "proxy"]);
+    expect(shop.engine.jobRuns).toHaveLength(1);
+    await shop.change({ env: { TAG: "2" } });
+    expect(shop.engine.jobRuns).toHaveLength(2);
+  });
+
+  it("that fails leaves the application running, and is not rolled back", async () => {
+    const shop = await installed(MIGRATE);
+    shop.crashes("app:2");
+    const { message, touched } = await shop.change({ env: { TAG: "2" } });
+    expect([message, touched]).toEqual([expect.stringContaining("runs the job migrate"), ["migrate"]]);
+  });
+
+  it("does not run again in a rollback that rollback_after_jobs allows", async () => {
+    const shop = await installed({ ...MIGRATE, stack: { ...MIGRATE.stack, rollback_after_jobs: true } });
+    shop.crashes("app:2", 1000);
+    expect((await shop.change({ env: { TAG: "2" } })).outcome).toBe("rolled-back");
+    expect([shop.imageOf("app"), shop.engine.jobRuns.length]).toEqual([simulatedImageId("app:1"), 2]);
+  });
+});
+
+it.each([
+  ["name", { name: "store" }, "in the project shop, db keeps /data in shop_data"],
+  ["path", { path: "/opt/shop" }, "files keeps /files in /srv/shop/files"],
+])("a new %s is refused if a service would lose its data", async (_what, stack, cause) => {
+  const shop = await installed({ services: { files: service("files:1", { volumes: ["./files:/files"] }) } });
+  expect(await shop.change({ stack })).toMatchObject({ message: expect.stringContaining(cause), touched: [] });
+});
+
+it("a role that only observes changes no container", async () => {
+  const shop = await installed();
+  expect((await shop.change({ env: { TAG: "2" }, role: { mode: "observe" } })).touched).toEqual([]);
+});
+
+it("nodes that have pulled different images under one tag are reported", async () => {
+  const shop = new Shop({ nodes: ["n1", "n2", "n3"] });
+  shop.world.node("n3").engine.registry.set("app:1", simulatedImageId("moved"));
+  await shop.change();
+  const nodes = [...shop.world.nodes].map(([node, machine]) => ({ node, stacks: readStacks(machine) }));
+  expect(differingImages(nodes)).toEqual([
+    { node: "n3", resource: "compose:shop", detail: expect.stringContaining("app runs another image than on n1") },
+  ]);
+});
+
+it("a certificate restarts the service that it names, now and at each renewal", async () => {
+  const certificate = { type: "certificate", name: "shop", domains: ["shop.example.org"], webroot: "/srv/acme" };
+  const shop = await installed();
+  const changed = await shop.change({ above: [{ ...certificate, restarts: ["compose:shop/proxy"] }] });
+  expect(changed).toMatchObject({ outcome: "converged", touched: ["proxy"] });
+  const hook = shop.world.node("n1").files.get("/etc/letsencrypt/renewal-hooks/deploy/rollcall-shop");
+  expect(hook?.type === "file" && new TextDecoder().decode(hook.content.bytes())).toMatch(
+    /service=proxy.*docker restart/,
+  );
+});
