@@ -32,7 +32,14 @@ const confirm = boolean
   );
 
 const unitNames = z
-  .array(z.string().regex(/^([\w:.\\@-]+\.[a-z]+|compose:[\w-]+(\/[\w.-]+)?)$/, "must be a full unit name such as nginx.service, or a stack such as compose:shop"))
+  .array(
+    z
+      .string()
+      .regex(
+        /^([\w:.\\@-]+\.[a-z]+|compose:[\w-]+(\/[\w.-]+)?)$/,
+        "must be a full unit name such as nginx.service, or a stack such as compose:shop",
+      ),
+  )
   .optional();
 
 /** The keys common to all resource types. */

@@ -20,6 +20,18 @@ export function declaredService(spec: ResourceSpec): DeclaredService | null {
   return service === undefined ? null : { ...service, id: spec.id, key: unitKey(service.name) };
 }
 
+/** Returns every name under which `restarts` reaches a resource's service. */
+export function serviceNames(spec: ResourceSpec): readonly string[] {
+  const service = declaredService(spec);
+  return service === null ? [] : [service.name.name, ...(service.parts ?? [])];
+}
+
+/** Returns the paths on the node that a resource's containers mount. */
+export function mountedPaths(spec: ResourceSpec): readonly string[] {
+  const mounts = (resourceType(spec.type).containers?.(spec) ?? []).flatMap((container) => container.mounts);
+  return mounts.flatMap(({ source }) => (source.startsWith("/") ? source : []));
+}
+
 export function isServiceType(type: ResourceSpec["type"]): boolean {
   return resourceType(type).service !== undefined;
 }

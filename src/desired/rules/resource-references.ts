@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { declaredService } from "../../resources/declared-services.ts";
+import { declaredService, serviceNames } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
@@ -28,7 +28,9 @@ export const checkRestartTargets: ValidationRule = (draft) => {
           return diagnosticAtEntry(entry, ["resources", index, key, place], {
             code: "unknown-resource",
             message: `no role of ${abbreviateList(lacking)} declares ${name} as started`,
-            hint: name.startsWith("compose:") ? "Name a stack of the node, or one of its services that is no job." : `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node.`,
+            hint: name.startsWith("compose:")
+              ? "Name a stack of the node, or one of its services that is no job."
+              : `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node.`,
           });
         }),
       ),
@@ -185,8 +187,7 @@ function shareNode(one: DeclaredResource, other: DeclaredResource, nodesOf: Retu
 }
 
 function startsService({ spec }: DeclaredResource, name: string): boolean {
-  const service = declaredService(spec);
-  return service?.isStarted === true && [service.name.name, ...(service.parts ?? [])].includes(name);
+  return declaredService(spec)?.isStarted === true && serviceNames(spec).includes(name);
 }
 
 function ownsContent({ spec, content }: DeclaredResource): boolean {

@@ -7,6 +7,7 @@ import { contentText } from "../../model/text-content.ts";
 import { lazyResourceNeeds } from "../../plan/drift/resource-needs.ts";
 import { claimsOf } from "../../resources/claims.ts";
 import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
+import { mountedPaths, serviceNames } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -54,14 +55,13 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
       ...needs.flatMap(({ kind, name }) => (kind === "path" ? name : [])),
       ...type.writes(resource).map(({ path }) => path),
       ...queriedPaths(queries),
-      ...(type.containers?.(spec) ?? []).flatMap(({ mounts }) => mounts.flatMap(({ source }) => (source.startsWith("/") ? source : []))),
+      ...mountedPaths(spec),
       ...(isAccount ? ACCOUNT_FILES : []),
     ];
     const units = [
       ...queries.units.map(({ name }) => name),
       ...(type.parcel?.presupposes?.(spec).units ?? []).map(({ name }) => name),
-      ...(queries.stacks ?? []).map((name) => `compose:${name}`),
-      ...(type.service?.(spec).parts ?? []),
+      ...serviceNames(spec),
       ...(spec.restarts ?? []),
       ...(spec.reloads ?? []),
     ];

@@ -19,7 +19,12 @@ export async function prepareVisit(before: ObservedNode, run: RunContext): Promi
   const steps = planSteps(entries, affectedRoles(work), facts).steps.filter(({ isPreparation }) => isPreparation);
   if (steps.length === 0) return { failure: null, after: null };
   // Without a selected role, the request leaves the node's list of managed resources as it is.
-  const idle = compareWithFacts({ ...work, roles: [], dependentRoles: [], only: new Set() }, facts, startedAt, finishedAt);
+  const idle = compareWithFacts(
+    { ...work, roles: [], dependentRoles: [], only: new Set() },
+    facts,
+    startedAt,
+    finishedAt,
+  );
   const done = await applySteps(idle, steps, run);
   const node = work.node.name;
   if (done.kind === "failure") return { failure: { node, outcome: "unknown", message: done.message }, after: null };

@@ -1,7 +1,7 @@
 import type { DesiredState, Role } from "../../desired/desired-state.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { declaredService, declaredServices } from "../../resources/declared-services.ts";
+import { declaredService, mountedPaths, serviceNames } from "../../resources/declared-services.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -14,16 +14,14 @@ import { declarationsOf } from "../../units/index.ts";
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
   const owner = unit.restart?.role ?? ownerOf(unit.id);
   if (owner === role.name || !unit.repeats || unit.reboot !== "never") return true;
-  const services = declaredServices(role).flatMap(({ name, parts = [] }) => [name.name, ...parts]);
+  const services = role.resources.flatMap(({ spec }) => serviceNames(spec));
   const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
   const unitFiles = role.resources
     .flatMap((one) =>
       one.content !== null && isUnitFile(declaredPath(one)) ? new TextDecoder().decode(one.content.bytes()) : [],
     )
     .join("\n");
-  const mounted = role.resources
-    .flatMap(({ spec }) => resourceType(spec.type).containers?.(spec) ?? [])
-    .flatMap(({ mounts }) => mounts.map(({ source }) => source));
+  const mounted = role.resources.flatMap(({ spec }) => mountedPaths(spec));
   const isMounted = (path: string): boolean => mounted.some((source) => source !== "/" && isWithin(path, source));
   return (declarationsOf(state).get(owner)?.resources ?? []).some((resource) => {
     const { spec } = resource;

@@ -33,6 +33,12 @@ export interface StackParams {
 const ENGINE_CLAIM =
   /^(package|unit|created|unpacked|ansible-role|compose):|^path:\/(etc\/(docker|containers|hosts|resolv|ssl|pki|systemd)|root\/\.docker|usr\/(local\/)?(s?bin|lib|libexec|share\/ca-certificates)\/)/;
 
+const ENGINE_REASONS = {
+  missing: "engine-missing",
+  stopped: "engine-stopped",
+  unreachable: "engine-unreachable",
+} as const;
+
 export function compareStack(
   resource: DeclaredResource<ComposeSpec>,
   facts: NodeFacts,
@@ -45,7 +51,8 @@ export function compareStack(
   if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
   const awaitsEngine = mayChangeEngine(context);
   const isGone = spec.state === "absent" && stacks.engine === "missing";
-  if (stacks.engine !== "running" && !awaitsEngine && !isGone) return unsatisfiableFinding(`engine-${stacks.engine}`);
+  if (stacks.engine !== "running" && !awaitsEngine && !isGone)
+    return unsatisfiableFinding(ENGINE_REASONS[stacks.engine]);
   if (spec.state === "absent") return isGone ? null : removalFinding(stack);
   const { everyResource = context.siblings } = context;
   const isKept = (name: string): boolean =>

@@ -1,4 +1,14 @@
-import { type Document, isAlias, isCollection, isMap, isNode, isScalar, LineCounter, parseAllDocuments, visit } from "yaml";
+import {
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  LineCounter,
+  parseAllDocuments,
+  visit,
+} from "yaml";
 import type { ResourceProblem } from "../contract.ts";
 import { asMap, type ComposeMap, type ComposeValue, type KeyPath } from "./compose-value.ts";
 import { interpolate, type VariableLookup } from "./interpolate.ts";
@@ -58,7 +68,9 @@ function takeReplacedKeys(document: Document): readonly KeyPath[] {
     Pair(_key, pair, ancestors) {
       const tag = isNode(pair.value) ? pair.value.tag : undefined;
       if (tag !== "!reset" && tag !== "!override") return undefined;
-      const keys = [...ancestors, pair].flatMap((one) => ("key" in one && isScalar(one.key) ? String(one.key.value) : []));
+      const keys = [...ancestors, pair].flatMap((one) =>
+        "key" in one && isScalar(one.key) ? String(one.key.value) : [],
+      );
       replaced.push(keys);
       return tag === "!reset" ? visit.REMOVE : undefined;
     },
@@ -99,7 +111,11 @@ function withVariables(
     return "";
   });
   if (isMalformed)
-    report(path, { code: "compose-variable", message: "a ${…} is malformed", hint: "Write $$ for a dollar sign." });
+    report(path, {
+      code: "compose-variable",
+      message: "a variable in braces is malformed",
+      hint: "Write $$ for a dollar sign.",
+    });
   for (const name of new Set(missing))
     report(path, { code: "compose-variable", message: `${name} is not set`, hint: missingVariableHint(name) });
   return text;

@@ -25,7 +25,9 @@ export interface ComposeSpec extends ResourceSpec {
   readonly profiles?: readonly string[] | undefined;
   readonly templates?: readonly string[] | undefined;
   readonly modes?: Readonly<Record<string, string>> | undefined;
-  readonly registries?: Readonly<Record<string, { readonly user: string; readonly password: SecretReference }>> | undefined;
+  readonly registries?:
+    | Readonly<Record<string, { readonly user: string; readonly password: SecretReference }>>
+    | undefined;
   readonly jobs?: readonly string[] | undefined;
   readonly holds_data?: readonly string[] | undefined;
   readonly rollback_after_jobs: boolean;
@@ -56,7 +58,9 @@ export const composeSchema = z
     env: z
       .record(z.string(), z.union([z.string(), secret]))
       .optional()
-      .describe("Name → value, or `{ secret_ref: … }`. It becomes `.env`, and is the only source of `${NAME}`."),
+      .describe(
+        "Name → value, or `{ secret_ref: … }`. It becomes `.env`, the only source of the Compose file's variables.",
+      ),
     files: relativePaths.describe(
       "The Compose files within source, in order. Default: `compose.yaml` or its older names, and an override file.",
     ),

@@ -33,7 +33,9 @@ export function isTrue(value: ComposeValue | undefined): boolean {
 
 /** Returns a path on the node. A relative one starts in `directory`, and `~` is root's home. */
 export function resolvePath(written: string, directory: string): string {
-  const whole = written.startsWith("/") ? written : written.replace(/^~(?=\/|$)|^/, (home) => (home ? "/root" : `${directory}/`));
+  const whole = written.startsWith("/")
+    ? written
+    : written.replace(/^~(?=\/|$)|^/, (home) => (home ? "/root" : `${directory}/`));
   const parts: string[] = [];
   for (const part of whole.split("/")) {
     if (part === "..") parts.pop();

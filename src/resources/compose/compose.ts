@@ -4,6 +4,7 @@ import { stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts
 import { restartStack } from "../../shell/compose/stack-operations.ts";
 import { putFile } from "../../simulation/files/file-operations.ts";
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
+import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import type { Service } from "../service-contract.ts";
 import { compareStack, secretRefsOfServices, secretRefsOfStack } from "./compare-stack.ts";
@@ -61,10 +62,7 @@ function problems(
 ): readonly ResourceProblem[] {
   const { spec } = resource;
   if (spec.state === "absent") return [];
-  if (spec.derived === undefined)
-    return [
-      resourceError("missing-key", "source", "source is missing", "Name the directory that has the Compose file."),
-    ];
+  if (spec.derived === undefined) return requiredWhenPresent(spec, "source");
   const isUnrendered = siblings.some(
     (one) =>
       "template" in one.spec &&

@@ -18,7 +18,10 @@ export function privilegesOf(service: ComposeMap, networks: ComposeMap): readonl
   const listed = (key: string, values: readonly ComposeValue[]): string[] =>
     values.map((value) => `${key} ${typeof value === "string" ? value : stableJson(value)}`);
   const matching = (key: string, pattern: RegExp): string[] =>
-    listed(key, asList(service[key]).filter((value) => pattern.test(asText(value))));
+    listed(
+      key,
+      asList(service[key]).filter((value) => pattern.test(asText(value))),
+    );
   return [
     ...([service, ...hooks].some(({ privileged }) => isTrue(privileged)) ? ["privileged"] : []),
     ...(isTrue(service.use_api_socket) ? ["use_api_socket"] : []),

@@ -16,33 +16,46 @@ const MAX_DEPTH = 20;
 export function interpolate(written: string, lookUp: VariableLookup, depth = 0): Interpolation {
   const missing: string[] = [];
   let [text, at] = ["", 0];
-  const malformed = (): Interpolation => ({ text: written, missing, isMalformed: true });
   for (let dollar = written.indexOf("$"); dollar !== -1; dollar = written.indexOf("$", at)) {
-    text += written.slice(at, dollar);
-    const isBraced = written[dollar + 1] === "{";
-    const name = matchAt(NAME, written, dollar + (isBraced ? 2 : 1));
-    if (name === "") {
-      if (isBraced) return malformed();
-      text += "$";
-      at = dollar + (written[dollar + 1] === "$" ? 2 : 1);
-      continue;
-    }
-    const afterName = dollar + (isBraced ? 2 : 1) + name.length;
-    const operator = isBraced ? matchAt(OPERATOR, written, afterName) : "}";
-    const end = isBraced ? closingBrace(written, afterName) : afterName - 1;
-    if (operator === "" || end === -1 || depth > MAX_DEPTH) return malformed();
-    const value = lookUp(name);
-    const isSet = value !== undefined && (value !== "" || !operator.startsWith(":"));
-    if (operator.endsWith(isSet ? "+" : "-")) {
-      const inner = interpolate(written.slice(afterName + operator.length, end), lookUp, depth + 1);
-      if (inner.isMalformed) return malformed();
-      missing.push(...inner.missing);
-      text += inner.text;
-    } else if (isSet) text += value;
-    else if (!operator.endsWith("+")) missing.push(name);
-    at = end + 1;
+    const reference = depth > MAX_DEPTH ? null : readReference(written, dollar);
+    const replaced = reference && substitute(reference, lookUp, depth);
+    if (reference === null || replaced === null || replaced.isMalformed)
+      return { text: written, missing, isMalformed: true };
+    text += written.slice(at, dollar) + replaced.text;
+    missing.push(...replaced.missing);
+    at = reference.end;
   }
   return { text: text + written.slice(at), missing, isMalformed: false };
+}
+
+interface Reference {
+  /** Empty for a dollar sign that stands for itself. */
+  readonly name: string;
+  readonly operator: string;
+  readonly operand: string;
+  /** The index after its last character. */
+  readonly end: number;
+}
+
+/** Reads what starts at a dollar sign, or returns null if it is malformed. */
+function readReference(text: string, dollar: number): Reference | null {
+  if (text[dollar + 1] !== "{") {
+    const name = matchAt(NAME, text, dollar + 1);
+    return { name, operator: "", operand: "", end: dollar + 1 + (text[dollar + 1] === "$" ? 1 : name.length) };
+  }
+  const name = matchAt(NAME, text, dollar + 2);
+  const afterName = dollar + 2 + name.length;
+  const operator = matchAt(OPERATOR, text, afterName);
+  const brace = closingBrace(text, afterName);
+  if (name === "" || operator === "" || brace === -1) return null;
+  return { name, operator, operand: text.slice(afterName + operator.length, brace), end: brace + 1 };
+}
+
+function substitute({ name, operator, operand }: Reference, lookUp: VariableLookup, depth: number): Interpolation {
+  const value = name === "" ? "$" : lookUp(name);
+  const isSet = value !== undefined && (value !== "" || !operator.startsWith(":"));
+  if (operator.endsWith(isSet ? "+" : "-")) return interpolate(operand, lookUp, depth + 1);
+  return { text: isSet ? value : "", missing: isSet || operator.endsWith("+") ? [] : [name], isMalformed: false };
 }
 
 function matchAt(pattern: RegExp, text: string, index: number): string {

@@ -44,7 +44,10 @@ export class ProjectLoader {
     for (const document of paths.flatMap((path) => this.#read(path))) {
       const kept = document.replaced.reduce(withoutKey, project);
       const included = this.#includes(document, directory, depth);
-      project = [...included, this.#normalize(document, directory)].reduce((all, one) => asMap(mergeValues(all, one)), kept);
+      project = [...included, this.#normalize(document, directory)].reduce(
+        (all, one) => asMap(mergeValues(all, one)),
+        kept,
+      );
     }
     return project;
   }
@@ -53,7 +56,9 @@ export class ProjectLoader {
   report(path: KeyPath, problem: FileProblem): void {
     const documents = [...this.#documents.values()].flat();
     const having = (keys: KeyPath): ComposeDocument | undefined =>
-      documents.findLast(({ value }) => keys.reduce<unknown>((inner, key) => asMap(inner as ComposeMap)[key], value) !== undefined);
+      documents.findLast(
+        ({ value }) => keys.reduce<unknown>((inner, key) => asMap(inner as ComposeMap)[key], value) !== undefined,
+      );
     (having(path) ?? having(path.slice(0, -1)) ?? documents[0])?.report(path, problem);
   }
 
@@ -72,7 +77,11 @@ export class ProjectLoader {
   #resolve(written: string, directory: string, depth: number, report: (problem: FileProblem) => void): string | null {
     const path = resolvePath(written, directory);
     if (depth >= MAX_NESTING)
-      report({ code: "compose-invalid", message: "the files refer to each other in a cycle", hint: "Remove one reference." });
+      report({
+        code: "compose-invalid",
+        message: "the files refer to each other in a cycle",
+        hint: "Remove one reference.",
+      });
     else if (this.#files.has(path)) return path;
     else report(outsideSource(written));
     return null;
@@ -104,7 +113,9 @@ export class ProjectLoader {
       );
     return {
       ...(name !== undefined && { name }),
-      services: Object.fromEntries(Object.keys(asMap(services)).map((one) => [one, this.#service(document, one, directory, 0)])),
+      services: Object.fromEntries(
+        Object.keys(asMap(services)).map((one) => [one, this.#service(document, one, directory, 0)]),
+      ),
       networks: asMap(networks),
       volumes: asMap(volumes),
       configs: withPaths(asMap(configs)),

@@ -1,4 +1,14 @@
-import { asList, asMap, asText, type ComposeMap, type ComposeValue, isComposeMap, isTrue, type KeyPath, resolvePath } from "./compose-value.ts";
+import {
+  asList,
+  asMap,
+  asText,
+  type ComposeMap,
+  type ComposeValue,
+  isComposeMap,
+  isTrue,
+  type KeyPath,
+  resolvePath,
+} from "./compose-value.ts";
 
 /**
  * Converts the keys of a service that have several forms to one, so that two definitions can be merged. Paths become
@@ -17,7 +27,9 @@ export function normalizeService(service: ComposeMap, directory: string): Compos
     label_file: (value) => asList(value).map((one) => normalizeEnvFile(one, directory)),
   };
   const entries = Object.entries(service).filter(([key]) => !key.startsWith("x-"));
-  return Object.fromEntries(entries.map(([key, value = null]) => [key, Object.hasOwn(converters, key) ? converters[key]?.(value) : value]));
+  return Object.fromEntries(
+    entries.map(([key, value = null]) => [key, Object.hasOwn(converters, key) ? converters[key]?.(value) : value]),
+  );
 }
 
 function assignments(value: ComposeValue): ComposeMap {
@@ -64,10 +76,15 @@ function parseShortVolume(text: string): ComposeMap {
 const REPLACED_LIST = /^(command|entrypoint|test)$/;
 
 /** Merges a later definition into an earlier one as Compose does: maps by key, lists by appending, scalars by replacing. */
-export function mergeValues(earlier: ComposeValue | undefined, later: ComposeValue | undefined, key = ""): ComposeValue {
+export function mergeValues(
+  earlier: ComposeValue | undefined,
+  later: ComposeValue | undefined,
+  key = "",
+): ComposeValue {
   if (earlier === undefined || earlier === null || later === undefined) return later ?? earlier ?? null;
   if (isComposeMap(earlier) && isComposeMap(later)) {
-    if (key === "volumes" && Object.keys(later).every((target) => target.startsWith("/"))) return { ...earlier, ...later };
+    if (key === "volumes" && Object.keys(later).every((target) => target.startsWith("/")))
+      return { ...earlier, ...later };
     const keys = [...new Set([...Object.keys(earlier), ...Object.keys(later)])];
     return Object.fromEntries(keys.map((one) => [one, mergeValues(own(earlier, one), own(later, one), one)]));
   }

@@ -55,6 +55,7 @@ function isStillMounted(mount: MountFact, service: string, services: readonly Se
   const own = services.find(({ name }) => name === service);
   const mounts = (own === undefined ? services : [own]).flatMap((one) => one.mounts);
   const there = mounts.filter(({ target }) => target === mount.target.replace(/(.)\/$/, "$1"));
-  if (there.some(({ kind, source }) => kind === "shipped" || canonicalPath(source) === canonicalPath(mount.source))) return true;
+  if (there.some(({ kind, source }) => kind === "shipped" || canonicalPath(source) === canonicalPath(mount.source)))
+    return true;
   return ANONYMOUS_VOLUME.test(mount.source) && own !== undefined && there.every(({ kind }) => kind === "anonymous");
 }

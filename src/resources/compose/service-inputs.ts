@@ -74,7 +74,10 @@ export function variableFilesOf(service: ComposeMap): readonly { key: string; pa
 }
 
 /** Returns everything that decides how a service's containers are created, and the shipped files that they read. */
-export function inputsOf(service: ComposeMap, project: Project): { readonly settings: object; readonly paths: readonly string[] } {
+export function inputsOf(
+  service: ComposeMap,
+  project: Project,
+): { readonly settings: object; readonly paths: readonly string[] } {
   const { directory, files, variables } = project;
   const { profiles: _profiles, ...definition } = service;
   const objects = Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>

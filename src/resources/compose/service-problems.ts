@@ -31,7 +31,11 @@ function secretProblems(service: ComposeMap, { value }: Project): readonly Servi
     hasSecretTraces(JSON.stringify([service[key], key === "volumes" ? volumes : null]));
   return TRUST_KEYS.filter(isHidden).map((key) => [
     [key],
-    { code: "secret-misuse", message: `a secret cannot be used in ${key}`, hint: "A plan shows this key, so write a plain value." },
+    {
+      code: "secret-misuse",
+      message: `a secret cannot be used in ${key}`,
+      hint: "A plan shows this key, so write a plain value.",
+    },
   ]);
 }
 

@@ -53,7 +53,11 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
   const expected = names.filter((name) => !isJob(name));
   const containers = all.filter(({ service }) => expected.includes(service));
   const crashed = containers.find(
-    (one) => one.replaced || one.status === "restarting" || one.health === "unhealthy" || (isStopped(one) && one.exitCode !== 0),
+    (one) =>
+      one.replaced ||
+      one.status === "restarting" ||
+      one.health === "unhealthy" ||
+      (isStopped(one) && one.exitCode !== 0),
   );
   const looping = containers.find((one) => isContainerCrashLooping(one, all));
   const hasContainer = (name: string): boolean => containers.some(({ service }) => service === name);

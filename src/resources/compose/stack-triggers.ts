@@ -17,7 +17,9 @@ function namesOf(spec: ComposeSpec, { name }: ServiceModel): readonly string[] {
  * would otherwise keep showing the replaced file.
  */
 function mounts({ directory }: ComposeSpec, service: ServiceModel, path: string): boolean {
-  return service.mounts.some(({ source }) => source === path || (isWithin(source, directory) && isWithin(path, source)));
+  return service.mounts.some(
+    ({ source }) => source === path || (isWithin(source, directory) && isWithin(path, source)),
+  );
 }
 
 /** Returns the services that a change of another resource restarts. Jobs are never among them. */
@@ -31,17 +33,24 @@ export function triggeredServices(spec: ComposeSpec, other: DeclaredResource): r
 }
 
 /** Maps each service whose restart is due, from this run or an interrupted one, to the resources that cause it. */
-export function dueRestarts(spec: ComposeSpec, facts: NodeFacts, context: CompareContext): ReadonlyMap<string, readonly string[]> {
+export function dueRestarts(
+  spec: ComposeSpec,
+  facts: NodeFacts,
+  context: CompareContext,
+): ReadonlyMap<string, readonly string[]> {
   const { changing, everyResource = context.siblings } = context;
   const pending = facts.pending.get(stackServiceName(spec.name))?.because ?? [];
   const changed = [...changing].flatMap((claim) => /^path:(.*)/s.exec(claim)?.[1] ?? []);
-  const withPath = (path: string): readonly DeclaredResource[] => everyResource.filter((one) => declaredPath(one) === path);
+  const withPath = (path: string): readonly DeclaredResource[] =>
+    everyResource.filter((one) => declaredPath(one) === path);
   const withId = (id: string): readonly DeclaredResource[] => everyResource.filter((one) => one.spec.id === id);
   const due = modelOf(spec).services.map((service) => {
     const isCause = (resources: readonly DeclaredResource[]): boolean =>
       resources.some((one) => triggeredServices(spec, one).includes(service.name));
     // A resource that is no longer declared is known only by its path or its id.
-    const paths = changed.filter((path) => mounts(spec, service, path) && (withPath(path).length === 0 || isCause(withPath(path))));
+    const paths = changed.filter(
+      (path) => mounts(spec, service, path) && (withPath(path).length === 0 || isCause(withPath(path))),
+    );
     const isPendingFor = (id: string): boolean => {
       const [, path] = /^(?:file|env):(\/.*)/s.exec(id) ?? [];
       if (withId(id).length > 0) return isCause(withId(id));
@@ -58,11 +67,19 @@ export function dueRestarts(spec: ComposeSpec, facts: NodeFacts, context: Compar
 }
 
 /** Reports a resource of the same role that would restart the stack after its turn. */
-export function triggerProblems({ spec }: DeclaredResource<ComposeSpec>, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
+export function triggerProblems(
+  { spec }: DeclaredResource<ComposeSpec>,
+  siblings: readonly DeclaredResource[],
+): readonly ResourceProblem[] {
   const later = siblings.slice(siblings.findIndex((one) => one.spec.id === spec.id) + 1);
   return later
     .filter((one) => triggeredServices(spec, one).length > 0)
     .map((one) =>
-      resourceError("trigger-after-unit", "", `${one.spec.id} restarts the stack, and is declared below it`, "Move it above the stack."),
+      resourceError(
+        "trigger-after-unit",
+        "",
+        `${one.spec.id} restarts the stack, and is declared below it`,
+        "Move it above the stack.",
+      ),
     );
 }

@@ -45,19 +45,30 @@ export function changeStack(node: MemoryNode, { stack, role, adopts, groups, rem
   const leaving = removals.flatMap(({ containers }) => containers);
   update(node, ({ id }) => leaving.includes(id), { isRunning: false });
   for (const services of groups) {
-    const created = services.filter(({ action }) => action === "create" || action === "adopt");
-    for (const service of created) createService(node, stack, service);
-    for (const service of created) if (!service.isJob) note(service);
-    for (const service of services) {
-      if (service.action === "restart") stop(node, name, service.name);
-      const failure = start(node, name, service.name, service.isJob);
-      if (failure !== null) return failure;
-      if (service.isJob) note(service);
-    }
+    const failure = changeGroup(node, stack, services, note);
+    if (failure !== null) return failure;
   }
   remove(node, ({ id }) => leaving.includes(id));
   for (const { service } of removals) if (!groups.flat().some((one) => one.name === service)) lines.delete(service);
   store();
+  return null;
+}
+
+function changeGroup(
+  node: MemoryNode,
+  stack: StackPlace,
+  services: readonly ServiceChange[],
+  note: (service: ServiceChange) => void,
+): OperationResult {
+  const created = services.filter(({ action }) => action === "create" || action === "adopt");
+  for (const service of created) createService(node, stack, service);
+  for (const service of created) if (!service.isJob) note(service);
+  for (const service of services) {
+    if (service.action === "restart") stop(node, stack.name, service.name);
+    const failure = start(node, stack.name, service.name, service.isJob);
+    if (failure !== null) return failure;
+    if (service.isJob) note(service);
+  }
   return null;
 }
 

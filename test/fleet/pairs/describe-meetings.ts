@@ -15,23 +15,23 @@ export function needsEngine({ first, second }: Meeting): boolean {
 
 /** Plays these meetings on the one node of the fleet that `start` boots. */
 export function describeMeetings(chosen: readonly Meeting[], start: () => Promise<ParcelFleet>): void {
-let host: MeetingFleet;
+  let host: MeetingFleet;
 
-beforeAll(async () => {
-  host = await MeetingFleet.on(await start());
-}, 600_000);
-afterAll(() => host?.fleet.stop());
+  beforeAll(async () => {
+    host = await MeetingFleet.on(await start());
+  }, 600_000);
+  afterAll(() => host?.fleet.stop());
 
-it.each(chosen.map((meeting, number) => [meeting.title, meeting, number] as const))(
-  `the laws hold for seed ${seed}: %s`,
-  async (title, meeting, number) => {
-    const scenario = new Scenario(meeting, number, seed, host);
-    onTestFinished(() => scenario.cleanUp(), 120_000);
-    const { kind, detail } = await new Judge(scenario, host).play();
-    if (log !== undefined) appendFileSync(log, `${kind}\t${title}\t${detail}\n`);
-    // Two types that share only a service have no conflict, so only a removal that would lose data may end early.
-    if (meeting.sharesService && kind !== "completed") expect(detail).toMatch(/^\{[^}]*"removed"/);
-  },
-  300_000,
-);
+  it.each(chosen.map((meeting, number) => [meeting.title, meeting, number] as const))(
+    `the laws hold for seed ${seed}: %s`,
+    async (title, meeting, number) => {
+      const scenario = new Scenario(meeting, number, seed, host);
+      onTestFinished(() => scenario.cleanUp(), 120_000);
+      const { kind, detail } = await new Judge(scenario, host).play();
+      if (log !== undefined) appendFileSync(log, `${kind}\t${title}\t${detail}\n`);
+      // Two types that share only a service have no conflict, so only a removal that would lose data may end early.
+      if (meeting.sharesService && kind !== "completed") expect(detail).toMatch(/^\{[^}]*"removed"/);
+    },
+    300_000,
+  );
 }

@@ -54,14 +54,20 @@ function contractCases(manager: string): Case[] {
   const types = RESOURCE_CATALOGUE.filter(({ type }) => (process.env.CONTRACT_TYPE ?? type) === type);
   return types.flatMap(({ type }) => {
     const text = readFileSync(`test/fixtures/cases/contract/${type}.yaml`, "utf8");
-    const cases = (parse(text, { schema: "failsafe" }) as Case[]).filter((one) => manager === "engine" || (one.manager ?? manager) === manager);
+    const cases = (parse(text, { schema: "failsafe" }) as Case[]).filter(
+      (one) => manager === "engine" || (one.manager ?? manager) === manager,
+    );
     expect(cases.flatMap(({ create }) => create.map((resource) => resource.type))).toContain(type);
     return cases.flatMap((one) => ((one.needsEngine === "true") === (manager === "engine") ? { ...one, type } : []));
   });
 }
 
 /** Tests the whole lifecycle of every resource type on one node, all in one role. The tests depend on their order. */
-export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" | "engine" = "apt", hasAuthority = false): void {
+export function catalogueContract(
+  host: () => RoleFleet,
+  manager: "apt" | "dnf" | "engine" = "apt",
+  hasAuthority = false,
+): void {
   const cases: Case[] = [];
   let initial: readonly string[] = [];
   const all = (key: "create" | "change"): Resources => cases.flatMap((one) => one[key]);

@@ -75,14 +75,7 @@ export function headlineOf(
   const flags = { alarms, assurances, otherStacks: stacks };
   if (blocks.length > 0)
     return { ...flags, action: phrase`Blocked by ${plural(blocks.length, "problem")}`, assurances: [] };
-  const [stack] = stacks;
-  // A new value of a variable is only the cause of the stack's change, but a rotated secret is news of its own.
-  const isOnlyStack = stacks.length === 1 && clauses.filter(({ verb }) => verb !== "sets").length === 1;
-  if (stack !== undefined && isOnlyStack && isChangeOf(stack, clauses) && stack.nodes.length === nodes.length) {
-    const action = phrase`${stack.stack}: ${stack.changes} on ${plural(nodes.length, "node")}${stack.untouched}`;
-    return { ...flags, action, otherStacks: [] };
-  }
-  if (nodes.length > 0) return { ...flags, action: actionOf(clauses, active, nodes.length) };
+  if (nodes.length > 0) return { ...flags, ...actionWithStacks(stacks, clauses, active, nodes.length) };
   if (schedules.length > 0) {
     const names = unitNames(schedules.map(({ unit }) => unit));
     return { ...flags, action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}` };
@@ -169,11 +162,28 @@ function imageClauses(stacks: readonly StackLine[]): readonly Clause[] {
   );
 }
 
-/** Returns whether the clauses only say that this stack is updated or restarted. */
-function isChangeOf({ stack, hasNewImage }: StackLine, clauses: readonly Clause[]): boolean {
-  return clauses.some(({ verb, object }) =>
-    hasNewImage ? verb === "updates" : verb === "restarts" && phraseText(object) === stack,
-  );
+function actionWithStacks(
+  stacks: readonly StackLine[],
+  clauses: readonly Clause[],
+  units: readonly PlannedUnit[],
+  count: number,
+): Pick<Headline, "action" | "otherStacks"> {
+  const own = actionOfStack(stacks, clauses, count);
+  return own === null
+    ? { action: actionOf(clauses, units, count), otherStacks: stacks }
+    : { action: own, otherStacks: [] };
+}
+
+/** Describes a plan that only updates or restarts one stack, or returns null for any other. */
+function actionOfStack([line, ...others]: readonly StackLine[], all: readonly Clause[], count: number): Phrase | null {
+  // A new value of a variable is only the cause of the stack's change.
+  const [clause, ...more] = all.filter(({ verb }) => verb !== "sets");
+  if (line === undefined || clause === undefined || others.length + more.length > 0) return null;
+  const { stack, changes, untouched, hasNewImage, nodes } = line;
+  const isOwn = hasNewImage
+    ? clause.verb === "updates"
+    : clause.verb === "restarts" && phraseText(clause.object) === stack;
+  return isOwn && nodes.length === count ? phrase`${stack}: ${changes} on ${plural(count, "node")}${untouched}` : null;
 }
 
 function upgradeClauses(effects: readonly Effect[]): readonly Clause[] {

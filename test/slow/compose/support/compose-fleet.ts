@@ -13,9 +13,18 @@ export interface ComposeFleet extends Fleet {
 }
 
 /** Boots Debian 13 nodes with Docker, Compose 2 and Podman. They trust an empty registry, and nobody is logged in. */
-export async function startComposeFleet(id: string, count: number, packages: readonly string[] = []): Promise<ComposeFleet> {
+export async function startComposeFleet(
+  id: string,
+  count: number,
+  packages: readonly string[] = [],
+): Promise<ComposeFleet> {
   const layers = await buildLayers();
-  const fleet = await startFleet({ id, nodes: count + 1, suite: "trixie", extraPackages: [...DOCKER, ...PODMAN, ...packages] });
+  const fleet = await startFleet({
+    id,
+    nodes: count + 1,
+    suite: "trixie",
+    extraPackages: [...DOCKER, ...PODMAN, ...packages],
+  });
   const [nodes, registryNode] = [fleet.nodes.slice(0, count), fleet.nodes[count]];
   try {
     const [address] = (await sh(registryNode, "hostname -I")).split(" ");

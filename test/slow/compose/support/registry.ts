@@ -7,7 +7,6 @@ import { sh } from "./docker-node.ts";
 
 /** The registry's name on the nodes. */
 export const REGISTRY = "registry.test:5000";
-/** */
 export const LOGIN = { user: "ci", password: "test-login" };
 const BASIC_AUTH = btoa(`${LOGIN.user}:${LOGIN.password}`);
 /** The bcrypt hash of the password, at the lowest cost. */

@@ -34,6 +34,7 @@ const THEMES = [
       },
     ],
     [file("/usr/local/bin/app", "_N_", { mode: "0755" })],
+    [{ type: "compose", name: "web", source: "stack", env: { TAG: "_N_" } }],
   ],
   [
     [unitFile("job@.service", "User=app\n")],
@@ -101,7 +102,13 @@ function load(roles: Record<string, readonly object[]>, nodes = { n1: {} }) {
     `roster/nodes/${name}.yaml`,
     JSON.stringify({ name, class: "server", address: `${name}.example.org`, roles: Object.keys(roles), vars }),
   ]);
-  const shipped = Object.keys(roles).map((name) => [`host-roles/${name}/files/legacy/tasks/main.yml`, "- ping:\n"]);
+  const shipped = Object.keys(roles).flatMap((name) => [
+    [`host-roles/${name}/files/legacy/tasks/main.yml`, "- ping:\n"],
+    [
+      `host-roles/${name}/files/stack/compose.yaml`,
+      "services: { app: { image: app:$TAG, restart: always, volumes: [/usr/local/bin/app:/app] } }",
+    ],
+  ]);
   const files = {
     "roster/fleet.yaml": FLEET_WITH_SECRETS,
     ...Object.fromEntries([...manifests, ...shipped, ...roster]),

@@ -48,6 +48,8 @@ describe("every resource type", () => {
   const others = [
     "certificate",
     "certificate_order",
+    // Its files are resources of their own.
+    "compose",
     "cron",
     "facts",
     "group",
