@@ -8,7 +8,7 @@ import { isDeclaredPresent } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "./compose-spec.ts";
 import { describeMovedData } from "./moved-data.ts";
-import { planContainers } from "./service-changes.ts";
+import { isCreating, planContainers } from "./service-changes.ts";
 import {
   existsOnNode,
   hasRestartedAfterCrash,
@@ -63,6 +63,8 @@ export function compareStack(
   if (moved !== null) return unsatisfiableFinding("data-would-move", moved);
   const restarts = dueRestarts(spec, facts, context);
   const planned = planContainers(resource, stack, facts, new Set(restarts.keys()));
+  const downgraded = findDowngradedDatabase(spec, stack, planned);
+  if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
   // A stopped engine lists no containers, and starts them again by itself.
   const containers = planned.map((one) =>
     stacks.engine !== "running" && one.reason === "container-missing"
@@ -103,6 +105,25 @@ function mayChangeEngine({ changing, changingIds, siblings }: CompareContext): b
   );
 }
 
+/** Returns a service that holds data and would be created from its recorded image, although someone has replaced that. */
+function findDowngradedDatabase(
+  spec: ComposeSpec,
+  { record, containers }: StackOnNode,
+  planned: readonly PlannedContainer[],
+): string | undefined {
+  return modelOf(spec).services.find(
+    ({ name, holdsData, isJob }) =>
+      holdsData &&
+      !isJob &&
+      planned.some((one) => one.service === name && isCreating(one) && one.to === undefined) &&
+      containers.some(({ service, imageId }) => service === name && imageId !== record?.services.get(name)?.imageId),
+  )?.name;
+}
+
+function describeReplacedImage(service: string): string {
+  return `${service} holds data and was given another image on the node; declare that image by its tag or digest`;
+}
+
 function removalFinding(stack: StackOnNode): ResourceFinding | null {
   const names = [...new Set(stack.containers.map(({ service }) => service))].sort();
   const containers = names.map((service): PlannedContainer => ({ service, action: "remove", reason: "exists" }));
@@ -116,11 +137,7 @@ function troubleFinding(spec: ComposeSpec, { record, containers: all }: StackOnN
   const looping = containers.find((one) => isContainerCrashLooping(one, all));
   if (looping !== undefined) return driftFinding("noop", ["crash-loop", `${looping.service} keeps crashing`]);
   const moved = containers.find(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
-  if (moved !== undefined)
-    return warningFinding(
-      "image-replaced",
-      `${moved.service} was given another image on the node, and keeps it because it holds data; declare that image`,
-    );
+  if (moved !== undefined) return warningFinding("image-replaced", describeReplacedImage(moved.service));
   const crashed = containers.find((one) => hasRestartedAfterCrash(one, all));
   return crashed === undefined
     ? null

@@ -76,6 +76,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
     { codes: ["has-crashed"], severity: "warn", means: "a container crashed earlier, and has run since" },
     { codes: ["image-replaced"], severity: "warn", means: "someone has given a service that holds data another image" },
     {
+      codes: ["image-replaced"],
+      severity: "error",
+      means: "its data may no longer suit the earlier image, so nothing of the role is changed",
+    },
+    {
       codes: ["data-would-move"],
       severity: "error",
       means: "a service would start without its data, so nothing of the role is changed",

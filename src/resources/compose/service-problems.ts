@@ -68,7 +68,13 @@ function referenceProblems(model: ServiceModel, service: ComposeMap, project: Pr
     keys.flatMap((key) =>
       Object.hasOwn(asMap(value[kind]), key) || (kind === "networks" && key === "default")
         ? []
-        : [invalid(kind, `${key} is not defined under the top-level ${kind}`, "Define it there, or fix its name.")],
+        : [
+            invalid(
+              kind,
+              `${key} is not defined under the top-level ${kind}`,
+              key.includes("{{") ? "List this file under the stack's templates." : "Define it there, or fix its name.",
+            ),
+          ],
     ),
   );
   const unknown = model.dependsOn.filter((name) => !Object.hasOwn(asMap(value.services), name));

@@ -103,7 +103,8 @@ function changeOf(
       name,
       isJob: planned.some(({ service }) => service.name === name && service.isJob),
       invocation: containersOf(name)[0]?.invocation ?? null,
-      wasRunning: containersOf(name).some((one) => !isStopped(one)),
+      // An engine that is down lists no containers, and would have started them.
+      wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
     })),
   };
 }

@@ -106,6 +106,19 @@ it("a service keeps its image if only its tag has moved on the node", async () =
   expect(shop.imageOf("proxy")).toBe(simulatedImageId("proxy:1"));
 });
 
+it("a database that someone has upgraded by hand is never created from its earlier image", async () => {
+  const shop = await installed();
+  const upgraded = { imageId: simulatedImageId("postgres:18") };
+  shop.engine.containers = shop.engine.containers.map((one) => (one.service === "db" ? { ...one, ...upgraded } : one));
+  expect(await shop.change({ env: { TAG: "2" } })).toMatchObject({ outcome: "converged", touched: ["app"] });
+  const services = { db: service("postgres:${POSTGRES:-17}", { volumes: ["data:/data"], shm_size: "1g" }) };
+  expect(await shop.change({ services })).toMatchObject({
+    message: expect.stringContaining("declare that"),
+    touched: [],
+  });
+  expect((await shop.change({ env: { TAG: "2", POSTGRES: "18" } })).outcome).toBe("converged");
+});
+
 describe("a failed change", () => {
   it.each([0, 1000])("to an image that crashes after %i ms is rolled back, and quotes the log", async (afterMs) => {
     const shop = await installed();
