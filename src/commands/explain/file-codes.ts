@@ -89,7 +89,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unknown-role": "There is no role of this name under host-roles/.",
   "unknown-unit": "There is no such unit. They are written role:NAME or parcel:ID; rollcall board lists them.",
   "unquoted-mode": 'Quote file modes, as in mode: "0644".',
-  "not-enabled": "A unit is started but not enabled, and nothing else starts it at boot. Write enabled: true.",
+  "not-enabled":
+    "A unit is started but not enabled, and nothing else starts it at boot. Write enabled: true, or restart: unless-stopped in a Compose file.",
   "not-loaded": "A network setting is written, but nothing loads it, so no new connection can confirm it.",
   "check-unprovable":
     "A command's unless runs in every audit, so it must be able to fail and must not change the node.",

@@ -34,6 +34,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   setuid: "A file changes that runs with the rights of its owner or group.",
   "package-source":
     "A package source or its key changes. Compare the fingerprint with the one that the vendor publishes.",
+  container: "A container gets or loses a privilege on its node, such as a mount of a socket or a published port.",
   "system-trust":
     "An account file, a certificate authority, the dynamic linker or a directory that contains such files changes.",
   trust: "The merge would trust something that the reviewed plan did not show.",

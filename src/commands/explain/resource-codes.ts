@@ -8,6 +8,12 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "A safe role goes everywhere at once, so a canary has no effect. Remove it, or make the role risky.",
   "canary-recommended": "An upgrade that cannot be rolled back should try one node first.",
   "content-missing": "The file has neither content: nor source:.",
+  "compose-invalid": "A Compose file has a mistake. The message says which.",
+  "compose-outside":
+    "A Compose file reads a file that is not in the stack's source, so a plan could not show its changes. Add it there.",
+  "compose-unsupported": "A stack uses something that rollcall cannot plan, such as build. The hint has the way out.",
+  "compose-variable":
+    "A Compose file uses a variable that the stack's env does not set. Add it, or write $$ for a dollar sign.",
   "content-of-absent": "A file that must be absent has no content.",
   "content-twice": "The file has both content: and source:. Keep one.",
   "invalid-change": "Changes are written key=value, list+=item or list-=item.",
