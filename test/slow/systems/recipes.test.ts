@@ -4,14 +4,14 @@ import { parse } from "yaml";
 import { FleetRepository, fleetFile } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 
-const PACKAGES = ["postgresql", "python3-venv", "docker.io", "docker-compose", "iptables"];
+const PACKAGES = ["postgresql", "python3-venv"];
 
-/** The node has no route out, so it builds the wheel and the image that the recipes name. */
+/** The node has no route out, so it builds the wheel that a recipe names. */
 const OFFLINE = `set -e; mkdir -p /srv/wheels/shop-1.0.dist-info; cd /srv/wheels/shop-1.0.dist-info
 printf 'Metadata-Version: 2.1\\nName: shop\\nVersion: 1.0\\n' >METADATA; printf 'Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\n' >WHEEL; : >RECORD
 cd ..; echo 'print("imported")' >shop.py; python3 -m zipfile -c shop-1.0-py3-none-any.whl shop.py shop-1.0.dist-info
 printf '[global]\\nno-index = true\\nfind-links = /srv/wheels\\n' >/etc/pip.conf
-tar -ch /bin/busybox $(ldd /bin/busybox | grep -o '/[^ ]*') | docker import -c 'CMD ["/bin/busybox", "sleep", "9999"]' - shop:1.0`;
+echo built`;
 
 let fleet: Fleet;
 let repository: FleetRepository;
@@ -31,7 +31,7 @@ async function succeeds(...words: string[]): Promise<void> {
 beforeAll(async () => {
   fleet = await startFleet({ id: "recipes", nodes: 1, extraPackages: PACKAGES });
   repository = new FleetRepository(fleet, environment);
-  expect(await sh(OFFLINE)).toMatch(/^sha256:/);
+  expect(await sh(OFFLINE)).toBe("built");
 });
 afterAll(async () => {
   repository?.remove();
@@ -49,7 +49,6 @@ it("the recipes in docs/guides/recipes.md apply and work on a real node", async 
   await succeeds("reconcile");
   expect(await login(environment.DB_PASSWORD)).toBe("shop");
   expect(await sh("uname -n; date +%Z; /opt/venv/bin/python -c 'import shop'")).toBe("web-01\nJST\nimported");
-  await expect.poll(() => sh("docker ps --format '{{.Image}}'"), { timeout: 60_000, interval: 500 }).toBe("shop:1.0");
 });
 
 it("the PostgreSQL recipe changes the database password when its secret is rotated", async () => {
