@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { FleetRepository, fleetFile } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 
-const PACKAGES = ["postgresql", "python3-venv"];
+const PACKAGES = ["postgresql", "python3-venv", "nftables"];
 
 /** The node has no route out, so it builds the wheel that a recipe names. */
 const OFFLINE = `set -e; mkdir -p /srv/wheels/shop-1.0.dist-info; cd /srv/wheels/shop-1.0.dist-info
