@@ -55,7 +55,11 @@ function renameRole(world: World, role: string): boolean {
 
 /** Returns what this request to `host` would do to the availability of the fleet. */
 export function unavailabilityCausedBy(world: World, host: string, { steps }): string[] {
+  // A stack is validated and its images are pulled before the drain, which interrupts nothing.
+  const isHarmless = ({ operations }) =>
+    operations.every(({ name }) => ["validate-stack", "pull-images"].includes(name));
   if (!hasDrains(world.declared) || steps.length === 0) return [];
+  if (steps.every((step) => step.operations.length > 0 && isHarmless(step))) return [];
   const [, node, direction, version] = DRAIN_COMMAND.exec(steps[0].operations[0]?.run ?? "") ?? [];
   if (node === undefined) return isChangedInService(world, host, steps) ? [`${host} was changed while in service`] : [];
   const isGated = world.declared.options.includes("gated") && !node.startsWith("d");
