@@ -168,6 +168,7 @@ describe("the GitHub issue of ci audit", () => {
       units: [],
       repairHints: [],
       certificates: [],
+      failedJobs: [],
       unchecked: [],
       drained: [],
       damaged: [],
