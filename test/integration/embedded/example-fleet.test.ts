@@ -56,5 +56,5 @@ function comparable(facts: NodeFacts) {
     return [path, { ...rest, size: found.type === "directory" ? null : size }];
   });
   const units = [...facts.units].map(([key, unit]) => [key, { ...unit, activeForMs: unit.activeForMs !== null }]);
-  return { identity: { ...facts.identity, bootId: null }, packages: facts.packages, paths, units };
+  return { identity: { ...facts.identity, bootId: null }, packages: facts.packages, paths, units: new Map(units) };
 }

@@ -149,6 +149,7 @@ function properties(node: MemoryNode, unit: UnitName) {
     Id: fact.id,
     Names: fact.id,
     WantedBy: fact.referenced ? "multi-user.target" : "",
+    Triggers: (fact.triggers ?? []).join(" "),
     LoadState: fact.loadState,
     ActiveState: fact.activeState,
     SubState: fact.subState,
