@@ -179,3 +179,8 @@ function reasonToSkip(work: NodeWork): { outcome: OutcomeCode; message: string }
     return { outcome: "skipped", message: "it has none of the selected roles" };
   return null;
 }
+
+/** Selects no role, so that a request leaves the node's list of managed resources as it is. */
+export function withoutChanges({ work, facts, startedAt, finishedAt }: ObservedNode): ObservedNode {
+  return compareWithFacts({ ...work, roles: [], dependentRoles: [], only: new Set() }, facts, startedAt, finishedAt);
+}

@@ -4,7 +4,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
 import { restartedServices } from "../../resources/declared-services.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
-import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
+import { compareWithFacts, type ObservedNode, withoutChanges } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "../visit/converge-node.ts";
 import { withLostUnits } from "../visit/lost-units.ts";
@@ -77,11 +77,6 @@ export async function restartNode(before: ObservedNode, run: RunContext, attempt
   const declared = withLostResources(judged, findLostResources(after, instances));
   const outcome = await withLostUnits(declared, after, { digest, wasReported: false }, run);
   return { outcome: booted === null ? outcome : withBootedKernel(outcome, booted), after };
-}
-
-/** Selects no role, so that a request leaves the node's list of managed resources as it is. */
-function withoutChanges({ work, facts, startedAt, finishedAt }: ObservedNode): ObservedNode {
-  return compareWithFacts({ ...work, roles: [], dependentRoles: [], only: new Set() }, facts, startedAt, finishedAt);
 }
 
 function withoutBootId(node: string): NodeOutcome {

@@ -1,7 +1,7 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { planSteps } from "../../plan/drift/steps.ts";
 import { affectedRoles } from "../node/node-work.ts";
-import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
+import { type ObservedNode, withoutChanges } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "./converge-node.ts";
 import { determineNodeOutcome } from "./determine-node-outcome.ts";
@@ -15,17 +15,10 @@ export interface PreparedVisit {
 
 /** Runs those steps of a visit that can fail without having changed anything, such as the pull of an image. */
 export async function prepareVisit(before: ObservedNode, run: RunContext): Promise<PreparedVisit> {
-  const { work, entries, facts, startedAt, finishedAt } = before;
+  const { work, entries, facts } = before;
   const steps = planSteps(entries, affectedRoles(work), facts).steps.filter(({ isPreparation }) => isPreparation);
   if (steps.length === 0) return { failure: null, after: null };
-  // Without a selected role, the request leaves the node's list of managed resources as it is.
-  const idle = compareWithFacts(
-    { ...work, roles: [], dependentRoles: [], only: new Set() },
-    facts,
-    startedAt,
-    finishedAt,
-  );
-  const done = await applySteps(idle, steps, run);
+  const done = await applySteps(withoutChanges(before), steps, run);
   const node = work.node.name;
   if (done.kind === "failure") return { failure: { node, outcome: "unknown", message: done.message }, after: null };
   const { results, after } = done;
