@@ -3,13 +3,15 @@
 //   npm run test:slow        build, invariants, browser, fleet, slow
 //   npm test -- guards unit  only these
 // Every stage runs even if an earlier one failed. With ROLLCALL_TEST_STRICT=1, a test that was skipped or could not run is a failure.
+
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 
-process.chdir(new URL("..", import.meta.url).pathname);
+process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
 const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? 10);
 /** The native compiler, which is ten times as fast. The `typescript` package is installed only for its API. */

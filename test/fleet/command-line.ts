@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { V8_FLAGS } from "../support/v8-flags.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetNode } from "./fleet-node.ts";
@@ -14,7 +15,7 @@ export function fleetFile(generation = 1): string {
 }
 
 /** The entry point under test. ROLLCALL_FLEET_MAIN selects another build. */
-export const MAIN = process.env.ROLLCALL_FLEET_MAIN ?? new URL("../../dist/main.js", import.meta.url).pathname;
+export const MAIN = process.env.ROLLCALL_FLEET_MAIN ?? fileURLToPath(new URL("../../dist/main.js", import.meta.url));
 
 export interface Ran {
   readonly code: number;

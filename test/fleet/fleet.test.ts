@@ -1,4 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Fleet, startFleet } from "./fleet.ts";
 import type { FleetNode } from "./fleet-node.ts";
@@ -157,7 +158,7 @@ describe("test fleets", () => {
 
   test("down leaves nothing behind, and up cleans up after a killed run with the same id", async () => {
     const owner = { ...process.env, ROLLCALL_FLEET_OWNER: "" };
-    const script = new URL("./fleet.sh", import.meta.url).pathname;
+    const script = fileURLToPath(new URL("./fleet.sh", import.meta.url));
     const run = (...args: string[]) => runProcess(script, args, { env: owner, timeoutMs: 60_000 });
     const id = fleet.id.replace("self", "self-orphan");
     const state = `${process.env.ROLLCALL_FLEET_STATE ?? "/var/tmp/rollcall-fleet"}/${id}`;
@@ -178,7 +179,7 @@ describe("test fleets", () => {
   });
 
   test("down refuses to remove a fleet whose owning process is still running", async () => {
-    const script = new URL("./fleet.sh", import.meta.url).pathname;
+    const script = fileURLToPath(new URL("./fleet.sh", import.meta.url));
     const down = await runProcess(script, ["down", fleet.id], { timeoutMs: 5000 });
     expect(down).toMatchObject({ code: 1, stderr: expect.stringContaining(`belongs to process ${process.pid}`) });
   });

@@ -3,11 +3,12 @@ import { closeSync, copyFileSync, existsSync, mkdtempSync, openSync, rmSync } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
 import { gitFleet } from "../../support/desired/git-fleet.ts";
 
-const ROOT = new URL("../../..", import.meta.url).pathname;
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 /** A device on which every write fails as on a full disk. */
 const FULL = "/dev/full";
 

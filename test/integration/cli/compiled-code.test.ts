@@ -3,11 +3,12 @@ import { createHash } from "node:crypto";
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { gitFleet } from "../../support/desired/git-fleet.ts";
 import { FLEET, node, role } from "../../support/desired/text-files.ts";
 
-const ROOT = new URL("../../../", import.meta.url).pathname;
+const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
 test("the built program contains only ASCII, because the launcher would garble other characters", () => {
   const program = readFileSync(`${ROOT}dist/program.cjs`, "utf8");

@@ -2,11 +2,12 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { gitFleet } from "../../support/desired/git-fleet.ts";
 import { builtAction } from "../../support/workflows/built-action.ts";
 
-const ROOT = new URL("../../..", import.meta.url).pathname;
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const CREDENTIALS = {
   ROLLCALL_SSH_KEY: "marked-key",
   ROLLCALL_AGE_KEY: "marked-identity",
