@@ -1,7 +1,10 @@
+import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { ProgressReporter } from "./test/support/progress-reporter.ts";
 import { V8_FLAGS } from "./test/support/v8-flags.ts";
+import { isDeep, type SUITES, tierOf } from "./test/tiers.ts";
 
 /** These files start first. Vitest knows durations only from earlier runs, and a long file that starts last leaves the other workers idle. */
 const LONGEST = [
@@ -103,18 +106,31 @@ function importing(...files: string[]): string[] {
   return files.flatMap((file) => ["--import", new URL(file, import.meta.url).href]);
 }
 
+/** Lists a suite's files in the tier of this run. Without a tier, as in `npx vitest run PATH`, any file can be run. */
+function filesOf(suite: string): string[] {
+  const tier = process.env.ROLLCALL_TEST_TIER;
+  if (tier === undefined || isDeep) return [`test/${suite}/**/*.test.ts`];
+  return readdirSync(new URL(`test/${suite}`, import.meta.url), { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".test.ts") && tierOf(`${suite}/${name}`) === tier)
+    .map((name) => `test/${suite}/${name}`);
+}
+
 /** A suite runs the tests in the directory of its name. Suites with different numbers of workers need different groups. */
-function suite(name: string, maxWorkers: number, options: object) {
+function suite(name: (typeof SUITES)[number], maxWorkers: number, options: object) {
   const defaults = { setupFiles: SEED, testTimeout: 300_000, isolate: false, sequence: { groupOrder: maxWorkers } };
   return {
     // GitHub's packages come without the sources that their source maps name, which Vite would warn about.
     logLevel: "error" as const,
-    test: { ...NATIVE, ...defaults, name, maxWorkers, include: [`test/${name}/**/*.test.ts`], ...options },
+    test: { ...NATIVE, ...defaults, name, maxWorkers, include: filesOf(name), ...options },
   };
 }
 
+/** test/run.mjs sets this to the directory from which it reads the results of a stage. */
+const results = process.env.ROLLCALL_TEST_CPU;
+
 export default defineConfig({
   test: {
+    ...(results !== undefined && { reporters: ["minimal", "json", new ProgressReporter(`${results}/skipped`)] }),
     sequence: { sequencer: LongestFirst },
     projects: [
       suite("unit", 2, { execArgv: [...ROOMY, ...NATIVE.execArgv], hookTimeout: 60_000 }),

@@ -1,9 +1,6 @@
-// Runs the stages that are named on the command line, and prints a summary with the CPU time of each.
-//   npm test                 build, guards, unit, integration
-//   npm run test:slow        build, invariants, browser, fleet, slow
-//   npm test -- guards unit  only these
+// Runs a tier of tests (tiers.ts), and prints a summary with the CPU time of each stage.
+//   node test/run.mjs TIER [STAGE...] [--shard=1/2]
 // Every stage runs even if an earlier one failed. With ROLLCALL_TEST_STRICT=1, a test that was skipped or could not run is a failure.
-
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,17 +10,18 @@ import { stripVTControlCharacters } from "node:util";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
-const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? 10);
 /** The native compiler, which is ten times as fast. The `typescript` package is installed only for its API. */
 const TSC = "node_modules/typescript-native/bin/tsc";
-const QUICK = ["build", "guards", "unit", "integration"];
-const STAGES = [...QUICK, "invariants", "browser", "fleet", "slow"];
-const wanted = process.argv.length > 2 ? process.argv.slice(2) : QUICK;
-const unknown = wanted.find((name) => !STAGES.includes(name));
-if (unknown !== undefined) {
-  console.error(`there is no stage ${unknown}; the stages are ${STAGES.join(", ")}`);
-  process.exit(64);
-}
+const SUITES = ["unit", "integration", "invariants", "browser", "fleet", "slow"];
+const STAGES = { quick: ["types", "unit", "integration"], ci: ["lint", ...SUITES], deep: SUITES };
+const [tier, ...words] = process.argv.slice(2);
+const shard = words.filter((word) => word.startsWith("--shard="));
+const named = words.filter((word) => !shard.includes(word));
+refuseUnknown("tier", [tier], Object.keys(STAGES));
+refuseUnknown("stage", named, STAGES[tier]);
+const wanted = named.length > 0 ? named : STAGES[tier];
+process.env.ROLLCALL_TEST_TIER = tier;
+const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? (tier === "quick" ? 0 : 30));
 // Node takes 0.1 s to read a bundle of certificates at each start. Only `slow` needs one, for npm's registry.
 if (!wanted.includes("slow")) delete process.env.NODE_EXTRA_CA_CERTS;
 const reports = mkdtempSync(join(tmpdir(), "rollcall-test-"));
@@ -36,35 +34,39 @@ const files = [];
 /** The failed tests with their full names and reasons, repeated at the end of the output. */
 const failures = [];
 const missing = [];
+/** @type {{ path: string, note: string }[]} */
+const skips = [];
 let countedCpu = 0;
 
-const action = join(reports, "action");
-await stage("build", () =>
-  Promise.all([
-    guard("build", "node", ["build.mjs"]),
-    guard("build of the action", "node", ["build.mjs", "--action", action]),
-  ]),
-);
-// Otherwise test/support/workflows/built-action.ts builds it.
-if (existsSync(action)) process.env.ROLLCALL_TEST_ACTION = action;
+await guard("build", "node", ["build.mjs"]);
+if (tier !== "quick") await buildAction();
 // Stages that mostly wait run beside stages that mostly compute, so that no core is idle.
-await Promise.all([
-  stage("guards", guards).then(() => suite("unit")),
-  suite("integration"),
-  stage("browser", browser),
-  longSuites(),
-]);
+await Promise.all([stage("types", types), stage("lint", lint), ...shortSuites()]);
+await Promise.all([stage("browser", browser), longSuites()]);
 rmSync(reports, { recursive: true });
 summarise();
+
+function refuseUnknown(kind, names, known) {
+  for (const name of names.filter((one) => !known.includes(one))) {
+    console.error(`there is no ${kind} ${name}; choose from ${known.join(", ")}`);
+    process.exit(64);
+  }
+}
+
+/** Builds the action once for all test files. Otherwise test/support/workflows/built-action.ts builds it. */
+async function buildAction() {
+  const action = join(reports, "action");
+  await guard("build of the action", "node", ["build.mjs", "--action", action]);
+  if (existsSync(action)) process.env.ROLLCALL_TEST_ACTION = action;
+}
 
 /** @param {string} name @param {() => Promise<unknown>} run */
 async function stage(name, run) {
   if (wanted.includes(name)) await run();
 }
 
-/** @param {string} project */
-function suite(project) {
-  return stage(project, () => vitest([project]));
+function shortSuites() {
+  return ["unit", "integration"].map((project) => stage(project, () => vitest([project])));
 }
 
 /** @param {string} name of an installed tool */
@@ -72,11 +74,14 @@ function bin(name) {
   return join("node_modules", ".bin", name);
 }
 
-async function guards() {
+async function types() {
   // With one thread and less garbage collection, the compiler needs about half the CPU time.
-  const types = (...more) => [[TSC, "--noEmit", "--singleThreaded", ...more], { GOGC: "off" }];
-  await guard("tsc", "node", ...types());
-  await guard("tsc (pure part)", "node", ...types("-p", "tsconfig.pure.json"));
+  const options = (...more) => [[TSC, "--noEmit", "--singleThreaded", ...more], { GOGC: "off" }];
+  await guard("tsc", "node", ...options());
+  await guard("tsc (pure part)", "node", ...options("-p", "tsconfig.pure.json"));
+}
+
+async function lint() {
   await guard("biome", bin("biome"), ["check", "--error-on-warnings", "."]);
   await guard("knip", bin("knip"), ["--no-progress"]);
 }
@@ -98,20 +103,22 @@ async function vitest(projects) {
   const folder = join(reports, projects.join("-"));
   mkdirSync(folder);
   const report = join(folder, "report.json");
-  const args = ["run", ...projects.flatMap((name) => ["--project", name]), "--reporter=default", "--reporter=json"];
+  const args = ["run", ...projects.flatMap((name) => ["--project", name]), ...shard];
   const { code, cpu } = await execute(bin("vitest"), [...args, `--outputFile.json=${report}`], {
-    timeout: 120 * minutes,
+    timeout: (tier === "deep" ? 720 : 120) * minutes,
     env: { ROLLCALL_TEST_CPU: folder },
   });
-  const costs = costsOf(join(folder, "files"));
+  skips.push(...entriesOf(join(folder, "skipped")));
+  // test/support/cpu.ts counts real nodes separately, as they are not child processes.
+  const costs = new Map(entriesOf(join(folder, "files")).map(({ path, ...cost }) => [path, cost]));
   const ofFleets = [...costs.values()].reduce((sum, cost) => sum + cost.ofFleets, 0);
   record({ name: projects.join(", "), begun, cpu: cpu + ofFleets, ...count(report, code, costs) });
 }
 
-/** Reads the CPU times that test/support/cpu.ts wrote. Real nodes are counted separately, as they are not child processes. */
-function costsOf(log) {
+/** Reads a log that has one JSON object on each line. */
+function entriesOf(log) {
   const lines = existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : [];
-  return new Map(lines.map((line) => JSON.parse(line)).map(({ path, ...cost }) => [path, cost]));
+  return lines.map((line) => JSON.parse(line));
 }
 
 function count(report, code, costs) {
@@ -216,12 +223,21 @@ function summarise() {
   const dearest = files.toSorted((a, b) => b.cpu - a.cpu || b.seconds - a.seconds).slice(0, listedFiles);
   if (dearest.length > 0) console.log("\nmost expensive files");
   for (const { path, ...cost } of dearest) console.log(`  ${times(cost)}  ${path}`);
+  listSkips();
   if (failures.length > 0) console.log("\nfailed");
   for (const name of failures) console.log(`  ${name}`);
   for (const what of missing) console.log(`\n!!! NOT RUN: ${what}`);
   const [passed, failed, skipped] = [sum("passed"), sum("failed"), sum("skipped")];
   console.log(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
-  process.exitCode = failed > 0 || (passed === 0 && wanted === QUICK) ? 1 : 0;
+  process.exitCode = failed > 0 || (passed === 0 && named.length === 0) ? 1 : 0;
+}
+
+function listSkips() {
+  if (skips.length > 0) console.log(`\nskipped${isStrict ? ", which counts as a failure here" : ""}`);
+  for (const note of new Set(skips.map((skip) => skip.note))) {
+    const paths = new Set(skips.filter((skip) => skip.note === note).map(({ path }) => path));
+    console.log(`  ${note}: ${[...paths].join(", ")}`);
+  }
 }
 
 function times({ seconds, cpu }) {

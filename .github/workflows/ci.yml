@@ -13,14 +13,19 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  # Together, these jobs run what `.ci/run` runs without arguments.
   test:
-    # A virtual machine of its own, not a container: the real fleet mounts overlays, makes namespaces and boots systemd.
+    # Real nodes mount overlays, make namespaces and boot systemd, so they need a virtual machine, not a container.
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        node: ["20.19", "24"]
+        part: [quick, ci lint unit integration, ci invariants browser, ci fleet, ci slow]
+        node: ["20.19"]
+        include:
+          - { part: quick, node: "24" }
+          - { part: ci unit integration, node: "24" }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -30,5 +35,7 @@ jobs:
           node-version: ${{ matrix.node }}
           # Root runs what follows: nothing of it may come from, or go into, a cache that other runs read.
           package-manager-cache: false
-      # The fleet needs root; sudo forgets where this Node is, so PATH goes along.
-      - run: sudo env "PATH=$PATH" CI=true bash .ci/run
+      # Real nodes need root. sudo resets PATH, so it is passed on.
+      - run: sudo env "PATH=$PATH" bash .ci/run $PART
+        env:
+          PART: ${{ matrix.part }}

@@ -10,8 +10,14 @@ concurrency:
   group: release
 
 jobs:
-  release:
+  deep:
     if: ${{ github.ref_name == github.event.repository.default_branch }}
+    permissions:
+      contents: read
+    uses: ./.github/workflows/deep.yml
+
+  release:
+    needs: deep
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

@@ -58,7 +58,8 @@ function runTests({ file, title }: Test): readonly TestResult[] {
   const options = [`--testNamePattern=${pattern}`, "--reporter=json", `--outputFile=${report}`];
   const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", runner, ...options];
   // A mutation can loop forever, and `timeout` also ends Vitest's workers.
-  spawnSync("timeout", ["-s", "KILL", "180", ...vitest], { cwd: copy, stdio: "ignore" });
+  const env = { ...process.env, ROLLCALL_TEST_TIER: "deep" };
+  spawnSync("timeout", ["-s", "KILL", "180", ...vitest], { cwd: copy, env, stdio: "ignore" });
   const files: { assertionResults: TestResult[] }[] = JSON.parse(readFileSync(report, "utf8")).testResults;
   return files.flatMap(({ assertionResults }) => assertionResults);
 }

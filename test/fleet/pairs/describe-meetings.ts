@@ -1,12 +1,13 @@
 import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { isDeep } from "../../tiers.ts";
 import type { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { Judge } from "./judge.ts";
 import { MeetingFleet } from "./meeting-fleet.ts";
 import type { Meeting } from "./meetings.ts";
 import { Scenario } from "./scenario.ts";
 
-export const { PAIRS_SEED: seed = "1", PAIRS_COUNT: count } = process.env;
+export const { PAIRS_SEED: seed = "1", PAIRS_COUNT: count = isDeep ? "all" : undefined } = process.env;
 const { PAIRS_LOG: log } = process.env;
 
 export function needsEngine({ first, second }: Meeting): boolean {

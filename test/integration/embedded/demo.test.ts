@@ -1,55 +1,13 @@
-import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Stage } from "../../support/embedded/demo/stage.ts";
 import { type Scene, story } from "../../support/embedded/demo/story.ts";
 import { asTyped, tell } from "../../support/embedded/demo/tell.ts";
 import { type EmbeddedFleet, startEmbeddedFleet } from "../../support/embedded/fleet.ts";
-
-const root = fileURLToPath(new URL("../../../", import.meta.url));
+import { playDemo } from "./play-demo.ts";
 
 describe("the npm start demo", () => {
-  let temporary: string;
-
-  beforeEach(() => {
-    temporary = mkdtempSync(join(tmpdir(), "rollcall-demo-test-"));
-    return () => rmSync(temporary, { recursive: true });
-  });
-
-  /** Runs the demo with piped output. `onOutput` receives all of stdout so far. */
-  async function play(
-    environment: NodeJS.ProcessEnv,
-    onOutput = (_output: string, _stop: () => void) => {},
-    flags: string[] = [],
-  ) {
-    const env = { ...process.env, TMPDIR: temporary, NO_COLOR: "1", FORCE_COLOR: undefined, ...environment };
-    const child = spawn(process.execPath, ["dist/demo.js", ...flags], { cwd: root, env });
-    const output = { stdout: "", stderr: "" };
-    child.stderr.on("data", (piece) => (output.stderr += piece));
-    child.stdout.on("data", (piece) => {
-      output.stdout += piece;
-      onOutput(output.stdout, () => child.kill("SIGINT"));
-    });
-    const exitCode = await new Promise((resolve) => child.on("close", resolve));
-    return { exitCode, ...output };
-  }
-
-  it("shows a plan, a rollout, a failed canary and drift in about 100 lines, and ends with the board's path", async () => {
-    const { exitCode, stdout, stderr } = await play({});
-    expect([exitCode, stderr]).toEqual([0, ""]);
-    expect(stdout).toMatch(/│ +\+ +gzip on;.*rolled.back.*unknown directive.*changed on the node/s);
-    const lines = stdout.trimEnd().split("\n");
-    expect(lines.length).toBeLessThanOrEqual(110);
-    const board = readFileSync(lines.at(-1).replace(/^The HTML board: +/, ""), "utf8");
-    expect(board.match(/unknown directive/g)).toHaveLength(1);
-    expect(readdirSync(temporary)).toEqual([]);
-  }, 600_000);
-
   it("runs the long tour with --full, and leaves no temporary files", async () => {
-    const { exitCode, stdout, stderr } = await play({}, undefined, ["--full"]);
+    const { exitCode, stdout, stderr, leftovers } = await playDemo({ flags: ["--full"] });
     expect(stderr).not.toContain("did not come out");
     expect(exitCode).toBe(0);
     expect(stdout.match(/^(\$ rollcall|root@).*$/gm)).toEqual(
@@ -69,27 +27,25 @@ describe("the npm start demo", () => {
       "audit of 5 nodes, generation 9: 5 as declared",
     ]);
     expect(stderr).toMatch(/web-01 step 1 of \d+/);
-    expect(readdirSync(temporary)).toEqual([]);
+    expect(leftovers).toEqual([]);
     // Piped output has no escape codes, and the demo's own lines fit on a screen.
     expect(stdout + stderr).not.toContain("\u001b");
     expect(story().flatMap(({ says }) => says.filter((line) => [...line].length > 100))).toEqual([]);
   }, 600_000);
 
   it("exits 1 with a clear message when git is not installed", async () => {
-    const { exitCode, stdout, stderr } = await play({ PATH: temporary });
+    const { exitCode, stdout, stderr, leftovers } = await playDemo({ environment: { PATH: "/nonexistent" } });
     expect(stderr).toContain("git is not installed here");
     expect(stdout).not.toContain("$ rollcall");
     expect(exitCode).toBe(1);
-    expect(readdirSync(temporary)).toEqual([]);
+    expect(leftovers).toEqual([]);
   }, 600_000);
 
   it("exits 130 at once on SIGINT, and leaves no temporary files", async () => {
-    const { exitCode, stdout } = await play({}, (output, stop) => {
-      if (output.includes("$ rollcall reconcile")) stop();
-    });
+    const { exitCode, stdout, leftovers } = await playDemo({ interruptAt: "$ rollcall reconcile" });
     expect(exitCode).toBe(130);
     expect(stdout).not.toContain("The audit");
-    expect(readdirSync(temporary)).toEqual([]);
+    expect(leftovers).toEqual([]);
   }, 600_000);
 });
 

@@ -17,6 +17,18 @@ const NPM = `#!/bin/sh
 PATH=\${PATH#*:} exec npm "$@"
 `;
 
+/** Reads release.yml, with a command in place of its call of the deep tests. */
+function releaseWithDeepTests(command: string) {
+  const text = readFileSync(".github/workflows/release.yml", "utf8");
+  const job = `runs-on: ubuntu-24.04\n    steps: [{ run: "${command}" }]`;
+  return workflowOf("release.yml", text.replace("uses: ./.github/workflows/deep.yml", job));
+}
+
+it("release.yml publishes nothing if the deep tests fail", async () => {
+  const { jobs } = await runWorkflow(releaseWithDeepTests("false"), { event: EVENTS.workflowDispatch });
+  expect([jobs.deep?.conclusion, jobs.release?.conclusion]).toEqual(["failure", "skipped"]);
+});
+
 it("release.yml publishes the action and a package that installs offline and pins that action", async () => {
   const remote = join(directory, "remote");
   copyPackageSources(remote);
@@ -33,7 +45,7 @@ it("release.yml publishes the action and a package that installs offline and pin
   writeFileSync(join(bin, "npm"), NPM, { mode: 0o755 });
   writeFileSync(join(bin, "gh"), `#!/bin/sh\necho "gh $*"; cp rollcall-*.tgz '${directory}'\n`, { mode: 0o755 });
 
-  const release = workflowOf("release.yml", readFileSync(".github/workflows/release.yml", "utf8"));
+  const release = releaseWithDeepTests("true");
   const event = { ...EVENTS.workflowDispatch, sha: git("rev-parse", "HEAD") };
   const environment = { PATH: `${bin}:${process.env.PATH}` };
   const run = await runWorkflow(release, { event, remote, environment });

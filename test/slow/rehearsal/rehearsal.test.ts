@@ -4,12 +4,11 @@ import { mkdtempSync, readFileSync, symlinkSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { MAIN } from "../../fleet/command-line.ts";
 import { runProcess } from "../../fleet/run-process.ts";
+import { isDeep, sampled } from "../../tiers.ts";
 import { asPattern, asShell, END_OF_BLOCK, tutorialBlocks } from "../docs/tutorial-blocks.ts";
 import { download, EXAMPLE_CHANGES } from "./example-changes.ts";
 import { RehearsalHost, type RehearsedRepository } from "./rehearsal-host.ts";
 
-/** `npm run test:rehearsals` tries every change on the whole example. Otherwise one for each phase runs on one node. */
-const IS_COMPLETE = process.env.REHEARSE_ALL === "1";
 const PHASES = ["base", "change", "health", "reboot", "rollback", "scratch"];
 const HOST_ROLE = "host-roles/host.yaml";
 
@@ -24,13 +23,14 @@ afterEach(async () => {
   expect(await host.contactsWithNodes()).toEqual({ packets: 0, connections: "" });
 });
 
+// The deep tier tries every change on the whole example. CI tries a sample on one node.
 describe("changes of the example fleet", () => {
   let fleet: RehearsedRepository;
   beforeAll(() => {
     fleet = host.newFleet("--example");
     // Its image is in a public registry.
     fleet.remove("roster/nodes/status.yaml");
-    if (!IS_COMPLETE) {
+    if (!isDeep) {
       for (const node of ["core", "web-01", "web-02"]) fleet.remove(`roster/nodes/${node}.yaml`);
       fleet.replace("roster/fleet.yaml", "  - { name: production }\n", "");
     }
@@ -39,7 +39,7 @@ describe("changes of the example fleet", () => {
   });
   afterEach(() => fleet.discardEdits());
 
-  for (const { name, edit, fails, says, options } of EXAMPLE_CHANGES.filter(({ inCi }) => inCi || IS_COMPLETE))
+  for (const { name, edit, fails, says, options } of sampled(EXAMPLE_CHANGES, ({ inCi }) => inCi))
     it(`${name} ${fails === undefined ? "passes" : `fails in the phase ${fails}`}`, async () => {
       edit(fleet);
       const { code, summary, problems, report, printed } = await fleet.rehearse(options);
@@ -47,7 +47,7 @@ describe("changes of the example fleet", () => {
       expect(summary, printed).toEqual(fails === undefined ? passed : [...passed, `${fails} failed`]);
       expect(code).toBe(fails === undefined ? 0 : 1);
       expect(problems).toContain(says ?? "");
-      expect(report.machines).toEqual(IS_COMPLETE ? ["core", "staging", "web-01"] : ["staging"]);
+      expect(report.machines).toEqual(isDeep ? ["core", "staging", "web-01"] : ["staging"]);
       expect(await host.containers()).toEqual([]);
     }, 1_800_000);
 });

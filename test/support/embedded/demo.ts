@@ -18,7 +18,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal
 
 const isFull = process.argv.includes("--full");
 const commentFile = join(here, "demo-plan.md");
-const boardFile = join(here, "demo-board.html");
+const boardFile = join(here, isFull ? "demo-full-board.html" : "demo-board.html");
 const source = join(exampleFleet(here), isFull ? "test/fixtures/sample-fleet" : "test/support/embedded/demo/fleet");
 
 const stage = await setStage(source, join(here, "main.js")).catch(cannotBegin);

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { EVENTS } from "../../../support/workflows/events.ts";
 import { staticProblems } from "../../../support/workflows/static-checks.ts";
@@ -72,10 +73,13 @@ jobs:
     expect(exposures(workflowOf("tame.yml", tame), EVENTS.push)).toEqual([]);
   });
 
-  it("finds no problems in this repository's ci.yml", async () => {
-    const ci = await readWorkflow(".github/workflows/ci.yml");
-    for (const event of [EVENTS.push, EVENTS.pullRequest, EVENTS.forkPullRequest, EVENTS.workflowDispatch]) {
-      const found = exposures(ci, event);
+  it.each([
+    ["ci.yml", [EVENTS.push, EVENTS.pullRequest, EVENTS.forkPullRequest, EVENTS.workflowDispatch]],
+    ["deep.yml", [EVENTS.workflowDispatch]],
+  ])("finds no problems in this repository's %s", async (name, events) => {
+    const workflow = await readWorkflow(`.github/workflows/${name}`);
+    for (const event of events) {
+      const found = exposures(workflow, event);
       expect(found.length).toBeGreaterThan(0);
       for (const one of found) {
         expect(one).toMatchObject({ secrets: [], writes: [], injections: [] });
@@ -86,6 +90,11 @@ jobs:
 });
 
 describe("the static workflow checks", () => {
+  it.each(["ci.yml", "deep.yml", "release.yml"])("accept this repository's %s", async (name) => {
+    const path = `.github/workflows/${name}`;
+    expect(await staticProblems(path, readFileSync(path, "utf8"))).toEqual([]);
+  });
+
   it("report GitHub syntax errors and actionlint warnings", async () => {
     const problems = await staticProblems(
       "bad-one.yml",

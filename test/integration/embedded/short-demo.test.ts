@@ -1,0 +1,14 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { playDemo } from "./play-demo.ts";
+
+it("npm start shows a plan, a rollout, a failed canary and drift in about 100 lines, and ends with the board's path", async () => {
+  const { exitCode, stdout, stderr, leftovers } = await playDemo();
+  expect([exitCode, stderr]).toEqual([0, ""]);
+  expect(stdout).toMatch(/│ +\+ +gzip on;.*rolled.back.*unknown directive.*changed on the node/s);
+  const lines = stdout.trimEnd().split("\n");
+  expect(lines.length).toBeLessThanOrEqual(110);
+  const board = readFileSync(lines.at(-1).replace(/^The HTML board: +/, ""), "utf8");
+  expect(board.match(/unknown directive/g)).toHaveLength(1);
+  expect(leftovers).toEqual([]);
+}, 600_000);

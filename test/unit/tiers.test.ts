@@ -1,0 +1,33 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { expect, it } from "vitest";
+import { isBelow, isDeep, PATHS, SUITES, sampled, tierOf } from "../tiers.ts";
+
+const files = readdirSync("test", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".test.ts"));
+
+it("every test file is in a suite, so that its tier runs it", () => {
+  expect(files.filter((file) => !SUITES.some((suite) => file.startsWith(`${suite}/`)))).toEqual([]);
+});
+
+it("every path in the table of tiers is listed once, and matches a test file", () => {
+  const paths = Object.values(PATHS).flat();
+  expect(paths.filter((path, index) => paths.indexOf(path) !== index)).toEqual([]);
+  expect(paths.filter((path) => !files.some((file) => isBelow(file, path)))).toEqual([]);
+});
+
+it("CI keeps a test file of every directory that has a deep one", () => {
+  const inCi = new Set(files.filter((file) => tierOf(file) !== "deep").map((file) => dirname(file)));
+  expect(files.filter((file) => !inCi.has(dirname(file)))).toEqual([]);
+});
+
+it("no test of compatibility with earlier releases is left to the deep tier", () => {
+  const compatibility = files.filter((file) => /compatibility\/|earlier-releases|full-fleet-releases/.test(file));
+  expect(compatibility.length).toBeGreaterThan(0);
+  const isSampled = (file) => readFileSync(`test/${file}`, "utf8").includes("/tiers.ts");
+  expect(compatibility.filter((file) => tierOf(file) === "deep" || isSampled(file))).toEqual([]);
+});
+
+it("a sample has every case only in the deep tier, and is never empty", () => {
+  expect(sampled([1, 2, 3], (one) => one === 2)).toEqual(isDeep ? [1, 2, 3] : [2]);
+  expect(() => sampled([1, 2, 3], () => false)).toThrow("the sample is empty");
+});
