@@ -7,24 +7,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { parse } from "yaml";
 import { type NamedRow, namedRows } from "../named-rows.ts";
+import { type Fault, type Mutation, readFaults, readRuleMutations } from "./mutations.ts";
 import { type MutationResult, saveResult } from "./results.ts";
-
-interface Mutation {
-  readonly file: string;
-  readonly find: string;
-  readonly replace: string;
-}
-
-interface RuleMutation extends Mutation {
-  readonly rows: readonly string[];
-}
-
-type Fault = Mutation & { readonly name: string } & (
-    | { readonly search: string }
-    | { readonly test: string; readonly title: string }
-  );
 
 type Test = Pick<NamedRow, "file" | "title">;
 
@@ -108,8 +93,7 @@ try {
     else if (name !== ".git") cpSync(name, join(copy, name), { recursive: true });
   }
   const wanted = new RegExp(process.argv[2] ?? "");
-  const mutations: RuleMutation[] = parse(readFileSync("test/conformance/mutations/rollout-model.yaml", "utf8"));
-  for (const mutation of mutations) {
+  for (const mutation of readRuleMutations()) {
     for (const row of mutation.rows.filter((one) => wanted.test(one))) {
       const id = `rollout-model/${row}`;
       report(
@@ -121,8 +105,7 @@ try {
       );
     }
   }
-  const faults: Fault[] = parse(readFileSync("test/conformance/mutations/faults.yaml", "utf8"));
-  for (const fault of faults)
+  for (const fault of readFaults())
     if (wanted.test(`faults/${fault.name}`)) report(`faults/${fault.name}`, check([testOf(fault)], fault));
 } finally {
   rmSync(copy, { recursive: true });
