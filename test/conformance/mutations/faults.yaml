@@ -15,8 +15,8 @@
 - name: waiting-role-hides-drained-node
   search: drains that wait
   file: src/commands/nodes/audit.ts
-  find: " || result.drained.length > 0"
-  replace: ""
+  find: "[corrective, result.drained, "
+  replace: "[corrective, "
 - name: lapsed-down-mark-counts
   search: down marks that lapse
   file: src/plan/waves/availability.ts
@@ -120,7 +120,7 @@
 - name: waiting-node-is-not-repaired
   search: drift during a wait
   file: src/plan/deployed/repairs.ts
-  find: if (!isRepairable(version) || !isSelected) return false;
+  find: if (!isRepairable(version) || !(isSelected || rules.isHealable(drift))) return false;
   replace: return false;
 - name: rebuilt-node-gets-nothing
   search: drift during a wait
@@ -246,7 +246,7 @@
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: fact with a boolean word"
   file: src/importers/ansible/playbooks/task-scope.ts
-  find: "if (typeof written !== \"string\") return this.value(written);"
+  find: if (typeof written === "string" && BOOLEAN_WORD.test(written)) return isAnsibleTrue(written);
   replace: "if (true) return this.value(written);"
 - name: ansible-retries-are-dropped
   test: test/slow/ansible/differential/differential.test.ts
