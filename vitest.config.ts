@@ -1,4 +1,5 @@
-import { readdirSync } from "node:fs";
+import { readdirSync, realpathSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
@@ -86,12 +87,15 @@ class LongestFirst extends BaseSequencer {
 
 // Every git that a test or the product starts reads this instead of the machine's configuration.
 process.env.GIT_CONFIG_SYSTEM = fileURLToPath(new URL("test/support/git-remote/machine.gitconfig", import.meta.url));
+// On macOS the temporary directory is behind a link, which git resolves in the paths that it prints.
+process.env.TMPDIR &&= realpathSync(tmpdir());
 
 /** The workers of `invariants`, `fleet` and `slow` together. Files on real nodes mostly wait, so it takes this many to keep two cores busy. */
 const SHARED_WORKERS = 6;
 
 const CPU = "test/support/cpu.ts";
 const SEED = [CPU, "test/support/property-seed.ts"];
+const LINUX_ONLY = "test/support/linux-only.ts";
 
 /** A larger young generation means fewer collections. Workers that start programs must stay small, and do not get it. */
 const ROOMY = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
@@ -134,10 +138,10 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     projects: [
       suite("unit", 2, { execArgv: [...ROOMY, ...NATIVE.execArgv], hookTimeout: 60_000 }),
-      suite("integration", 3, { hookTimeout: 120_000 }),
+      suite("integration", 3, { setupFiles: [...SEED, LINUX_ONLY], hookTimeout: 120_000 }),
       suite("invariants", SHARED_WORKERS, {
         execArgv: [...ROOMY, ...NATIVE.execArgv, ...importing("test/invariants/laws/remembering/register.mjs")],
-        setupFiles: [...SEED, "test/invariants/stories/with-notes.ts"],
+        setupFiles: [...SEED, LINUX_ONLY, "test/invariants/stories/with-notes.ts"],
         testTimeout: 3_600_000,
       }),
       suite("browser", 1, { setupFiles: [CPU], testTimeout: 60_000, hookTimeout: 60_000, isolate: true }),

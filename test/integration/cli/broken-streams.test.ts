@@ -1,5 +1,5 @@
 import { spawn, spawnSync } from "node:child_process";
-import { closeSync, copyFileSync, existsSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { closeSync, copyFileSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
 import { gitFleet } from "../../support/desired/git-fleet.ts";
+import { existing, needs } from "../../support/needs.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 /** A device on which every write fails as on a full disk. */
@@ -28,7 +29,9 @@ async function run(
   return { code: await ended, heard };
 }
 
-describe.skipIf(!existsSync(FULL))("the command line with an unwritable output stream", () => {
+describe("the command line with an unwritable output stream", () => {
+  needs(existing(FULL));
+
   it.each([[[]], [["--json"]]])(
     "exits 70 with a two-line error and no stack trace when stdout is full: %j",
     async (more) => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
 import { gitFleet } from "../../support/desired/git-fleet.ts";
+import { existing, needs } from "../../support/needs.ts";
 import { builtAction } from "../../support/workflows/built-action.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
@@ -14,6 +15,8 @@ const CREDENTIALS = {
   GITHUB_TOKEN: "marked-token",
   API_TOKEN: "marked-secret",
 };
+
+needs(existing("/proc/self/environ"));
 
 const built = mkdtempSync(join(tmpdir(), "rollcall-spies-"));
 afterAll(() => rmSync(built, { recursive: true, force: true }));

@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { installed, needs } from "../../support/needs.ts";
 import { added, changed, file } from "../../unit/plan/trust/access-changes.ts";
 
+const hasGpg = needs(installed("gpg"));
 const home = mkdtempSync(join(tmpdir(), "rollcall-gpg-"));
 const gpg = (...words) => execFileSync("gpg", ["--homedir", home, "--batch", "--quiet", ...words], { stdio: "pipe" });
 const armored = (name) => String(gpg("--armor", "--export", name));
@@ -12,12 +14,13 @@ const fingerprintOf = (name) => /^fpr:+(\w+)/m.exec(String(gpg("--with-colons", 
 const shown = (name) => `OpenPGP key ${fingerprintOf(name)} (${name})`;
 
 beforeAll(() => {
+  if (!hasGpg) return;
   gpg("--passphrase", "", "--quick-generate-key", "Vendor", "rsa2048", "sign", "never");
   gpg("--passphrase", "", "--quick-generate-key", "Other", "ed25519", "sign", "never");
 }, 60_000);
 
 afterAll(() => {
-  execFileSync("gpgconf", ["--homedir", home, "--kill", "gpg-agent"]);
+  if (hasGpg) execFileSync("gpgconf", ["--homedir", home, "--kill", "gpg-agent"]);
   rmSync(home, { recursive: true, force: true });
 });
 

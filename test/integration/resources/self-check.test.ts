@@ -3,6 +3,9 @@ import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { LINUX, needs } from "../../support/needs.ts";
+
+needs(LINUX);
 
 const SERVICE = "service role:web - - - app.service\n";
 
@@ -20,7 +23,7 @@ function selfCheck(files: Readonly<Record<string, string>>, states: readonly str
   return execFileSync("sh", [join(home, "check"), "0"], { env, encoding: "utf8" }) + readFileSync(metrics, "utf8");
 }
 
-it.runIf(process.platform === "linux").each([
+it.each([
   ["restarts", ["activating", "active"], 0],
   ["keeps crashing", ["activating", "activating", "active"], 1],
   ["is stopped", ["inactive", "active"], 1],
@@ -28,7 +31,7 @@ it.runIf(process.platform === "linux").each([
   expect(selfCheck({ list: SERVICE }, states)).toContain(`\nrollcall_self_check_differences ${count}\n`);
 });
 
-it.runIf(process.platform === "linux")("a self-check whose files a power cut has emptied does not pass", () => {
+it("a self-check whose files a power cut has emptied does not pass", () => {
   const output = selfCheck({ list: "", contact: "", checked: "1700000000\n", differences: "" }, []);
   expect(output).toMatch(/^not checked.*\nrollcall_last_contact_timestamp_seconds 0\n$/s);
 });

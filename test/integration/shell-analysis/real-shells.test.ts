@@ -1,11 +1,12 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { analyzeShellStep, type StepVerdict } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { parseShell } from "../../../src/shell-analysis/syntax/parse-shell.ts";
+import { existing, needs } from "../../support/needs.ts";
 import { randomStep } from "../../support/shell-analysis/random-step.ts";
 
 const root = mkdtempSync(join(tmpdir(), "rollcall-proof-"));
@@ -73,14 +74,18 @@ it.each(["sh", "bash"] as const)(
 
 const SCRIPTS = "/var/lib/dpkg/info";
 
-it.runIf(existsSync(SCRIPTS))("parseShell accepts every dpkg maintainer script for sh on this machine", () => {
-  const scripts = readdirSync(SCRIPTS)
-    .filter((name) => /\.(preinst|postinst|prerm|postrm|config)$/.test(name))
-    .map((name) => ({ name, text: readFileSync(join(SCRIPTS, name), "utf8") }))
-    .filter(({ text }) => /^#!\s*\/bin\/(da)?sh/.test(text));
-  const refused = scripts.flatMap(({ name, text }) => {
-    const parsed = parseShell(text, "sh");
-    return parsed.kind === "fault" ? `${name}: ${parsed.fault.reason}; ${parsed.fault.hint}` : [];
+describe("on Debian", () => {
+  needs(existing(SCRIPTS));
+
+  it("parseShell accepts every dpkg maintainer script for sh on this machine", () => {
+    const scripts = readdirSync(SCRIPTS)
+      .filter((name) => /\.(preinst|postinst|prerm|postrm|config)$/.test(name))
+      .map((name) => ({ name, text: readFileSync(join(SCRIPTS, name), "utf8") }))
+      .filter(({ text }) => /^#!\s*\/bin\/(da)?sh/.test(text));
+    const refused = scripts.flatMap(({ name, text }) => {
+      const parsed = parseShell(text, "sh");
+      return parsed.kind === "fault" ? `${name}: ${parsed.fault.reason}; ${parsed.fault.hint}` : [];
+    });
+    expect(refused).toEqual([]);
   });
-  expect(refused).toEqual([]);
 });

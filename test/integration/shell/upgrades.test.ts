@@ -18,6 +18,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
+import { needs, ROOT } from "../../support/needs.ts";
 import { fakeTools } from "./fake-tools.ts";
 import { perform } from "./perform.ts";
 
@@ -110,7 +111,9 @@ const beside = () => readdirSync(join(directory, "bin")).filter((name) => name !
 const inode = (path: string) => statSync(path).ino;
 
 // The path safety checks need directories that root owns.
-describe.runIf(isRoot)("a service upgrade on a node", () => {
+describe("a service upgrade on a node", () => {
+  needs(ROOT);
+
   // upgrade-rollout/4.backup-does upgrade-rollout/17.backup-program upgrade-rollout/17.backup-configs
   // upgrade-rollout/17.backup-place upgrade-rollout/12.previous-checksum upgrade-rollout/4.backup-done
   it("backs up the binary and configs with their checksums, and only once", async () => {

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { nodeTemplateScope } from "../../../src/templates/node-scope.ts";
 import { renderTemplate } from "../../../src/templates/render-template.ts";
+import { expectLinearGrowth } from "../../support/linear-growth.ts";
 
 const scope = nodeTemplateScope({
   name: "web-01",
@@ -111,11 +112,21 @@ describe("renderTemplate", () => {
     });
   });
 
-  it("finishes quickly on long pathological input", () => {
-    for (const hostile of ["{{", '{{ "', "{{ a", "{{ a }", "{{ | }}", "{{\t", "}}", "{{ 'a\n"]) {
-      expect(["rendered", "problems"]).toContain(renderTemplate(hostile.repeat(100_000), scope).kind);
-    }
-  }, 20_000);
+  it.each([
+    ["{{", "problems"],
+    ['{{ "', "problems"],
+    ["{{ a", "problems"],
+    ["{{ a }", "problems"],
+    ["{{ | }}", "problems"],
+    ["{{\t", "problems"],
+    ["}}", "rendered"],
+    ["{{ 'a\n", "problems"],
+  ])("takes linear time for a long repetition of %j", (piece, kind) => {
+    expectLinearGrowth(50_000, (size) => {
+      const text = piece.repeat(size);
+      return () => expect(renderTemplate(text, scope).kind).toBe(kind);
+    });
+  });
 
   it("reproduces any text whose opening braces are quoted", () => {
     const piece = fc.string({ unit: fc.constantFrom("{", "}", '"', "a", ".", "\n", "\r", "é", "\u{1f600}", " ") });

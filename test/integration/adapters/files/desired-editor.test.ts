@@ -23,6 +23,7 @@ import { runNodeAdd, runNodeRemove, runNodeSet } from "../../../../src/commands/
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { FLEET, node, role } from "../../../support/desired/text-files.ts";
 import { typescriptArguments } from "../../../support/loader/typescript-process.ts";
+import { existing, needs } from "../../../support/needs.ts";
 
 const FILES = { "roster/fleet.yaml": `# fleet\n${FLEET}`, "roster/nodes/a.yaml": node("a") };
 
@@ -241,10 +242,14 @@ describe("the working tree's edit lock", () => {
     expect(await bump(root)).toMatchObject({ exitCode: 2, document: { error: { code: "busy" } } });
   });
 
-  it.runIf(existsSync("/proc/self/stat"))("is taken over when its PID now belongs to another process", async () => {
-    const { root } = fleet();
-    hold(root, { pid: process.pid, host: hostname(), began: "another boot/1", token: "x" });
-    expect(await bump(root)).toMatchObject({ exitCode: 0 });
-    expect(existsSync(place(root))).toBe(false);
+  describe("on Linux", () => {
+    needs(existing("/proc/self/stat"));
+
+    it("is taken over when its PID now belongs to another process", async () => {
+      const { root } = fleet();
+      hold(root, { pid: process.pid, host: hostname(), began: "another boot/1", token: "x" });
+      expect(await bump(root)).toMatchObject({ exitCode: 0 });
+      expect(existsSync(place(root))).toBe(false);
+    });
   });
 });

@@ -5,8 +5,11 @@ import { readFile, writeFile } from "node:fs/promises";
 import { describe, expect, it } from "vitest";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
 import { wrapNodeScript } from "../../../../src/shell/script.ts";
+import { installed, needs } from "../../../support/needs.ts";
 import { changeBody, commandStep, type Trial, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
 import { answerOf, inDirectory, newBoundary, SHELLS } from "../../../support/shell/real-shells.ts";
+
+needs(installed("pgrep"));
 
 /** Starts a run whose first step signals its start and waits to be released. It uses two FIFOs to avoid polling. */
 function heldRun(

@@ -1,9 +1,10 @@
 import { spawn, spawnSync } from "node:child_process";
-import { chmodSync, chownSync, copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { versionCheck } from "../../../../src/resources/upgrade/running-version.ts";
+import { needs, ROOT } from "../../../support/needs.ts";
 
 const NOBODY = 65_534;
 let directory: string;
@@ -41,31 +42,30 @@ async function whileRunning(words: readonly string[], look: (pid: number) => voi
 const WAITS = "echo up; read -r line";
 
 // Only root can run a program as another user.
-describe.runIf(process.getuid?.() === 0 && existsSync("/proc/self/exe"))(
-  "the version check of a running service",
-  () => {
-    it("runs the binary on disk while the process still uses that file", () =>
-      whileRunning([program, "-c", WAITS], (pid) => expect(said(pid)).toEqual(["current", "0"])));
+describe("the version check of a running service", () => {
+  needs(ROOT);
 
-    it("runs as the binary's owner when that is not root", () =>
-      whileRunning([program, "-c", WAITS], (pid) => {
-        chownSync(program, NOBODY, NOBODY);
-        expect(said(pid)).toEqual(["current", String(NOBODY)]);
-        chownSync(program, 0, 0);
-      }));
+  it("runs the binary on disk while the process still uses that file", () =>
+    whileRunning([program, "-c", WAITS], (pid) => expect(said(pid)).toEqual(["current", "0"])));
 
-    it("runs as the process's user after the binary was replaced", () =>
-      whileRunning([program, "-c", WAITS], (pid) => {
-        rmSync(program);
-        copyFileSync("/bin/sh", program);
-        expect(said(pid)).toEqual(["old", String(NOBODY)]);
-      }));
+  it("runs as the binary's owner when that is not root", () =>
+    whileRunning([program, "-c", WAITS], (pid) => {
+      chownSync(program, NOBODY, NOBODY);
+      expect(said(pid)).toEqual(["current", String(NOBODY)]);
+      chownSync(program, 0, 0);
+    }));
 
-    it("never runs as root a binary that another user bind-mounted over the program's path", async () => {
-      copyFileSync("/bin/sh", join(directory, "evil"));
-      const disguise = `mount --bind ${directory}/evil ${program} && exec ${program} -c '${WAITS}'`;
-      const words = ["unshare", "--user", "--map-root-user", "--mount", "/bin/sh", "-c", disguise];
-      await whileRunning(words, (pid) => expect(said(pid)).toEqual(["old", String(NOBODY)]));
-    });
-  },
-);
+  it("runs as the process's user after the binary was replaced", () =>
+    whileRunning([program, "-c", WAITS], (pid) => {
+      rmSync(program);
+      copyFileSync("/bin/sh", program);
+      expect(said(pid)).toEqual(["old", String(NOBODY)]);
+    }));
+
+  it("never runs as root a binary that another user bind-mounted over the program's path", async () => {
+    copyFileSync("/bin/sh", join(directory, "evil"));
+    const disguise = `mount --bind ${directory}/evil ${program} && exec ${program} -c '${WAITS}'`;
+    const words = ["unshare", "--user", "--map-root-user", "--mount", "/bin/sh", "-c", disguise];
+    await whileRunning(words, (pid) => expect(said(pid)).toEqual(["old", String(NOBODY)]));
+  });
+});

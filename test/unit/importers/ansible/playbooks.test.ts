@@ -1,11 +1,12 @@
 import { execSync, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { vaultReader } from "../../../../src/adapters/files/ansible-vault.ts";
 import { variableNames } from "../../../../src/importers/ansible/inventory/vault-names.ts";
+import { existing, installed, LINUX, needs, ROOT } from "../../../support/needs.ts";
 import { imported } from "./imported.ts";
 
 it.each([
@@ -302,32 +303,38 @@ function afterCommand(prepare: string, task: string, inspect: string): string {
   return execSync(inspect, { cwd, encoding: "utf8", stdio: "pipe" });
 }
 
-it("an imported lineinfile task with backrefs replaces the whole of the last matching line", () => {
-  const task = String.raw`lineinfile: { path: DIR/a, backrefs: yes, regexp: '^(\s*)#?Root\s', line: '\1Root "/$x@y"' }`;
-  expect(afterCommand(String.raw`printf 'Root 1\n  #Root 2\nend' >a`, task, "cat a")).toBe(
-    'Root 1\n  Root "/$x@y"\nend',
+describe("with the programs of a node", () => {
+  needs(LINUX);
+
+  it("an imported lineinfile task with backrefs replaces the whole of the last matching line", () => {
+    const task = String.raw`lineinfile: { path: DIR/a, backrefs: yes, regexp: '^(\s*)#?Root\s', line: '\1Root "/$x@y"' }`;
+    expect(afterCommand(String.raw`printf 'Root 1\n  #Root 2\nend' >a`, task, "cat a")).toBe(
+      'Root 1\n  Root "/$x@y"\nend',
+    );
+  });
+
+  it("an imported unarchive task unpacks a tar file on the node", () => {
+    const prepare = "mkdir in out && touch in/a in/b && tar czf a.tgz in";
+    const task = "unarchive: { src: DIR/a.tgz, dest: DIR/out, remote_src: yes, extra_opts: [--strip=1, in/a] }";
+    expect(afterCommand(prepare, task, "ls out")).toBe("a\n");
+  });
+});
+
+describe("with apt", () => {
+  const DEBIAN_KEY = "/usr/share/keyrings/debian-archive-bookworm-stable.gpg";
+  needs(ROOT, existing(DEBIAN_KEY), installed("apt-key"), installed("gpg"));
+
+  it.each(["", "id=F8D2585B8783D481"])(
+    "an imported apt_key task adds the key to the keyring %s",
+    (id) => {
+      const task = `apt_key: url=file://${DEBIAN_KEY} ${id}`;
+      expect(
+        afterCommand(`echo "Dir::Etc \\"$PWD\\";" >apt.conf`, task, "apt-key --keyring ./trusted.gpg list"),
+      ).toContain("12/bookworm");
+    },
+    60_000,
   );
 });
-
-it.runIf(process.platform === "linux")("an imported unarchive task unpacks a tar file on the node", () => {
-  const prepare = "mkdir in out && touch in/a in/b && tar czf a.tgz in";
-  const task = "unarchive: { src: DIR/a.tgz, dest: DIR/out, remote_src: yes, extra_opts: [--strip=1, in/a] }";
-  expect(afterCommand(prepare, task, "ls out")).toBe("a\n");
-});
-
-const DEBIAN_KEY = "/usr/share/keyrings/debian-archive-bookworm-stable.gpg";
-const canAddKeys = process.getuid?.() === 0 && [DEBIAN_KEY, "/usr/bin/apt-key", "/usr/bin/gpg"].every(existsSync);
-
-it.runIf(canAddKeys).each(["", "id=F8D2585B8783D481"])(
-  "an imported apt_key task adds the key to the keyring %s",
-  (id) => {
-    const task = `apt_key: url=file://${DEBIAN_KEY} ${id}`;
-    expect(
-      afterCommand(`echo "Dir::Etc \\"$PWD\\";" >apt.conf`, task, "apt-key --keyring ./trusted.gpg list"),
-    ).toContain("12/bookworm");
-  },
-  60_000,
-);
 
 it("an imported decimal stays a number, and arithmetic on one that became text is left as a TODO", () => {
   const { tasks, on } = imported(
