@@ -1,5 +1,7 @@
 import type { IgnoredDrift } from "../../desired/desired-state.ts";
-import { plural } from "../../kit/text.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
+import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { itemName } from "../../model/node/resource-name.ts";
@@ -32,7 +34,7 @@ export interface AuditView extends AuditFindings {
   readonly reports: readonly Pick<DriftReport, "host" | "items">[];
   readonly unreachable: readonly UnreachableNode[];
   readonly verdicts: readonly VerdictView[];
-  readonly units: readonly { readonly unit: string; readonly hint: string }[];
+  readonly units: readonly { readonly unit: string; readonly standing: UnitStatusCode; readonly hint: string }[];
   readonly drained: readonly { readonly node: string; readonly unit: string; readonly detail: string }[];
   readonly failedJobs: readonly FailedJob[];
   readonly behind?: readonly NodeBehind[];
@@ -64,7 +66,7 @@ interface VerdictView {
 
 /** Renders an audit for the terminal, with the most important sections first and a summary line at the end. */
 export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Paint): string {
-  const { corrective, intentional } = view;
+  const { failed, waiting } = splitByRollout(view);
   const sections = [
     section(paint.red("out of service"), view.drained, ({ node, unit, detail }) => [node, unit, detail], paint),
     section(
@@ -85,12 +87,18 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       ({ node, unit, detail }) => [node, unit, escapeUnprintable(detail)],
       paint,
     ),
-    section(paint.red("changed on the node"), corrective, findingCells, paint),
+    section(paint.red("changed on the node"), view.corrective, findingCells, paint),
+    section(
+      paint.red("not applied, because the rollout failed"),
+      [...groupBy(failed, ({ unit }) => unit)],
+      failedRow,
+      paint,
+    ),
     section(
       paint.yellow(
         view.hadObservedState ? "not rolled out yet" : "differs from the repository (no earlier run to compare with)",
       ),
-      intentional,
+      waiting,
       findingCells,
       paint,
     ),
@@ -133,6 +141,21 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     ),
   ];
   return [...sections.flat(), ...endLines(view, leftOut.nodes.length, paint), ""].join("\n");
+}
+
+/** Separates the changes whose rollout has failed, because no run applies those without a decision. */
+function splitByRollout({ intentional, units }: AuditView): Record<"failed" | "waiting", readonly NodeFinding[]> {
+  const failedUnits = new Set(units.flatMap(({ unit, standing }) => (standing === "failed" ? [unit] : [])));
+  return {
+    failed: intentional.filter(({ unit }) => failedUnits.has(unit)),
+    waiting: intentional.filter(({ unit }) => !failedUnits.has(unit)),
+  };
+}
+
+function failedRow([unit, findings]: readonly [string, readonly NodeFinding[]]): string[] {
+  const nodes = new Set(findings.map(({ node }) => node));
+  const resources = new Set(findings.map(({ item }) => item.resource.id));
+  return [unit, abbreviateList([...nodes], 5), escapeUnprintable(abbreviateList([...resources]))];
 }
 
 /** Returns the warnings that are not listed as failed jobs. */
@@ -198,7 +221,8 @@ function ignoreRow({ host, resource, reason, until }: IgnoredDrift): string[] {
 }
 
 function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
-  const { recorded, outcomes, unread, nothing, corrective, intentional, behind = [] } = view;
+  const { recorded, outcomes, unread, nothing, corrective, behind = [] } = view;
+  const { failed, waiting } = splitByRollout(view);
   const recordingLines =
     recorded.ok === true
       ? []
@@ -216,7 +240,8 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
     ...(behind.length === 0 ? [] : [`${nodesOf(behind)} behind on upgrades`]),
     ...(corrective.length === 0 ? [] : [`${nodesOf(corrective)} changed on the node`]),
     ...(overdue.length === 0 ? [] : [`${nodesOf(overdue)} with a certificate not renewed`]),
-    ...(intentional.length === 0 ? [] : [`${nodesOf(intentional)} waiting for rollout`]),
+    ...(failed.length === 0 ? [] : [`${nodesOf(failed)} behind after a failed rollout`]),
+    ...(waiting.length === 0 ? [] : [`${nodesOf(waiting)} waiting for rollout`]),
     ...(unread.length === 0 ? [] : [`${unread.length} not observed (${abbreviateNodes(unread)})`]),
   ];
   const total = `audit of ${plural(outcomes.length, "node")}, generation ${view.generation}: ${parts.join(", ")}`;

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { quote, quoteWords } from "../../../src/shell/text.ts";
 import { SHORT_STORY } from "./demo/short-story.ts";
 import { type Stage, setStage } from "./demo/stage.ts";
 import { story } from "./demo/story.ts";
@@ -66,9 +67,9 @@ function introduce({ fleet }: Stage): void {
 
 function conclude(): void {
   say.title("Next");
-  say.line("docs/guides/tutorial.md       the same workflow on your own machines");
-  say.line("npm start -- --stay    keep these nodes running, and type the commands yourself");
-  if (!isFull) say.line("npm start -- --full    a longer tour, with parcels, service upgrades and terminal agents");
+  say.line("docs/guides/tutorial.md  the same workflow on your own machines");
+  say.line("npm start -- --stay      keep these nodes running, and type the commands yourself");
+  if (!isFull) say.line("npm start -- --full      a longer tour, with parcels, service upgrades and terminal agents");
   say.line();
   if (!isFull) say.line(`The whole plan comment: ${commentFile}`);
   say.line(`The HTML board:         ${boardFile}`);
@@ -88,8 +89,8 @@ function stay({ repository, keyFile }: Stage): Promise<void> {
   say.line();
   say.line("The machines stay up until Ctrl-C. In another terminal:");
   say.line();
-  say.command(`  export ROLLCALL_SSH_KEY_FILE=${keyFile}`);
-  say.command(`  alias rollcall='node ${join(here, "main.js")} -C ${repository}'`);
+  say.command(`  export ROLLCALL_SSH_KEY_FILE=${quote(keyFile)}`);
+  say.command(`  alias rollcall=${quote(quoteWords("node", join(here, "main.js"), "-C", repository))}`);
   return new Promise((resolve) => {
     interruption.signal.addEventListener("abort", () => resolve(), { once: true });
   });

@@ -40,7 +40,7 @@ export const SHORT_STORY: readonly Scene[] = [
   },
   {
     title: "The audit finds the drift",
-    says: [],
+    says: ["It tells the manual edit apart from the typo, which main still declares and no node has."],
     does: { kind: "rollcall", args: ["audit"], exit: 1 },
   },
 ];
