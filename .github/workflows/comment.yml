@@ -157,7 +157,7 @@ jobs:
     if: >-
       ${{ github.event_name == 'workflow_run' && github.event.workflow_run.event == 'pull_request' &&
       (github.event.workflow_run.head_repository.full_name != github.repository ||
-      endsWith(github.event.workflow_run.actor.login, '[bot]')) }}
+      github.event.workflow_run.actor.login == 'dependabot[bot]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

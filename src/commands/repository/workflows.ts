@@ -2,6 +2,7 @@ import { parse } from "yaml";
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
+import { EVERY_BOT } from "../../render/workflows/comment.ts";
 import type { WorkflowSetup } from "../../render/workflows/parts.ts";
 import { REHEARSAL_WORKFLOW } from "../../render/workflows/rehearsal.ts";
 import { HOURLY, type ScheduleInterval } from "../../render/workflows/schedule.ts";
@@ -157,6 +158,7 @@ function setupIn(text: string): WorkflowSetup | null {
     judgesUnattended: reports.includes("statuses"),
     rehearsesOnArm,
     isBefore04: /^0\.[0-3]\./.test(version) && !/--after-cancel|--overlapping/.test(text),
+    postsForEveryBot: /^0\.[0-4]\./.test(version) && text.includes(EVERY_BOT),
   };
 }
 

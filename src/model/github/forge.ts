@@ -3,6 +3,9 @@
  * because outside contributors can write it.
  */
 
+/** GitHub gives the runs of this bot a token that cannot write, as it does to forks. Other bots get the usual token. */
+export const READ_ONLY_BOT = "dependabot[bot]";
+
 export type ForgeAnswer<T> = { readonly kind: "ok"; readonly value: T } | ForgeFailure;
 
 export type ForgeResponse<T> = Promise<ForgeAnswer<T>>;

@@ -1,3 +1,4 @@
+import { READ_ONLY_BOT } from "../../model/github/forge.ts";
 import {
   actionStep,
   checkoutSteps,
@@ -19,6 +20,10 @@ const startsWith = (text: string): string => `startsWith(github.event.comment.bo
 
 /** A command may follow a space or a quoted reply. A mere mention should not cost a job. */
 const MAY_BE_COMMAND = `contains(github.event.comment.body, '/rollcall') && (${["/", " ", ">"].map(startsWith).join(" || ")})`;
+
+/** The condition that versions up to 0.4 wrote. It started a needless job for each push by Renovate. */
+export const EVERY_BOT = "endsWith(github.event.workflow_run.actor.login, '[bot]')";
+const ONLY_READ_ONLY_BOT = `github.event.workflow_run.actor.login == '${READ_ONLY_BOT}'`;
 
 export const commentWorkflow = (setup: WorkflowSetup): string => `name: rollcall comment
 # Commands in comments, and the plan comments that a pull request's own run cannot write. All jobs run the default branch's
@@ -91,7 +96,7 @@ ${setup.isBefore04 ? "" : overlappingJob(setup)}  # Pull requests of forks and b
     if: >-
       \${{ github.event_name == 'workflow_run' && github.event.workflow_run.event == 'pull_request' &&
       (github.event.workflow_run.head_repository.full_name != github.repository ||
-      endsWith(github.event.workflow_run.actor.login, '[bot]')) }}
+      ${setup.postsForEveryBot ? EVERY_BOT : ONLY_READ_ONLY_BOT}) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

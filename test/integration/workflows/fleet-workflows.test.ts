@@ -268,7 +268,7 @@ describe("the generated comment.yml workflow", () => {
     );
   });
 
-  it("posts the plan for forks and bots after their run, without the SSH key", async () => {
+  it("posts the plan for forks and Dependabot after their run, without the SSH key", async () => {
     const run = await play("comment", EVENTS.workflowRun);
     expect(conclusions(run)).toEqual({ ...NO_JOB, fork: "success" });
     expect(callOf(run, "fork")).toMatchObject({
@@ -285,6 +285,7 @@ describe("the generated comment.yml workflow", () => {
     });
     expect(conclusions(await play("comment", ended({}))).fork).toBe("skipped");
     expect(conclusions(await play("comment", ended({ actor: { login: "dependabot[bot]" } }))).fork).toBe("success");
+    expect(conclusions(await play("comment", ended({ actor: { login: "renovate[bot]" } }))).fork).toBe("skipped");
     expect(conclusions(await play("comment", ended({ event: "merge_group" }))).fork).toBe("skipped");
   });
 });

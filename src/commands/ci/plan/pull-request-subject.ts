@@ -1,4 +1,4 @@
-import type { PullRequest } from "../../../model/github/forge.ts";
+import { type PullRequest, READ_ONLY_BOT } from "../../../model/github/forge.ts";
 import type { WorkflowEvent, WorkflowPayload } from "../../../model/github/workflow-event.ts";
 import type { History } from "../../../ports/history.ts";
 import type { RemoteCommits } from "../../../ports/remote-commits.ts";
@@ -85,8 +85,7 @@ async function ownRun(payload: WorkflowPayload<"pull_request">, ports: SubjectPo
   const merge = await ports.history.commit("HEAD");
   if (merge === undefined) return { kind: "refused", refusal: NO_COMMIT };
   const fork = pull.head.repo?.full_name !== pull.base.repo?.full_name;
-  // GitHub gives Dependabot's runs a token that cannot write, as it does to forks.
-  const readOnly = fork || ports.run.actor === "dependabot[bot]";
+  const readOnly = fork || ports.run.actor === READ_ONLY_BOT;
   const bot = pull.user?.type === "Bot";
   return {
     kind: "subject",

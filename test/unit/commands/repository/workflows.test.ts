@@ -131,6 +131,24 @@ it("workflows --write upgrades an edited reconcile.yml with shards from release 
   expect(directory.files.get("reconcile.yml")).not.toContain(at("1"));
 });
 
+it("workflows --write stops the job for every bot in an edited comment.yml from release 0.4.0", async () => {
+  const directory = new Directory();
+  await directory.write("0.4.0", at("1"));
+  const [now, earlier] = [
+    "github.event.workflow_run.actor.login == 'dependabot[bot]'",
+    "endsWith(github.event.workflow_run.actor.login, '[bot]')",
+  ];
+  directory.change("comment.yml", now, earlier);
+  const released = directory.files.get("comment.yml").replace(/^.*\n/, "");
+  directory.files.set("comment.yml", withVersionStamp(released, "0.4.0"));
+  directory.change("comment.yml", "timeout-minutes: 15", "timeout-minutes: 25");
+
+  const { exitCode, text } = await directory.write("0.5.0", at("2"));
+  expect([exitCode, text]).toEqual([0, expect.not.stringContaining("take over")]);
+  expect(directory.files.get("comment.yml")).toContain("timeout-minutes: 25");
+  expect(directory.files.get("comment.yml")).toContain(now);
+});
+
 const NODES = Object.fromEntries(
   ["a", "b"].map((name) => [
     `roster/nodes/${name}.yaml`,
