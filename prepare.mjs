@@ -1,6 +1,6 @@
 // Prepares a checkout for npm: builds it, after working around two faults of `npm install --global <git URL>`.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, realpathSync, unlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, unlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 
 const root = import.meta.dirname;
@@ -14,7 +14,8 @@ if (npm !== undefined && !existsSync(join(root, "node_modules/esbuild"))) {
 
 // That nested install also replaces the target directory with a link to the temporary clone, which npm deletes afterwards.
 if (basename(root).startsWith("git-clone") && nested === undefined) {
-  const target = join(prefix, process.platform === "win32" ? "" : "lib", "node_modules/rollcall");
+  const { name } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const target = join(prefix, process.platform === "win32" ? "" : "lib", "node_modules", name);
   if (existsSync(target) && realpathSync(target) === root) {
     unlinkSync(target);
     mkdirSync(target);

@@ -57,7 +57,7 @@ jobs:
         with:
           subject-path: |
             action/main.mjs
-            rollcall-*.tgz
+            *rollcall-*.tgz
       - name: Publish both
         env:
           GH_TOKEN: ${{ github.token }}
@@ -65,4 +65,4 @@ jobs:
           COMMIT: ${{ steps.build.outputs.commit }}
         run: |
           git push --atomic origin "$COMMIT:refs/heads/action" "$COMMIT:refs/tags/v$VERSION" "+$COMMIT:refs/tags/v${VERSION%%.*}"
-          gh release create "v$VERSION" rollcall-*.tgz --verify-tag --title "v$VERSION" --notes "Built from $GITHUB_SHA."
+          gh release create "v$VERSION" ./*rollcall-*.tgz --verify-tag --title "v$VERSION" --notes "Built from $GITHUB_SHA."

@@ -75,4 +75,4 @@ it("release.yml publishes the action and a package that installs offline and pin
   rollcall("-C", "fleet", "workflows", "--write");
   const written = readFileSync(join(directory, "fleet/.github/workflows/reconcile.yml"), "utf8");
   expect(written).toContain(`uses: acme/fleet@${commit} # v${version}\n`);
-}, 120_000);
+});

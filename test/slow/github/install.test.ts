@@ -19,6 +19,7 @@ it("rollcall installs globally from a git URL, and can then write workflows with
     "npm",
     "install",
     "--global",
+    "--allow-git=all",
     "--prefer-offline",
     "--no-audit",
     "--prefix",
