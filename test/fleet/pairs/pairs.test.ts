@@ -21,7 +21,8 @@ it("every resource type that needs no engine is in the sample", () => {
   expect(new Set(types)).toEqual(new Set(shapes.flatMap((shape) => (shape.needsEngine ? [] : shape.type))));
 });
 
-describeMeetings(chosen, async () => {
+// Without a count, as in CI, only the first few are played.
+describeMeetings(count === undefined ? chosen.slice(0, 3) : chosen, async () => {
   const fleet = await ParcelFleet.start(`pairs-${seed}`, 1, CONTRACT_PACKAGES);
   await startAuthority(fleet.canary, { validates: false });
   return fleet;

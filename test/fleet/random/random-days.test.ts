@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { sampled } from "../../tiers.ts";
 import { realDay } from "./real-days.ts";
 import { RealWorld } from "./real-world.ts";
 
@@ -7,7 +8,7 @@ import { RealWorld } from "./real-world.ts";
  * for 15 minutes.
  */
 const { FLEET_MINUTES: minutes, FLEET_SEED: seed } = process.env;
-const SEEDS = seed === undefined ? [1, 2] : [Number(seed)];
+const SEEDS = seed === undefined ? sampled([1, 2], (one) => one === 1) : [Number(seed)];
 const LENGTH = 8;
 
 let world: RealWorld;

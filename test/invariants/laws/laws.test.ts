@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { readFaults } from "../../conformance/mutations/mutations.ts";
+import { isDeep } from "../../tiers.ts";
 import { randomDay } from "./days.ts";
 import { toldStep } from "./play.ts";
 import { findingText, Judge, kindOf, searched } from "./search.ts";
@@ -7,6 +9,9 @@ import { fleetOf } from "./world/declared.ts";
 
 // README.md explains these tests, and how to replay one sequence or run a long random search.
 const { LAWS_PLAY: play, LAWS_MINUTES: minutes } = process.env;
+
+/** The searches that must find a recorded fault. Outside the deep tier, the others stop one operation earlier. */
+const FINDS_FAULT = new Set(readFaults().flatMap((fault) => ("search" in fault ? [fault.search] : [])));
 
 if (play !== undefined) {
   it("the sequence of operations in LAWS_PLAY breaks no invariant", async () => {
@@ -39,9 +44,10 @@ if (play !== undefined) {
 } else {
   describe("exhaustive search of operations on a simulated fleet", () => {
     it.each(SEARCHES)("no sequence breaks an invariant: $name", async (search) => {
-      const { states, findings } = await searched(search);
+      const isWhole = isDeep || search.depth === 1 || FINDS_FAULT.has(search.name);
+      const { states, findings } = await searched(isWhole ? search : { ...search, depth: search.depth - 1 });
       expect(findings.map(findingText)).toEqual([]);
-      expect(states).toBeGreaterThan(search.states);
+      expect(states).toBeGreaterThan(isWhole ? search.states : 1);
     });
   });
 }

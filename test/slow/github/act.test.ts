@@ -1,34 +1,44 @@
 import { resolve } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../fleet/run-process.ts";
+import { isDeep } from "../../tiers.ts";
 import { installCondaPackages } from "../conda-packages.ts";
 
 const PACKAGES = ["act=0.2.87", "nodejs=24"];
 const LONG = { timeoutMs: 1_500_000 };
 
-it.for([
+/** Each case names a script and the last of its steps to run. */
+const WHOLE = [
   ["take a fleet with written counters through five merged pull requests", "scenario.ts", "cancelledRun"],
   [
     "let a team edit, overlap, revert, keep, register and cancel without a clone or a number",
     "team-scenario.ts",
     "parcelFromBrowser",
   ],
-])("under act, the generated workflows %s", { timeout: 1_800_000 }, async ([, file, last], { skip }) => {
-  skip(process.platform !== "linux" || process.getuid?.() !== 0, "real nodes need root on Linux");
-  const tools = await installCondaPackages(PACKAGES);
-  skip(tools === null, "act could not be installed from conda-forge");
-  expect(await runProcess("test/fleet/fleet.sh", ["image"], LONG)).toMatchObject({ code: 0 });
+];
+const SAMPLE = [["plan and apply a team's first pull requests", "team-scenario.ts", "editsWithoutNumbers"]];
 
-  // act opens a socket to a public address at every start, so everything runs in a network namespace without a route.
-  const isolated = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
-  const scenario = [
-    process.execPath,
-    "--import",
-    resolve("test/support/loader/register.mjs"),
-    `test/slow/github/${file}`,
-  ];
-  const env = { ...process.env, PATH: `${tools}/bin:${process.env.PATH}` };
-  const { code, stdout, stderr } = await runProcess("unshare", [...isolated, ...scenario], { ...LONG, env });
-  expect(code, stdout + stderr).toBe(0);
-  expect(stdout).toContain(`passed: ${last}`);
-});
+it.for(isDeep ? WHOLE : SAMPLE)(
+  "under act, the generated workflows %s",
+  { timeout: 1_800_000 },
+  async ([, file, last], { skip }) => {
+    skip(process.platform !== "linux" || process.getuid?.() !== 0, "real nodes need root on Linux");
+    const tools = await installCondaPackages(PACKAGES);
+    skip(tools === null, "act could not be installed from conda-forge");
+    expect(await runProcess("test/fleet/fleet.sh", ["image"], LONG)).toMatchObject({ code: 0 });
+
+    // act opens a socket to a public address at every start, so everything runs in a network namespace without a route.
+    const isolated = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+    const scenario = [
+      process.execPath,
+      "--import",
+      resolve("test/support/loader/register.mjs"),
+      `test/slow/github/${file}`,
+      last,
+    ];
+    const env = { ...process.env, PATH: `${tools}/bin:${process.env.PATH}` };
+    const { code, stdout, stderr } = await runProcess("unshare", [...isolated, ...scenario], { ...LONG, env });
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout).toContain(`passed: ${last}`);
+  },
+);

@@ -231,6 +231,7 @@ try {
   ]) {
     await step();
     process.stdout.write(`passed: ${step.name}\n`);
+    if (step.name === process.argv[2]) break;
   }
 } finally {
   await fleet.stop();

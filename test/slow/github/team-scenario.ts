@@ -278,6 +278,7 @@ try {
   ]) {
     await step();
     process.stdout.write(`passed: ${step.name}\n`);
+    if (step.name === process.argv[2]) break;
   }
 } catch (error) {
   process.stdout.write(`${hub.git("show", "observed:board.md")}\n`);

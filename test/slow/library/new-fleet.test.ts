@@ -1,4 +1,5 @@
 // A fleet is built from `rollcall init`, real OpenTofu and the library, on plain Debian 13. The tests depend on their order.
+
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -6,6 +7,7 @@ import { AUTHORITY, startAuthority } from "../../fleet/authority.ts";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { isDeep } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { buildLayers, LOGIN, REGISTRY, Registry, serveRegistry } from "../compose/support/registry.ts";
 import { installCondaPackages } from "../conda-packages.ts";
@@ -186,96 +188,98 @@ it("machines from OpenTofu get a firewall, a mesh, a database and an application
   await succeed("audit");
 });
 
-it("a new machine joins the mesh, and a shared role is updated", async () => {
-  const machines = { "db-1": db, "app-1": app, "worker-1": worker };
-  expect(provision(machines, "--scan")).toContain("again with --per-node");
-  const before = repository.read("roster/nodes/db-1.yaml");
-  await generateKeys();
-  expect(repository.read("roster/nodes/db-1.yaml")).toBe(before);
-  shared.write({ "host-roles/motd.yaml": motdRole("two") });
-  shared.git("commit", "-qam", "two");
-  shared.git("tag", "v2");
-  await succeed("vendor", "update", "motd", "--ref", "v2");
+if (isDeep) {
+  it("a new machine joins the mesh, and a shared role is updated", async () => {
+    const machines = { "db-1": db, "app-1": app, "worker-1": worker };
+    expect(provision(machines, "--scan")).toContain("again with --per-node");
+    const before = repository.read("roster/nodes/db-1.yaml");
+    await generateKeys();
+    expect(repository.read("roster/nodes/db-1.yaml")).toBe(before);
+    shared.write({ "host-roles/motd.yaml": motdRole("two") });
+    shared.git("commit", "-qam", "two");
+    shared.git("tag", "v2");
+    await succeed("vendor", "update", "motd", "--ref", "v2");
 
-  expect(await merge()).toEqual([]);
-  for (const number of [1, 2]) await reachesThroughMesh(worker, number);
-  for (const node of Object.values(machines)) expect(await sh(node, "cat /etc/motd")).toBe("two");
-  expect(await page()).toContain("rows=1");
-});
+    expect(await merge()).toEqual([]);
+    for (const number of [1, 2]) await reachesThroughMesh(worker, number);
+    for (const node of Object.values(machines)) expect(await sh(node, "cat /etc/motd")).toBe("two");
+    expect(await page()).toContain("rows=1");
+  });
 
-it("a removed machine leaves the mesh", async () => {
-  provision({ "db-1": db, "app-1": app }, "--prune");
-  expect(await merge()).toEqual([]);
-  expect(readdirSync(`${repository.directory}/roster/nodes`).filter((name) => name.endsWith(".yaml"))).toEqual([
-    "app-1.yaml",
-    "db-1.yaml",
-  ]);
-  expect(repository.read("roster/known_hosts")).not.toContain(worker.address);
-  expect((await sh(db, "wg show wg0 peers")).split("\n")).toHaveLength(1);
-  expect(await connects(worker, "10.99.0.1", 22)).toBe(false);
-  expect(await page()).toContain("rows=1");
-});
+  it("a removed machine leaves the mesh", async () => {
+    provision({ "db-1": db, "app-1": app }, "--prune");
+    expect(await merge()).toEqual([]);
+    expect(readdirSync(`${repository.directory}/roster/nodes`).filter((name) => name.endsWith(".yaml"))).toEqual([
+      "app-1.yaml",
+      "db-1.yaml",
+    ]);
+    expect(repository.read("roster/known_hosts")).not.toContain(worker.address);
+    expect((await sh(db, "wg show wg0 peers")).split("\n")).toHaveLength(1);
+    expect(await connects(worker, "10.99.0.1", 22)).toBe(false);
+    expect(await page()).toContain("rows=1");
+  });
 
-it("an audit finds firewall rules and peers that were added by hand, and the repair keeps Docker's rules", async () => {
-  const dockerRules = () => sh(app, "iptables-save | grep -v '^[#:]'");
-  const before = await dockerRules();
-  await sh(app, "nft add rule inet firewall input tcp dport 25 accept; wg set wg0 peer $(wg genkey | wg pubkey)");
-  const { code, stdout } = await repository.rollcall("audit");
-  expect([code, stdout]).toEqual([1, expect.stringMatching(/rules-loaded.*peers-loaded/s)]);
-  await succeed("apply", "app-1");
-  expect(await sh(app, "nft list table inet firewall")).not.toContain("dport 25");
-  expect((await sh(app, "wg show wg0 peers")).split("\n")).toHaveLength(1);
-  await sh(app, "systemctl restart firewall");
-  expect(await dockerRules()).toBe(before);
-});
+  it("an audit finds firewall rules and peers that were added by hand, and the repair keeps Docker's rules", async () => {
+    const dockerRules = () => sh(app, "iptables-save | grep -v '^[#:]'");
+    const before = await dockerRules();
+    await sh(app, "nft add rule inet firewall input tcp dport 25 accept; wg set wg0 peer $(wg genkey | wg pubkey)");
+    const { code, stdout } = await repository.rollcall("audit");
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/rules-loaded.*peers-loaded/s)]);
+    await succeed("apply", "app-1");
+    expect(await sh(app, "nft list table inet firewall")).not.toContain("dport 25");
+    expect((await sh(app, "wg show wg0 peers")).split("\n")).toHaveLength(1);
+    await sh(app, "systemctl restart firewall");
+    expect(await dockerRules()).toBe(before);
+  });
 
-it("the firewall keeps its rules when nftables.service flushes all of them", async () => {
-  for (const action of ["start", "reload", "stop"])
-    expect(await sh(db, `systemctl ${action} nftables; nft list tables`), action).toContain("inet firewall");
-});
+  it("the firewall keeps its rules when nftables.service flushes all of them", async () => {
+    for (const action of ["start", "reload", "stop"])
+      expect(await sh(db, `systemctl ${action} nftables; nft list tables`), action).toContain("inet firewall");
+  });
 
-it("a wrong password is repaired although the server trusts local logins", async () => {
-  await sh(db, "sed -i '/127.0.0.1/s/scram-sha-256/trust/' /etc/postgresql/17/main/pg_hba.conf");
-  await sh(db, "systemctl reload postgresql");
-  await sql("alter role shop password 'by hand'");
-  await succeed("apply", "db-1");
-  const login = await db.exec("PGPASSWORD='by hand' psql -h 10.99.0.1 -U shop -c '' postgres");
-  expect(login.stderr).toContain("password authentication failed");
-  await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
-});
+  it("a wrong password is repaired although the server trusts local logins", async () => {
+    await sh(db, "sed -i '/127.0.0.1/s/scram-sha-256/trust/' /etc/postgresql/17/main/pg_hba.conf");
+    await sh(db, "systemctl reload postgresql");
+    await sql("alter role shop password 'by hand'");
+    await succeed("apply", "db-1");
+    const login = await db.exec("PGPASSWORD='by hand' psql -h 10.99.0.1 -U shop -c '' postgres");
+    expect(login.stderr).toContain("password authentication failed");
+    await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+  });
 
-it("a bad value for each role of the library is rolled back", async () => {
-  const state = "sshd -T; nft -s list table inet firewall; ip -br -4 address show wg0; wg show wg0 listen-port";
-  const states = () => Promise.all([sh(db, state), sh(app, `${state}; cat /etc/docker/daemon.json; docker ps -q`)]);
-  const before = await states();
-  const passwordAndOwner =
-    "select rolpassword, datdba from pg_authid, pg_database where rolname = 'shop' and datname = 'shop'";
-  const database = await sql(passwordAndOwner);
-  edit(
-    "roster/groups/app.yaml",
-    "docker_settings: {",
-    "firewall_ssh_ports: [2222]\n  docker_settings: { storage-driver: none-such,",
-  );
-  edit("roster/groups/db.yaml", "vars:", "vars:\n  sshd_settings: { AllowUsers: nobody }");
-  edit("roster/nodes/db-1.yaml", "vars: {", "vars: { wireguard_prefix: 99,");
-  edit("roster/groups/db.yaml", '"{{ db_password }}"', '{ secret_ref: "age:registry" }');
-  edit(
-    "roster/groups/db.yaml",
-    "[{ name: shop, owner: shop }]",
-    "[{ name: shop }, { name: new }, { name: bad, owner: nobody }]",
-  );
+  it("a bad value for each role of the library is rolled back", async () => {
+    const state = "sshd -T; nft -s list table inet firewall; ip -br -4 address show wg0; wg show wg0 listen-port";
+    const states = () => Promise.all([sh(db, state), sh(app, `${state}; cat /etc/docker/daemon.json; docker ps -q`)]);
+    const before = await states();
+    const passwordAndOwner =
+      "select rolpassword, datdba from pg_authid, pg_database where rolname = 'shop' and datname = 'shop'";
+    const database = await sql(passwordAndOwner);
+    edit(
+      "roster/groups/app.yaml",
+      "docker_settings: {",
+      "firewall_ssh_ports: [2222]\n  docker_settings: { storage-driver: none-such,",
+    );
+    edit("roster/groups/db.yaml", "vars:", "vars:\n  sshd_settings: { AllowUsers: nobody }");
+    edit("roster/nodes/db-1.yaml", "vars: {", "vars: { wireguard_prefix: 99,");
+    edit("roster/groups/db.yaml", '"{{ db_password }}"', '{ secret_ref: "age:registry" }');
+    edit(
+      "roster/groups/db.yaml",
+      "[{ name: shop, owner: shop }]",
+      "[{ name: shop }, { name: new }, { name: bad, owner: nobody }]",
+    );
 
-  expect((await merge()).sort()).toEqual(
-    [
-      /^role:docker app-1 rolled-back .*docker\.service/s,
-      /^role:firewall app-1 rolled-back .*(lock|connect|log in)/s,
-      /^role:postgresql db-1 rolled-back .*"nobody" does not exist/s,
-      /^role:sshd db-1 rolled-back .*(lock|connect|log in)/s,
-      /^role:wireguard db-1 rolled-back .*wg-quick/s,
-    ].map((line) => expect.stringMatching(line)),
-  );
-  await expect.poll(states, { timeout: 60_000 }).toEqual(before);
-  expect(await sql(passwordAndOwner)).toBe(database);
-  expect(await sql("select datname from pg_database where datname in ('shop', 'new') order by 1")).toBe("new\nshop");
-  await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
-});
+    expect((await merge()).sort()).toEqual(
+      [
+        /^role:docker app-1 rolled-back .*docker\.service/s,
+        /^role:firewall app-1 rolled-back .*(lock|connect|log in)/s,
+        /^role:postgresql db-1 rolled-back .*"nobody" does not exist/s,
+        /^role:sshd db-1 rolled-back .*(lock|connect|log in)/s,
+        /^role:wireguard db-1 rolled-back .*wg-quick/s,
+      ].map((line) => expect.stringMatching(line)),
+    );
+    await expect.poll(states, { timeout: 60_000 }).toEqual(before);
+    expect(await sql(passwordAndOwner)).toBe(database);
+    expect(await sql("select datname from pg_database where datname in ('shop', 'new') order by 1")).toBe("new\nshop");
+    await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+  });
+}

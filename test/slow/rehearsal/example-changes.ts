@@ -44,7 +44,7 @@ function firewall(ports) {
 
 /**
  * Changes of the example fleet that `validate` and `plan` accept. `fails` is the phase that must catch the change, and
- * `says` what the report must contain. Those with `inCi` also show on the staging node alone.
+ * `says` what the report must contain.
  */
 export const EXAMPLE_CHANGES = [
   {
@@ -52,7 +52,6 @@ export const EXAMPLE_CHANGES = [
     edit: (fleet) => fleet.replace(NGINX, "proxy_pass", "proxy_pas"),
     fails: "change",
     says: 'unknown directive "proxy_pas"',
-    inCi: true,
   },
   {
     name: "a wrong package name",
@@ -114,7 +113,6 @@ export const EXAMPLE_CHANGES = [
     edit: (fleet) => fleet.append(HOST, exporter({ enabled: false })),
     fails: "reboot",
     says: "exporter.service",
-    inCi: true,
   },
   {
     name: "a service that needs a directory in /run",
@@ -145,7 +143,6 @@ export const EXAMPLE_CHANGES = [
       ),
     fails: "rollback",
     says: "connection-limit is still in effect",
-    inCi: true,
   },
   {
     name: "a file above the package that creates its directory",
@@ -158,7 +155,6 @@ export const EXAMPLE_CHANGES = [
     options: ["--from-scratch"],
     fails: "scratch",
     says: "/etc/haproxy/errors",
-    inCi: true,
   },
   {
     name: "a new release behind a drain",

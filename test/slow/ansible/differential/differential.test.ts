@@ -1,5 +1,6 @@
 // Generates small roles, imports them, and runs those without a reported difference on two nodes: with Ansible on one,
-// and with rollcall on the other. To search further: ANSIBLE_SEED=7 ANSIBLE_ROLES=150 npx vitest run test/slow/ansible/differential
+// and with rollcall on the other. To search further: ROLLCALL_TEST_TIER=deep ANSIBLE_SEED=7 ANSIBLE_ROLES=150 npx vitest run test/slow/ansible/differential
+
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ import { FleetRepository, fleetFile } from "../../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../../fleet/fleet.ts";
 import type { FleetNode } from "../../../fleet/fleet-node.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
+import { sampled } from "../../../tiers.ts";
 import { ansible, installAnsible, writeFiles } from "../ansible.ts";
 import { NODE_PACKAGES } from "../playbook-runs.ts";
 import { readExamples } from "./examples.ts";
@@ -21,6 +23,8 @@ const CASES = [
   ...readExamples(new URL("examples.yml", import.meta.url)),
   ...generateCases(Number(process.env.ANSIBLE_SEED ?? 1), Number(process.env.ANSIBLE_ROLES ?? 30)),
 ];
+const SAMPLE = ["locked password", "flushed handler", "nested map before a variable", "fact with a boolean word"];
+const TESTED = sampled(CASES, ({ title }) => SAMPLE.includes(title));
 
 /** No node is ever off here, so a busy machine must not run into the short timeouts of other tests. */
 const FLEET_FILE = fleetFile().replace(/_timeout: \w+/g, "_timeout: 5m");
@@ -118,7 +122,7 @@ async function runRollcall(running: Fleet, node: FleetNode): Promise<void> {
 beforeAll(async ({}, { tasks }) => {
   installAnsible();
   for (const { files } of CASES) writeFiles(project, files);
-  const selected = CASES.filter((_case, index) => tasks[index]?.mode === "run");
+  const selected = TESTED.filter((_case, index) => tasks[index]?.mode === "run");
   compared = withoutReports(selected, writeInventory({ name: "hosts", address: "192.0.2.1", port: 22 }));
   if (compared.length === 0) return;
   fleet = await startFleet({ id: "differential", nodes: 2, extraPackages: NODE_PACKAGES });
@@ -134,7 +138,7 @@ afterAll(async () => {
   rmSync(project, { recursive: true });
 });
 
-for (const generated of CASES)
+for (const generated of TESTED)
   it(`the import builds the same machine as Ansible, or reports a difference: ${generated.title}`, () => {
     const { name, files } = generated;
     const linesWith = (text: string, pattern: RegExp): string[] =>
